@@ -19,6 +19,8 @@ export type AnomalyKind =
   | 'offset apart from its transaction'
   | 'hanging transaction'
   | 'two owners'
+  | 'early'
+  | 'delivered again'
   | 'complaint'
   | 'no progress'
 

@@ -5,6 +5,7 @@ import type { Anomaly } from './anomaly.ts'
 import { checkGroups } from './check-groups.ts'
 import { checkLog } from './check-log.ts'
 import { checkProgress } from './check-progress.ts'
+import { checkQueues } from './check-queues.ts'
 import { checkReads } from './check-reads.ts'
 import { checkTransactions } from './check-transactions.ts'
 import type { HistoryEvent } from './history.ts'
@@ -18,6 +19,7 @@ export function checkHistory(
     ...checkReads(events),
     ...checkTransactions(events),
     ...checkGroups(events),
+    ...checkQueues(events),
     ...checkProgress(events, partitions),
   ]
 }

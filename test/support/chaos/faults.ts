@@ -1,6 +1,7 @@
 // The faults of a chaos run. Each starts at once, returns a description of its target, and is ended
 // by its heal function. Targets only depend on the seeded random numbers.
 
+import { setTimeout as delay } from 'node:timers/promises'
 import type { ClusterNode } from '../conformance/cluster-node.ts'
 import type { SeededRandom } from '../conformance/random.ts'
 import { flipBit } from './bit-flip.ts'
@@ -232,8 +233,9 @@ const otherFaults = {
       return {
         detail: `the clock of node ${id} is off by ${offsetMs / 1_000} s`,
         async heal() {
-          await nothing()
           context.bed.shiftClock(id, 0)
+          // Delays allow for one wrong clock at a time, and nodes remember a few heartbeats.
+          await delay(2_000)
         },
       }
     },

@@ -4,11 +4,13 @@
 
 import { createWriteStream, readFileSync, type WriteStream } from 'node:fs'
 import { finished } from 'node:stream/promises'
+import type { QueueHappening } from './queue-events.ts'
 
 /** A record that was read. Its value contains its producer and number. */
 export type SeenRecord = readonly [offset: number, value: string]
 
 export type HistoryEvent = { readonly atMs: number } & (
+  | QueueHappening
   | {
       /** A producer sends its records `first`, `first + 1`... to this partition. */
       readonly type: 'sent'

@@ -13,6 +13,7 @@ import { type FaultName, faults } from './faults.ts'
 import { readFiles, readLeaders } from './final-copies.ts'
 import { GroupWorkload } from './group-workload.ts'
 import { History } from './history.ts'
+import { QueueWorkload, queueNodeConfigs } from './queue-workload.ts'
 import { TestBed } from './test-bed.ts'
 import { TransactionalWorkload } from './transactional-workload.ts'
 import { Workload } from './workload.ts'
@@ -60,6 +61,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
       // Few enough to be kept busy by the clients.
       'transaction.state.log.num.partitions': '6',
       'offsets.topic.num.partitions': '6',
+      ...queueNodeConfigs,
     },
   })
   try {
@@ -71,9 +73,11 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
       producers: 3,
       seed,
     })
+    // Apache Kafka has no delays and no dead letters.
+    const queues = options.kind === 'samsa' ? await QueueWorkload.start(history, bed, seed) : null
     const groups = groupWorkloads(history, bed, seed)
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)
-    const run = { bed, history, workload, transactions, groups }
+    const run = { bed, history, workload, transactions, queues, groups }
     const done = await doFaults(options, run)
     await finish(options, run)
     const anomalies = checkHistory(history.events, workload.partitions)
@@ -83,6 +87,9 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     const left = eventsOf(history.events, 'left')
     const leftBehind = left.filter(({ isLeftBehind }) => isLeftBehind).length
     log(`${left.length} group members came and went, ${leftBehind} of them did not close`)
+    const jobs = eventsOf(history.events, 'jobRead')
+    const letters = jobs.filter(({ isDeadLetter }) => isDeadLetter).length
+    log(`${jobs.length - letters} jobs reached their queue, ${letters} became dead letters`)
     writeFileSync(join(dir, 'anomalies.json'), JSON.stringify(anomalies, undefined, 2))
     for (const line of anomalyLines(anomalies)) log(`FOUND ${line}`)
     return { anomalies, acked, committed, ...done }
@@ -107,6 +114,7 @@ interface Run {
   readonly history: History
   readonly workload: Workload
   readonly transactions: TransactionalWorkload
+  readonly queues: QueueWorkload | null
   readonly groups: readonly GroupWorkload[]
 }
 
@@ -160,11 +168,12 @@ function inSync(bed: TestBed) {
 
 /** Stops the clients and reads all replicas. */
 async function finish(options: ChaosOptions, run: Run): Promise<void> {
-  const { bed, history, workload, transactions, groups } = run
+  const { bed, history, workload, transactions, queues, groups } = run
   options.log('the end: all replicas must come in sync, and then agree')
   await workload.stop()
   await transactions.stop()
   for (const group of groups) await group.stop()
+  await queues?.stop()
   const partitions = await inSync(bed)
   const named = [...(workload.confluent === undefined ? [] : [workload.confluent]), ...groups]
   for (const { group } of named) {

@@ -1,0 +1,54 @@
+// The part of a history that is about queues. A job is a record with a unique key.
+
+export type Acknowledgement = 'accept' | 'release' | 'reject'
+
+export type QueueHappening =
+  | {
+      /** The job is about to be sent. `dueAtMs` is null for a half message. */
+      readonly type: 'jobSent'
+      readonly job: string
+      readonly dueAtMs: number | null
+    }
+  | {
+      /** The commit of a half message is about to be sent. */
+      readonly type: 'jobCommitting'
+      readonly job: string
+    }
+  | {
+      /** The job, or its commit, is acknowledged, and it will not be cancelled. */
+      readonly type: 'jobPromised'
+      readonly job: string
+    }
+  | {
+      /** A cancel is acknowledged. */
+      readonly type: 'jobCancelled'
+      readonly job: string
+    }
+  | {
+      /** A plain consumer has read the job from the workers' topic, or from the dead letters. */
+      readonly type: 'jobRead'
+      readonly job: string
+      readonly partition: number
+      readonly isDeadLetter: boolean
+    }
+  | {
+      /** A worker has acquired the job and, unless it abandoned it, acknowledged it. */
+      readonly type: 'jobWorked'
+      readonly job: string
+      readonly partition: number
+      readonly deliveryCount: number
+      readonly askedAtMs: number
+      readonly acquiredAtMs: number
+      readonly acknowledgedAtMs: number
+      readonly acknowledgement: Acknowledgement | null
+      /** The broker answered without an error; otherwise the outcome is unknown. */
+      readonly isConfirmed: boolean
+    }
+  | {
+      /** A member of the second share group, which accepts everything, has got the job. */
+      readonly type: 'jobAudited'
+      readonly job: string
+    }
+
+/** share.delivery.count.limit of the workers. */
+export const deliveriesMax = 4

@@ -1,0 +1,123 @@
+// A worker of a share group on one partition, which accepts, releases, rejects and abandons jobs at
+// random. It fetches nothing ahead, so it knows exactly when it asked for a job and when it had it.
+
+import { randomUUID } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import { throwIfError } from '@samsa/kafka-client/errors'
+import { acknowledgeTypes, ShareAcknowledgements } from '@samsa/kafka-client/share-acknowledgements'
+import { acquiredRecords } from '@samsa/kafka-client/share-records'
+import type { SeededRandom } from '../conformance/random.ts'
+import type { KafkaClient } from '../kafka-client.ts'
+import type { ClusterView } from './cluster-view.ts'
+import type { History } from './history.ts'
+import { LeaderLink } from './leader-link.ts'
+import type { Acknowledgement } from './queue-events.ts'
+
+export interface RawWorkerOptions {
+  readonly history: History
+  /** Shared by all workers, so that none asks a leader that another knows to be replaced. */
+  readonly view: ClusterView
+  readonly groupId: string
+  readonly topicId: string
+  readonly partition: number
+  readonly random: SeededRandom
+  readonly signal: AbortSignal
+}
+
+interface Session {
+  readonly memberId: string
+  epoch: number
+}
+
+const version = 2
+const answerMs = 3_000
+const retryMs = 100
+const workMsMax = 400
+const recordsMax = 200
+
+/** Runs until the signal aborts. After any error it drops its connection and its session. */
+export async function work(options: RawWorkerOptions): Promise<void> {
+  const { view, signal } = options
+  const link = new LeaderLink(view, { answerMs })
+  while (!signal.aborted) {
+    const session = { memberId: randomUUID(), epoch: 0 }
+    try {
+      while (!signal.aborted) await workOnce(link, session, options)
+    } catch {
+      await Promise.all([view.refresh(), delay(retryMs)])
+    }
+    await link.close()
+  }
+}
+
+async function workOnce(link: LeaderLink, session: Session, options: RawWorkerOptions) {
+  const { history, topicId, partition, random } = options
+  const askedAtMs = history.nowMs()
+  const { records, gaps } = await link.ask(partition, (client) => acquire(client, session, options))
+  const acquiredAtMs = history.nowMs()
+  const said = new ShareAcknowledgements()
+  const place = { topicId, partition }
+  for (const offset of gaps) said.add(place, offset, acknowledgeTypes.gap)
+  const jobs = records.map(({ key, offset, deliveryCount }) => {
+    const acknowledgement = choose(random, deliveryCount)
+    if (acknowledgement !== null) said.add(place, offset, acknowledgeTypes[acknowledgement])
+    return { job: String(key), partition, deliveryCount, acknowledgement }
+  })
+  await delay(random.below(workMsMax))
+  const times = { askedAtMs, acquiredAtMs, acknowledgedAtMs: history.nowMs() }
+  let isAnswered = false
+  try {
+    await link.ask(partition, (client) => acknowledge(client, session, said, options))
+    isAnswered = true
+  } finally {
+    for (const one of jobs) {
+      const isConfirmed = isAnswered && one.acknowledgement !== null
+      history.add({ type: 'jobWorked', ...one, ...times, isConfirmed })
+    }
+  }
+}
+
+/** A job that has failed is likely to fail again, so that some reach the limit of deliveries. */
+function choose(random: SeededRandom, deliveryCount: number): Acknowledgement | null {
+  const chance = random.next()
+  if (chance < 0.03) return null
+  if (chance < 0.1) return 'reject'
+  return chance < (deliveryCount === 1 ? 0.25 : 0.7) ? 'release' : 'accept'
+}
+
+async function acquire(client: KafkaClient, session: Session, options: RawWorkerOptions) {
+  const { view, groupId, topicId, partition } = options
+  const answer = await client.send('shareFetch', version, {
+    groupId,
+    memberId: session.memberId,
+    shareSessionEpoch: session.epoch++,
+    maxWaitMs: 500,
+    minBytes: 1,
+    maxRecords: recordsMax,
+    batchSize: recordsMax,
+    topics: [{ topicId, partitions: [{ partitionIndex: partition, acknowledgementBatches: [] }] }],
+    forgottenTopicsData: [],
+  })
+  const row = answer.responses[0]?.partitions[0]
+  throwIfError(answer.errorCode || (row?.errorCode ?? 0), 'ShareFetch')
+  const place = { topic: view.topic, topicId, partition, brokerId: -1 }
+  return acquiredRecords(place, row?.records ?? Buffer.alloc(0), row?.acquiredRecords ?? [])
+}
+
+async function acknowledge(
+  client: KafkaClient,
+  session: Session,
+  said: ShareAcknowledgements,
+  { groupId }: RawWorkerOptions,
+): Promise<void> {
+  for (const { topicId, partition: partitionIndex, batches } of said.take()) {
+    const answer = await client.send('shareAcknowledge', version, {
+      groupId,
+      memberId: session.memberId,
+      shareSessionEpoch: session.epoch++,
+      topics: [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches: batches }] }],
+    })
+    const row = answer.responses[0]?.partitions[0]
+    throwIfError(answer.errorCode || (row?.errorCode ?? -1), 'ShareAcknowledge')
+  }
+}
