@@ -14,9 +14,18 @@ export interface BystanderFigures {
 
 /** Runs `work` beside the bystander. */
 export async function besideBystander(
-  { topicId, leaderPorts }: TopicPlace,
+  place: TopicPlace,
   work: () => Promise<unknown>,
 ): Promise<BystanderFigures> {
+  const sorted = await bystanderTimes(place, work)
+  return { bystanderP999Ms: quantile(sorted, 0.999), bystanderLongestMs: sorted.at(-1) ?? 0 }
+}
+
+/** The bystander's waits in milliseconds, sorted. */
+export async function bystanderTimes(
+  { topicId, leaderPorts }: TopicPlace,
+  work: () => Promise<unknown>,
+): Promise<Float64Array> {
   const tookMs: number[] = []
   const failed = Promise.withResolvers<never>()
   const drained = Promise.withResolvers<void>()
@@ -38,6 +47,5 @@ export async function besideBystander(
     clearInterval(timer)
     connection.close()
   }
-  const sorted = Float64Array.from(tookMs).sort()
-  return { bystanderP999Ms: quantile(sorted, 0.999), bystanderLongestMs: sorted.at(-1) ?? 0 }
+  return Float64Array.from(tookMs).sort()
 }

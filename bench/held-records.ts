@@ -1,119 +1,191 @@
-// `npm run bench:held`: what records that wait for their delivery cost a node in memory and on
-// disk, and how long it needs for its start with them.
-// Options: --records N --bytes N (of a value) --port P --data-dir DIR.
+// `npm run bench:held`: what delayed records cost, and how punctual they are.
 
-import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
-import { loadavg } from 'node:os'
+import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { KafkaClient } from '../test/support/kafka-client.ts'
+import { delayHeaders } from '@samsa/proto/record/delay'
+import { TestBed } from '../test/support/chaos/test-bed.ts'
+import { bystanderTimes } from './bystander.ts'
 import { firstAnswer } from './first-answer.ts'
+import { type Arrivals, HeldLoad, laterTopic } from './held-load.ts'
 import { cpuSince, cpuTime, memory } from './process-stats.ts'
+import type { Server } from './processes.ts'
+import { quantile } from './ready-requests.ts'
 import { systems } from './systems.ts'
+import { createTopic } from './topics.ts'
+
+const help = `What delayed records cost, and how punctual they are. Nothing fails by its figures.
+
+Usage: npm run bench:held -- [options]
+
+  --rows NAME,...  by default all:
+    memory         10 million wait: memory, and the time of a restart (12 GB of disk)
+    steady         5,000 fall due each second, in the order in which they were sent
+    shuffled       the same in random order
+    burst          a million fall due within a second, beside another producer
+    cancel         200,000 are cancelled by name
+    faults         a million of 100 bytes on three nodes; the leader's clock is 5 s ahead, and the
+                   leader is killed while they fall due
+  --scale X        share of these numbers of records (default 1)
+  --bytes N        size of a value (default 1024)
+  --port P         first of the ports used (default 12000)
+  --data-dir DIR   where the node keeps its data (default bench/data)`
 
 const { values: options } = parseArgs({
   options: {
-    records: { type: 'string', default: '1000000' },
-    bytes: { type: 'string', default: '100' },
+    rows: { type: 'string', default: 'memory,steady,shuffled,burst,cancel,faults' },
+    scale: { type: 'string', default: '1' },
+    bytes: { type: 'string', default: '1024' },
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
+    help: { type: 'boolean', default: false },
   },
 })
-const recordCount = Number(options.records)
-const value = Buffer.alloc(Number(options.bytes), 'x')
 const port = Number(options.port)
-const dir = join(options['data-dir'], 'held-records')
-const topic = 'later'
-const batchRecords = 1_000
+const paths = { port, dir: join(options['data-dir'], 'held-records'), nodeFlags: [] }
+const { deliverAt, delayMs, id, cancel } = delayHeaders
 const hourMs = 3_600_000
-const deadlineMs = 600_000
 
-const system = systems.samsa
-const paths = { port, dir, nodeFlags: [] }
+function sized(records: number, bytes = Number(options.bytes)) {
+  return { records: Math.ceil(records * Number(options.scale)), bytes }
+}
 
-async function main(): Promise<void> {
-  rmSync(dir, { recursive: true, force: true })
-  mkdirSync(dir, { recursive: true })
-  await system.prepare(paths)
-  let [server] = system.start(paths)
+/** A time by which so many records are sent and indexed. */
+function afterSending(records: number): number {
+  return Date.now() + 3_000 + records / 40
+}
+
+function until(wallMs: number): Promise<void> {
+  if (Date.now() > wallMs) console.log('  the machine is too slow: records were due when sent')
+  return delay(Math.max(0, wallMs - Date.now()))
+}
+
+async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now()
+  await work()
+  return (performance.now() - startMs) / 1000
+}
+
+interface Node {
+  server: Server
+  readonly load: HeldLoad
+}
+
+async function onNode(measure: (node: Node) => Promise<void>): Promise<void> {
+  rmSync(paths.dir, { recursive: true, force: true })
+  mkdirSync(paths.dir, { recursive: true })
+  await systems.samsa.prepare(paths)
+  const node = { server: systems.samsa.start(paths)[0], load: new HeldLoad(`127.0.0.1:${port}`) }
   try {
-    await firstAnswer(port, server.assertRuns)
-    let client = await KafkaClient.connect({ port })
-    await makeTopics(client)
-    await send(client, 1)
-    await untilHeld(client, 1)
-    const before = { cpu: cpuTime(server.pid), memory: memory(server.pid).residentMb }
-    await send(client, recordCount)
-    await untilHeld(client, recordCount + 1)
-    const { userSeconds, systemSeconds } = cpuSince(server.pid, before.cpu)
-    const held = memory(server.pid).residentMb
-    console.log(`${recordCount} records held, load average ${loadavg()[0]?.toFixed(1)}`)
-    console.log(`memory: ${before.memory.toFixed(0)} MB before, ${held.toFixed(0)} MB with them`)
-    console.log(`index: ${(indexBytes() / 2 ** 20).toFixed(0)} MB on disk`)
-    console.log(`${(userSeconds + systemSeconds).toFixed(1)} CPU-s to take them in`)
-    await client.close()
-    await server.stop()
-    const startMs = performance.now()
-    server = system.start(paths)[0]
-    await firstAnswer(port, server.assertRuns)
-    client = await KafkaClient.connect({ port })
-    await untilHeld(client, recordCount + 1)
-    console.log(`start: ${((performance.now() - startMs) / 1000).toFixed(1)} s until it knows them`)
-    console.log(`memory after the start: ${memory(server.pid).residentMb.toFixed(0)} MB`)
-    await client.close()
+    await firstAnswer(port, node.server.assertRuns)
+    await node.load.createTopics()
+    await measure(node)
   } finally {
-    await server.stop()
-    rmSync(dir, { recursive: true, force: true })
+    node.load.close()
+    await node.server.stop()
+    rmSync(paths.dir, { recursive: true, force: true })
   }
 }
 
-async function makeTopics(client: KafkaClient): Promise<void> {
-  const sizes = { numPartitions: 1, replicationFactor: 1, assignments: [] }
-  const configs = [{ name: 'delivery.target', value: 'target' }]
-  for (const asked of [
-    { name: 'target', ...sizes, configs: [] },
-    { name: topic, ...sizes, configs },
-  ]) {
-    const { topics } = await client.send('createTopics', 7, { topics: [asked], timeoutMs: 10_000 })
-    if (topics[0]?.errorCode !== 0) throw new Error(`${asked.name}: ${topics[0]?.errorMessage}`)
-  }
-}
-
-/** Due within a day, an hour from now at the earliest. */
-async function send(client: KafkaClient, count: number): Promise<void> {
-  const nowMs = Date.now()
-  for (let sent = 0; sent < count; sent += batchRecords) {
-    const records = Array.from({ length: Math.min(batchRecords, count - sent) }, () => {
-      const delayMs = Math.floor(hourMs + Math.random() * 23 * hourMs)
-      const headers = [{ key: 'x-delay-ms', value: Buffer.from(String(delayMs)) }]
-      return { key: null, value, headers, timestampMs: nowMs }
+async function measureMemory(node: Node): Promise<void> {
+  const { load } = node
+  const resident = () => memory(node.server.pid).residentMb.toFixed(0)
+  let held = 0
+  for (const size of [{ records: 1, bytes: 1 }, sized(10_000_000)]) {
+    await load.send(size, () => ({ [delayMs]: hourMs + Math.random() * 23 * hourMs }))
+    held += size.records
+    await load.untilHeld(held)
+    console.log(`  ${held} held: ${resident()} MB right after sending`)
+    await node.server.stop()
+    const seconds = await secondsOf(async () => {
+      node.server = systems.samsa.start(paths)[0]
+      await firstAnswer(port, node.server.assertRuns)
+      await load.untilHeld(held)
     })
-    const { responses } = await client.send('produce', 9, {
-      acks: -1,
-      timeoutMs: 30_000,
-      topicData: [{ name: topic, partitionData: [{ index: 0, records: encodeBatch(records) }] }],
-    })
-    const errorCode = responses[0]?.partitionResponses[0]?.errorCode
-    if (errorCode !== 0) throw new Error(`a produce request was answered with ${errorCode}`)
+    console.log(`  ${held} held: a start takes ${seconds.toFixed(2)} s, then ${resident()} MB`)
   }
 }
 
-async function untilHeld(client: KafkaClient, count: number): Promise<void> {
-  const asked = { topics: [{ name: topic, partitionIndexes: [0] }] }
-  for (const endMs = performance.now() + deadlineMs; performance.now() < endMs; await delay(20)) {
-    const samsaHeld = { name: null, recordsMax: 1 }
-    const { topics } = await client.send('describeProducers', 0, { ...asked, samsaHeld })
-    if (topics[0]?.partitions[0]?.samsaHeld?.count === count) return
+async function measureSteady({ load, server }: Node, isShuffled: boolean): Promise<void> {
+  const size = sized(100_000)
+  const fromMs = afterSending(size.records)
+  await load.send(size, (number) => ({
+    [deliverAt]: fromMs + (isShuffled ? Math.random() * size.records : number) / 5,
+  }))
+  const before = cpuTime(server.pid)
+  const [arrivals] = await Promise.all([load.receive(size.records), until(fromMs)])
+  report(arrivals)
+  const { userSeconds, systemSeconds } = cpuSince(server.pid, before)
+  console.log(`  ${(((userSeconds + systemSeconds) / size.records) * 1e6).toFixed(0)} CPU-µs each`)
+}
+
+async function measureBurst({ load }: Node): Promise<void> {
+  const size = sized(1_000_000)
+  const other = await createTopic(port, 'other', { partitions: 1, replicas: 1 })
+  const quietMs = 10_000
+  const fromMs = afterSending(size.records) + quietMs
+  await load.send(size, (number) => ({ [deliverAt]: fromMs + (1_000 * number) / size.records }))
+  await until(fromMs - quietMs)
+  const alone = await bystanderTimes(other, () => until(fromMs))
+  const beside = await bystanderTimes(other, () => load.untilHeld(0))
+  const p99 = (times: Float64Array) => quantile(times, 0.99).toFixed(2)
+  console.log(`  ${size.records} delivered in ${((Date.now() - fromMs) / 1000).toFixed(1)} s`)
+  console.log(`  another producer's p99: ${p99(alone)} ms before, ${p99(beside)} ms meanwhile`)
+}
+
+async function measureCancels({ load }: Node): Promise<void> {
+  const size = sized(200_000)
+  await load.send(size, (number) => ({ [delayMs]: hourMs, [id]: number }))
+  await load.untilHeld(size.records)
+  const seconds = await secondsOf(async () => {
+    await load.send({ ...size, bytes: 0 }, (number) => ({ [cancel]: 1, [id]: number }))
+    await load.untilHeld(0)
+  })
+  console.log(`  ${(size.records / seconds).toFixed(0)} cancels a second`)
+}
+
+async function measureFaults(): Promise<void> {
+  const size = sized(1_000_000, 100)
+  const spanMs = size.records / 25
+  const bed = await TestBed.start({ nodes: 3 })
+  const load = new HeldLoad(bed.cluster.bootstrap)
+  try {
+    await load.createTopics()
+    const [partition] = await bed.admin.partitions(laterTopic)
+    const leader = bed.cluster.node(partition?.leader ?? -1)
+    bed.shiftClock(leader.id, 5_000)
+    const fromMs = afterSending(size.records)
+    await load.send(size, (number) => ({ [deliverAt]: fromMs + (spanMs * number) / size.records }))
+    const killed = until(fromMs + spanMs / 2).then(() => leader.kill9())
+    const [arrivals] = await Promise.all([load.receive(size.records), killed])
+    report(arrivals)
+  } finally {
+    load.close()
+    await bed.close()
   }
-  throw new Error(`the node does not hold ${count} records`)
 }
 
-function indexBytes(): number {
-  const files = readdirSync(dir, { recursive: true, encoding: 'utf8' })
-  const ofIndex = files.filter((file) => file.includes('held.index'))
-  return ofIndex.reduce((sum, file) => sum + statSync(join(dir, file)).size, 0)
+function report({ lateMs, lost, twice }: Arrivals): void {
+  const early = lateMs.filter((ms) => ms < 0).length
+  const [p50, p99] = [quantile(lateMs, 0.5), quantile(lateMs, 0.99)]
+  console.log(`  ${lateMs.length} arrived: ${early} early, ${lost} lost, ${twice} twice`)
+  console.log(`  late by p50 ${p50} ms, p99 ${p99} ms, at most ${lateMs.at(-1)} ms`)
 }
 
-await main()
+const rows: Record<string, () => Promise<void>> = {
+  memory: () => onNode(measureMemory),
+  steady: () => onNode((node) => measureSteady(node, false)),
+  shuffled: () => onNode((node) => measureSteady(node, true)),
+  burst: () => onNode(measureBurst),
+  cancel: () => onNode(measureCancels),
+  faults: measureFaults,
+}
+
+if (options.help) console.log(help)
+for (const name of options.help ? [] : options.rows.split(',')) {
+  const measure = rows[name]
+  if (measure === undefined) throw new Error(`there is no row '${name}': --help lists them`)
+  console.log(name)
+  await measure()
+}
