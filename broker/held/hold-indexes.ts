@@ -135,8 +135,8 @@ export class HoldIndexes {
   #take(request: IndexRequest & { type: 'take' }): Buffer | null {
     const { path, part, batches, isFirst, isLast } = request
     const key = `${path}/${part.topicId}/${part.partition}`
-    const known = isFirst ? undefined : this.#outgoing.get(key)
-    const outgoing = known ?? new Outgoing(part, request)
+    const outgoing = isFirst ? new Outgoing(part, request) : this.#outgoing.get(key)
+    if (outgoing === undefined) throw new Error('the batch was begun by a thread that has ended')
     if (batches !== null) outgoing.take(bufferOf(batches))
     if (isLast) this.#outgoing.delete(key)
     else this.#outgoing.set(key, outgoing)

@@ -2,7 +2,7 @@
 // decides. Ends with the leadership; what is under way then is sent again by the next one.
 
 import type { TopicImage } from '@samsa/controller/image'
-import type { Clock, Timers } from '../clock.ts'
+import type { Timers } from '../clock.ts'
 import { BrokerError } from '../errors.ts'
 import type { LogRead, PartitionLog } from '../log/partition-log.ts'
 import { appendTo } from '../partition-io/append.ts'
@@ -21,9 +21,8 @@ export interface HoldLeaderOptions {
   /** The topics that records go to, and questions; without those that do not exist. */
   readonly destinations: () => readonly Destination[]
   readonly nextProducerId: () => Promise<number>
-  /** What has been reached by all clocks that a due time may have been set by. */
+  /** The time that all clocks have reached. The node's own clock alone is never used. */
   readonly reachedMs: () => number
-  readonly clock: Clock
   readonly timers: Timers
   readonly onFault: (error: unknown) => void
   /** The target refuses a record, which is offered again later. */
@@ -43,6 +42,8 @@ type Constraints = Pick<DeliveryEffect & { type: 'plan' }, 'busy' | 'limits'>
 
 /** After a fault of the index, the log or the controller. */
 const retryMs = 500
+/** A clock that was behind may be corrected meanwhile. */
+const sleepMsMax = 10_000
 const never = Number.POSITIVE_INFINITY
 /** It ends with the leadership. */
 const noTimeoutMs = 2 ** 31
@@ -125,11 +126,11 @@ export class HoldLeader {
 
   #sleep(ms: number): void {
     this.#timer?.cancel()
-    this.#timer = this.#options.timers.schedule(ms, () => this.wake())
+    this.#timer = this.#options.timers.schedule(Math.min(ms, sleepMsMax), () => this.wake())
   }
 
   async #plan(given: Constraints): Promise<void> {
-    const { reachedMs, clock } = this.#options
+    const { reachedMs } = this.#options
     const plan = await this.#untilDone(async () => {
       // First of all the cancels that came before now.
       const nowMs = reachedMs()
@@ -139,7 +140,7 @@ export class HoldLeader {
     const { nowMs, parts, nextDueMs } = plan
     const nextDueInMs = nextDueMs === never ? null : Math.max(nextDueMs - nowMs, 1)
     this.#turn++
-    this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs }, clock.nowMs()) ?? [])
+    this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs }, reachedMs()) ?? [])
   }
 
   /** The metadata wakes this leader when there are more destinations. */
@@ -183,7 +184,7 @@ export class HoldLeader {
   /** Null if that is not known, because the leadership is over. */
   async #committed(parts: readonly Part[]): Promise<boolean | null> {
     const { leading } = this
-    const batch = journalBatch(parts, this.#options.clock.nowMs())
+    const batch = journalBatch(parts, this.#options.reachedMs())
     let lastOffset: number
     try {
       const append = appendTo(leading, { batch, origin: 'coordinator', acks: 'all' })
@@ -203,7 +204,7 @@ export class HoldLeader {
   }
 
   async #send(part: SentPart): Promise<void> {
-    const { targets, clock, onRefused } = this.#options
+    const { targets, reachedMs, onRefused } = this.#options
     const { topicId, partition, afterOffset } = part
     const made = await this.#untilDone(async () => ({ records: await this.#batchOf(part) }))
     if (made === null) return
@@ -220,7 +221,7 @@ export class HoldLeader {
               this.#end.signal,
               refused,
             )
-      this.#carryOut(this.#deliveries?.sent(part, result, clock.nowMs()) ?? [])
+      this.#carryOut(this.#deliveries?.sent(part, result, reachedMs()) ?? [])
     } catch (error) {
       if (!this.#isOver) throw error
     }
@@ -228,10 +229,10 @@ export class HoldLeader {
 
   /** Null if the users of the log have deleted all of it. */
   async #batchOf(part: SentPart): Promise<Buffer | null> {
-    const { feed, clock } = this.#options
+    const { feed, reachedMs } = this.#options
     const { log } = this.leading
     const { index } = this.leading
-    const take = { type: 'take', path: feed.path, part, index, nowMs: clock.nowMs() } as const
+    const take = { type: 'take', path: feed.path, part, index, nowMs: reachedMs() } as const
     let offsets = part.offsets.toSorted((a, b) => a - b)
     const goTo = (start: number) => {
       offsets = offsets.slice(offsets.findLastIndex((offset) => offset < start) + 1)

@@ -1,7 +1,6 @@
 // One replica of a hold log: the partition of a topic with delivery.target. Keeps its index up to
 // date in any role, and has it delivered while this node leads. Owns both.
 
-import type { Clock, Timers } from '../clock.ts'
 import type { AdvanceListener, Partition } from '../replica/partition.ts'
 import type { QuestionTimes } from './hold-index.ts'
 import type { ListQuery } from './hold-indexes.ts'
@@ -18,8 +17,6 @@ export interface HoldReplicaOptions
   readonly questions: () => QuestionTimes
   /** Once the replica that was here before has ended. */
   readonly closed: Promise<void>
-  readonly clock: Clock
-  readonly timers: Timers
   readonly onFault: (partition: Partition, error: unknown) => void
   readonly onRefused: (partition: Partition, error: string) => void
 }

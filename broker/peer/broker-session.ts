@@ -266,7 +266,8 @@ export class BrokerSession {
     this.#unanswered.set(id, this.#options.clock.monotonicMs())
     const appliedOffset = this.#options.follower.image().offset
     const wantsShutdown = this.#wantsShutdown
-    this.#stream.write({ heartbeat: { id, appliedOffset, wantsShutdown } })
+    const nowMs = Math.floor(this.#options.clock.nowMs())
+    this.#stream.write({ heartbeat: { id, appliedOffset, wantsShutdown, nowMs } })
   }
 
   #take(answer: BrokerAnswer): void {
@@ -323,7 +324,7 @@ export class BrokerSession {
     this.#changed()
   }
 
-  /** An earlier version does not tell it. */
+  /** 0 comes from an earlier version, or from a controller that knows no other node's clock yet. */
   #learnTime(wallMs: number, askedAtMs: number): void {
     const { time, clock } = this.#options
     if (wallMs !== 0) time.learn({ wallMs, askedAtMs, answeredAtMs: clock.monotonicMs() })

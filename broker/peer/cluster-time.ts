@@ -1,6 +1,6 @@
-// What time it is for delays, which a wrong clock of one node must not shorten: the active
-// controller's clock counts beside the own one. Each answer of the controller tells between which
-// limits its clock is. Pure.
+// What time it is for delays, which a wrong clock of one node must not shorten: the time that the
+// active controller tells (controller/sessions/node-clocks.ts) counts beside the own clock. Each
+// answer gives a lower and an upper bound of it. Pure.
 
 import type { Clock } from '../clock.ts'
 

@@ -32,7 +32,6 @@ export function holdRecords(
   })
   const thread = new HeldThread(timers)
   const held = new HeldTopics({
-    clock,
     timers,
     image,
     replicas,

@@ -23,6 +23,7 @@ import type {
   SessionInput,
   SessionOptions,
 } from '../sessions/events.ts'
+import { NodeClocks } from '../sessions/node-clocks.ts'
 import { type SessionCounts, SessionTracker } from '../sessions/session-tracker.ts'
 import { refusalOf } from './refusal.ts'
 
@@ -74,6 +75,7 @@ export class BrokerSessions {
   #awaitedAtStart = new Set<BrokerId>()
   /** This controller's epoch while it is active; otherwise null. */
   #activeEpoch: number | null = null
+  #clocks: NodeClocks | null = null
   #stopTicks = () => {}
   #ticksAtRest = false
   readonly #unsubscribe: () => void
@@ -101,6 +103,7 @@ export class BrokerSessions {
 
   #activate(epoch: number, led: Predecessor | undefined): void {
     this.#activeEpoch = epoch
+    this.#clocks = new NodeClocks(this.#options.nodeId, this.#options.clock.nowMs())
     this.#options.events.info({ epoch, predecessor: led }, 'this controller is the active one')
     const predecessor = led === undefined ? null : { brokerId: led.nodeId, silentMs: led.silentMs }
     const image = this.#options.controller.image()
@@ -197,6 +200,7 @@ export class BrokerSessions {
     const { brokerId, epoch } = session
     const { appliedOffset, wantsShutdown } = heartbeat
     this.#fencing.delete(brokerId)
+    this.#clocks?.report(brokerId, heartbeat.nowMs, this.#options.clock.nowMs())
     this.#step({ type: 'heartbeat', brokerId, epoch, appliedOffset, wantsShutdown })
     this.#answer(open, heartbeat.id)
   }
@@ -229,7 +233,9 @@ export class BrokerSessions {
       session.lastAnswer = state
       const { controller, clock } = this.#options
       const committedOffset = controller.image().offset
-      const answer = { ...state, heartbeatId, committedOffset, nowMs: clock.wallMs() }
+      const now = { monotonicMs: clock.nowMs(), wallMs: clock.wallMs() }
+      const nowMs = this.#clocks?.referenceMs(session.brokerId, now) ?? 0
+      const answer = { ...state, heartbeatId, committedOffset, nowMs }
       return session.stream.send({ state: answer })
     }
     this.#open.delete(session.brokerId)

@@ -92,13 +92,14 @@ export function dueMs({ delayMs, deliverAtMs }: Delay, appendedMs: number): numb
 }
 
 /**
- * Whether a record with these headers is not to be read where it was written. One that may replace
- * another is not, though it is due at once: it takes its turn among those that wait.
+ * Whether a record with these headers is not to be read where it was written. That includes some
+ * that seem due at once: one that may replace another, and one with a time, because the clock of
+ * the append may be ahead.
  */
 export function isHeldBack(delay: Delay, appendedMs: number): boolean {
-  const { isCancel, half, id, isDelivered } = delay
+  const { isCancel, half, id, deliverAtMs, isDelivered } = delay
   if (isCancel || half !== null || dueMs(delay, appendedMs) > appendedMs) return true
-  return id !== null && !isDelivered
+  return (id !== null || deliverAtMs !== null) && !isDelivered
 }
 
 function msOf(key: string, value: Buffer | null): number {

@@ -134,11 +134,13 @@ export type Heartbeat = {
   id: number
   appliedOffset: number
   wantsShutdown: boolean
+  nowMs: number
 }
 export interface HeartbeatInit {
   readonly id?: number | null
   readonly appliedOffset?: number | null
   readonly wantsShutdown?: boolean | null
+  readonly nowMs?: number | null
 }
 export const Heartbeat: Codec<HeartbeatInit, Heartbeat>
 

@@ -1092,6 +1092,7 @@ const samsa = $root.samsa = (() => {
             Heartbeat.prototype.id = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             Heartbeat.prototype.appliedOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             Heartbeat.prototype.wantsShutdown = false;
+            Heartbeat.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Heartbeat.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1106,6 +1107,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(16).sint64(message.appliedOffset);
                 if (message.wantsShutdown != null && $Object.hasOwnProperty.call(message, "wantsShutdown") && message.wantsShutdown !== false)
                     writer.uint32(24).bool(message.wantsShutdown);
+                if (message.nowMs != null && $Object.hasOwnProperty.call(message, "nowMs") && (typeof message.nowMs === "object" ? message.nowMs.low || message.nowMs.high : message.nowMs !== 0))
+                    writer.uint32(32).int64(message.nowMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1164,6 +1167,15 @@ const samsa = $root.samsa = (() => {
                                 message.wantsShutdown = value;
                             else
                                 delete message.wantsShutdown;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.nowMs = value;
+                            else
+                                delete message.nowMs;
                             continue;
                         }
                     }

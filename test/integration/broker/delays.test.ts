@@ -231,7 +231,9 @@ describe('a topic with queue.enable', () => {
     ])
     await produce(topic, [record('second', { 'x-deliver-at': dueMs + 1 })])
     await produce(topic, [record('', { 'x-delay-cancel': '', 'x-delay-id': 'a' })])
-    expect(await values(topic)).toEqual(['now', 'past'])
+    // A time that seems to have passed waits for the cluster's clock, too.
+    await vi.waitFor(async () => expect(await values(topic)).toContain('past'), until)
+    expect((await read(topic))[1]?.headers).toHaveProperty('x-created-at')
     const env = { SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${node.port}` }
     await produce(topic, [record('', { 'x-delay-ms': 3_600_000, 'x-delay-id': 'shown' })])
     const { stdout } = await runSamsa(['topic', 'held', topic, '--name', 'shown', '--json'], {

@@ -117,7 +117,6 @@ export class HoldNode {
     }
     const trustsItself = mistake === 'trusts its own clock'
     return new HoldReplica({
-      clock,
       timers,
       partition: this.#replica.partition,
       indexes: this.#slow(this.#indexes),

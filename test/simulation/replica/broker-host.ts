@@ -242,7 +242,7 @@ export class BrokerRun {
       const { offset: appliedOffset } = this.image
       const wantsShutdown = this.#wantsShutdown
       if (this.#brokerEpoch >= 0) {
-        this.#session?.send({ heartbeat: { id: 1, appliedOffset, wantsShutdown } })
+        this.#session?.send({ heartbeat: { id: 1, appliedOffset, wantsShutdown, nowMs: 0 } })
       }
       this.#beat()
     })

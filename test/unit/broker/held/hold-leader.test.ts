@@ -56,7 +56,6 @@ function lead(indexes: HoldIndexes) {
     destinations: () => [],
     nextProducerId: async () => 2,
     reachedMs: () => 0,
-    clock: { nowMs: () => 0, monotonicMs: () => 0 },
     timers: { schedule: () => ({ cancel: () => undefined }) },
     onFault: (error: unknown) => expect.fail(String(error)),
     onRefused: (error: string) => expect.fail(error),
@@ -80,4 +79,10 @@ it('delivers all of a part that the leadership before was still reading', async 
   await next.finishRead(1_000)
   await vi.waitFor(() => expect(next.delivered).toEqual(['0', '1000']))
   next.leader.end()
+})
+
+it('refuses to finish a batch whose first records were lost with a thread', () => {
+  const take = { type: 'take', path: 'held.index', part: underWay, index: 0, nowMs: 0 } as const
+  const rest = { ...take, batches: batchAt(1_000), isFirst: false, isLast: true }
+  expect(() => new HoldIndexes('boot').answer(rest)).toThrow('a thread that has ended')
 })

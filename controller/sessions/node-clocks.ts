@@ -1,0 +1,51 @@
+// The wall clocks of the brokers, as their heartbeats report them to the active controller. Brokers
+// check their own clock against the time chosen here before they deliver a delayed record, so one
+// wrong clock must not confirm itself, not even that of the controller's node. Pure.
+
+import type { BrokerId } from '../image.ts'
+
+/** The controller's clocks. */
+export interface Now {
+  readonly monotonicMs: number
+  readonly wallMs: number
+}
+
+/** A silent broker's clock counts for so long, and a new controller waits so long for one. */
+const rememberedMs = 10_000
+
+export class NodeClocks {
+  readonly #nodeId: BrokerId
+  readonly #activeSinceMs: number
+  readonly #reports = new Map<BrokerId, { readonly wallMs: number; readonly atMs: number }>()
+
+  constructor(nodeId: BrokerId, activeSinceMs: number) {
+    this.#nodeId = nodeId
+    this.#activeSinceMs = activeSinceMs
+  }
+
+  /** Brokers of earlier versions report 0. */
+  report(brokerId: BrokerId, wallMs: number, atMs: number): void {
+    if (brokerId === this.#nodeId || wallMs === 0) return
+    this.#reports.set(brokerId, { wallMs, atMs })
+  }
+
+  /**
+   * The median of three or more clocks, otherwise that of another node than the broker's; 0 while
+   * none is known. Reported clocks appear behind by the time that a heartbeat travels.
+   */
+  referenceMs(brokerId: BrokerId, now: Now): number {
+    const others: number[] = []
+    for (const [id, { wallMs, atMs }] of this.#reports) {
+      const ageMs = now.monotonicMs - atMs
+      if (ageMs > rememberedMs) this.#reports.delete(id)
+      else others.push(Math.floor(wallMs + ageMs))
+    }
+    if (others.length >= 2) {
+      const all = [now.wallMs, ...others].sort((a, b) => a - b)
+      return all[Math.floor(all.length / 2)] ?? now.wallMs
+    }
+    if (brokerId !== this.#nodeId) return now.wallMs
+    const isAlone = now.monotonicMs - this.#activeSinceMs > rememberedMs
+    return others[0] ?? (isAlone ? now.wallMs : 0)
+  }
+}

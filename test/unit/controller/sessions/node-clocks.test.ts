@@ -1,0 +1,35 @@
+// The time that the active controller, node 1, tells the brokers.
+
+import { NodeClocks } from '@samsa/controller/sessions/node-clocks'
+import { expect, it } from 'vitest'
+
+const trueMs = 1_700_000_000_000
+
+/** What each node is told 100 ms after all have reported, less the true time. */
+function errorsOf(offsetsMs: number[]): number[] {
+  const clocks = new NodeClocks(1, 0)
+  const at = (ms: number) => ({ monotonicMs: ms, wallMs: trueMs + (offsetsMs[0] ?? 0) + ms })
+  for (const [index, ms] of offsetsMs.entries()) clocks.report(index + 1, trueMs + ms, 0)
+  return offsetsMs.map((_, index) => clocks.referenceMs(index + 1, at(100)) - trueMs - 100)
+}
+
+it.each([3, 4, 5])('outvotes one wrong clock of %i, also its own', (count) => {
+  const right = new Array<number>(count).fill(0)
+  for (const wrong of right.keys()) {
+    for (const ms of [-5_000, 5_000]) expect(errorsOf(right.with(wrong, ms))).toEqual(right)
+  }
+})
+
+it("tells each of two nodes the other's time", () => {
+  expect(errorsOf([5_000, 0])).toEqual([0, 5_000])
+})
+
+it('tells its own broker its own time only when no other has reported for long', () => {
+  const clocks = new NodeClocks(1, 0)
+  const at = (monotonicMs: number) => ({ monotonicMs, wallMs: trueMs })
+  clocks.report(3, 0, 0)
+  expect(clocks.referenceMs(1, at(100))).toBe(0)
+  clocks.report(2, 500, 100)
+  expect(clocks.referenceMs(1, at(200))).toBe(600)
+  expect(clocks.referenceMs(1, at(20_000))).toBe(trueMs)
+})
