@@ -4,7 +4,7 @@ import type { Timers } from '../clock.ts'
 import type { IndexAnswer, IndexRequest } from '../held/hold-indexes.ts'
 import { OnDemandThread } from '../on-demand-thread.ts'
 import { threadEntry } from '../thread-entry.ts'
-import type { FromHeldThread } from './messages.ts'
+import { bytesOf, type FromHeldThread, movable } from './messages.ts'
 
 const entry = threadEntry(import.meta.url, 'held-thread')
 
@@ -15,7 +15,8 @@ export class HeldThread {
     // SQLite's types are not final yet, which Node says once a process.
     const execArgv = ['--disable-warning=ExperimentalWarning']
     const idleMsMax = Number.POSITIVE_INFINITY
-    this.#thread = new OnDemandThread({ entry, name: 'held', timers, execArgv, idleMsMax })
+    const moved = (request: IndexRequest) => movable(bytesOf(request))
+    this.#thread = new OnDemandThread({ entry, name: 'held', timers, execArgv, idleMsMax, moved })
   }
 
   /** Rejects if the index cannot do it, or the thread has ended: open the index again then. */

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { parentPort } from 'node:worker_threads'
 import { HoldIndexes, type IndexRequest } from '../held/hold-indexes.ts'
-import type { FromHeldThread } from './messages.ts'
+import { type FromHeldThread, movable } from './messages.ts'
 
 /** Elsewhere than on Linux no index outlives a process that was killed. */
 function bootId(): string {
@@ -25,4 +25,8 @@ function answered(request: IndexRequest): FromHeldThread {
   }
 }
 
-parentPort?.on('message', (request: IndexRequest) => parentPort?.postMessage(answered(request)))
+parentPort?.on('message', (request: IndexRequest) => {
+  const reply = answered(request)
+  const made = reply.type === 'answer' && reply.answer instanceof Uint8Array ? [reply.answer] : []
+  parentPort?.postMessage(reply, movable(made))
+})

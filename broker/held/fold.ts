@@ -21,6 +21,7 @@ import { RecordError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import type { HeldEntry, HoldIndex, QuestionTimes } from './hold-index.ts'
 import { journalParts } from './journal.ts'
+import { type Location, locator } from './locations.ts'
 
 export interface FoldOptions {
   /** The topic delivers to itself: only what it holds back counts. */
@@ -64,11 +65,13 @@ function foldRecords(index: HoldIndex, batches: Buffer, at: number, options: Fol
   const producer = isTransactional(batches, at) ? producerId(batches, at) : null
   const appendedMs = Number(maxTimestamp(batches, at))
   const firstOffset = baseOffset(batches, at)
+  const locate = locator(batches, at)
+  const { firstMs } = options.questions
   for (const cursor of readable(batches, at)) {
     const delay = cursor.headerCount === 0 ? null : knownDelay(cursor)
     if (options.isOwn && (delay === null || !isHeldBack(delay, appendedMs))) continue
     const offset = firstOffset + cursor.offsetDelta
-    const entry = entryOf(cursor, delay, { offset, appendedMs, ...options.questions })
+    const entry = entryOf(cursor, delay, { offset, appendedMs, firstMs, location: locate(cursor) })
     if (producer === null) index.add(entry)
     else index.addOpen(producer, entry)
   }
@@ -88,16 +91,18 @@ interface Place {
   readonly offset: number
   readonly appendedMs: number
   readonly firstMs: number
+  readonly location: Location | null
 }
 
 function entryOf(
   cursor: RecordCursor,
   delay: Delay | null,
-  { offset, appendedMs, firstMs }: Place,
+  { offset, appendedMs, firstMs, location }: Place,
 ): HeldEntry {
   const key = cursor.key()
   const facts = {
     offset,
+    location,
     sizeBytes: cursor.recordEnd - cursor.recordStart,
     keyHash: key === null ? null : murmur2(key) & 0x7fff_ffff,
   }

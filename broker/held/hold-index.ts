@@ -3,6 +3,7 @@
 // new. Owns the table; what its changes mean is fold.ts. Runs in the thread of held-thread/.
 
 import { DatabaseSync, type StatementSync } from 'node:sqlite'
+import type { Location } from './locations.ts'
 
 export interface HeldRecord {
   readonly offset: number
@@ -17,10 +18,14 @@ export interface ListedRecord extends HeldRecord {
   readonly isUndecided: boolean
 }
 
-export interface HeldEntry extends HeldRecord {
+export interface DueRecord extends HeldRecord {
   readonly sizeBytes: number
   /** murmur2 of the key without its sign; null without a key. */
   readonly keyHash: number | null
+}
+
+export interface HeldEntry extends DueRecord {
+  readonly location: Location | null
   /** A digest of x-delay-id, or of the id of a half message. */
   readonly name: Buffer | null
   /** A cancel, commit or rollback concerns what has the same name, and is never delivered. */
@@ -61,7 +66,13 @@ export interface DueQuery {
   /** Partitions of the target that take nothing at the moment. */
   readonly busy: readonly number[]
   readonly limit: number
+  /** No record follows the one that exceeds it. */
+  readonly bytesMax?: number
 }
+
+const locationColumns = 'batch integer, start integer, stop integer, checksum integer'
+/** One statement for many records costs a fraction of one for each. */
+const amongOffsets = 'offset in (select value from json_each(?))'
 
 // `due` is below 0 while a record is on its way: -1 less its due time. `asked` is for half
 // messages: how often their producers were asked; -1 for one that was committed while a question
@@ -69,14 +80,14 @@ export interface DueQuery {
 const schema = `
   create table if not exists held (
     offset integer primary key, due integer not null, size integer not null,
-    key_hash integer, name blob, asked integer
+    key_hash integer, name blob, asked integer, ${locationColumns}
   ) strict;
   create index if not exists held_due on held (due) where asked is null;
   create index if not exists held_asked on held (due) where asked is not null;
   create index if not exists held_name on held (name) where name is not null;
   create table if not exists open (
     producer integer not null, offset integer not null, due integer not null,
-    size integer not null, key_hash integer, name blob, kind text not null,
+    size integer not null, key_hash integer, name blob, kind text not null, ${locationColumns},
     primary key (producer, offset)
   ) strict, without rowid;
   create table if not exists part (
@@ -91,7 +102,7 @@ const schema = `
 `
 
 /** The file's format; another one is made anew. */
-const formatVersion = 1
+const formatVersion = 2
 /** Beyond all times that SQLite compares: nobody asks again. */
 const neverMs = Number.MAX_SAFE_INTEGER
 /** The rest is the system's to keep. */
@@ -103,6 +114,8 @@ const never = Number.POSITIVE_INFINITY
 
 type Value = number | string | Uint8Array | null
 type Row = Record<string, Value>
+type DueRow = [offset: number, due: number, size: number, keyHash: number | null]
+type LocationRow = [offset: number, batch: number, start: number, stop: number, checksum: number]
 
 export class HoldIndex {
   readonly #db: DatabaseSync
@@ -209,7 +222,7 @@ export class HoldIndex {
   }
 
   /** Replaces, cancels or decides on what has the same name, unless that is on its way. */
-  add({ offset, dueMs, sizeBytes, keyHash, name, kind }: HeldEntry): void {
+  add({ offset, dueMs, sizeBytes, keyHash, name, kind, location }: HeldEntry): void {
     if (kind === 'commit') return this.#commit(name)
     const isHalf = kind === 'half' || kind === 'rollback'
     if (name !== null) {
@@ -220,8 +233,17 @@ export class HoldIndex {
       this.#cancelled += gone
     }
     if (kind === 'cancel' || kind === 'rollback') return
-    const sql = 'insert or replace into held values (?, ?, ?, ?, ?, ?)'
-    this.#run(sql, offset, dueMs, sizeBytes, keyHash, name, isHalf ? 0 : null)
+    const sql = 'insert or replace into held values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)'
+    this.#run(
+      sql,
+      offset,
+      dueMs,
+      sizeBytes,
+      keyHash,
+      name,
+      isHalf ? 0 : null,
+      ...valuesOf(location),
+    )
     this.#pending++
   }
 
@@ -234,9 +256,9 @@ export class HoldIndex {
 
   /** A record of a transaction, which counts once that is committed. */
   addOpen(producerId: number, entry: HeldEntry): void {
-    const { offset, dueMs, sizeBytes, keyHash, name, kind } = entry
-    const sql = 'insert or replace into open values (?, ?, ?, ?, ?, ?, ?)'
-    this.#run(sql, producerId, offset, dueMs, sizeBytes, keyHash, name, kind)
+    const { offset, dueMs, sizeBytes, keyHash, name, kind, location } = entry
+    const sql = 'insert or replace into open values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)'
+    this.#run(sql, producerId, offset, dueMs, sizeBytes, keyHash, name, kind, ...valuesOf(location))
   }
 
   endTransaction(producerId: number, isCommit: boolean): void {
@@ -258,25 +280,27 @@ export class HoldIndex {
   ): void {
     const { topicId, partition, offsets } = part
     // A decision may have come since the question was planned: the message is a record by then.
-    const which = `offset = ? and asked is ${part.isQuestion ? 'not null' : 'null'}`
+    const ofKind = part.isQuestion ? 'asked is not null' : 'asked is null'
+    const which = `offset = ? and ${ofKind}`
     for (const { offset, dueMs } of postponed) {
       if (dueMs >= 0) this.#run(`update held set due = ? where ${which}`, dueMs, offset)
       else this.#run(`update held set due = -due - 1 where ${which} and due < 0`, offset)
     }
     const kept = new Set([...offsets, ...postponed.map(({ offset }) => offset)])
     const before = this.#partTo(topicId, partition)
-    for (const offset of before?.offsets ?? []) {
-      if (before?.isQuestion === true) this.#endQuestion(offset, !kept.has(offset), times)
-      else if (!kept.has(offset)) {
-        this.#pending -= this.#run('delete from held where offset = ?', offset)
-      }
+    if (before?.isQuestion === true) {
+      for (const offset of before.offsets) this.#endQuestion(offset, !kept.has(offset), times)
+    } else if (before !== undefined) {
+      const delivered = JSON.stringify(before.offsets.filter((offset) => !kept.has(offset)))
+      this.#pending -= this.#run(`delete from held where ${amongOffsets}`, delivered)
     }
     if (offsets.length === 0) {
       this.#run('delete from part where topic_id = ? and partition = ?', topicId, partition)
       return
     }
-    const onItsWay = `update held set due = -due - 1 where ${which} and due >= 0`
-    for (const offset of offsets) this.#run(onItsWay, offset)
+    const sent = JSON.stringify(offsets)
+    const waiting = `${amongOffsets} and ${ofKind} and due >= 0`
+    this.#run(`update held not indexed set due = -due - 1 where ${waiting}`, sent)
     this.#run(
       'insert or replace into part values (?, ?, ?, ?, ?, ?)',
       topicId,
@@ -284,7 +308,7 @@ export class HoldIndex {
       Number(part.isQuestion),
       part.producerId,
       part.afterOffset,
-      JSON.stringify(offsets),
+      sent,
     )
   }
 
@@ -316,18 +340,41 @@ export class HoldIndex {
   }
 
   /** What is due, by due time and offset, but for what goes to a busy partition. */
-  due({ nowMs, isQuestion, partitionCount, busy, limit }: DueQuery): HeldEntry[] {
+  due({ nowMs, isQuestion, partitionCount, busy, limit, bytesMax = never }: DueQuery): DueRecord[] {
     const which = isQuestion ? 'asked is not null' : 'asked is null'
     const free =
       busy.length === 0
         ? ''
         : `and (key_hash is null or key_hash % ${partitionCount} not in (${busy.join(',')}))`
     const sql = `
-      select * from held where due between 0 and ? and ${which} ${free}
+      select offset, due, size, key_hash from held where due between 0 and ? and ${which} ${free}
       order by due, offset limit ?`
     // Kept only where it is always the same text.
     const statement = busy.length === 0 ? this.#statement(sql) : this.#db.prepare(sql)
-    return (statement.all(nowMs, limit) as Row[]).map(entryOf)
+    statement.setReturnArrays(true)
+    const rows = statement.iterate(nowMs, limit) as unknown as Iterable<DueRow>
+    const due: DueRecord[] = []
+    let bytes = 0
+    for (const [offset, dueMs, sizeBytes, keyHash] of rows) {
+      due.push({ offset, dueMs, sizeBytes, keyHash })
+      bytes += sizeBytes
+      if (bytes > bytesMax) break
+    }
+    return due
+  }
+
+  /** By offset, for those records that have a location. */
+  locate(offsets: readonly number[]): Map<number, Location> {
+    // As one text: a row costs more than its look-up.
+    const sql = `
+      select json_group_array(json_array(offset, batch, start, stop, checksum)) as found
+      from held where ${amongOffsets} and batch is not null`
+    const found = String(this.#get(sql, JSON.stringify(offsets))?.['found'])
+    const located = new Map<number, Location>()
+    for (const [offset, lastOffset, start, end, checksum] of JSON.parse(found) as LocationRow[]) {
+      located.set(offset, { lastOffset, start, end, checksum })
+    }
+    return located
   }
 
   /** What is on its way, and then what waits, as it is due; all, or only what has the name. */
@@ -398,16 +445,22 @@ function inOrder(a: ListedRecord, b: ListedRecord): number {
 }
 
 function entryOf(row: Row): HeldEntry {
-  const { offset, due, size, key_hash: keyHash, name, kind } = row
+  const { offset, due, size, key_hash: keyHash, name, kind, batch, start, stop, checksum } = row
+  const range = { lastOffset: Number(batch), start: Number(start), end: Number(stop) }
   return {
     offset: Number(offset),
     dueMs: Number(due),
     sizeBytes: Number(size),
     keyHash: keyHash === null ? null : Number(keyHash),
     name: name instanceof Uint8Array ? Buffer.from(name) : null,
-    // Only what a transaction has not committed has one of its own.
-    kind: typeof kind === 'string' ? (kind as HeldEntry['kind']) : 'record',
+    kind: kind as HeldEntry['kind'],
+    location: batch === null ? null : { ...range, checksum: Number(checksum) },
   }
+}
+
+function valuesOf(location: Location | null): Value[] {
+  if (location === null) return [null, null, null, null]
+  return [location.lastOffset, location.start, location.end, location.checksum]
 }
 
 function partOf(row: Row): SentPart {

@@ -11,6 +11,7 @@ import {
   type ListedRecord,
   type SentPart,
 } from './hold-index.ts'
+import { type Location, planReads, type Read } from './locations.ts'
 import { Outgoing } from './outgoing.ts'
 import { type PlannedPart, planParts, type Room } from './plan-parts.ts'
 
@@ -30,12 +31,17 @@ export interface ListQuery {
   readonly limit: number
 }
 
+type BatchPlace = { readonly path: string } & Pick<SentPart, 'topicId' | 'partition'>
+
 interface Answers {
   open: IndexStatus
   fold: IndexStatus
   plan: { readonly parts: readonly PlannedPart[]; readonly nextDueMs: number | null }
   parts: readonly SentPart[]
-  take: Uint8Array | null
+  begin: readonly Read[]
+  /** How many records are still missing. */
+  take: number
+  build: Uint8Array | null
   list: readonly ListedRecord[]
   close: null
 }
@@ -55,18 +61,19 @@ export type IndexRequest =
   | ({ readonly type: 'plan'; readonly path: string } & Pick<DueQuery, 'nowMs' | 'isQuestion'> &
       Room)
   | { readonly type: 'parts'; readonly path: string }
-  /** Stored batches with records of the part; the last ones are answered by the batch to send. */
-  | {
-      readonly type: 'take'
-      readonly path: string
+  /** These three make the batch of a part: see read-part.ts. */
+  | (BatchPlace & {
+      readonly type: 'begin'
       readonly part: SentPart
       /** The partition that the records wait in. */
       readonly index: number
       readonly nowMs: number
-      readonly batches: Uint8Array | null
-      readonly isFirst: boolean
-      readonly isLast: boolean
-    }
+    })
+  | (BatchPlace & {
+      readonly type: 'take'
+      readonly pieces: readonly { readonly bytes: Uint8Array; readonly isExcerpt: boolean }[]
+    })
+  | (BatchPlace & { readonly type: 'build' })
   | ({ readonly type: 'list'; readonly path: string } & ListQuery)
   | { readonly type: 'close'; readonly path: string }
 
@@ -113,13 +120,21 @@ export class HoldIndexes {
         const isFull =
           only === null ? request.busy.length >= partitionCount : request.busy.includes(only)
         const busy = only === null ? request.busy : []
-        const due = isFull ? [] : index.due({ ...request, busy, limit: plannedMax })
+        const bytesMax = request.bytesMax * (only === null ? partitionCount - busy.length : 1)
+        const due = isFull ? [] : index.due({ ...request, busy, limit: plannedMax, bytesMax })
         return { parts: planParts(due, request), nextDueMs: index.nextDueMs(nowMs, isQuestion) }
       }
       case 'parts':
         return this.#of(request.path).parts()
+      case 'begin':
+        return this.#begin(request)
       case 'take':
         return this.#take(request)
+      case 'build': {
+        const outgoing = this.#begun(request)
+        this.#outgoing.delete(keyOf(request))
+        return outgoing.build()
+      }
       case 'list': {
         const { path, name, limit } = request
         return this.#of(path).list(name === null ? null : nameDigest(name), limit)
@@ -132,15 +147,26 @@ export class HoldIndexes {
     }
   }
 
-  #take(request: IndexRequest & { type: 'take' }): Buffer | null {
-    const { path, part, batches, isFirst, isLast } = request
-    const key = `${path}/${part.topicId}/${part.partition}`
-    const outgoing = isFirst ? new Outgoing(part, request) : this.#outgoing.get(key)
+  #begin(request: IndexRequest & { type: 'begin' }): Read[] {
+    const { path, part } = request
+    const located = this.#open.get(path)?.locate(part.offsets) ?? new Map<number, Location>()
+    this.#outgoing.set(keyOf(request), new Outgoing(part, request, located))
+    return planReads(part.offsets, located)
+  }
+
+  #take(request: IndexRequest & { type: 'take' }): number {
+    const outgoing = this.#begun(request)
+    for (const { bytes, isExcerpt } of request.pieces) {
+      if (isExcerpt) outgoing.takeExcerpt(bufferOf(bytes))
+      else outgoing.takeBatches(bufferOf(bytes))
+    }
+    return outgoing.missingCount
+  }
+
+  #begun(place: BatchPlace): Outgoing {
+    const outgoing = this.#outgoing.get(keyOf(place))
     if (outgoing === undefined) throw new Error('the batch was begun by a thread that has ended')
-    if (batches !== null) outgoing.take(bufferOf(batches))
-    if (isLast) this.#outgoing.delete(key)
-    else this.#outgoing.set(key, outgoing)
-    return isLast ? outgoing.build() : null
+    return outgoing
   }
 
   #of(path: string): HoldIndex {
@@ -199,6 +225,10 @@ const damageCodes = [11, 26]
 function isDamage(error: unknown): boolean {
   const code = error instanceof Error && 'errcode' in error ? Number(error.errcode) : 0
   return damageCodes.includes(code & 0xff)
+}
+
+function keyOf({ path, topicId, partition }: BatchPlace): string {
+  return `${path}/${topicId}/${partition}`
 }
 
 function statusOf(index: HoldIndex): IndexStatus {

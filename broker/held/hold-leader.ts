@@ -4,7 +4,6 @@
 import type { TopicImage } from '@samsa/controller/image'
 import type { Timers } from '../clock.ts'
 import { BrokerError } from '../errors.ts'
-import type { LogRead, PartitionLog } from '../log/partition-log.ts'
 import { appendTo } from '../partition-io/append.ts'
 import type { Leading } from '../replica/leading.ts'
 import { Deliveries, type DeliveryEffect, type Place, type Plan } from './deliveries.ts'
@@ -12,6 +11,7 @@ import type { SentPart } from './hold-index.ts'
 import type { IndexFeed } from './index-feed.ts'
 import { journalBatch, type Part } from './journal.ts'
 import type { Room } from './plan-parts.ts'
+import { readPart } from './read-part.ts'
 import type { Targets } from './targets.ts'
 
 export interface HoldLeaderOptions {
@@ -50,9 +50,6 @@ const noTimeoutMs = 2 ** 31
 /** Room for the headers that a delivery adds, and for those of the batch. */
 const spareShare = 0.8
 const partBytesMax = 1024 * 1024
-const readBytes = 256 * 1024
-/** So many offsets further on, a record is likely to be in the same read. */
-const nearOffsets = 256
 
 export class HoldLeader {
   readonly leading: Leading
@@ -227,39 +224,9 @@ export class HoldLeader {
     }
   }
 
-  /** Null if the users of the log have deleted all of it. */
-  async #batchOf(part: SentPart): Promise<Buffer | null> {
+  #batchOf(part: SentPart): Promise<Buffer | null> {
     const { feed, reachedMs } = this.#options
-    const { log } = this.leading
-    const { index } = this.leading
-    const take = { type: 'take', path: feed.path, part, index, nowMs: reachedMs() } as const
-    let offsets = part.offsets.toSorted((a, b) => a - b)
-    const goTo = (start: number) => {
-      offsets = offsets.slice(offsets.findLastIndex((offset) => offset < start) + 1)
-    }
-    for (let isFirst = true; ; isFirst = false) {
-      goTo(log.logStartOffset)
-      const read = offsets.length > 0 ? await readAt(log, offsets) : null
-      if (read !== null) goTo(read.nextOffset)
-      const isLast = offsets.length === 0
-      const batches = read?.records ?? null
-      // The next leadership of this node may be making the same batch by now, in the same place.
-      this.#end.signal.throwIfAborted()
-      const made = await feed.ask({ ...take, batches, isFirst, isLast })
-      if (isLast) return made === null ? null : Buffer.from(made)
-    }
+    const { log, index } = this.leading
+    return readPart(part, { log, index, feed, nowMs: reachedMs(), signal: this.#end.signal })
   }
-}
-
-/** Stored batches from the first record on: more than one if the next is near. */
-function readAt(log: PartitionLog, offsets: readonly number[]): Promise<LogRead> {
-  const [offset = 0, next = Number.POSITIVE_INFINITY] = offsets
-  const isNear = next - offset < nearOffsets
-  return log.read({
-    offset,
-    maxBytes: isNear ? readBytes : 1,
-    minOneBatch: true,
-    upTo: log.highWatermark,
-    abortedTransactions: false,
-  })
 }

@@ -1,15 +1,31 @@
 // Makes the batch that a target gets, of the records as the hold log has them. A delivered record
 // has the time of its delivery, and no header that would delay it again, here or in a mirror.
 
-import { baseOffset, baseTimestamp, compressionId, maxTimestamp } from '@samsa/proto/record/batch'
-import { encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder'
+import {
+  baseOffset,
+  baseTimestamp,
+  batchHeaderBytes,
+  compressionId,
+  lastOffset,
+  maxTimestamp,
+} from '@samsa/proto/record/batch'
+import { BatchBuilder, type RecordInput } from '@samsa/proto/record/batch-builder'
 import { batchPositions } from '@samsa/proto/record/batches'
-import { type CompressionType, compressionType } from '@samsa/proto/record/compression/codecs'
+import {
+  type CompressionType,
+  compressionIds,
+  compressionType,
+} from '@samsa/proto/record/compression/codecs'
 import { delayHeaders, delayOf, dueMs } from '@samsa/proto/record/delay'
 import type { RecordCursor, RecordHeader } from '@samsa/proto/record/record-cursor'
+import { RecordError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import { addToTimestamp, type Timestamp } from '@samsa/proto/record/timestamp'
 import type { SentPart } from './hold-index.ts'
+import { checksummer, isIntact, type Location } from './locations.ts'
+
+/** About what a delivery adds to a record. */
+const addedHeaderBytes = 48
 
 interface Found {
   readonly record: RecordInput
@@ -24,37 +40,66 @@ interface Origin {
   readonly nowMs: number
 }
 
-/** The records of a part that stored batches have, taken out so that the batches can go. */
+/** Collects the records of a part from what is read of the log. */
 export class Outgoing {
   readonly #part: OutgoingPart
   readonly #from: Origin
-  readonly #wanted: ReadonlySet<number>
+  readonly #located: ReadonlyMap<number, Location>
+  readonly #missing: Set<number>
   readonly #found = new Map<number, Found>()
+  #sizeBytes = batchHeaderBytes
 
-  constructor(part: OutgoingPart, from: Origin) {
+  constructor(part: OutgoingPart, from: Origin, located: ReadonlyMap<number, Location>) {
     this.#part = part
     this.#from = from
-    this.#wanted = new Set(part.offsets)
+    this.#located = located
+    this.#missing = new Set(part.offsets)
   }
 
-  /** Whole batches, which may be reused afterwards. */
-  take(batches: Buffer): void {
+  get missingCount(): number {
+    return this.#missing.size
+  }
+
+  /** Throws if a missing record may be damaged: the new batch's checksum would hide that. */
+  takeBatches(batches: Buffer): void {
     for (const at of batchPositions(batches)) {
-      const compression = compressionType(compressionId(batches, at)) ?? 'none'
-      const [firstOffset, base] = [baseOffset(batches, at), baseTimestamp(batches, at)]
-      const appendedMs = Number(maxTimestamp(batches, at))
-      const cursor = recordCursor(batches, at)
-      while (cursor.next()) {
-        const offset = firstOffset + cursor.offsetDelta
-        if (!this.#wanted.has(offset)) continue
-        const createdMs = addToTimestamp(base, cursor.timestampDelta)
-        const headers = this.#part.isQuestion
-          ? questionHeaders(cursor, this.#from)
-          : deliveredHeaders(cursor, { appendedMs, createdMs })
-        const [key, value] = [copyOf(cursor.key()), copyOf(cursor.value())]
-        const record = { key, value, headers, timestampMs: this.#from.nowMs }
-        this.#found.set(offset, { record, compression })
+      const [first, last] = [baseOffset(batches, at), lastOffset(batches, at)]
+      if (isIntact(batches, at)) this.#take(batches, at, () => true)
+      else if (last < first || [...this.#missing].some((one) => one >= first && one <= last)) {
+        throw new Error(`the batch at offset ${first} is damaged`)
       }
+    }
+  }
+
+  /** Records that cannot be verified stay missing. */
+  takeExcerpt(excerpt: Buffer): void {
+    if (isIntact(excerpt, 0)) return this.#take(excerpt, 0, () => true)
+    if (compressionId(excerpt, 0) !== compressionIds.none) return
+    const checksumOf = checksummer(excerpt, 0)
+    try {
+      this.#take(excerpt, 0, (offset, at) => this.#located.get(offset)?.checksum === checksumOf(at))
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error
+    }
+  }
+
+  #take(batches: Buffer, at: number, isValid: (offset: number, at: RecordCursor) => boolean): void {
+    const compression = compressionType(compressionId(batches, at)) ?? 'none'
+    const [firstOffset, base] = [baseOffset(batches, at), baseTimestamp(batches, at)]
+    const appendedMs = Number(maxTimestamp(batches, at))
+    const cursor = recordCursor(batches, at)
+    while (cursor.next()) {
+      const offset = firstOffset + cursor.offsetDelta
+      if (!this.#missing.has(offset) || !isValid(offset, cursor)) continue
+      const createdMs = addToTimestamp(base, cursor.timestampDelta)
+      const headers = this.#part.isQuestion
+        ? questionHeaders(cursor, this.#from)
+        : deliveredHeaders(cursor, { appendedMs, createdMs })
+      const [key, value] = [copyOf(cursor.key()), copyOf(cursor.value())]
+      const record = { key, value, headers, timestampMs: this.#from.nowMs }
+      this.#found.set(offset, { record, compression })
+      this.#missing.delete(offset)
+      this.#sizeBytes += cursor.recordEnd - cursor.recordStart + addedHeaderBytes
     }
   }
 
@@ -68,8 +113,10 @@ export class Outgoing {
     const [first] = found
     if (first === undefined) return null
     const producer = { producerId, producerEpoch: 0, baseSequence: 0 }
-    const records = found.map(({ record }) => record)
-    return encodeBatch(records, { ...producer, compression: first.compression })
+    const { compression } = first
+    const builder = new BatchBuilder({ ...producer, compression }, this.#sizeBytes)
+    for (const { record } of found) builder.append(record)
+    return builder.build()
   }
 }
 

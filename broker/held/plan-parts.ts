@@ -2,7 +2,7 @@
 // without one where there is room. Pure. Records for one partition keep the order of their due
 // times.
 
-import type { HeldEntry } from './hold-index.ts'
+import type { DueRecord } from './hold-index.ts'
 
 export interface PlannedPart {
   readonly partition: number
@@ -30,10 +30,10 @@ interface Filling {
   isFull: boolean
 }
 
-export function planParts(due: readonly HeldEntry[], room: Room): PlannedPart[] {
+export function planParts(due: readonly DueRecord[], room: Room): PlannedPart[] {
   const { partitionCount, only, bytesMax, limits } = room
   const parts = new Map<number, Filling>()
-  const put = (partition: number, { offset, sizeBytes }: HeldEntry): boolean => {
+  const put = (partition: number, { offset, sizeBytes }: DueRecord): boolean => {
     const part = parts.get(partition) ?? { offsets: [], bytes: 0, isFull: false }
     parts.set(partition, part)
     part.isFull ||= part.bytes > 0 && part.bytes + sizeBytes > bytesMax

@@ -20,6 +20,7 @@ import type {
   Append,
   AppendOptions,
   EpochEndOffset,
+  Excerpt,
   LogCheck,
   LogRead,
   PartitionLog,
@@ -157,6 +158,11 @@ export class DiskPartitionLog implements PartitionLog {
     }
     const upTo = Math.min(options.upTo, logEndOffset)
     return this.#look(() => this.#reader.read({ ...options, upTo }))
+  }
+
+  async readExcerpt(excerpt: Excerpt): Promise<Buffer | null> {
+    if (excerpt.lastOffset < this.#state.logStartOffset) return null
+    return this.#look(() => this.#reader.readExcerpt(excerpt))
   }
 
   bytesWithin(offset: number, upTo: number, enough: number): Promise<number> {

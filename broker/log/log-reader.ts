@@ -2,10 +2,11 @@
 // by timestamp.
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
+import { readExcerpt } from './batch-excerpt.ts'
 import { abortedSince, readForConsumer, type StoredRead } from './consumer-reader.ts'
 import { withoutHeld } from './held-records.ts'
 import type { AbortedTxn } from './index/transaction-index.ts'
-import type { LogRead, ReadOptions } from './partition-log.ts'
+import type { Excerpt, LogRead, ReadOptions } from './partition-log.ts'
 import { ReadHints } from './read-hints.ts'
 import type { Segment } from './segment.ts'
 import type { SegmentList } from './segment-list.ts'
@@ -42,6 +43,11 @@ export class LogReader {
     }
     const { records, nextOffset, aborted } = await this.#readStored(options)
     return { records, nextOffset, abortedTransactions: abortedSince(records, aborted) }
+  }
+
+  async readExcerpt(excerpt: Excerpt): Promise<Buffer | null> {
+    const segment = this.#segments.all[this.#segments.indexFor(excerpt.lastOffset)]
+    return segment === undefined ? null : readExcerpt(segment, excerpt)
   }
 
   async #readStored(options: ReadOptions): Promise<StoredRead> {

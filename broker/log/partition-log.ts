@@ -75,6 +75,14 @@ export interface ReadOptions {
   readonly allocate?: (size: number) => Buffer
 }
 
+/** A range of bytes within a batch, counted from the end of its header. */
+export interface Excerpt {
+  /** Of the batch. */
+  readonly lastOffset: number
+  readonly start: number
+  readonly end: number
+}
+
 export interface AbortedTransaction {
   readonly producerId: number
   readonly firstOffset: number
@@ -200,6 +208,12 @@ export interface PartitionLog {
    * Throws OFFSET_OUT_OF_RANGE outside [logStartOffset, logEndOffset]. Usually a single file read.
    */
   read(options: ReadOptions): Promise<LogRead>
+
+  /**
+   * The batch's header, with its length adjusted, and the range; unchecked. Null if the index does
+   * not lead to such a batch at once: `read` tells whether it exists.
+   */
+  readExcerpt(excerpt: Excerpt): Promise<Buffer | null>
 
   /**
    * The size of the batches in a range, or a little more, according to the indexes. `upTo` is

@@ -157,6 +157,7 @@ function logOf(model: HoldLogModel, directory: string) {
       return model.endOffset
     },
     read: async (options: ReadOptions) => read(model.batches, options),
+    readExcerpt: async () => null,
     epochForOffset(offset: number) {
       const batch = model.batches.find((one) => lastOffset(one, 0) >= offset)
       return batch === undefined ? -1 : leaderEpoch(batch, 0)

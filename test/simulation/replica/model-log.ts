@@ -250,6 +250,11 @@ export class ModelLog implements PartitionLog {
     cycle.write.end(null)
   }
 
+  /** The model has no index. */
+  async readExcerpt(): Promise<null> {
+    return null
+  }
+
   async bytesWithin(offset: number, upTo: number): Promise<number> {
     let bytes = 0
     for (const { lastOffset, bytes: batch } of this.#batches) {

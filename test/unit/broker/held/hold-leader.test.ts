@@ -82,7 +82,6 @@ it('delivers all of a part that the leadership before was still reading', async 
 })
 
 it('refuses to finish a batch whose first records were lost with a thread', () => {
-  const take = { type: 'take', path: 'held.index', part: underWay, index: 0, nowMs: 0 } as const
-  const rest = { ...take, batches: batchAt(1_000), isFirst: false, isLast: true }
+  const rest = { type: 'build', path: 'held.index', topicId: 'orders', partition: 0 } as const
   expect(() => new HoldIndexes('boot').answer(rest)).toThrow('a thread that has ended')
 })

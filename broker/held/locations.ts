@@ -1,0 +1,75 @@
+// Where a held record lies within a large batch, and which reads a delivery needs. The records of a
+// batch fall due at any times, and reading the whole batch for each would cost a thousand times
+// their size. A location is only a hint: what is read there counts if its checksum matches. Pure.
+
+import {
+  batchField,
+  batchHeaderBytes,
+  batchSize,
+  compressionId,
+  computedCrc,
+  lastOffset,
+  storedCrc,
+} from '@samsa/proto/record/batch'
+import { compressionIds } from '@samsa/proto/record/compression/codecs'
+import { crc32c } from '@samsa/proto/record/crc32c'
+import type { RecordCursor } from '@samsa/proto/record/record-cursor'
+import type { Excerpt } from '../log/partition-log.ts'
+
+export interface Location extends Excerpt {
+  /** Of the batch's header and the record. */
+  readonly checksum: number
+}
+
+/** An excerpt, or the whole batches of some ascending offsets. */
+export type Read = Excerpt | { readonly offsets: readonly number[] }
+
+/** Copying so many bytes costs less than another read. */
+export const smallBatchBytes = 8 * 1024
+const nearOffsets = 16
+
+/** Returns what locates each record of the batch; null for a small or damaged batch. */
+export function locator(batches: Buffer, at: number): (cursor: RecordCursor) => Location | null {
+  const size = batchSize(batches, at)
+  if (size <= smallBatchBytes || !isIntact(batches, at)) return () => null
+  const last = lastOffset(batches, at)
+  if (compressionId(batches, at) !== compressionIds.none) {
+    const whole = { lastOffset: last, start: 0, end: size - batchHeaderBytes, checksum: 0 }
+    return () => whole
+  }
+  const checksumOf = checksummer(batches, at)
+  return (cursor) => {
+    const { recordStart: start, recordEnd: end } = cursor
+    return { lastOffset: last, start, end, checksum: checksumOf(cursor) }
+  }
+}
+
+export function isIntact(batches: Buffer, at: number): boolean {
+  return computedCrc(batches, at) === storedCrc(batches, at)
+}
+
+export function checksummer(batches: Buffer, at: number): (cursor: RecordCursor) => number {
+  const ofHeader = crc32c(batches, at + batchField.attributes, at + batchHeaderBytes)
+  return ({ payload, recordStart, recordEnd }) => crc32c(payload, recordStart, recordEnd, ofHeader)
+}
+
+/** Records that lie close together share a read. */
+export function planReads(offsets: readonly number[], located: Map<number, Location>): Read[] {
+  const excerpts: { lastOffset: number; start: number; end: number }[] = []
+  const runs: { offsets: number[] }[] = []
+  for (const offset of offsets.toSorted((a, b) => a - b)) {
+    const location = located.get(offset)
+    if (location === undefined) {
+      const run = runs.at(-1)?.offsets
+      if (run !== undefined && offset - (run.at(-1) ?? 0) <= nearOffsets) run.push(offset)
+      else runs.push({ offsets: [offset] })
+      continue
+    }
+    const { start, end } = location
+    const last = excerpts.at(-1)
+    const isNear = last?.lastOffset === location.lastOffset && start - last.end <= smallBatchBytes
+    if (isNear) last.end = end
+    else excerpts.push({ lastOffset: location.lastOffset, start, end })
+  }
+  return [...excerpts, ...runs]
+}

@@ -1,0 +1,80 @@
+// Reads the records of a part from the hold log, and has the index's thread make the batch for the
+// target of them.
+
+import type { PartitionLog } from '../log/partition-log.ts'
+import type { SentPart } from './hold-index.ts'
+import type { IndexFeed } from './index-feed.ts'
+import { type Read, smallBatchBytes } from './locations.ts'
+
+export interface PartSource {
+  readonly log: PartitionLog
+  readonly feed: Pick<IndexFeed, 'path' | 'ask'>
+  /** The partition of the log. */
+  readonly index: number
+  readonly nowMs: number
+  /** Aborts with the leadership. */
+  readonly signal: AbortSignal
+}
+
+/** Of one read of whole batches, and of what is collected for one message to the thread. */
+const pieceBytes = 256 * 1024
+const concurrentReads = 4
+
+/** Null if all records have been deleted from the log. Rejects if one of them is damaged. */
+export async function readPart(part: SentPart, source: PartSource): Promise<Buffer | null> {
+  const { log, feed, index, nowMs, signal } = source
+  const ask: IndexFeed['ask'] = (request) => {
+    // The next leadership of this node may be making the same batch by now, in the same place.
+    signal.throwIfAborted()
+    return feed.ask(request)
+  }
+  const place = { path: feed.path, topicId: part.topicId, partition: part.partition }
+  let missing = part.offsets.length
+  const carryOut = async (reads: readonly Read[]) => {
+    for await (const pieces of readInPieces(log, reads)) {
+      missing = await ask({ type: 'take', ...place, pieces })
+    }
+  }
+  await carryOut(await ask({ type: 'begin', ...place, part, index, nowMs }))
+  if (missing > 0) await carryOut([{ offsets: part.offsets.toSorted((a, b) => a - b) }])
+  const made = await ask({ type: 'build', ...place })
+  return made === null ? null : Buffer.from(made.buffer, made.byteOffset, made.byteLength)
+}
+
+async function* readInPieces(log: PartitionLog, reads: readonly Read[]) {
+  const waiting = [...reads]
+  while (waiting.length > 0) {
+    const pieces: { bytes: Buffer; isExcerpt: boolean }[] = []
+    for (let size = 0; size < pieceBytes && waiting.length > 0; ) {
+      const reading = waiting.splice(-concurrentReads).map(async (read) => {
+        const isExcerpt = 'start' in read
+        const bytes = await (isExcerpt ? log.readExcerpt(read) : readRun(log, read, waiting))
+        if (bytes !== null) pieces.push({ bytes, isExcerpt })
+        size += Math.max(bytes?.length ?? 0, smallBatchBytes)
+      })
+      await Promise.all(reading)
+    }
+    yield pieces
+  }
+}
+
+/** Reads the first batches of a run, and adds the rest of it to `waiting`. */
+async function readRun(
+  log: PartitionLog,
+  { offsets }: { readonly offsets: readonly number[] },
+  waiting: Read[],
+): Promise<Buffer | null> {
+  const offset = offsets.find((one) => one >= log.logStartOffset)
+  if (offset === undefined) return null
+  const { records, nextOffset } = await log.read({
+    offset,
+    maxBytes: Math.min(pieceBytes, (offsets.length - 1) * smallBatchBytes + 1),
+    minOneBatch: true,
+    upTo: log.highWatermark,
+    abortedTransactions: false,
+  })
+  if (records.length === 0) throw new Error(`nothing can be read at offset ${offset}`)
+  const rest = offsets.filter((one) => one >= nextOffset)
+  if (rest.length > 0) waiting.push({ offsets: rest })
+  return records
+}
