@@ -3,6 +3,7 @@
 // higher cost. V8's flags are never changed in a running node, which may crash it.
 
 import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks'
+import { native } from '@samsa/proto/record/native'
 
 /** Whether V8 is marking the old generation concurrently; known one event-loop iteration later. */
 let isMarking = false
@@ -42,4 +43,5 @@ const heapBytesMax = 64 * 1024 * 1024
 export function collectAll(): void {
   if (process.memoryUsage().heapUsed > heapBytesMax) return
   globalThis.gc?.({ type: 'major', flavor: 'last-resort' })
+  native.trimMemory?.()
 }

@@ -15,10 +15,21 @@ import { type Lockfile, lockfileFor } from './shipped-packages.ts'
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const dist = join(root, 'dist')
 
+/** Each is built separately, so that a worker thread loads one file, with only what it uses. */
+const entries = {
+  main: 'cli/main.ts',
+  'controller-thread': 'broker/controller-thread/worker.ts',
+  'cleaner-thread': 'broker/cleaner-thread/worker.ts',
+  'held-thread': 'broker/held-thread/worker.ts',
+  'pattern-thread': 'broker/pattern-thread/worker.ts',
+  'unpacking-thread': 'broker/unpacking-thread/worker.ts',
+}
 /** Of a hundred files, which would be loaded one by one. */
 const inlined: readonly string[] = [
   'protobufjs',
   'avsc',
+  'pino',
+  '@prometheus-io/client',
   '@kubernetes/client-node',
   // Inside they load in 50 ms instead of 105, with 5 MB less memory.
   '@peculiar/x509',
@@ -53,29 +64,26 @@ async function main(): Promise<void> {
   )
   const external = (id: string) => packages.some((name) => id === name || id.startsWith(`${name}/`))
   rmSync(dist, { recursive: true, force: true })
-  await build({
-    cwd: root,
-    // A worker thread is started from a file of its own.
-    input: {
-      main: 'cli/main.ts',
-      'controller-thread': 'broker/controller-thread/worker.ts',
-      'cleaner-thread': 'broker/cleaner-thread/worker.ts',
-      'held-thread': 'broker/held-thread/worker.ts',
-      'pattern-thread': 'broker/pattern-thread/worker.ts',
-      'unpacking-thread': 'broker/unpacking-thread/worker.ts',
-    },
-    platform: 'node',
-    treeshake: { moduleSideEffects: [{ test: withoutSideEffects, sideEffects: false }] },
-    external,
-    output: {
-      dir: join(dist, 'cli'),
-      format: 'esm',
-      // Names without a hash: stack traces of two builds can be compared.
-      entryFileNames: '[name].js',
-      chunkFileNames: '[name].js',
-    },
-    logLevel: 'warn',
-  })
+  for (const [name, path] of Object.entries(entries)) {
+    await build({
+      cwd: root,
+      input: { [name]: path },
+      platform: 'node',
+      treeshake: { moduleSideEffects: [{ test: withoutSideEffects, sideEffects: false }] },
+      external,
+      output: {
+        dir: join(dist, 'cli'),
+        format: 'esm',
+        codeSplitting: name === 'main',
+        // Names without a hash: stack traces of two builds can be compared.
+        entryFileNames: '[name].js',
+        chunkFileNames: '[name].js',
+        // V8 keeps the source in memory.
+        comments: { legal: true, annotation: false, jsdoc: false },
+      },
+      logLevel: 'warn',
+    })
+  }
   await build({
     cwd: root,
     input: { 'grpc-js': loadedLate },

@@ -1,15 +1,20 @@
 // The only file that uses the metrics library. Loads only the needed parts: the package's index
 // also loads cluster, worker and push support, which costs 70 ms and 18 MB at start.
 
-import { createRequire } from 'node:module'
 import type * as client from '@prometheus-io/client'
+// @ts-expect-error Only the package's index has types.
+import counterClass from '@prometheus-io/client/lib/counter.js'
+// @ts-expect-error Only the package's index has types.
+import gaugeClass from '@prometheus-io/client/lib/gauge.js'
+// @ts-expect-error Only the package's index has types.
+import histogramClass from '@prometheus-io/client/lib/histogram.js'
+// @ts-expect-error Only the package's index has types.
+import registryClass from '@prometheus-io/client/lib/registry.js'
 
-const load = createRequire(import.meta.url)
-
-export const Registry = load('@prometheus-io/client/lib/registry.js') as typeof client.Registry
-export const Counter = load('@prometheus-io/client/lib/counter.js') as typeof client.Counter
-export const Gauge = load('@prometheus-io/client/lib/gauge.js') as typeof client.Gauge
-export const Histogram = load('@prometheus-io/client/lib/histogram.js') as typeof client.Histogram
+export const Registry = registryClass as typeof client.Registry
+export const Counter = counterClass as typeof client.Counter
+export const Gauge = gaugeClass as typeof client.Gauge
+export const Histogram = histogramClass as typeof client.Histogram
 
 export type MetricsRegistry = InstanceType<typeof client.Registry>
 

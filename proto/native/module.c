@@ -7,6 +7,7 @@
 #include "node-api.h"
 #include "records.h"
 #include "unpack.h"
+#include <malloc.h>
 #include <math.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -91,6 +92,15 @@ static napi_value call_held_ms(napi_env env, napi_callback_info info) {
   return result;
 }
 
+#ifdef __GLIBC__
+// trimMemory(): see native.ts.
+static napi_value call_trim_memory(napi_env env, napi_callback_info info) {
+  (void)env, (void)info;
+  malloc_trim(0);
+  return NULL;
+}
+#endif
+
 static void end_thread(napi_env env, void *own, void *hint) {
   (void)env, (void)hint;
   free_unpacker(own);
@@ -116,6 +126,9 @@ __attribute__((visibility("default"))) int32_t node_api_module_get_api_version_v
 __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_env env, napi_value exports) {
   if (has_crc32c()) add_function(env, exports, "crc32c", call_crc32c, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
+#ifdef __GLIBC__
+  add_function(env, exports, "trimMemory", call_trim_memory, NULL);
+#endif
   struct unpacker *own = calloc(1, sizeof *own);
   if (own != NULL && napi_set_instance_data(env, own, end_thread, NULL) == 0)
     add_function(env, exports, "checkRecords", call_check_records, own);

@@ -13,6 +13,8 @@ interface Native {
    * but the time that others had the processor for.
    */
   readonly heldMs?: () => number
+  /** Returns freed memory of all threads to the system. Only with glibc, which would keep it. */
+  readonly trimMemory?: () => void
 }
 
 /**

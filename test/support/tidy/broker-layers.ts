@@ -28,7 +28,7 @@ export const broker: readonly Layer[] = [
     types: commonTypes,
     packages: ['node:perf_hooks'],
   },
-  { path: 'broker/garbage.ts', packages: ['node:perf_hooks'] },
+  { path: 'broker/garbage.ts', values: ['proto/record/native.ts'], packages: ['node:perf_hooks'] },
   { path: 'broker/event-loop-delay.ts', packages: ['node:perf_hooks'] },
   { path: 'broker/young-memory.ts', values: ['broker/garbage.ts'] },
   { path: 'broker/busy-time.ts', packages: ['node:async_hooks'] },
@@ -348,7 +348,7 @@ export const broker: readonly Layer[] = [
       'broker/share-partition',
       ...commonTypes,
     ],
-    packages: ['node:http', 'node:module', 'node:net', '@prometheus-io/client'],
+    packages: ['node:http', 'node:net', '@prometheus-io/client'],
   },
   // What clients tell of themselves; nothing of requests and connections.
   {
