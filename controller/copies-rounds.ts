@@ -26,6 +26,8 @@ export class CopiesRounds {
    */
   #settled: ReadonlySet<BrokerId> = new Set()
   #seen: MetadataImage | null = null
+  /** Whether all active brokers of `#seen` are settled. */
+  #isDone = false
 
   constructor(options: CopiesRoundsOptions) {
     this.#options = options
@@ -34,12 +36,14 @@ export class CopiesRounds {
   async round(): Promise<Round> {
     const { hasAllCopies, hasLostCopies, grow } = this.#options
     const image = this.#options.image()
+    if (this.#isDone && image === this.#seen) return { count: 0, more: false }
     const isEnough = hasAllCopies(image) || hasLostCopies(this.#seen ?? image, image)
     this.#seen = image
     // A broker that was unregistered counts as new when it returns.
     this.#settled = new Set([...this.#settled].filter((id) => image.brokers.has(id)))
     const active = [...image.brokers.values()].filter(isActive).map(({ id }) => id)
-    if (active.every((id) => this.#settled.has(id))) return { count: 0, more: false }
+    this.#isDone = active.every((id) => this.#settled.has(id))
+    if (this.#isDone) return { count: 0, more: false }
     if (!isEnough) {
       const count = await grow()
       this.#seen = this.#options.image()

@@ -383,7 +383,16 @@ function clusterFields(values: BrokerValues) {
     const value = values.number(name)
     return values.isSet(name) ? value : null
   }
+  const isStandalone =
+    values.list('process.roles').includes('controller') &&
+    readListeners(values).controller.length === 0
+  const heartbeatMs = ifSet('broker.heartbeat.interval.ms')
+  const sessionMs = ifSet('broker.session.timeout.ms')
+  // No other broker could take over, so frequent heartbeats would only cost processor time.
+  const isRelaxed = isStandalone && heartbeatMs === null && sessionMs === null
   return {
+    /** A controller without a listener: no other node can join it. */
+    isStandalone,
     controllerQuorumVoters: values.list('controller.quorum.voters'),
     controllerQuorumBootstrapServers: values.list('controller.quorum.bootstrap.servers'),
     controllerQuorumAutoJoinEnable: values.flag('controller.quorum.auto.join.enable'),
@@ -391,8 +400,8 @@ function clusterFields(values: BrokerValues) {
     electionTimeoutMinMs: ifSet('controller.quorum.fetch.timeout.ms') ?? 300,
     /** Plus a random time up to this, so that not all voters start together. */
     electionTimeoutSpreadMs: ifSet('controller.quorum.election.backoff.max.ms') ?? 300,
-    brokerHeartbeatIntervalMs: ifSet('broker.heartbeat.interval.ms') ?? 200,
-    brokerSessionTimeoutMs: ifSet('broker.session.timeout.ms') ?? 1_000,
+    brokerHeartbeatIntervalMs: heartbeatMs ?? (isRelaxed ? 1_000 : 200),
+    brokerSessionTimeoutMs: sessionMs ?? (isRelaxed ? 5_000 : 1_000),
     replicaLagTimeMaxMs: values.number('replica.lag.time.max.ms'),
     replicaSelectorClass: values.string('replica.selector.class'),
     leaderReplicationThrottledRate: values.number('leader.replication.throttled.rate'),

@@ -65,6 +65,9 @@ const handOverMs = 1_000
 const closeGraceMs = 200
 /** Interval of updates to followers. */
 const feedTickMs = 250
+/** A standalone node has no failover to be quick about, and each wake-up costs 0.15 ms of CPU. */
+const standaloneFeedTickMs = 500
+const standaloneTicks = { restMs: 1_000, stallMs: 1_250 }
 /** After this time the start is over. */
 const settledMs = 10_000
 /** Interval of checks whether internal topics can have more replicas. */
@@ -124,7 +127,11 @@ export class ControllerNode {
     this.#sessions = new BrokerSessions({
       nodeId: config.nodeId,
       controller,
-      session: { ...defaultSessionOptions, sessionTimeoutMs: config.brokerSessionTimeoutMs },
+      session: {
+        ...defaultSessionOptions,
+        ...(config.isStandalone && standaloneTicks),
+        sessionTimeoutMs: config.brokerSessionTimeoutMs,
+      },
       clock: {
         nowMs: systemClock.monotonicMs,
         wallMs: systemClock.nowMs,
@@ -188,7 +195,8 @@ export class ControllerNode {
   }
 
   #scheduleTick(): void {
-    const timer = systemTimers.schedule(feedTickMs, () => {
+    const tickMs = this.#options.config.isStandalone ? standaloneFeedTickMs : feedTickMs
+    const timer = systemTimers.schedule(tickMs, () => {
       this.#feed.tick()
       this.#scheduleTick()
     })

@@ -35,7 +35,9 @@ export const nodeConfigs: readonly ConfigDefinition[] = [
     accepted: 'How long a starting broker tries to register before it gives up.',
   }),
   int('broker.heartbeat.interval.ms', 2000, 'medium', {
-    effective: "Time between a broker's heartbeats to the controller; 200 here when unset.",
+    effective:
+      "Time between a broker's heartbeats to the controller; 200 here when unset. A single " +
+      'node without a controller listener uses 1000, and a session of 5000, if neither is set.',
   }),
   int('broker.session.timeout.ms', 9000, 'medium', {
     effective: 'Time without heartbeats after which a broker is fenced; 1000 here when unset.',

@@ -39,6 +39,18 @@ describe('a server.properties', () => {
     expect(warnings).toEqual([])
   })
 
+  it.each([
+    ['', 1_000, 5_000],
+    ['broker.session.timeout.ms=600', 200, 600],
+    ['broker.heartbeat.interval.ms=100', 100, 1_000],
+    ['listeners=PLAINTEXT://:9092,C://127.0.0.1:9093\ncontroller.listener.names=C', 200, 1_000],
+  ])('has rare heartbeats only where no other node can join: %j', (text, intervalMs, timeoutMs) => {
+    expect(load(text).config).toMatchObject({
+      brokerHeartbeatIntervalMs: intervalMs,
+      brokerSessionTimeoutMs: timeoutMs,
+    })
+  })
+
   it('gives way to overrides, the last of them first', () => {
     const { config } = load('num.partitions=2', ['num.partitions=3', 'num.partitions=4'])
     expect(config.numPartitions).toBe(4)
