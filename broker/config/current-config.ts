@@ -6,12 +6,22 @@ import { type BrokerConfig, withDynamicConfigs } from './broker-config.ts'
 import type { Overrides } from './layers.ts'
 import { resolveTopicConfig, type TopicConfig } from './topic-configs.ts'
 
+interface KnownTopic {
+  /** `#imageCount` when the overrides were last compared. */
+  imageCount: number
+  readonly overrides: Overrides
+  readonly config: TopicConfig
+}
+
 export class CurrentConfig {
   readonly #file: BrokerConfig
   readonly #image: () => MetadataImage
   #broker: BrokerConfig
   #dynamic: readonly (Overrides | undefined)[] = []
-  readonly #topics = new Map<string, { overrides: Overrides; config: TopicConfig }>()
+  readonly #topics = new Map<string, KnownTopic>()
+  #lastImage: MetadataImage | null = null
+  /** Topics remember this number, not the image, which they would keep in memory. */
+  #imageCount = 0
 
   constructor(file: BrokerConfig, image: () => MetadataImage) {
     this.#file = file
@@ -24,12 +34,23 @@ export class CurrentConfig {
   }
 
   topic(name: string): TopicConfig {
-    const overrides = configOverrides(this.#image(), 'topic', name)
+    const image = this.#image()
+    if (image !== this.#lastImage) {
+      this.#lastImage = image
+      this.#imageCount++
+    }
+    const imageCount = this.#imageCount
     const known = this.#topics.get(name)
-    if (known !== undefined && known.overrides === overrides) return known.config
+    // Each append asks several times, and finding the overrides builds and hashes a string.
+    if (known?.imageCount === imageCount) return known.config
+    const overrides = configOverrides(image, 'topic', name)
+    if (known?.overrides === overrides) {
+      known.imageCount = imageCount
+      return known.config
+    }
     const config = resolveTopicConfig(this.#broker, overrides)
     // Only for existing topics, so that requests for random names fill no memory.
-    if (this.#image().topicsByName.has(name)) this.#topics.set(name, { overrides, config })
+    if (image.topicsByName.has(name)) this.#topics.set(name, { imageCount, overrides, config })
     return config
   }
 

@@ -22,7 +22,8 @@ export class OpenFiles {
 
   /** Marks a file as used, and closes idle ones while there are too many. */
   touch(file: LogFile): void {
-    this.#open.delete(file)
+    // Far from the limit the order does not matter, and each write would pay for it.
+    if (this.#open.size * 2 >= this.#max) this.#open.delete(file)
     this.#open.add(file)
     if (this.#open.size <= this.#max) return
     for (const old of this.#open) {

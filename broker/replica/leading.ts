@@ -55,6 +55,7 @@ export class Leading implements WriteWaiter {
   readonly #waits: CommitWaits
   readonly #feeds = new Map<BrokerId, FollowerFeed>()
   readonly #caughtUp = Promise.withResolvers<KafkaErrorName | null>()
+  #wasCaughtUp = false
   #image: PartitionImage
   #lastWrite: PendingWrite | null = null
   #ended: KafkaErrorName | null = null
@@ -254,7 +255,11 @@ export class Leading implements WriteWaiter {
     const { highWatermark } = this.#state
     if (highWatermark > this.log.highWatermark) this.log.updateHighWatermark(highWatermark)
     const tooFew = this.#state.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' : null
-    if (this.#state.isCaughtUp) this.#caughtUp.resolve(null)
+    // Only once: V8 reports each further call to Node, which schedules a tick for it.
+    if (!this.#wasCaughtUp && this.#state.isCaughtUp) {
+      this.#wasCaughtUp = true
+      this.#caughtUp.resolve(null)
+    }
     this.#options.onAdvance()
     // Last, because the waiters run at once and may append more records.
     this.#waits.advance(highWatermark, tooFew)
