@@ -1,5 +1,6 @@
-// The real disk, through Node's thread pool but for small writes of logs. Uses plain descriptors
-// and callbacks on the paths that every append and read takes: a FileHandle costs more per call.
+// The real disk, through Node's thread pool but for small writes of logs and the reads of a start.
+// Uses plain descriptors and callbacks on the paths that every append and read takes: a FileHandle
+// costs more per call.
 
 import * as fs from 'node:fs'
 import { mkdir, readdir, rename, rm, stat, statfs } from 'node:fs/promises'
@@ -9,6 +10,7 @@ import { lockDirectory } from './directory-lock.ts'
 import { DirtyPages } from './dirty-pages.ts'
 import type { DirectoryLock, Disk, DiskFile, DiskSpace, FileStatus, OpenMode } from './disk.ts'
 import { isNotFound } from './disk-errors.ts'
+import { ImmediateReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
 import { LimitedTasks } from './limited-tasks.ts'
 import { hasZeroPage } from './missing-page.ts'
@@ -30,10 +32,12 @@ const writeBuffersMax = 1024
 const largeReadBytes = 256 * 1024
 const largeReads = new LimitedTasks(2)
 
+export const immediateReads = new ImmediateReads(() => performance.now())
+
 export const nodeDisk: Disk = {
   open,
   readFile,
-  list: (path) => readdir(path),
+  list: (path) => immediateReads.run(() => fs.readdirSync(path)) ?? readdir(path),
   status,
   makeDirectory: async (path) => {
     await mkdir(path, { recursive: true })
@@ -53,8 +57,9 @@ const immediateWrites = new ImmediateWrites({
 })
 
 async function open(path: string, mode: OpenMode): Promise<DiskFile> {
-  const descriptor = await openDescriptor(path, openFlags[mode])
-  return new NodeFile(descriptor)
+  const flags = openFlags[mode]
+  const opened = mode === 'create' ? null : immediateReads.run(() => fs.openSync(path, flags))
+  return new NodeFile(await (opened ?? openDescriptor(path, flags)))
 }
 
 function openDescriptor(path: string, flags: number): Promise<number> {
@@ -68,6 +73,8 @@ function openDescriptor(path: string, flags: number): Promise<number> {
 
 /** A start reads three small files for each log. */
 function readFile(path: string): Promise<Buffer> {
+  const read = immediateReads.run(() => fs.readFileSync(path))
+  if (read !== null) return read
   return new Promise((resolve, reject) => {
     fs.readFile(path, (error, content) => {
       if (error === null) resolve(content)
@@ -78,7 +85,7 @@ function readFile(path: string): Promise<Buffer> {
 
 async function status(path: string): Promise<FileStatus | null> {
   try {
-    const found = await stat(path)
+    const found = await (immediateReads.run(() => fs.statSync(path)) ?? stat(path))
     const kind = found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other'
     return { kind, sizeBytes: found.size, modifiedMs: found.mtimeMs }
   } catch (error) {
@@ -130,6 +137,9 @@ class NodeFile implements DiskFile {
   }
 
   #readOnce(buffer: Buffer, start: number, length: number, position: number): Promise<number> {
+    const readNow = () => fs.readSync(this.#descriptor, buffer, start, length, position)
+    const read = length < largeReadBytes ? immediateReads.run(readNow) : null
+    if (read !== null) return read
     return new Promise((resolve, reject) => {
       fs.read(this.#descriptor, buffer, start, length, position, (error, count) => {
         if (error === null) resolve(count)
@@ -199,7 +209,8 @@ class NodeFile implements DiskFile {
   }
 
   close(): Promise<void> {
-    return settled((done) => fs.close(this.#descriptor, done))
+    const closed = immediateReads.run(() => fs.closeSync(this.#descriptor))
+    return closed ?? settled((done) => fs.close(this.#descriptor, done))
   }
 }
 

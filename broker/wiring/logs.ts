@@ -8,7 +8,7 @@ import type { CurrentConfig } from '../config/current-config.ts'
 import { EncryptedDisk, type Encryption } from '../disk/encryption/encrypted-disk.ts'
 import { MasterKeys } from '../disk/encryption/master-keys.ts'
 import { LeasedDisk, waitingForLease } from '../disk/lease/leased-disk.ts'
-import { nodeDisk } from '../disk/node-disk.ts'
+import { immediateReads, nodeDisk } from '../disk/node-disk.ts'
 import type { CleanerConfig } from '../log/cleaner/log-cleaner.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import { openLogManager } from '../log/open-log-manager.ts'
@@ -30,34 +30,36 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
   const disk = new LeasedDisk(nodeDisk, {
     onWait: (directory, holder) => events.warn({ directory, holder }, waitingForLease),
   })
-  return openLogManager(new EncryptedDisk(disk, encryption), {
-    logDirs: file.logDirs,
-    nodeId: file.nodeId,
-    clusterId,
-    config: () => {
-      const { broker } = current
-      return {
-        retentionCheckIntervalMs: broker.logRetentionCheckIntervalMs,
-        flushSchedulerIntervalMs: broker.logFlushSchedulerIntervalMs,
-        flushOffsetCheckpointIntervalMs: broker.logFlushOffsetCheckpointIntervalMs,
-        flushStartOffsetCheckpointIntervalMs: broker.logFlushStartOffsetCheckpointIntervalMs,
-        highWatermarkCheckpointIntervalMs: broker.replicaHighWatermarkCheckpointIntervalMs,
-        producerIdExpirationMs: broker.producerIdExpirationMs,
-        producerIdExpirationCheckIntervalMs: broker.producerIdExpirationCheckIntervalMs,
-        logDirReserveBytes: broker.logDirReserveBytes,
-        cordonedLogDirs: broker.cordonedLogDirs,
-        moveBytesPerSecond: broker.replicaAlterLogDirsIoMaxBytesPerSecond,
-        cleaner: cleanerConfig(broker),
-      }
-    },
-    topicConfig: (topic) => current.topic(topic),
-    clock,
-    timers: systemTimers,
-    random: Math.random,
-    events,
-    cleanWorker: thread,
-    movesAtOnce: file.numReplicaAlterLogDirsThreads ?? file.logDirs.length,
-  })
+  const open = () =>
+    openLogManager(new EncryptedDisk(disk, encryption), {
+      logDirs: file.logDirs,
+      nodeId: file.nodeId,
+      clusterId,
+      config: () => {
+        const { broker } = current
+        return {
+          retentionCheckIntervalMs: broker.logRetentionCheckIntervalMs,
+          flushSchedulerIntervalMs: broker.logFlushSchedulerIntervalMs,
+          flushOffsetCheckpointIntervalMs: broker.logFlushOffsetCheckpointIntervalMs,
+          flushStartOffsetCheckpointIntervalMs: broker.logFlushStartOffsetCheckpointIntervalMs,
+          highWatermarkCheckpointIntervalMs: broker.replicaHighWatermarkCheckpointIntervalMs,
+          producerIdExpirationMs: broker.producerIdExpirationMs,
+          producerIdExpirationCheckIntervalMs: broker.producerIdExpirationCheckIntervalMs,
+          logDirReserveBytes: broker.logDirReserveBytes,
+          cordonedLogDirs: broker.cordonedLogDirs,
+          moveBytesPerSecond: broker.replicaAlterLogDirsIoMaxBytesPerSecond,
+          cleaner: cleanerConfig(broker),
+        }
+      },
+      topicConfig: (topic) => current.topic(topic),
+      clock,
+      timers: systemTimers,
+      random: Math.random,
+      events,
+      cleanWorker: thread,
+      movesAtOnce: file.numReplicaAlterLogDirsThreads ?? file.logDirs.length,
+    })
+  return immediateReads.during(open)
 }
 
 async function openEncryption(file: BrokerConfig, events: Logger): Promise<Encryption> {
