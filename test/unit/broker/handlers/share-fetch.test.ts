@@ -207,6 +207,7 @@ describe('a member of a share group', () => {
     expect((await other).acquired).toEqual([[0, 0]])
   })
 
+  // KAFKA-19015
   it('frees its records at once when its connection closes', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(2)
@@ -219,6 +220,7 @@ describe('a member of a share group', () => {
     expect(row?.acquiredRecords).toEqual([{ firstOffset: 0, lastOffset: 1, deliveryCount: 2 }])
   })
 
+  // KAFKA-17396
   it('frees its records before its last request is answered', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(2)
@@ -231,6 +233,7 @@ describe('a member of a share group', () => {
     expect((await first.fetch()).error).toBe('SHARE_SESSION_NOT_FOUND')
   })
 
+  // KAFKA-18164
   it('counts one request once, whatever it holds', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(1)
@@ -243,6 +246,7 @@ describe('a member of a share group', () => {
     expect((await member.fetch()).error).toBe('INVALID_SHARE_SESSION_EPOCH')
   })
 
+  // KAFKA-18164
   it('keeps what it has when it begins anew by the same connection', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(1)
@@ -253,6 +257,7 @@ describe('a member of a share group', () => {
     expect(await member.acknowledge([ack('accept', 0)])).toBe('NONE')
   })
 
+  // KAFKA-18164
   it('begins no session with acknowledgements', async () => {
     const member = (await openGroup()).connect()
     expect((await member.fetch({ acks: [ack('accept', 0)] })).error).toBe('INVALID_REQUEST')
@@ -362,6 +367,7 @@ describe('a member of a share group', () => {
     expect((await member.fetch()).acquired).toEqual([[1, 1]])
   })
 
+  // KAFKA-20736
   it('waits where there are too many sessions, and one whose partitions moved gives way', async () => {
     const { partition, connect, time, limits } = await openGroup()
     await partition.produce(1)

@@ -152,6 +152,24 @@ describe('a record that is given up', () => {
     expect(persister.store.read().startOffset).toBe(4)
   })
 
+  it('loses no dead letter to a topic that is offline for five minutes', async () => {
+    const { shared, deadLetters, persister, partition, time } = await open()
+    deadLetters.fault = 'refused'
+    await shared.acknowledge(1, reject(0, 3))
+    for (let offset = 4; offset < 34; offset++) {
+      await partition.produce(1)
+      expect((await takeFrom(shared)).offsets, 'the group goes on').toEqual([offset])
+      await shared.acknowledge(1, reject(offset))
+      time.advance(10_000)
+      await settled()
+    }
+    expect(persister.store.read().startOffset).toBe(0)
+    deadLetters.fault = null
+    time.advance(60_000)
+    await vi.waitFor(() => expect(persister.store.read().startOffset).toBe(34), 20_000)
+    expect(deadLetters.offsets).toEqual(Array.from({ length: 34 }, (_, offset) => offset))
+  })
+
   it('goes without a dead letter after five failures where the group says so', async () => {
     const { shared, deadLetters, persister, time } = await open({ mayBeLost: true })
     deadLetters.fault = 'refused'

@@ -1,4 +1,5 @@
-// Faults that share partitions of Apache Kafka had, each as what must not happen here.
+// Faults that share partitions of Apache Kafka had, each as what must not happen here. Those of
+// share sessions are in handlers/share-fetch.test.ts.
 
 import { Deliveries } from '@samsa/broker/share-partition/deliveries'
 import { describe, expect, it } from 'vitest'
@@ -56,6 +57,7 @@ class Group {
 }
 
 describe('a share partition', () => {
+  // KAFKA-18084
   it('gives nobody a record whose release is still being written', () => {
     const group = new Group()
     group.fetch(1)
@@ -67,6 +69,7 @@ describe('a share partition', () => {
     expect(group.fetch(2)).toEqual([[0, 9]])
   })
 
+  // KAFKA-19476
   it('does not revive records that the log lost while a write about them was under way', () => {
     for (const isStored of [true, false]) {
       const group = new Group()
@@ -80,6 +83,7 @@ describe('a share partition', () => {
     }
   })
 
+  // KAFKA-19476
   it('frees a record whose lock ran out while a write about it was failing', () => {
     const group = new Group()
     group.fetch(1)
@@ -99,6 +103,7 @@ describe('a share partition', () => {
     expect(group.wait(100)).toBe(10)
   })
 
+  // KAFKA-19476
   it('delivers no accepted record again when its lock would have run out', () => {
     const group = new Group()
     group.fetch(1)
@@ -111,6 +116,7 @@ describe('a share partition', () => {
     ])
   })
 
+  // KAFKA-18494
   it('delivers after a change of leaders what was fetched before and never finished', () => {
     const batches = [
       { firstOffset: 20, lastOffset: 29, deliveryState: 2, deliveryCount: 1 } as const,
@@ -127,6 +133,7 @@ describe('a share partition', () => {
     expect(group.deliveries.startOffset).toBe(30)
   })
 
+  // KAFKA-19808
   it('gives just what was released in the middle of a full window', () => {
     const group = new Group()
     group.fetch(1)
@@ -139,6 +146,7 @@ describe('a share partition', () => {
     expect(group.deliveries.endOffset).toBe(20)
   })
 
+  // KAFKA-19630
   it('is done with all batches that the log start has passed', () => {
     const group = new Group()
     group.fetch(1)
@@ -151,6 +159,7 @@ describe('a share partition', () => {
     expect(group.fetch(1)).toEqual([[40, 49]])
   })
 
+  // KAFKA-20034
   it('tells how much is finished as soon as it begins somewhere', () => {
     const group = new Group()
     group.deliveries.logStartsAt(7)
@@ -158,6 +167,7 @@ describe('a share partition', () => {
     expect(group.deliveries.beginWrite()).toEqual(write)
   })
 
+  // KAFKA-20672
   it('finishes after a crash what was waiting for its dead letter', () => {
     const batches = [{ firstOffset: 0, lastOffset: 4, deliveryState: 3, deliveryCount: 5 } as const]
     const deliveries = Deliveries.load({ startOffset: 0, batches })
