@@ -43,6 +43,9 @@ export const urgentReadsMax = 64
 export const aheadReadBytes = 256 * 1024
 export const aheadReadsMax = 8
 
+/** From so many records on that nobody has looked at, that is done in the background. */
+export const backlogRecordsMin = 500
+
 /** Of records whose state changes together, so many leave a trace at most. */
 export const tracedAtOnceMax = 500
 

@@ -20,8 +20,9 @@ import { type DeadLetterTopics, DeadLetterWriter } from './dead-letters/letter-w
 import { Deliveries, type WindowWrite } from './deliveries.ts'
 import { DeliveryTrace, type TellTrace } from './delivery-trace.ts'
 import { foundRecords, packed, sliceOf } from './found-records.ts'
-import { readBytesMin, retryMs, selectedBytesMax, settleMsMax } from './limits.ts'
+import { backlogRecordsMin, readBytesMin, retryMs, selectedBytesMax, settleMsMax } from './limits.ts'
 import { type LoadedDeliveries, loadDeliveries } from './load.ts'
+import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
 import { QueueReads } from './select/queue-reads.ts'
 import type { ShareMetrics } from './share-metrics.ts'
 import { clientError, isPassing } from './store-errors.ts'
@@ -42,6 +43,7 @@ export interface SharePartitionOptions {
   readonly clock: Clock
   readonly timers: Timers
   readonly metrics: ShareMetrics
+  readonly scans: BacklogScans
   /** Resolves once nothing of a former one is on its way to the store any more. */
   readonly after: Promise<void>
   readonly onEnd: (partition: SharePartition) => void
@@ -75,7 +77,7 @@ function countForGroup({ batches }: FoundRecords): number {
 
 type OnStored = (error: KafkaErrorName | null) => void
 
-export class SharePartition implements AdvanceListener {
+export class SharePartition implements AdvanceListener, Backlog {
   readonly #options: SharePartitionOptions
   readonly #queueReads: QueueReads
   readonly waiting = new WaitingFetches(() => this.isReady)
@@ -247,6 +249,34 @@ export class SharePartition implements AdvanceListener {
       // Where nothing has changed, as in a log that ends in a gap, others would find nothing, too.
       const hasChanged = this.#fetchOffset() !== offset || this.#visibleEnd !== end
       if (hasChanged || hasUrgent) this.waiting.wakeNext()
+      this.#scanBacklog()
+    }
+  }
+
+  /** A group that keeps up has none, and its records are read only once. */
+  #scanBacklog(): void {
+    const deliveries = this.#deliveries
+    if (deliveries === null || !this.#hasPriorities) return
+    const next = deliveries.fetchOffset(this.#options.settings()) ?? deliveries.endOffset
+    const unseen = this.#visibleEnd - Math.max(next, this.#queueReads.scannedEnd)
+    if (unseen >= backlogRecordsMin) this.#options.scans.add(this)
+  }
+
+  get #hasPriorities(): boolean {
+    if (this.#ended !== null || this.isLeft) return false
+    return this.#options.queue().isEnabled && this.#options.settings().hasPriorities
+  }
+
+  async scanNext(allocate: Allocate): Promise<boolean> {
+    const [deliveries, { log }] = [this.#deliveries, this.#options.partition]
+    if (deliveries === null || log === null || !this.#hasPriorities) return false
+    const { isReadCommitted: committed } = this.#options.settings()
+    const { startOffset } = deliveries
+    try {
+      return await this.#queueReads.scan(log, { startOffset, committed, allocate })
+    } catch {
+      // The next fetch makes the same read, and reports its error.
+      return false
     }
   }
 
@@ -461,6 +491,7 @@ export class SharePartition implements AdvanceListener {
 
   onAdvance(): void {
     this.waiting.wakeNext()
+    this.#scanBacklog()
   }
 
   /** The leadership has ended, or begins anew, or the log has failed. */

@@ -13,6 +13,7 @@ import type { ReplicaManager } from '../replica/replica-manager.ts'
 import type { DeadLetterTopics } from './dead-letters/letter-writer.ts'
 import type { TellTrace } from './delivery-trace.ts'
 import { refusalsToldEveryMs, sessionPartitionsMax, sharePartitionsMax } from './limits.ts'
+import { BacklogScans } from './select/backlog-scans.ts'
 import { ShareMetrics } from './share-metrics.ts'
 import { SharePartition } from './share-partition.ts'
 import { type ShareSession, ShareSessions } from './share-sessions.ts'
@@ -42,6 +43,7 @@ export class SharePartitions {
   readonly #options: SharePartitionsOptions
   #tellTrace: TellTrace | null = null
   readonly metrics = new ShareMetrics()
+  readonly scans = new BacklogScans()
   readonly sessions: ShareSessions
   readonly #groups = new Map<string, Map<string, SharePartition>>()
   /** Those that have ended, and still have a write under way: the next one waits for it. */
@@ -102,6 +104,7 @@ export class SharePartitions {
       queue: () => this.#options.queue(partition.topic),
       tellTrace: () => this.#tellTrace,
       metrics: this.metrics,
+      scans: this.scans,
       after: this.#settling.get(textOf(key)) ?? Promise.resolve(),
       onEnd: (ended) => this.#onEnd(ended),
       onRefused: (refused, error) => this.#onRefused(refused, error),

@@ -18,6 +18,7 @@ import {
   urgentReadsMax,
 } from '../limits.ts'
 import type { FoundBatch, FoundRange, FoundRecords } from '../terms.ts'
+import { reusing } from './backlog-scans.ts'
 import { PriorityReader } from './priorities.ts'
 import { readBatches } from './read-batches.ts'
 import { select } from './select.ts'
@@ -43,11 +44,14 @@ export interface UrgentRead extends ConsumerRead {
   readonly standingOf: (offset: number) => Standing
 }
 
+type ScanRead = Pick<UrgentRead, 'startOffset' | 'committed' | 'allocate'>
+
 export class QueueReads {
   readonly #options: QueueReadsOptions
   readonly #urgent = new UrgentRecords()
   /** Times that urgent records went before the oldest. */
   #inRow = 0
+  #scanning: Promise<boolean> | null = null
 
   constructor(options: QueueReadsOptions) {
     this.#options = options
@@ -76,7 +80,10 @@ export class QueueReads {
     const end = visibleEnd(log, read.committed)
     // What fits into one answer needs no order.
     if (!this.#options.settings().hasPriorities || end - read.offset <= read.recordsMax) return null
-    await this.#lookAhead(log, read, end)
+    const ahead = { ...read, allocate: reusing(read.allocate) }
+    for (let count = 0; count < aheadReadsMax && this.#urgent.end < end; count++) {
+      if (!(await this.scan(log, ahead))) break
+    }
     if (this.#inRow >= urgentInRowMax) {
       this.#inRow = 0
       return null
@@ -87,30 +94,34 @@ export class QueueReads {
     return this.#readAt(offsets, log, read)
   }
 
-  async #lookAhead(log: PartitionLog, read: UrgentRead, end: number): Promise<void> {
+  /** Exclusive: up to there the urgent records are known. */
+  get scannedEnd(): number {
+    return this.#urgent.end
+  }
+
+  /**
+   * Looks through the next part of the log, or joins the look that is under way: offsets must be
+   * added in their order. False where it got no further.
+   */
+  scan(log: PartitionLog, read: ScanRead): Promise<boolean> {
+    this.#scanning ??= this.#scan(log, read).finally(() => {
+      this.#scanning = null
+    })
+    return this.#scanning
+  }
+
+  async #scan(log: PartitionLog, { startOffset, committed, allocate }: ScanRead): Promise<boolean> {
     const urgent = this.#urgent
-    let from = Math.max(urgent.end, read.startOffset)
-    if (from >= end || !urgent.hasRoom) return
-    const place = read.allocate(aheadReadBytes)
-    const allocate = (sizeBytes: number) =>
-      sizeBytes <= place.length ? place.subarray(0, sizeBytes) : read.allocate(sizeBytes)
-    const { committed } = read
-    for (let count = 0; count < aheadReadsMax && from < end && urgent.hasRoom; count++) {
-      const part = {
-        offset: from,
-        maxBytes: aheadReadBytes,
-        minOneBatch: true,
-        committed,
-        allocate,
-      }
-      const { records, ...rest } = await readForConsumer(log, part)
-      const { batches, end: next } = foundRecords(from, { records, ...rest })
-      if (next <= from) return
-      const reader = new PriorityReader(records, from, urgent)
-      await readBatches(batches, records, reader, this.#options.lookUps.unpackerOf(log))
-      urgent.lookedUpTo(next)
-      from = next
-    }
+    const offset = Math.max(urgent.end, startOffset, log.logStartOffset)
+    if (offset >= visibleEnd(log, committed) || !urgent.hasRoom) return false
+    const part = { offset, maxBytes: aheadReadBytes, minOneBatch: true, committed, allocate }
+    const { records, ...rest } = await readForConsumer(log, part)
+    const { batches, end } = foundRecords(offset, { records, ...rest })
+    if (end <= offset) return false
+    const reader = new PriorityReader(records, offset, urgent)
+    await readBatches(batches, records, reader, this.#options.lookUps.unpackerOf(log))
+    urgent.lookedUpTo(end)
+    return true
   }
 
   async #readAt(

@@ -33,6 +33,8 @@ export class UrgentRecords {
     if (priority === 0) return
     this.#offsets[priority]?.push(offset)
     this.#count++
+    // A look that fails halfway goes on from here, and adds no offset twice.
+    this.lookedUpTo(offset + 1)
   }
 
   lookedUpTo(end: number): void {

@@ -1,6 +1,7 @@
 // Urgent records of a queue topic go first, and the others still get their turn.
 
-import { expect, it } from 'vitest'
+import { BrokerError } from '@samsa/broker/errors'
+import { expect, it, vi } from 'vitest'
 import { queueBatch } from '../../../support/queue-records.ts'
 import { loaded, openSharePartitions, takeFrom } from '../../../support/share-partition.ts'
 
@@ -69,4 +70,46 @@ it('are stored ahead of the start, from which the group goes on', async () => {
     batches: [{ firstOffset: 10, lastOffset: 10, deliveryState: 2 }],
   })
   expect((await takeFrom(shared)).offsets).toEqual(Array.from({ length: 10 }, (_, index) => index))
+})
+
+/** 6 MB, three times what a fetch looks through by itself, and then the urgent record 6000. */
+async function fill({ produce }: Awaited<ReturnType<typeof open>>): Promise<void> {
+  for (let batch = 0; batch < 60; batch++) await produce(100, { value: Buffer.alloc(1024) })
+  await produce(1, of(9))
+}
+
+it('are found behind a long backlog while nobody fetches', async () => {
+  const opened = await open()
+  await fill(opened)
+  await opened.sharePartitions.scans.done
+  expect((await takeFrom(opened.shared, 5)).offsets).toEqual([6000])
+})
+
+it('are found behind a backlog that was there before the group, after one fetch', async () => {
+  const opened = await open()
+  await fill(opened)
+  const late = await loaded(opened.sharePartitions, 'late')
+  await takeFrom(late, 5)
+  await opened.sharePartitions.scans.done
+  expect((await takeFrom(late, 5)).offsets).toEqual([6000])
+})
+
+it('are still found after a read in the background has failed', async () => {
+  const { partition, produce, shared, sharePartitions } = await open()
+  const read = vi.spyOn(partition.log, 'read')
+  read.mockRejectedValueOnce(new BrokerError('KAFKA_STORAGE_ERROR', 'unreadable'))
+  await produce(1000, {})
+  await sharePartitions.scans.done
+  expect(read).toHaveBeenCalledOnce()
+  await produce(1, of(9))
+  expect((await takeFrom(shared, 5)).offsets).toEqual([1000])
+})
+
+it('are not looked for in a plain topic', async () => {
+  const { partition, sharePartitions } = await openSharePartitions()
+  await loaded(sharePartitions)
+  const read = vi.spyOn(partition.log, 'read')
+  await partition.produce(1000)
+  await sharePartitions.scans.done
+  expect(read).not.toHaveBeenCalled()
 })
