@@ -65,6 +65,9 @@ export function registerShareGroupMetrics(
     'PartitionLoadTimeMs: what that took in all.',
     () => metrics.loadMs / 1000,
   )
+  counter('state_writes', 'write-total: writes of share state.', () => metrics.writes)
+  counter('state_write_seconds', 'write-latency: their time.', () => metrics.writeMs / 1000)
+  counter('state_write_failures', 'Failed writes of share state.', () => metrics.failedWrites)
   registerAcknowledgements(registry, shared)
   registerInFlight(registry, shared)
 }
@@ -108,5 +111,15 @@ function registerInFlight(registry: MetricsRegistry, shared: SharePartitions): v
     'in_flight_batches',
     'InFlightBatchCount: ranges of records that are kept apart.',
     ({ deliveries }) => deliveries?.runs.length ?? 0,
+  )
+  gauge(
+    'delayed_records',
+    'RedeliveryDelayedRecordCount: released records that wait for their next delivery.',
+    ({ deliveries }) => deliveries?.delayed ?? 0,
+  )
+  gauge(
+    'archiving_records',
+    'Records that wait for their dead letters to be committed.',
+    ({ deliveries }) => deliveries?.archiving ?? 0,
   )
 }

@@ -22,7 +22,7 @@ import { releaseDelayMs } from './release-backoff.ts'
 import type { Standing } from './select/urgent-records.ts'
 import { stateWrite } from './stored-state.ts'
 import type { DeliverySettings, FoundRecords, GiveUpReason, OffsetRange } from './terms.ts'
-import { deadLetterReasons, isFinal, type Run, type RunWatcher, Window } from './window.ts'
+import { deadLetterReasons, isFinal, type Run, type RunWatcher, sizeOf, Window } from './window.ts'
 
 export type WindowWrite = Omit<StateWrite, 'stateEpoch' | 'leaderEpoch'>
 
@@ -103,6 +103,11 @@ export class Deliveries {
   /** Records that wait for their dead letters. */
   get archiving(): number {
     return this.#window.archiving
+  }
+
+  /** Released records that wait for the end of their backoff. */
+  get delayed(): number {
+    return this.runs.reduce((sum, run) => sum + (run.state === 'waiting' ? sizeOf(run) : 0), 0)
   }
 
   get nextLockEndMs(): number {

@@ -11,6 +11,9 @@ export class ShareMetrics {
   failedDeadLetterWrites = 0
   loads = 0
   loadMs = 0
+  writes = 0
+  failedWrites = 0
+  writeMs = 0
   /** Sessions whose connections closed. */
   evictedSessions = 0
 
@@ -31,6 +34,12 @@ export class ShareMetrics {
 
   onLocksExpired(records: number): void {
     this.expiredLocks += records
+  }
+
+  onWritten(ms: number, isStored: boolean): void {
+    this.writes++
+    this.writeMs += ms
+    if (!isStored) this.failedWrites++
   }
 
   onLoaded(ms: number): void {

@@ -20,7 +20,13 @@ import { type DeadLetterTopics, DeadLetterWriter } from './dead-letters/letter-w
 import { Deliveries, type WindowWrite } from './deliveries.ts'
 import { DeliveryTrace, type TellTrace } from './delivery-trace.ts'
 import { foundRecords, packed, sliceOf } from './found-records.ts'
-import { backlogRecordsMin, readBytesMin, retryMs, selectedBytesMax, settleMsMax } from './limits.ts'
+import {
+  backlogRecordsMin,
+  readBytesMin,
+  retryMs,
+  selectedBytesMax,
+  settleMsMax,
+} from './limits.ts'
 import { type LoadedDeliveries, loadDeliveries } from './load.ts'
 import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
 import { QueueReads } from './select/queue-reads.ts'
@@ -442,7 +448,8 @@ export class SharePartition implements AdvanceListener, Backlog {
   }
 
   async #write(write: WindowWrite): Promise<void> {
-    const { persister, key, clock, settings } = this.#options
+    const { persister, key, clock, settings, metrics } = this.#options
+    const sinceMs = clock.monotonicMs()
     const leaderEpoch = this.#leading?.leaderEpoch ?? -1
     const stored = { ...write, stateEpoch: this.#stateEpoch, leaderEpoch }
     let error: KafkaErrorName | null
@@ -452,6 +459,7 @@ export class SharePartition implements AdvanceListener, Backlog {
       error = 'UNKNOWN_SERVER_ERROR'
     }
     this.#storing = null
+    metrics.onWritten(clock.monotonicMs() - sinceMs, error === null)
     this.#deliveries?.endWrite(error === null, clock.monotonicMs(), settings())
     if (error === null && this.#writes >= this.#lettersWrite) this.#lettersWrite = 0
     const answer = error === null ? null : clientError(error)
