@@ -4,6 +4,7 @@
 import { callUnary } from '@samsa/proto/grpc/calls'
 import { Storage } from '@samsa/proto/grpc/gen/storage'
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
+import { delayHeaders } from '@samsa/proto/record/delay'
 import { AppendLink } from './append-link.ts'
 import type { Connections } from './connections.ts'
 import { errorOfCall, SamsaError } from './errors.ts'
@@ -48,6 +49,12 @@ export interface RecordToSend {
   /** The current time if omitted. */
   readonly timestampMs?: number
 }
+
+/** A delayed record, by its `x-delay-id` and the key or partition that it was sent with. */
+export type RecordToCancel = { readonly topic: string; readonly delayId: Bytes } & (
+  | { readonly key: Bytes; readonly partition?: number }
+  | { readonly key?: Bytes | null; readonly partition: number }
+)
 
 export interface Appended {
   readonly topic: string
@@ -128,6 +135,16 @@ export class Producer {
       state.pending.push({ topic, partition, record, bytes: sizeOf(record), ...ends })
       this.#enqueuePending(state)
     })
+  }
+
+  /** Cancels a delayed record: if it is not due when this resolves, it is never delivered. */
+  async cancel({ delayId, ...place }: RecordToCancel): Promise<void> {
+    // In any other partition it would cancel nothing, and nobody would be told.
+    if ((place.key ?? place.partition) === undefined) {
+      throw new SamsaError('INVALID_REQUEST', "cancel needs the record's key or partition")
+    }
+    const headers = { [delayHeaders.id]: delayId, [delayHeaders.cancel]: '1' }
+    await this.send({ ...place, value: null, headers })
   }
 
   /** Bytes of unacknowledged records in the buffer. */

@@ -50,6 +50,8 @@ export interface WorkRecord extends ReceivedRecord {
   acknowledge(): Promise<void>
   /** It is delivered again, here or elsewhere. */
   release(): Promise<void>
+  /** It is delivered again after this time: at most group.share.max.release.backoff.ms, 60 s. */
+  releaseAfter(delayMs: number): Promise<void>
   /** It is not delivered again. */
   reject(): Promise<void>
   /** The work takes longer: its lock begins anew. */
@@ -255,9 +257,8 @@ export class Worker implements AsyncIterable<WorkRecord> {
   #recordOf(link: WorkLink, { topicId, partition, deliveryCount, record }: SharedRecord) {
     if (record === null) throw new SamsaError('NETWORK_EXCEPTION', 'a delivery without a record')
     const { offset, timestampMs, key, value, headers } = record
-    const say = (type: number) => () => {
-      return link.acknowledge({ topicId, partition, firstOffset: offset, lastOffset: offset, type })
-    }
+    const place = { topicId, partition, firstOffset: offset, lastOffset: offset }
+    const say = (type: number) => () => link.acknowledge({ ...place, type })
     return {
       topic: this.#names.get(topicId) ?? '',
       partition,
@@ -269,6 +270,10 @@ export class Worker implements AsyncIterable<WorkRecord> {
       deliveryCount,
       acknowledge: say(AcknowledgeType.ACKNOWLEDGE_ACCEPT),
       release: say(AcknowledgeType.ACKNOWLEDGE_RELEASE),
+      releaseAfter: async (ms: number) => {
+        const type = AcknowledgeType.ACKNOWLEDGE_RELEASE
+        await link.acknowledge({ ...place, type, delayMs: wireDelayMs(ms) })
+      },
       reject: say(AcknowledgeType.ACKNOWLEDGE_REJECT),
       renew: say(AcknowledgeType.ACKNOWLEDGE_RENEW),
     }
@@ -294,4 +299,10 @@ export class Worker implements AsyncIterable<WorkRecord> {
     for (const topic of this.#options.topics) this.#context.topics.forget(topic)
     void this.#spreadLater()
   }
+}
+
+/** An int32 above 0, which would mean the group's backoff. */
+function wireDelayMs(ms: number): number {
+  if (ms >= 0 && ms <= 2 ** 31 - 1) return Math.max(1, Math.ceil(ms))
+  throw new SamsaError('INVALID_REQUEST', `${ms} ms is not a possible delay`)
 }

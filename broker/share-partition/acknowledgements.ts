@@ -16,12 +16,16 @@ export interface AcknowledgementBatch {
   readonly lastOffset: number
   /** One for all records, or one a record. */
   readonly acknowledgeTypes: readonly number[]
+  /** Of released records, instead of the group's backoff. Kafka's requests have no such field. */
+  readonly delayMs?: number
 }
 
 export interface AckStep {
   readonly first: number
   readonly last: number
   readonly type: AckType
+  /** 0 where none was asked for. */
+  readonly delayMs: number
 }
 
 export type AckError = 'INVALID_REQUEST' | 'INVALID_RECORD_STATE'
@@ -44,14 +48,14 @@ export function areWellFormed(
 
 /** Ranges of one type each, ascending. */
 export function* stepsOf(batches: readonly AcknowledgementBatch[]): Generator<AckStep, void> {
-  for (const { firstOffset, lastOffset, acknowledgeTypes: types } of batches) {
+  for (const { firstOffset, lastOffset, acknowledgeTypes: types, delayMs = 0 } of batches) {
     let first = firstOffset
     for (let index = 1; index < types.length; index++) {
       if (types[index] === types[index - 1]) continue
-      yield { first, last: firstOffset + index - 1, type: typeOf(types[index - 1]) }
+      yield { first, last: firstOffset + index - 1, type: typeOf(types[index - 1]), delayMs }
       first = firstOffset + index
     }
-    yield { first, last: lastOffset, type: typeOf(types.at(-1)) }
+    yield { first, last: lastOffset, type: typeOf(types.at(-1)), delayMs }
   }
 }
 

@@ -169,12 +169,13 @@ export class Deliveries {
     if (error !== null) return { error, write: 0 }
     const write = this.#writes + 1
     let changed = false
-    for (const { first, last, type } of steps) {
+    for (const { first, last, type, delayMs } of steps) {
       if (type === 'renew' || last < this.#window.start) continue
       changed = true
       this.#window.update(first, last, (run) => {
         const { state, reason } = outcomeOf(type, run.deliveries, settings)
-        run.next = state
+        run.next = state === 'available' && delayMs > 0 ? 'waiting' : state
+        run.delayMs = delayMs
         run.reason = reason
         run.write = write
         run.isUnwritten = true
@@ -351,8 +352,9 @@ export class Deliveries {
     nowMs: number,
     { releaseBackoff = null }: DeliverySettings,
   ): void {
-    const { next, reason } = run
+    const { next, reason, delayMs } = run
     run.next = null
+    run.delayMs = 0
     if (!isStored || next === null) {
       run.reason = null
       return
@@ -360,8 +362,8 @@ export class Deliveries {
     free(run, { state: next, reason })
     run.isUnwritten = false
     if (next !== 'waiting') return
-    const delayMs = releaseBackoff === null ? 0 : releaseDelayMs(run, releaseBackoff)
-    run.lockEndMs = nowMs + delayMs
+    const backoffMs = releaseBackoff === null ? 0 : releaseDelayMs(run, releaseBackoff)
+    run.lockEndMs = nowMs + (delayMs > 0 ? delayMs : backoffMs)
     this.#lockUntil(run.lockEndMs)
   }
 }

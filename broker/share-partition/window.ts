@@ -33,6 +33,8 @@ export interface Run {
   lockEndMs: number
   /** What an acquired run becomes once that is stored; null where nothing was asked for. */
   next: DeliveryState | null
+  /** Of a run that is going to wait: how long its member has asked for; 0: the group's backoff. */
+  delayMs: number
   /** The write that stores it, or that the run is archiving, counted from 1; 0: none. */
   write: number
   /** Of what is archiving, or is going to be; null where it is not known. */
@@ -54,6 +56,7 @@ const untouched = {
   owner: noOwner,
   lockEndMs: 0,
   next: null,
+  delayMs: 0,
   write: 0,
   reason: null,
   isUnwritten: false,
@@ -233,6 +236,7 @@ function areAlike(a: Run, b: Run): boolean {
     a.owner === b.owner &&
     a.lockEndMs === b.lockEndMs &&
     a.next === b.next &&
+    a.delayMs === b.delayMs &&
     a.write === b.write &&
     a.reason === b.reason &&
     a.isUnwritten === b.isUnwritten

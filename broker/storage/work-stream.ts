@@ -124,18 +124,31 @@ export class WorkStream {
   }
 
   async #acknowledge(session: ShareSession, request: Acknowledgement): Promise<void> {
-    const { services } = this.#options
-    const { id, topicId, partition: partitionIndex, firstOffset, lastOffset, type } = request
-    const acknowledgeTypes = [typeNumbers[type] ?? -1]
-    const acknowledgementBatches = [{ firstOffset, lastOffset, acknowledgeTypes }]
-    const topics = [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches }] }]
     this.#acknowledging++
-    const [answer] = await acknowledge(topics, session, { services, mayRenew: true })
-    const error = answer?.error ?? null
-    const failure = error === null ? null : failureOf(this.#refusal(request, error))
-    this.#results.push({ id, error: failure })
+    const error = this.#checkDelay(request) ?? (await this.#store(session, request))
+    this.#results.push({ id: request.id, error: error === null ? null : failureOf(error) })
     // Those of one event-loop iteration go in one message.
     if (this.#results.length === 1) setImmediate(() => void this.#sendResults())
+  }
+
+  #checkDelay({ type, delayMs }: Acknowledgement): StorageError | null {
+    if (delayMs === 0) return null
+    if (typeNumbers[type] !== ackTypes.indexOf('release'))
+      return invalid('only a release has a delay')
+    const maxMs = this.#options.services.config().shareGroups.releaseBackoffMaxMs
+    if (delayMs > 0 && delayMs <= maxMs) return null
+    return invalid(`the delay must be 0 to ${maxMs} ms (group.share.max.release.backoff.ms)`)
+  }
+
+  async #store(session: ShareSession, request: Acknowledgement): Promise<StorageError | null> {
+    const { services } = this.#options
+    const { topicId, partition: partitionIndex, firstOffset, lastOffset, type, delayMs } = request
+    const acknowledgeTypes = [typeNumbers[type] ?? -1]
+    const acknowledgementBatches = [{ firstOffset, lastOffset, acknowledgeTypes, delayMs }]
+    const topics = [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches }] }]
+    const [answer] = await acknowledge(topics, session, { services, mayRenew: true })
+    const error = answer?.error ?? null
+    return error === null ? null : this.#refusal(request, error)
   }
 
   async #sendResults(): Promise<void> {

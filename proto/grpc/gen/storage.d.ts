@@ -516,6 +516,7 @@ export type Acknowledgement = {
   firstOffset: number
   lastOffset: number
   type: number
+  delayMs: number
 }
 export interface AcknowledgementInit {
   readonly id?: number | null
@@ -524,6 +525,7 @@ export interface AcknowledgementInit {
   readonly firstOffset?: number | null
   readonly lastOffset?: number | null
   readonly type?: number | null
+  readonly delayMs?: number | null
 }
 export const Acknowledgement: Codec<AcknowledgementInit, Acknowledgement>
 

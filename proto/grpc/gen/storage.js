@@ -4192,6 +4192,7 @@ const samsa = $root.samsa = (() => {
                 Acknowledgement.prototype.firstOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
                 Acknowledgement.prototype.lastOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
                 Acknowledgement.prototype.type = 0;
+                Acknowledgement.prototype.delayMs = 0;
 
                 Acknowledgement.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -4212,6 +4213,8 @@ const samsa = $root.samsa = (() => {
                         writer.uint32(40).int64(message.lastOffset);
                     if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== 0)
                         writer.uint32(48).int32(message.type);
+                    if (message.delayMs != null && $Object.hasOwnProperty.call(message, "delayMs") && message.delayMs !== 0)
+                        writer.uint32(56).int32(message.delayMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -4297,6 +4300,15 @@ const samsa = $root.samsa = (() => {
                                     message.type = value;
                                 else
                                     delete message.type;
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.delayMs = value;
+                                else
+                                    delete message.delayMs;
                                 continue;
                             }
                         }

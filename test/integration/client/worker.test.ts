@@ -2,6 +2,7 @@
 // them is what becomes of them.
 
 import { connect, type SamsaClient } from '@samsa/client/client'
+import type { RecordToCancel } from '@samsa/client/producer'
 import type { WorkerOptions, WorkRecord } from '@samsa/client/worker'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { freePort } from '../../support/conformance/ports.ts'
@@ -83,6 +84,35 @@ it('gives back what is released, and neither what is done nor what is rejected',
   expect(treated.toSorted()).toEqual(['a:1', 'b:1', 'b:2', 'c:1'])
   await client.producer().send({ topic, value: 'last' })
   expect(await take(topic, 1, acknowledge)).toEqual(['last:1'])
+})
+
+it('releases a record for later, and keeps it where the delay is refused', async () => {
+  const topic = await fill(['late', 'soon'])
+  const treated = await take(topic, 3, async (record) => {
+    for (const ms of [-1, Number.NaN, 60_001, 2 ** 32]) {
+      await expect(record.releaseAfter(ms)).rejects.toMatchObject({ code: 'INVALID_REQUEST' })
+    }
+    await record.releaseAfter(String(record.value) === 'late' ? 60_000 : 10.5)
+  })
+  expect(treated).toEqual(['late:1', 'soon:1', 'soon:2'])
+})
+
+it('does not get a delayed record that its producer has cancelled', async () => {
+  const target = await fill([])
+  const topic = `${target}.later`
+  const configs = [{ name: 'delivery.target', value: target }]
+  const later = { name: topic, numPartitions: 3, replicationFactor: 1, assignments: [], configs }
+  await kafka.send('createTopics', 7, { topics: [later], timeoutMs: 5_000 })
+  const producer = client.producer()
+  const send = (value: string) => {
+    const headers = { 'x-delay-id': value, 'x-delay-ms': '200' }
+    return producer.send({ topic, key: 'key', value, headers })
+  }
+  // In one batch, so that the cancel cannot come too late.
+  await Promise.all([send('a'), send('b'), producer.cancel({ topic, key: 'key', delayId: 'a' })])
+  expect(await take(target, 1, acknowledge)).toEqual(['b:1'])
+  const nowhere = { topic, delayId: 'a' } as RecordToCancel
+  await expect(producer.cancel(nowhere)).rejects.toMatchObject({ code: 'INVALID_REQUEST' })
 })
 
 it('shares the records of all partitions among workers, each record once', async () => {

@@ -51,3 +51,35 @@ it('doubles with each delivery, up to the bound, by a fifth more or less', () =>
   expect(delays[2]?.every(between(3_200, 4_800))).toBe(true)
   expect(delays[4]).toEqual(Array.from({ length: 100 }, () => 6_000))
 })
+
+it.each([null, { isExponential: false, firstMs: 50, maxMs: 50 }])(
+  'is what the member asks for each record, where the group has %o',
+  async (releaseBackoff) => {
+    const { partition, sharePartitions, time } = await openSharePartitions({ releaseBackoff })
+    const shared = await loaded(sharePartitions)
+    await partition.produce(2)
+    await takeFrom(shared)
+    await shared.acknowledge(1, [releaseAfter(0, 3_000), releaseAfter(1, 1_000)])
+    time.advance(999)
+    expect(shared.isReady).toBe(false)
+    time.advance(1)
+    expect((await takeFrom(shared)).offsets).toEqual([1])
+    time.advance(2_000)
+    expect((await takeFrom(shared)).offsets).toEqual([0])
+  },
+)
+
+it('that a member asks for does not lift the delivery limit', async () => {
+  const { partition, sharePartitions, persister } = await openSharePartitions({
+    deliveryCountLimit: 1,
+  })
+  const shared = await loaded(sharePartitions)
+  await partition.produce(1)
+  await takeFrom(shared)
+  await shared.acknowledge(1, [releaseAfter(0, 1_000)])
+  expect(persister.store.read().startOffset).toBe(1)
+})
+
+function releaseAfter(offset: number, delayMs: number) {
+  return { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [2], delayMs }
+}
