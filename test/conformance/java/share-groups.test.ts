@@ -1,4 +1,5 @@
-// Kafka's tools for share groups (KIP-932): kafka-share-groups and the console share consumer.
+// Kafka's tools for share groups (KIP-932): kafka-share-groups, and the console and verifiable
+// share consumers.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
@@ -10,16 +11,23 @@ import {
 } from '../../support/conformance/kafka-tools.ts'
 import { createTopic, kafkaJs } from '../../support/conformance/kafkajs-client.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
+import { targetKind } from '../../support/conformance/target.ts'
 
 const topic = 'shared'
 const recordsPerPartition = 10
 
-conformanceSuite('ShareGroupCommand and ConsoleShareConsumer', ['java'], () => {
+conformanceSuite("Kafka's tools for share groups", ['java'], () => {
   let cluster: Cluster
   let tools: RunTool
 
   beforeAll(async () => {
-    cluster = await startCluster()
+    cluster = await startCluster({
+      // Members get their partitions with the second heartbeat.
+      configs: {
+        'group.share.min.heartbeat.interval.ms': '500',
+        'group.share.heartbeat.interval.ms': '500',
+      },
+    })
     tools = kafkaTools(cluster.bootstrap)
     await createTopic(cluster.bootstrap, topic, 2)
     await produce()
@@ -62,11 +70,27 @@ conformanceSuite('ShareGroupCommand and ConsoleShareConsumer', ['java'], () => {
     expect((await consume('readers')).toSorted()).toEqual([...records, ...records].toSorted())
     const state = tableRows(await groups('--list', '--state'))
     expect(state).toContainEqual(['readers', 'Empty'])
+    // Apache Kafka stores the start offset one write later.
+    const start = targetKind() === 'kafka' ? expect.any(String) : '10'
     expect(await offsetsOf('readers')).toEqual([
-      ['0', '10', '0'],
-      ['1', '10', '0'],
+      ['0', start, '0'],
+      ['1', start, '0'],
     ])
     expect((await tools('groups', ['--list'])).stdout.toString()).toMatch(/readers\s+Share/)
+  })
+
+  it('has VerifiableShareConsumer consume and acknowledge every record', async () => {
+    const total = 2 * recordsPerPartition
+    const of = ['--topic', topic, '--group-id', 'verified', '--max-messages', String(total)]
+    const modes = ['--offset-reset-strategy', 'earliest', '--acknowledgement-mode', 'sync']
+    const events = lines(await tools('verifiableShareConsumer', [...of, ...modes]))
+      .filter((line) => line.startsWith('{'))
+      .map((line) => JSON.parse(line) as { name: string; count: number; success?: boolean })
+    const countOf = (name: string) =>
+      events
+        .filter((event) => event.name === name && event.success !== false)
+        .reduce((sum, { count }) => sum + count, 0)
+    expect([countOf('records_consumed'), countOf('offsets_acknowledged')]).toEqual([total, total])
   })
 
   describe('changes a group without members', () => {

@@ -6,15 +6,21 @@ import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -24,6 +30,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -32,6 +40,8 @@ public final class ShareConsumers {
     private static Admin admin;
     private static KafkaProducer<String, String> producer;
     private static final Map<String, Member> MEMBERS = new HashMap<>();
+    /** Open transactions, by what their values begin with. */
+    private static final Map<String, KafkaProducer<String, String>> TRANSACTIONS = new ConcurrentHashMap<>();
 
     /** A consumer belongs to one thread. */
     private static final class Member {
@@ -39,6 +49,8 @@ public final class ShareConsumers {
         KafkaShareConsumer<String, String> consumer;
         /** Of all polls, by their places. */
         final Map<String, ConsumerRecord<String, String>> records = new HashMap<>();
+        /** What the acknowledgement commit callback was told: offset and outcome. */
+        final List<String> completed = new ArrayList<>();
     }
 
     public static void main(String[] args) throws Exception {
@@ -48,6 +60,7 @@ public final class ShareConsumers {
         settings.put("key.serializer", StringSerializer.class.getName());
         settings.put("value.serializer", StringSerializer.class.getName());
         producer = new KafkaProducer<>(settings);
+        ExecutorService others = Executors.newCachedThreadPool();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             String[] words = line.split(" ");
@@ -60,7 +73,7 @@ public final class ShareConsumers {
             }
             Member of = member;
             Runnable work = () -> answer(id, words[1], of, rest);
-            if (member == null) work.run();
+            if (member == null || words[1].equals("wakeup")) others.execute(work);
             else member.thread.execute(work);
         }
         System.exit(0);
@@ -100,6 +113,29 @@ public final class ShareConsumers {
                 admin.deleteRecords(Map.of(new TopicPartition(args[0], 0),
                     RecordsToDelete.beforeOffset(Long.parseLong(args[1])))).all().get();
                 return "null";
+            case "createPartitions":
+                admin.createPartitions(Map.of(args[0], NewPartitions.increaseTo(Integer.parseInt(args[1]))))
+                    .all().get();
+                return "null";
+            case "position":
+                var position = admin.listShareGroupOffsets(Map.of(args[0], new ListShareGroupOffsetsSpec()))
+                    .partitionsToOffsetInfo(args[0]).get().get(new TopicPartition(args[1], 0));
+                if (position == null) return "null";
+                return String.format("{\"start\":%d,\"lag\":%d}", position.startOffset(),
+                    position.lag().orElse(-1L));
+            case "alterOffset":
+                admin.alterShareGroupOffsets(args[0],
+                    Map.of(new TopicPartition(args[1], 0), Long.parseLong(args[2]))).all().get();
+                return "null";
+            case "deleteOffsets":
+                admin.deleteShareGroupOffsets(args[0], Set.of(args[1])).all().get();
+                return "null";
+            case "deleteGroup":
+                admin.deleteShareGroups(List.of(args[0])).all().get();
+                return "null";
+            case "assignments":
+                return texts(admin.describeShareGroups(List.of(args[0])).all().get().get(args[0]).members()
+                    .stream().flatMap(one -> one.assignment().topicPartitions().stream()).toList());
             case "configure":
                 ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, args[0]);
                 List<AlterConfigOp> changes = new ArrayList<>();
@@ -111,7 +147,16 @@ public final class ShareConsumers {
                 return "null";
             case "produce":
                 send(producer, args);
-                producer.flush();
+                return "null";
+            case "sendAt":
+                producer.send(new ProducerRecord<>(args[0], 0, Long.parseLong(args[2]), null, args[1])).get();
+                return "null";
+            case "sendTo":
+                // The common producer may not know of a new partition, or of a topic's new id.
+                try (KafkaProducer<String, String> fresh =
+                        new KafkaProducer<>(properties(), new StringSerializer(), new StringSerializer())) {
+                    fresh.send(new ProducerRecord<>(args[0], Integer.parseInt(args[2]), null, args[1])).get();
+                }
                 return "null";
             case "send":
                 ProducerRecord<String, String> sent = new ProducerRecord<>(args[0], args[1]);
@@ -119,18 +164,53 @@ public final class ShareConsumers {
                 producer.send(sent).get();
                 return "null";
             case "transaction":
-                return transaction(args);
+                begin(args);
+                return end(args[2], args[3]);
+            case "begin":
+                return begin(args);
+            case "end":
+                return end(args[0], args[1]);
             case "open":
                 Properties settings = properties();
                 settings.put("group.id", args[1]);
-                settings.put("key.deserializer", StringDeserializer.class.getName());
-                settings.put("value.deserializer", StringDeserializer.class.getName());
                 for (int at = 3; at < args.length; at++) {
                     String[] pair = args[at].split("=", 2);
                     settings.put(pair[0], pair[1]);
                 }
-                member.consumer = new KafkaShareConsumer<>(settings);
+                Deserializer<String> values = (topic, bytes) -> {
+                    String value = new String(bytes);
+                    if (value.equals("unreadable")) throw new SerializationException(value);
+                    return value;
+                };
+                member.consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), values);
                 member.consumer.subscribe(Arrays.asList(args[2].split(",")));
+                return "null";
+            case "subscribe":
+                member.consumer.subscribe(Arrays.asList(args).subList(1, args.length));
+                return "null";
+            case "unsubscribe":
+                member.consumer.unsubscribe();
+                return "null";
+            case "wakeup":
+                member.consumer.wakeup();
+                return "null";
+            case "lockMs":
+                return member.consumer.acquisitionLockTimeoutMs().orElse(-1).toString();
+            case "headers":
+                return texts(Arrays.stream(member.records.get(args[1]).headers().toArray())
+                    .map(header -> header.key() + "=" + new String(header.value())).toList());
+            case "watch":
+                member.consumer.setAcknowledgementCommitCallback((offsets, error) -> {
+                    String outcome = error == null ? "done" : error.getClass().getSimpleName();
+                    for (Set<Long> some : offsets.values()) {
+                        for (long offset : some) member.completed.add(offset + " " + outcome);
+                    }
+                });
+                return "null";
+            case "completed":
+                return texts(member.completed);
+            case "commitAsync":
+                member.consumer.commitAsync();
                 return "null";
             case "poll":
                 return poll(member, Integer.parseInt(args[1]));
@@ -151,10 +231,15 @@ public final class ShareConsumers {
             case "close":
                 member.consumer.close(Duration.ofSeconds(20));
                 member.thread.shutdown();
-                return "null";
+                return texts(member.completed);
             default:
                 throw new IllegalArgumentException(command);
         }
+    }
+
+    /** A sorted JSON array. */
+    private static String texts(Collection<?> items) {
+        return items.stream().map(item -> "\"" + item + "\"").sorted().toList().toString();
     }
 
     private static Map<String, String> pairs(String[] args, int from) {
@@ -169,22 +254,29 @@ public final class ShareConsumers {
     /** Topic, count, and what values begin with; a length for each where they are to be long. */
     private static void send(KafkaProducer<String, String> by, String[] args) throws Exception {
         String filling = args.length > 3 ? "x".repeat(Integer.parseInt(args[3])) : "";
+        List<Future<?>> sent = new ArrayList<>();
         for (int number = 0; number < Integer.parseInt(args[1]); number++) {
-            by.send(new ProducerRecord<>(args[0], null, args[2] + number + filling));
+            sent.add(by.send(new ProducerRecord<>(args[0], null, args[2] + number + filling)));
         }
+        for (Future<?> one : sent) one.get();
     }
 
-    private static String transaction(String[] args) throws Exception {
+    private static String begin(String[] args) throws Exception {
         Properties settings = properties();
         settings.put("key.serializer", StringSerializer.class.getName());
         settings.put("value.serializer", StringSerializer.class.getName());
         settings.put("transactional.id", "transaction-" + args[2]);
-        try (KafkaProducer<String, String> by = new KafkaProducer<>(settings)) {
-            by.initTransactions();
-            by.beginTransaction();
-            send(by, Arrays.copyOf(args, 3));
-            by.flush();
-            if (args[3].equals("commit")) by.commitTransaction();
+        KafkaProducer<String, String> by = new KafkaProducer<>(settings);
+        TRANSACTIONS.put(args[2], by);
+        by.initTransactions();
+        by.beginTransaction();
+        send(by, Arrays.copyOf(args, 3));
+        return "null";
+    }
+
+    private static String end(String prefix, String outcome) {
+        try (KafkaProducer<String, String> by = TRANSACTIONS.remove(prefix)) {
+            if (outcome.equals("commit")) by.commitTransaction();
             else by.abortTransaction();
         }
         return "null";

@@ -28,6 +28,7 @@ const mainClasses = {
   topics: 'org.apache.kafka.tools.TopicCommand',
   verifiableConsumer: 'org.apache.kafka.tools.VerifiableConsumer',
   verifiableProducer: 'org.apache.kafka.tools.VerifiableProducer',
+  verifiableShareConsumer: 'org.apache.kafka.tools.VerifiableShareConsumer',
 }
 
 export type KafkaTool = keyof typeof mainClasses

@@ -94,6 +94,11 @@ export class ShareMember {
     this.#name = name
   }
 
+  /** Any other command of a member. */
+  tell(command: string, ...words: readonly string[]): Promise<unknown> {
+    return this.#process.tell(command, this.#name, ...words)
+  }
+
   async poll(forMs = pollMs): Promise<SharedRecord[]> {
     return (await this.#process.tell('poll', this.#name, forMs)) as SharedRecord[]
   }
@@ -121,6 +126,7 @@ export class ShareMember {
     return (await this.#process.tell('commit', this.#name)) as string[]
   }
 
+  /** Resolves with what the commit callback was told since `tell('watch')`. */
   close(): Promise<unknown> {
     return this.#process.tell('close', this.#name)
   }
