@@ -1,0 +1,39 @@
+// franz-go's own tests of share groups: chains of groups that accept, release and reject records
+// while members come and go, acknowledgements on close, and offsets by an administrator. More:
+// SAMSA_KGO_RUNS=5 SAMSA_KGO_RECORDS=50000.
+
+import { expect } from 'vitest'
+import type { Cluster } from './cluster.ts'
+import { goTest } from './go-tests.ts'
+import { replicasIn } from './server.ts'
+import { sizeFromEnvironment } from './target.ts'
+
+const expected = [
+  'TestShareGroup',
+  'TestShareGroupETL',
+  'TestShareGroupAckOnClose',
+  'TestShareGroupOffsetsAdmin',
+]
+const records = sizeFromEnvironment('SAMSA_KGO_RECORDS', 5_000)
+
+export const kgoRuns = Array.from(
+  { length: sizeFromEnvironment('SAMSA_KGO_RUNS', 1) },
+  (_, index) => index + 1,
+)
+
+export async function expectKgoShareGroupsToPass(cluster: Cluster): Promise<void> {
+  const results = await goTest({
+    packageName: 'github.com/twmb/franz-go/pkg/kgo',
+    pattern: '^TestShareGroup',
+    env: {
+      KGO_SEEDS: cluster.bootstrap,
+      KGO_TEST_RF: String(replicasIn(cluster.nodes.length)),
+      KGO_TEST_RECORDS: String(records),
+      KGO_LOG_LEVEL: 'none',
+    },
+    timeoutMs: 240_000,
+  })
+  expect(results.failed, results.failureText).toEqual([])
+  // They skip themselves where ShareFetch is not served.
+  expect(results.passed).toEqual(expect.arrayContaining(expected))
+}
