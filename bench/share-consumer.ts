@@ -6,6 +6,7 @@ import { KafkaClient } from '../test/support/kafka-client.ts'
 import { java } from './java.ts'
 import type { Load, ToolResult } from './perf-tools.ts'
 
+export const topicResource = 2
 const groupResource = 32
 const setOperation = 0
 /** The first record is reported at once: the interval has passed while the consumer joined. */
@@ -35,20 +36,26 @@ export async function consumeShared({ port, topic, records }: Load): Promise<Too
   return parseShared(output, records)
 }
 
-async function beginWithFirst(port: number, group: string): Promise<void> {
+export function beginWithFirst(port: number, group: string): Promise<void> {
+  const resource = { resourceType: groupResource, resourceName: group }
+  return setConfig(port, resource, 'share.auto.offset.reset', 'earliest')
+}
+
+export async function setConfig(
+  port: number,
+  resource: { readonly resourceType: number; readonly resourceName: string },
+  name: string,
+  value: string,
+): Promise<void> {
   const client = await KafkaClient.connect({ port })
   try {
-    const config = {
-      name: 'share.auto.offset.reset',
-      configOperation: setOperation,
-      value: 'earliest',
-    }
+    const config = { name, configOperation: setOperation, value }
     const { responses } = await client.send('incrementalAlterConfigs', 1, {
-      resources: [{ resourceType: groupResource, resourceName: group, configs: [config] }],
+      resources: [{ ...resource, configs: [config] }],
       validateOnly: false,
     })
     const code = responses[0]?.errorCode ?? 0
-    if (code !== 0) throw new Error(`the group was not set up: ${errorByCode(code).name}`)
+    if (code !== 0) throw new Error(`${name} was not set: ${errorByCode(code).name}`)
   } finally {
     await client.close()
   }

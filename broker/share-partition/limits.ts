@@ -9,7 +9,7 @@ export const windowOffsetsMax = 50_000
 /** Runs of offsets alike, some 100 bytes each; stored they take 20. */
 export const runsMax = 5_000
 
-/** Share partitions of all groups that a broker keeps, some 2 KB each where little is acquired. */
+/** Share partitions of all groups that a broker keeps, some 4 KB each where little is acquired. */
 export const sharePartitionsMax = 100_000
 
 /** Partitions that all share sessions of a broker name together. */
