@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { changeConfigs } from '@samsa/kafka-client/configs'
-import { isRetriable } from '@samsa/kafka-client/errors'
+import { isRetriable, UnreachableError } from '@samsa/kafka-client/errors'
 import { heldRecords } from '@samsa/kafka-client/held'
 import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
 import { fetchShareOffsets } from '@samsa/kafka-client/share-groups'
@@ -160,7 +160,8 @@ export class QueueWorkload {
           await delay(100)
         }
       } catch (error) {
-        if (!isRetriable(error)) this.#complain(error)
+        if (!isRetriable(error) && !(error instanceof UnreachableError)) this.#complain(error)
+        await delay(100)
       }
       // The coordinator may be away; the member's session then runs out.
       await consumer.close().catch(() => {})
