@@ -37,7 +37,7 @@ export class DiskLogCheck implements LogCheck {
   /** Position of the next read. */
   #position = 0
   /** The next batch must not begin below this offset. */
-  #nextOffset: number
+  #nextOffset = 0
   #open: OpenBatch | null = null
   /** Position of a batch that failed its first check; -1 for none. */
   #doubtAt = -1
@@ -45,7 +45,6 @@ export class DiskLogCheck implements LogCheck {
 
   constructor(state: LogState) {
     this.#state = state
-    this.#nextOffset = state.segments.first.baseOffset
     this.#cuts = state.cuts
   }
 

@@ -128,3 +128,16 @@ describe('a round over a log', () => {
     expect((await round(log)).damage?.message).toContain('shorter')
   })
 })
+
+it('a round can begin while a log is emptied, when it has no segment', async () => {
+  const { disk, log } = await logOf(3)
+  const rounds: Promise<CheckedPiece>[] = []
+  const remove = disk.remove.bind(disk)
+  disk.remove = (path) => {
+    rounds.push(round(log))
+    return remove(path)
+  }
+  await log.truncateFullyAndStartAt(100)
+  const found = (await Promise.all(rounds)).map(({ damage }) => damage)
+  expect(new Set(found)).toEqual(new Set([null]))
+})
