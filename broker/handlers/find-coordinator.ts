@@ -15,6 +15,7 @@ import type { Handler, RequestContext } from './handler.ts'
 import { errorText } from './shared/ask-controller.ts'
 import { autoCreateTopics } from './shared/auto-create.ts'
 import { endpointOf } from './shared/topic-view.ts'
+import { untilServed } from './shared/until-served.ts'
 
 interface Coordinator {
   /** That its state is kept in. */
@@ -52,8 +53,6 @@ const coordinators: ReadonlyMap<number, Coordinator> = new Map([
 ])
 const batchedSince = 4
 const awaitedKeysMax = 100
-const servedWithinMs = 3_000
-const lookAgainMsMin = 10
 
 interface Found {
   readonly errorCode: number
@@ -101,31 +100,6 @@ async function finder(
     const keeper = keepers.get(index) ?? keeperOf(topic, index, image, context)
     keepers.set(index, keeper)
     return keeper
-  }
-}
-
-/**
- * Whoever asks this node for a coordinator that it is just becoming, as it does after the first
- * request of all, is spared a refusal and another try.
- */
-async function untilServed(
-  name: string,
-  led: CoordinatorPartitions,
-  keys: readonly string[],
-  services: Services,
-): Promise<void> {
-  const { nodeId, clock, timers } = services
-  const isAwaited = (key: string) => {
-    const index = led.partitionFor(key)
-    const leader = services.metadata().topicsByName.get(name)?.partitions[index]?.leader
-    return leader === nodeId && !led.isServing(index)
-  }
-  const endMs = clock.monotonicMs() + servedWithinMs
-  // Less and less often: all clients of a node that starts wait here while it is busy reading.
-  for (let waitMs = lookAgainMsMin; keys.some(isAwaited); waitMs *= 2) {
-    const leftMs = endMs - clock.monotonicMs()
-    if (leftMs <= 0) return
-    await new Promise<void>((resolve) => timers.schedule(Math.min(waitMs, leftMs), resolve))
   }
 }
 
