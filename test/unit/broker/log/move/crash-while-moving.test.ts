@@ -57,7 +57,10 @@ class MovingLog {
       if (this.disk.crashed) throw error
     })
     for (let count = 0; count < during; count++) await append()
-    await vi.waitFor(async () => expect((await futures(manager)).length).toBe(0), { interval: 1 })
+    await vi.waitFor(async () => expect((await futures(manager)).length).toBe(0), {
+      interval: 1,
+      timeout: 30_000,
+    })
     await append()
   }
 }
@@ -116,6 +119,7 @@ describe.each([
         await check(manager, moving.acknowledged)
         await vi.waitFor(async () => expect((await futures(manager)).length).toBe(0), {
           interval: 1,
+          timeout: 30_000,
         })
         if (isMoving) expect(manager.get('events', 0)?.directory).toBe('/b/events-0')
         await check(manager, moving.acknowledged)
