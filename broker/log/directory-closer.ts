@@ -3,13 +3,16 @@
 
 import { join } from 'node:path'
 import { replaceFile } from '../disk/atomic-file.ts'
+import { LimitedTasks } from '../disk/limited-tasks.ts'
 import { cleanShutdownFile } from './file-names.ts'
+import { closeLogsAtOnce } from './limits.ts'
 import type { LogDirectory } from './log-directory.ts'
 import type { LogDirectoryDescription } from './log-manager.ts'
 import type { ReplicaMove } from './move/replica-move.ts'
 
 export async function closeDirectory(directory: LogDirectory, brokerEpoch: number): Promise<void> {
-  const closing = [...directory.logs.values()].map((log) => log.close())
+  const tasks = new LimitedTasks(closeLogsAtOnce)
+  const closing = [...directory.logs.values()].map((log) => tasks.run(() => log.close()))
   const outcomes = await Promise.allSettled(closing)
   const failed = outcomes.find((outcome) => outcome.status === 'rejected')
   try {

@@ -66,6 +66,9 @@ export const firstBatchesMax = 1000
  * Logs opened or recovered at the same time at start: enough for the thread pool's four threads.
  */
 export const openLogsAtOnce = 8
+
+/** Logs closed at the same time: files in use stay open, also beyond `openFilesMax`. */
+export const closeLogsAtOnce = 32
 /**
  * Logs created or deleted at the same time, which leaves two threads for clients. While a topic of
  * 2,000 partitions was created, a producer had a p99 of 5 ms with 2, and 8 to 12 ms with 8 (2-core

@@ -2,6 +2,7 @@
 
 import { DirectoryLockedError } from '@samsa/broker/disk/directory-lock'
 import { ForeignDirectoryError } from '@samsa/broker/log/checkpoint/meta-properties'
+import { closeLogsAtOnce } from '@samsa/broker/log/limits'
 import { describe, expect, it } from 'vitest'
 import {
   appendAll,
@@ -38,6 +39,28 @@ describe('a log directory', () => {
     ])
     await first.close()
     expect((await openManager(disk)).onlineDirectoryIds).toEqual([directoryId])
+  })
+
+  it('does not open the files of all its logs at once to close them', async () => {
+    const disk = new MemoryDisk()
+    const manager = await openManager(disk)
+    for (let index = 0; index < 3 * closeLogsAtOnce; index++) {
+      const log = await manager.getOrCreate('wide', topicId, index, logConfig)
+      await log.append(batchOf(['x']), client).written
+    }
+    let most = 0
+    const before = disk.openFiles
+    let count = before
+    Object.defineProperty(disk, 'openFiles', {
+      get: () => count,
+      set: (value: number) => {
+        count = value
+        most = Math.max(most, value)
+      },
+    })
+    await manager.close()
+    expect(count).toBe(0)
+    expect(most).toBeLessThanOrEqual(before + 3 * closeLogsAtOnce)
   })
 
   it.each([
