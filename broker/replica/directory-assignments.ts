@@ -1,7 +1,7 @@
 // Reports to the controller which log directory each replica of this broker is in (KIP-858), where
 // the metadata differs: the broker places new replicas itself, and the controller must know which
 // replicas a failed directory takes offline. For a leader whose log is damaged it reports a lost
-// directory, which moves the leadership. It compares everything each time, so it keeps no state.
+// directory, which moves the leadership. After any change it compares everything.
 
 import { type BrokerId, lostDirectoryId, type MetadataImage } from '@samsa/controller/image'
 import type {
@@ -18,6 +18,8 @@ export interface DirectoryAssignmentsOptions {
   readonly partitions: () => Iterable<Partition>
   /** Whether this broker leads the partition but should hand the leadership over. */
   readonly givesUp: (partition: Partition) => boolean
+  /** Changes whenever a log was opened, or `givesUp` may have another answer. */
+  readonly logChangeCount: () => number
   readonly image: () => MetadataImage
   /** Epoch of this process's registration; -1 before it. */
   readonly brokerEpoch: () => number
@@ -26,7 +28,7 @@ export interface DirectoryAssignmentsOptions {
   readonly events: Logger
 }
 
-/** One comparison takes 1 ms for 10,000 partitions. */
+/** One comparison takes 4 ms for 10,000 partitions. */
 const reportIntervalMs = 500
 /** Most assignments in a request; the rest go with the next one. */
 const assignmentsMax = 2_000
@@ -35,6 +37,8 @@ export class DirectoryAssignments {
   readonly #options: DirectoryAssignmentsOptions
   #timer: { cancel(): void } | null = null
   #isDue = false
+  /** What the last comparison was made of, if it found no difference. */
+  #agreed: { readonly image: MetadataImage; readonly logChangeCount: number } | null = null
   #closed = false
 
   constructor(options: DirectoryAssignmentsOptions) {
@@ -57,6 +61,7 @@ export class DirectoryAssignments {
    */
   reportNow(): void {
     this.#isDue = true
+    this.#agreed = null
     if (this.#timer === null) return
     this.#timer.cancel()
     this.#schedule()
@@ -68,7 +73,10 @@ export class DirectoryAssignments {
     const epoch = brokerEpoch()
     // The controller refuses a process whose registration is not committed yet.
     if (epoch === -1 || image().brokers.get(nodeId)?.epoch !== epoch) return
+    const logChangeCount = this.#options.logChangeCount()
+    if (this.#agreed?.image === image() && this.#agreed.logChangeCount === logChangeCount) return
     const assignments = this.#unreported()
+    this.#agreed = assignments.length === 0 ? { image: image(), logChangeCount } : null
     if (assignments.length === 0) return
     try {
       await assign({ brokerId: nodeId, brokerEpoch: epoch, assignments })

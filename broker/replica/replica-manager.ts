@@ -90,6 +90,7 @@ export class ReplicaManager {
   #tick: { cancel(): void } | null = null
   /** Whether the metadata contains this process. Before that, no replica is deleted. */
   #mayBegin = false
+  #logChangeCount = 0
 
   constructor(options: ReplicaManagerOptions) {
     const { clock, timers, logs } = options
@@ -180,6 +181,11 @@ export class ReplicaManager {
     return false
   }
 
+  /** Rises when a log was opened or found damaged, and with each tick while one is damaged. */
+  get logChangeCount(): number {
+    return this.#logChangeCount
+  }
+
   *all(): Generator<Partition> {
     for (const partitions of this.#partitions.values()) {
       for (const partition of partitions) if (partition !== undefined) yield partition
@@ -268,6 +274,7 @@ export class ReplicaManager {
       partition.open(logs.getOrCreate(topic, topicId, index, topicConfig(topic)))
     }
     void partition.opened.then(() => {
+      this.#logChangeCount++
       if (partition.openError === null || partition.isGone) return
       this.#reportUnusable(partition)
       this.#repair(partition)
@@ -291,6 +298,7 @@ export class ReplicaManager {
    * ISR or may be elected: its empty log could be elected, and records would be lost.
    */
   #repair(partition: Partition): void {
+    this.#logChangeCount++
     const { topic, index, image } = partition
     const { nodeId, events } = this.#options
     if (this.#inOfflineDirectory.has(partition) && !this.#isInOfflineDirectory(partition)) {

@@ -88,6 +88,7 @@ export class Replication {
       ...shared,
       partitions: () => this.replicas.all(),
       givesUp: (partition) => this.replicas.givesUp(partition),
+      logChangeCount: () => this.replicas.logChangeCount,
       assign: options.assignDirectories,
     })
     options.logs.onMoved(() => this.#directories.reportNow())

@@ -151,6 +151,8 @@ export class ReplicaMoves {
         return
       }
     } catch (error) {
+      // Closing the copy can fail after the log has changed its directory.
+      if (log.directoryId === to.directoryId) onMoved(log)
       const reason = blameFor(error, to)
       // The move may have been cancelled because the log is being deleted; then there is nothing to
       // report.

@@ -198,6 +198,7 @@ export class TestBroker {
       ...shared,
       partitions: () => replicas.all(),
       givesUp: (partition) => replicas.givesUp(partition),
+      logChangeCount: () => replicas.logChangeCount,
       assign: (request) => this.#controller.assignDirectories(request),
     })
     this.#image = this.#controller.image

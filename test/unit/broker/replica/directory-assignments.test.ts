@@ -1,6 +1,9 @@
 // What a broker with several log directories tells the controller of where its replicas are.
 
-import { DirectoryAssignments } from '@samsa/broker/replica/directory-assignments'
+import {
+  DirectoryAssignments,
+  type DirectoryAssignmentsOptions,
+} from '@samsa/broker/replica/directory-assignments'
 import type { Partition } from '@samsa/broker/replica/partition'
 import { lostDirectoryId, type MetadataImage } from '@samsa/controller/image'
 import type { AssignDirectories } from '@samsa/controller/requests'
@@ -16,7 +19,7 @@ function partition(index: number, known: string, log: object | null = { director
   return { topicId: 'topic', index, image, log: online } as unknown as Partition
 }
 
-function start(partitions: Partition[]) {
+function start(partitions: Partition[], options: Partial<DirectoryAssignmentsOptions> = {}) {
   const scheduled: (() => void)[] = []
   const delays: number[] = []
   const asked: AssignDirectories[] = []
@@ -26,6 +29,7 @@ function start(partitions: Partition[]) {
     nodeId: 1,
     partitions: () => partitions,
     givesUp: ({ index }) => state.givesUp.includes(index),
+    logChangeCount: () => 0,
     image: () => {
       return { brokers: new Map([[1, { epoch: state.registered }]]) } as unknown as MetadataImage
     },
@@ -48,6 +52,7 @@ function start(partitions: Partition[]) {
       warn: (_, message) => warnings.push(message),
       error: () => undefined,
     },
+    ...options,
   })
   const look = async () => {
     for (const call of scheduled.splice(0)) call()
@@ -63,6 +68,24 @@ describe('the directories of replicas', () => {
     await look()
     const lost = { directoryId: lostDirectoryId, topicId: 'topic', partitionIndex: 1 }
     expect(asked.map(({ assignments }) => assignments)).toEqual([[lost]])
+  })
+
+  it.each(['image', 'log', 'move'])('are compared again only after a change: %s', async (kind) => {
+    let image = { brokers: new Map([[1, { epoch: 5 }]]) } as unknown as MetadataImage
+    let count = 0
+    const partitions = [partition(0, here)]
+    const options = { image: () => image, logChangeCount: () => count }
+    const { subject, look, asked } = start(partitions, options)
+    await look()
+    partitions.push(partition(1, there))
+    await look()
+    expect(asked).toEqual([])
+    if (kind === 'image') image = { ...image }
+    else if (kind === 'log') count++
+    else subject.reportNow()
+    await look()
+    await look()
+    expect(asked).toHaveLength(2)
   })
 
   it('are told where the metadata says otherwise', async () => {
