@@ -187,7 +187,7 @@ export class LogAppender implements WriteHost {
     const state = this.#state
     const last = lastOffset(buffer, at)
     // Checked before any state changes.
-    assert(last >= state.nextOffset, `a batch ends at ${last}, before ${state.nextOffset}`)
+    assert(last >= state.nextOffset, () => `a batch ends at ${last}, before ${state.nextOffset}`)
     const facts: BatchFacts = {
       sizeBytes: size,
       lastOffset: last,

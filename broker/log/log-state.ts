@@ -103,12 +103,12 @@ export class LogState {
 
   /** Call when a batch was given the offsets up to `end`, exclusive. */
   assigned(end: number): void {
-    assert(end > this.#nextOffset, `offset ${end} is assigned after ${this.#nextOffset}`)
+    assert(end > this.#nextOffset, () => `offset ${end} is assigned after ${this.#nextOffset}`)
     this.#nextOffset = end
   }
 
   published(end: number): void {
-    assert(end > this.#logEndOffset && end <= this.#nextOffset, `${end} is published`)
+    assert(end > this.#logEndOffset && end <= this.#nextOffset, () => `${end} is published`)
     this.#logEndOffset = end
   }
 

@@ -30,7 +30,7 @@ export class SegmentList {
 
   at(index: number): Segment {
     const segment = this.#segments[index]
-    assert(segment !== undefined, `segment ${index} of ${this.#segments.length}`)
+    assert(segment !== undefined, () => `segment ${index} of ${this.#segments.length}`)
     return segment
   }
 

@@ -95,7 +95,7 @@ export class IndexFile {
   }
 
   async slot(entry: number): Promise<Slot> {
-    assert(entry >= 0 && entry < this.#count, `index entry ${entry} of ${this.#count}`)
+    assert(entry >= 0 && entry < this.#count, () => `index entry ${entry} of ${this.#count}`)
     return this.#tailSlot(entry) ?? this.#pageSlot(entry)
   }
 
