@@ -118,7 +118,7 @@ export function samsaMain(): string {
   return join(root, isBuilt() ? 'dist/cli/main.js' : 'cli/main.ts')
 }
 
-function samsaConfig({ dir }: SystemPaths, id: number): string {
+export function samsaConfig({ dir }: SystemPaths, id: number): string {
   return join(dir, `node-${id}/server.properties`)
 }
 

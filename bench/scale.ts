@@ -1,0 +1,154 @@
+// `npm run bench:scale`: what one node costs with many partitions, consumers or groups, most of
+// which have nothing to do. Prints figures, and fails only if the node refuses a request.
+
+import { appendFileSync, mkdirSync, rmSync } from 'node:fs'
+import { loadavg } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { KafkaClient } from '../test/support/kafka-client.ts'
+import { firstAnswer } from './first-answer.ts'
+import { cpuSince, cpuTime, memory } from './process-stats.ts'
+import type { Server } from './processes.ts'
+import { consumer, fillPartitions, member, type Step } from './scale-clients.ts'
+import { samsaConfig, systems } from './systems.ts'
+import { createTopic } from './topics.ts'
+
+const help = `usage: npm run bench:scale -- [options]
+
+Measures one node: the built one after npm run build, else the source. A count of 0 skips its rows.
+The scrubber is off: its hourly round would begin with the idle measurement.
+
+  --consumers N    consumers of one partition each, in long polls of 500 ms (2000)
+  --groups N       classic groups of one member; a heartbeat and a commit every 3 s (1000)
+  --partitions N   partitions of one record each: start after a clean shutdown, idle cost, and
+                   one consumer of half of them, with a fetch session (10000)
+  --seconds N      length of each measurement, and of the warm-up before it (10)
+  --port P         also uses P+100 and P+300 (12000)
+  --data-dir DIR   (bench/data)`
+
+const { values: options } = parseArgs({
+  options: {
+    consumers: { type: 'string', default: '2000' },
+    groups: { type: 'string', default: '1000' },
+    partitions: { type: 'string', default: '10000' },
+    seconds: { type: 'string', default: '10' },
+    port: { type: 'string', default: '12000' },
+    'data-dir': { type: 'string', default: 'bench/data' },
+    help: { type: 'boolean', default: false },
+  },
+})
+const consumerCount = numberOf('consumers')
+const groupCount = numberOf('groups')
+const partitionCount = numberOf('partitions')
+const measuredMs = numberOf('seconds') * 1000
+const port = numberOf('port')
+const paths = { port, dir: join(options['data-dir'], 'scale'), nodeFlags: [] }
+const sharedPartitions = 6
+
+function numberOf(name: keyof typeof options): number {
+  const value = Number(options[name])
+  if (Number.isInteger(value) && value >= 0) return value
+  console.error(`--${name} takes a whole number\n\n${help}`)
+  return process.exit(2)
+}
+
+async function main(): Promise<void> {
+  rmSync(paths.dir, { recursive: true, force: true })
+  mkdirSync(paths.dir, { recursive: true })
+  try {
+    await systems.samsa.prepare(paths)
+    appendFileSync(samsaConfig(paths, 1), 'samsa.log.scrub.bytes.per.second=0\n')
+    await withNode(measureClients)
+    if (partitionCount > 0) await measurePartitions()
+    console.log(`${systems.samsa.title}, load average ${loadavg()[0]?.toFixed(1)}`)
+  } finally {
+    rmSync(paths.dir, { recursive: true, force: true })
+  }
+}
+
+async function withNode<T>(use: (server: Server) => Promise<T>): Promise<T> {
+  const [server] = systems.samsa.start(paths)
+  try {
+    await firstAnswer(port, server.assertRuns)
+    return await use(server)
+  } finally {
+    await server.stop()
+  }
+}
+
+async function filledTopic(name: string, partitions: number): Promise<string> {
+  const { topicId } = await createTopic(port, name, { partitions, replicas: 1 })
+  const client = await KafkaClient.connect({ port })
+  await fillPartitions(client, name, partitions)
+  await client.close()
+  return topicId
+}
+
+async function measureClients(server: Server): Promise<void> {
+  const topicId = await filledTopic('shared', sharedPartitions)
+  await withClients(
+    consumerCount,
+    (client, index) => consumer(client, topicId, [index % sharedPartitions]),
+    () => report(server, `${consumerCount} consumers in long polls`),
+  )
+  await withClients(
+    groupCount,
+    (client, index) => member(client, { groupId: `group-${index}`, topic: 'shared' }),
+    () => report(server, `${groupCount} groups`),
+  )
+}
+
+async function measurePartitions(): Promise<void> {
+  const half = Array.from({ length: Math.ceil(partitionCount / 2) }, (_, index) => index)
+  const topicId = await withNode(async () => {
+    if (partitionCount > 1) await filledTopic('unread', partitionCount - half.length)
+    return filledTopic('read', half.length)
+  })
+  await withNode(async (server) => {
+    const seconds = ((performance.now() - server.startedAtMs) / 1000).toFixed(1)
+    const { userSeconds, systemSeconds } = cpuTime(server.pid)
+    const cost = `${userSeconds} + ${systemSeconds} CPU-s`
+    console.log(`${partitionCount} partitions, start to first answer: ${seconds} s, ${cost}`)
+    await report(server, `${partitionCount} partitions, idle`)
+    await withClients(
+      1,
+      (client) => consumer(client, topicId, half),
+      () => report(server, `the same with a consumer of ${half.length}`),
+    )
+  })
+}
+
+/** Each client has its own connection, and repeats its step until `during` has ended. */
+async function withClients(
+  count: number,
+  begin: (client: KafkaClient, index: number) => Promise<Step>,
+  during: () => Promise<void>,
+): Promise<void> {
+  if (count === 0) return
+  const end = new AbortController()
+  const repeat = async (client: KafkaClient, step: Step) => {
+    while (!end.signal.aborted) await step()
+    await client.close()
+  }
+  const running: Promise<void>[] = []
+  for (let index = 0; index < count; index++) {
+    const client = await KafkaClient.connect({ port })
+    running.push(repeat(client, await begin(client, index)))
+  }
+  await Promise.all([during().finally(() => end.abort()), ...running])
+}
+
+async function report({ pid }: Server, title: string): Promise<void> {
+  await delay(measuredMs)
+  const before = cpuTime(pid)
+  const fromMs = performance.now()
+  await delay(measuredMs)
+  const { userSeconds, systemSeconds } = cpuSince(pid, before)
+  const cost = ((userSeconds + systemSeconds) * 1e6) / (performance.now() - fromMs)
+  const { residentMb } = memory(pid)
+  console.log(`${title}: ${cost.toFixed(0)} ms of CPU a second, ${residentMb.toFixed(0)} MB`)
+}
+
+if (options.help) console.log(help)
+else await main()
