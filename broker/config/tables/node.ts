@@ -36,11 +36,13 @@ export const nodeConfigs: readonly ConfigDefinition[] = [
   }),
   int('broker.heartbeat.interval.ms', 2000, 'medium', {
     effective:
-      "Time between a broker's heartbeats to the controller; 200 here when unset. A single " +
-      'node without a controller listener uses 1000, and a session of 5000, if neither is set.',
+      "Time between a broker's heartbeats; when unset 200 here, or 1000 on a node without a " +
+      'controller listener.',
   }),
   int('broker.session.timeout.ms', 9000, 'medium', {
-    effective: 'Time without heartbeats after which a broker is fenced; 1000 here when unset.',
+    effective:
+      'Time without heartbeats until a broker is fenced; when unset 1000 here, or 5000 without a ' +
+      'controller listener.',
   }),
   long('server.max.startup.time.ms', longMax, 'medium', {
     check: atLeast(0),
