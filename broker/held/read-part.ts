@@ -45,14 +45,15 @@ async function* readInPieces(log: PartitionLog, reads: readonly Read[]) {
   const waiting = [...reads]
   while (waiting.length > 0) {
     const pieces: { bytes: Buffer; isExcerpt: boolean }[] = []
-    for (let size = 0; size < pieceBytes && waiting.length > 0; ) {
+    let size = 0
+    while (size < pieceBytes && waiting.length > 0) {
       const reading = waiting.splice(-concurrentReads).map(async (read) => {
         const isExcerpt = 'start' in read
         const bytes = await (isExcerpt ? log.readExcerpt(read) : readRun(log, read, waiting))
         if (bytes !== null) pieces.push({ bytes, isExcerpt })
-        size += Math.max(bytes?.length ?? 0, smallBatchBytes)
+        return Math.max(bytes?.length ?? 0, smallBatchBytes)
       })
-      await Promise.all(reading)
+      for (const readBytes of await Promise.all(reading)) size += readBytes
     }
     yield pieces
   }

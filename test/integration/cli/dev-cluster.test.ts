@@ -12,7 +12,7 @@ import { freePort } from '../../support/conformance/ports.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 
 const ids = [1, 2, 3]
-const portOffsets = [0, 10_000, 15_000, 20_000]
+const portOffsets = [0, 5_000, 10_000, 15_000, 20_000]
 const waitTimeoutMs = 30_000
 
 const choosePort = () =>
@@ -94,7 +94,13 @@ const statesOf = async () => (await json<Status>('cluster', 'status')).nodes.map
 describe('samsa dev --nodes 3', () => {
   it('says one line when all serve, and passes on what the nodes say', async () => {
     const addresses = ids.map((id) => `127.0.0.1:${port + id - 1}`).join(',')
-    expect(dev.stdout).toMatch(new RegExp(`^samsa ready: 3 nodes at ${addresses}, in .* s\n$`))
+    const lines = [
+      `samsa ready: 3 nodes at ${addresses}, in .* s`,
+      `console: http://127.0.0.1:${port + 5_000}/`,
+    ]
+    await expect
+      .poll(() => dev.stdout, { timeout: waitTimeoutMs })
+      .toMatch(new RegExp(`^${lines.join('\n')}\n$`))
     for (const id of ids) {
       expect(dev.stderr).toMatch(new RegExp(`^node-${id} \\| samsa ready: node ${id} at `, 'm'))
       const ready = await fetch(`http://127.0.0.1:${port + 20_000 + id - 1}/readyz`)

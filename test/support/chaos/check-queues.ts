@@ -37,9 +37,15 @@ function* checkDelay(story: readonly HistoryEvent[]): Generator<Finding> {
     ...eventsOf(story, 'jobWorked').map(({ acquiredAtMs }) => acquiredAtMs),
   )
   if (seenAtMs === never) return
-  if (sent === undefined) return yield ['phantom', 'was never sent']
+  if (sent === undefined) {
+    yield ['phantom', 'was never sent']
+    return
+  }
   const dueAtMs = sent.dueAtMs ?? eventsOf(story, 'jobCommitting')[0]?.atMs
-  if (dueAtMs === undefined) return yield ['aborted read', 'was never committed']
+  if (dueAtMs === undefined) {
+    yield ['aborted read', 'was never committed']
+    return
+  }
   if (seenAtMs < dueAtMs - roundingMs) yield ['early', `due at ${dueAtMs} came at ${seenAtMs}`]
   if (eventsOf(story, 'jobCancelled').some(({ atMs }) => atMs < dueAtMs - roundingMs)) {
     yield ['aborted read', `was cancelled in time, and came at ${seenAtMs}`]

@@ -14,7 +14,7 @@ function errorsOf(offsetsMs: number[]): number[] {
 }
 
 it.each([3, 4, 5])('outvotes one wrong clock of %i, also its own', (count) => {
-  const right = new Array<number>(count).fill(0)
+  const right = Array.from({ length: count }, () => 0)
   for (const wrong of right.keys()) {
     for (const ms of [-5_000, 5_000]) expect(errorsOf(right.with(wrong, ms))).toEqual(right)
   }

@@ -57,13 +57,14 @@ class MovingLog {
       if (this.disk.crashed) throw error
     })
     for (let count = 0; count < during; count++) await append()
-    await vi.waitFor(async () => expect((await futures(manager)).length).toBe(0), {
-      interval: 1,
-      timeout: 30_000,
-    })
+    // A move never ends on a disk that has crashed.
+    await until(async () => this.disk.crashed || (await futures(manager)).length === 0)
     await append()
   }
 }
+
+const until = (holds: () => Promise<boolean>) =>
+  vi.waitUntil(holds, { interval: 1, timeout: 30_000 })
 
 async function futures(manager: LogManager) {
   const all = await manager.describe()
@@ -117,10 +118,7 @@ describe.each([
         const manager = await open(after, flushMessages)
         const isMoving = (await futures(manager)).length > 0
         await check(manager, moving.acknowledged)
-        await vi.waitFor(async () => expect((await futures(manager)).length).toBe(0), {
-          interval: 1,
-          timeout: 30_000,
-        })
+        await until(async () => (await futures(manager)).length === 0)
         if (isMoving) expect(manager.get('events', 0)?.directory).toBe('/b/events-0')
         await check(manager, moving.acknowledged)
         await manager.close()
