@@ -1,6 +1,5 @@
-// The address of a view: every one has its own, so that it can be sent to others and the back
-// button works. Owns what the browser shows there; links go through it instead of loading the page
-// again.
+// Client-side routing. Every view has its own URL, so that it can be shared and the back button
+// works. Owns the browser's location; links change it without reloading the page.
 
 import { useEffect, useState } from 'preact/hooks'
 
@@ -41,11 +40,14 @@ export function goTo(path: string, { replace = false }: { readonly replace?: boo
   else history.pushState(null, '', path)
   dispatchEvent(new Event(changed))
   if (!replace) scrollTo(0, 0)
-  // As a browser does for a new page: the keyboard and screen readers go on from its beginning.
+  // As after a page load, keyboard and screen reader users continue at the start of the content.
   if (isOther) document.querySelector('main')?.focus({ preventScroll: true })
 }
 
-/** Changes parts of the query; null takes one out. What is typed replaces, what is chosen goes on. */
+/**
+ * Sets query parameters; null or '' removes one. Callers pass `replace` for typed input, so that
+ * only choices add history entries.
+ */
 export function setQuery(
   changes: Readonly<Record<string, string | null>>,
   options: { readonly replace?: boolean } = {},
@@ -61,7 +63,7 @@ export function setQuery(
   scrollTo(0, top)
 }
 
-/** Links within the console: one listener for all, so that each is an ordinary link. */
+/** Handles clicks on internal links with one listener, so that they can be plain <a> elements. */
 export function followLinks(): void {
   document.addEventListener('click', (event) => {
     const link = event.target instanceof Element ? event.target.closest('a') : null

@@ -1,4 +1,4 @@
-// Begins the page: who is there, which view the address names, and the frame around it.
+// Entry point of the page: loads the session, and renders the URL's view inside the frame.
 
 import { h, type JSX, render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'

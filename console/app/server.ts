@@ -1,4 +1,4 @@
-// Asks the server of the console, and keeps what it has answered fresh while the page is looked at.
+// Sends requests to the console's server, and refreshes their results while the page is visible.
 
 import { useCallback, useEffect, useState } from 'preact/hooks'
 import type { Failure, Session } from '../model.ts'
@@ -59,7 +59,7 @@ async function request<T>(path: string, init: RequestInit): Promise<T> {
   throw new ServerError(response.status, (answer as Failure).error)
 }
 
-/** Heard by the frame, which then asks for the log-in. */
+/** Event dispatched on a 401 response; main.ts then reloads the session and shows the log-in. */
 export const loggedOut = 'samsa-logged-out'
 
 export interface Loaded<T> {
@@ -69,8 +69,8 @@ export interface Loaded<T> {
 }
 
 /**
- * The answer to a question, asked again every `everyMs` while the page is visible; null asks
- * nothing. An old answer stays while a new one is on its way, and when that fails.
+ * Loads `path`, and again every `everyMs` while the page is visible; a null path loads nothing. The
+ * previous data stays during a reload, and if the reload fails.
  */
 export function useAnswer<T>(path: string | null, everyMs?: number): Loaded<T> {
   const [state, setState] = useState<{ path: string | null; data?: T; error?: Error }>({ path })
@@ -95,7 +95,7 @@ export function useAnswer<T>(path: string | null, everyMs?: number): Loaded<T> {
       }
       if (everyMs !== undefined && !stop.signal.aborted) timer = window.setTimeout(again, everyMs)
     }
-    // A page in the background asks nothing until it is seen again.
+    // A hidden page sends no requests until it is visible again.
     const again = () => {
       if (document.hidden) document.addEventListener('visibilitychange', again, { once: true })
       else void load()

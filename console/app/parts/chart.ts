@@ -1,5 +1,5 @@
-// A chart over time, drawn by uPlot in the colours of the page. All charts of a page show the same
-// moment under the pointer. Its heading says in words what the lines say.
+// A time series chart, drawn by uPlot in the page's colours. The cursors of all charts on a page
+// are synchronized. The caption shows the lines' values as text.
 
 import { h, type JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
@@ -91,7 +91,7 @@ function draw(element: HTMLElement, drawing: Drawing): () => void {
     plot.setSize({ width: element.clientWidth, height: heightPx })
   })
   resized.observe(element)
-  // Colours are read when it is drawn.
+  // Redraw when the colour scheme changes, as colours are read only when drawing.
   const dark = matchMedia('(prefers-color-scheme: dark)')
   const again = () => {
     plot.destroy()
@@ -116,7 +116,7 @@ function optionsOf(
   return {
     width: element.clientWidth,
     height: heightPx,
-    // The last time on the axis stands half beyond it.
+    // Room on the right for the last time label, half of which extends past the axis.
     padding: [6, 16, 0, 0],
     legend: { show: false },
     cursor: { y: false, sync: { key: 'samsa' }, drag: { x: false, y: false }, points: { size: 6 } },
@@ -146,7 +146,7 @@ function optionsOf(
   }
 }
 
-/** The property as a colour that a canvas knows: by day or by night, whichever it is. */
+/** Resolves a CSS custom property to a colour for the canvas, in the current colour scheme. */
 function colorOf(element: HTMLElement, property: string): string {
   element.style.color = `var(${property})`
   const { color } = getComputedStyle(element)

@@ -1,6 +1,5 @@
-// A dialog of the browser's own: it keeps the focus, and closes by Escape. Every change goes
-// through one: it says what will be done before it is done, and keeps what was typed when that
-// fails.
+// A native modal dialog: it traps the focus and closes on Escape. Every change goes through one,
+// which describes the change first and keeps the input if the change fails.
 
 import { type ComponentChildren, h, type JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
@@ -9,11 +8,11 @@ import { failure } from './elements.ts'
 export interface DialogProps {
   readonly title: string
   readonly children?: ComponentChildren
-  /** The verb on the button: 'Delete orders'. */
+  /** Label of the submit button: 'Delete orders'. */
   readonly action: string
   readonly isDanger?: boolean
   readonly isReady?: boolean
-  /** 'stay' after a step before the change, such as a check; else the dialog closes. */
+  /** Resolves with 'stay' to keep the dialog open, as after a check; otherwise it closes. */
   readonly onAction: () => Promise<unknown>
   readonly onClose: () => void
 }
@@ -65,7 +64,7 @@ export function Dialog(props: DialogProps): JSX.Element {
   )
 }
 
-/** Opens dialogs one at a time: `open` is given to buttons, `dialog` stands in the view. */
+/** Shows one dialog at a time: buttons call `open`, and the view renders `dialog`. */
 export function useDialog(): {
   readonly dialog: JSX.Element | null
   readonly open: (make: (onClose: () => void) => JSX.Element) => void

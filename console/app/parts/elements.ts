@@ -1,4 +1,4 @@
-// Small pieces that all views are made of. Text goes in as text: nothing here makes markup of it.
+// Small elements shared by all views. Text is always inserted as text, never as markup.
 
 import { type ComponentChildren, h, type JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
@@ -12,7 +12,7 @@ export function useTitle(title: string): void {
   }, [title])
 }
 
-/** A name that the cluster gives: of a topic, a group, a user. */
+/** Shows a name from the cluster, such as that of a topic, group or user. */
 export function name(text: string): JSX.Element {
   return h('span', { class: 'name', dir: 'ltr' }, visible(text))
 }
@@ -23,7 +23,7 @@ export function link(text: string, ...path: readonly (string | number)[]): JSX.E
 
 export type Tone = 'good' | 'bad' | 'warn' | 'quiet'
 
-/** A state in a word. The dot only repeats it, for the eye. */
+/** A state label. Its coloured dot only repeats the text. */
 export function state(tone: Tone, text: string): JSX.Element {
   return h('span', { class: `state ${tone}` }, text)
 }
@@ -44,7 +44,7 @@ export function figures(all: readonly Figure[]): JSX.Element {
   )
 }
 
-/** What there is to do where there is nothing to see. */
+/** Placeholder for an empty view, with what the user can do next. */
 export function empty(title: string, ...next: ComponentChildren[]): JSX.Element {
   return h(
     'div',
@@ -63,7 +63,10 @@ export function failure(error: Error | undefined): JSX.Element | null {
   return h('p', { class: 'failure', role: 'alert' }, sentence(error.message))
 }
 
-/** Errors of the client begin in lower case, as they follow the name of a command there. */
+/**
+ * Formats a message as a sentence. The client's errors begin in lower case, as the CLI prints them
+ * after the command's name.
+ */
 export function sentence(text: string): string {
   const first = /^[a-z]+\b(?![-_.:])/.test(text)
     ? text.charAt(0).toUpperCase() + text.slice(1)
@@ -81,7 +84,7 @@ export interface Tab {
   readonly count?: number
 }
 
-/** Links, as each tab has an address. */
+/** Tabs are links, as each has its own URL. */
 export function tabs(all: readonly Tab[], current: string, path: string): JSX.Element {
   return h(
     'nav',
@@ -101,7 +104,7 @@ export function tabs(all: readonly Tab[], current: string, path: string): JSX.El
   )
 }
 
-/** How much of a whole: a bar in segments, like those of a log. */
+/** A segmented bar that shows shares of a whole. */
 export function ribbon(
   parts: readonly { readonly share: number; readonly kind: string }[],
 ): JSX.Element {

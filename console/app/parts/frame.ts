@@ -1,5 +1,5 @@
-// What stands around every view: the mark, the ways to the other views, and a search that finds
-// topics and groups from anywhere ('/' leads to it).
+// The frame around every view: logo, navigation, and a search for topics and groups, which the '/'
+// key focuses.
 
 import { type ComponentChildren, h, type JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
@@ -75,7 +75,7 @@ function Who({ session, onSession }: Pick<FrameProps, 'session' | 'onSession'>):
 
 const shownMax = 12
 
-/** Names are loaded when somebody begins to search. */
+/** The search box. Loads the names of topics and groups when it gets the focus. */
 function Finder(): JSX.Element {
   const input = useRef<HTMLInputElement>(null)
   const [text, setText] = useState('')
@@ -145,7 +145,7 @@ function Finder(): JSX.Element {
                 id: `found-${index}`,
                 role: 'option',
                 'aria-selected': index === chosen,
-                // Before the input loses the focus, which closes the list.
+                // mousedown fires before the input's blur, which closes the list.
                 onMouseDown: () => open(path),
               },
               h('span', { class: 'name' }, visible(label)),

@@ -1,4 +1,4 @@
-// A table that is sorted by a click on its head, and draws only the rows that are in sight: five
+// A table that sorts by a click on a column header. It renders only the visible rows, so that five
 // thousand topics cost as much as fifty.
 
 import { type ComponentChildren, h, type JSX } from 'preact'
@@ -7,7 +7,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 export interface Column<R> {
   readonly title: string
   readonly cell: (row: R) => ComponentChildren
-  /** What it is sorted by; not at all without. */
+  /** The sort key; without it the column is not sortable. */
   readonly sort?: (row: R) => string | number | null
   readonly isNumber?: boolean
   /** Left out on a phone. */
@@ -20,13 +20,13 @@ export interface TableProps<R> {
   readonly columns: readonly Column<R>[]
   readonly rows: readonly R[]
   readonly keyOf: (row: R) => string
-  /** The column that it begins with, by its title; '-' before it for the largest first. */
+  /** Title of the initial sort column; with a leading '-' for descending order. */
   readonly sorted?: string
   readonly isMarked?: (row: R) => boolean
 }
 
 const rowPx = 33
-/** Fewer are drawn whole, which printing and the browser's own search like. */
+/** Tables up to this many rows are rendered whole, for printing and the browser's search. */
 const wholeMax = 150
 const beyondRows = 20
 
@@ -112,7 +112,7 @@ function inOrder<R>(
   return rows
     .map((row) => ({ row, by: sort(row) }))
     .toSorted((a, b) => {
-      // What is not known comes last, either way.
+      // Null values sort last in both directions.
       if (a.by === null || b.by === null) return Number(a.by === null) - Number(b.by === null)
       if (typeof a.by === 'number' && typeof b.by === 'number') return sign * (a.by - b.by)
       return sign * collator.compare(String(a.by), String(b.by))
@@ -132,7 +132,7 @@ function useWindow(
     const look = () => {
       const top = body.current?.getBoundingClientRect().top ?? 0
       const first = Math.floor(-top / rowPx) - beyondRows
-      // In steps, so that most scrolling draws nothing.
+      // Move the window in steps, so that most scroll events render nothing.
       const from = Math.max(0, Math.floor(first / beyondRows) * beyondRows)
       const to = from + Math.ceil(innerHeight / rowPx / beyondRows + 3) * beyondRows
       setSeen((old) => (old.from === from && old.to === to ? old : { from, to }))

@@ -5,7 +5,7 @@ export function fromBase64(text: string): Uint8Array {
   return Uint8Array.from(binary, (one) => one.charCodeAt(0))
 }
 
-/** Undefined for what is no UTF-8; the last character may be cut. */
+/** Undefined for invalid UTF-8; an incomplete last character is dropped. */
 export function textOf(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes, {
@@ -18,7 +18,7 @@ export function textOf(bytes: Uint8Array): string | undefined {
 
 const lineBytes = 16
 
-/** As `hexdump -C` has it: offset, digits, characters. */
+/** Formats bytes like `hexdump -C`: offset, hex digits, characters. */
 export function hexLines(bytes: Uint8Array, linesMax: number): string {
   const lines: string[] = []
   for (let at = 0; at < bytes.length && lines.length < linesMax; at += lineBytes) {

@@ -1,4 +1,4 @@
-// Numbers, sizes and times as people read them. Pure.
+// Formats numbers, sizes and times for display. Pure.
 
 export function count(value: number): string {
   return Math.round(value).toLocaleString('en-US')
@@ -42,7 +42,7 @@ export function duration(ms: number): string {
 
 export interface Distance {
   readonly lag: number
-  /** How it changes; null: not known. */
+  /** Change of the lag per second; null if unknown. */
   readonly perSecond: number | null
   readonly hasMembers: boolean
 }
@@ -51,7 +51,7 @@ export interface Distance {
 export function caughtUp({ lag, perSecond, hasMembers }: Distance): string {
   if (lag === 0) return 'yes'
   if (perSecond === null) return 'not known yet'
-  // A change that would take days to matter is the noise of a steady stream.
+  // A rate that would take over a day to change the lag by its own size is treated as noise.
   const isSteady = Math.abs(perSecond) * daySeconds < lag
   if (isSteady) return hasMembers ? 'keeps pace' : 'nobody reads'
   if (perSecond > 0) return `no: ${short(perSecond)}/s more`
@@ -62,7 +62,7 @@ const daySeconds = 86_400
 
 const two = (value: number) => String(value).padStart(2, '0')
 
-/** In the time of this machine: '14:05:09', with the date where it is another day. */
+/** Formats in local time: '14:05:09', with the date if it is not today. */
 export function time(ms: number, nowMs: number, isExact = false): string {
   if (ms < 0) return 'no time'
   const at = new Date(ms)
@@ -77,8 +77,8 @@ export function time(ms: number, nowMs: number, isExact = false): string {
 }
 
 /**
- * Text of records as it is: characters that would not be seen, or would turn the text around them,
- * become visible. Line breaks and tabs stay where `lines` are shown.
+ * Replaces invisible characters, and those that change the text direction, by their codes. With
+ * `lines`, line breaks and tabs are kept.
  */
 export function visible(text: string, lines = false): string {
   return text.replaceAll(hidden, (one) => {
@@ -89,10 +89,10 @@ export function visible(text: string, lines = false): string {
   })
 }
 
-/** As a shell takes it for one word, for commands that are copied from the page. */
+/** Quotes text as one shell word, for commands that are copied from the page. */
 export function shellWord(text: string): string {
   return /^[\w.:@%+=,/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
 }
 
-/** Controls, marks of direction, spaces without a width; not the joint within an emoji. */
+/** Control characters, direction marks and zero-width spaces, except the joiner within emoji. */
 const hidden = /(?!\u200d)[\p{Cc}\p{Cf}\u2028\u2029]/gu

@@ -1,5 +1,5 @@
-// JSON for reading: set out in lines, and cut into pieces that are coloured by their kind. Numbers
-// stay as they were written: a parser would round those beyond 2^53. Pure.
+// Indents JSON and splits it into tokens for syntax colouring. Numbers keep their original text, as
+// a parser would round those beyond 2^53. Pure.
 
 export interface Piece {
   readonly kind: 'key' | 'string' | 'number' | 'word' | 'mark'
@@ -8,7 +8,7 @@ export interface Piece {
 
 const token = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*|true|false|null|[{}[\],:]|\s+/y
 
-/** Undefined for what is no JSON. */
+/** Undefined for invalid JSON. */
 export function jsonPieces(text: string): Piece[] | undefined {
   try {
     JSON.parse(text)

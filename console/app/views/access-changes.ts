@@ -1,5 +1,5 @@
-// Changes of users, rights and quotas. Passwords are hashed by the console: the cluster never sees
-// them.
+// Dialogs that change users, ACLs and quotas. The console's server hashes passwords: the cluster
+// never sees them.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'

@@ -1,5 +1,5 @@
-// Who may do what, asked the way round that people ask; then users, the entries behind the answers,
-// and quotas.
+// The Access page: a form that checks whether a user may perform an operation, and tabs for ACLs,
+// users and quotas.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'

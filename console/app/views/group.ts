@@ -1,4 +1,4 @@
-// One group: who is in it, who reads what, and the lag, by partition and over time.
+// The page of one group: members, assigned partitions, and lag by partition and over time.
 
 import { h, type JSX } from 'preact'
 import type { ConfigRow, GroupPartition, GroupView, History } from '../../model.ts'
@@ -133,7 +133,7 @@ function partOf(group: GroupView, part: string, mayChange: boolean): JSX.Element
   )
 }
 
-/** Those of its kind; members of a classic group bring theirs along. */
+/** The configs for the group's type. A classic group has none: its members send their own. */
 function GroupSettings({
   group: { groupId, type },
   mayChange,

@@ -1,4 +1,4 @@
-// All groups, whatever their kind, and how far behind they are.
+// The list of groups of all types, with their lag.
 
 import { h, type JSX } from 'preact'
 import type { GroupRow } from '../../model.ts'

@@ -1,4 +1,4 @@
-// The log-in: with a user of the cluster, whose rights then hold.
+// The log-in form. It takes a user of the cluster, whose rights then apply.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'

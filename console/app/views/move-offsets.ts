@@ -1,5 +1,5 @@
-// Moves what a group has committed to a time, an offset or an end of the log. It shows each
-// partition first, with how many records will be read again or passed over.
+// The dialog that resets a group's offsets to a time, an offset, or the log's start or end. It
+// first previews each partition, and how many records will be read again or skipped.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -33,7 +33,7 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
         : place === places[3]
           ? offset
           : isoOf(at)
-  // A preview is of what was asked for then.
+  // Changing an input discards the preview.
   const changed = (set: (value: string) => void) => (value: string) => {
     set(value)
     setMoves(undefined)

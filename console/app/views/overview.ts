@@ -1,5 +1,5 @@
-// Is the cluster well? The answer is a sentence; below it what mends it, how the last hours were,
-// the nodes, and what has changed.
+// The Overview page: the cluster's health in one sentence, problems with their fixes, charts of the
+// last hours, the nodes, and recent events.
 
 import { h, type JSX } from 'preact'
 import type { Event, History, LastingProblem, Overview as View } from '../../model.ts'
@@ -210,7 +210,7 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
   )
 }
 
-/** Where most happens, and where somebody may have to look. */
+/** The busiest topics, and the groups with the largest lag. */
 function first({ busiest, behind }: View): JSX.Element {
   const most = busiest[0]?.recordsIn ?? 1
   const worst = behind[0]?.lag ?? 1

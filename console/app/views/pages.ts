@@ -1,4 +1,4 @@
-// The pages of records that a view has loaded so far, and what has come since, while it is live.
+// Holds the pages of records that a view has loaded, and polls for new records in live mode.
 
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks'
 import type { RecordPage, RecordRow } from '../../model.ts'
@@ -13,11 +13,11 @@ export interface Pages {
   readonly more: () => void
 }
 
-/** More are not kept in the page: it would grow slow. */
+/** Maximum rows kept; more would slow the page down. */
 const rowsMax = 5_000
 const liveMs = 1_000
 
-/** `path`: the question without a cursor. */
+/** `path`: the request's path and query, without a cursor. */
 export function usePages(path: string, isBack: boolean, isLive: boolean): Pages {
   const [rows, setRows] = useState<readonly RecordRow[]>([])
   const [last, setLast] = useState<RecordPage>()

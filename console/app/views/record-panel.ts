@@ -1,4 +1,5 @@
-// One record, whole: headers, key and value as JSON, text or bytes. J and K go to the next ones.
+// The panel for one record: headers, and key and value as JSON, text or hex. J and K go to the next
+// and previous record.
 
 import { h, type JSX } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
@@ -16,7 +17,7 @@ export interface RecordPanelProps {
   /** '3-120': partition and offset. */
   readonly place: string
   readonly rows: readonly RecordRow[]
-  /** Null where nothing may be written. */
+  /** Opens the form to send the record again; null if the console is read-only. */
   readonly onAgain: ((draft: RecordDraft) => void) | null
 }
 
@@ -154,7 +155,10 @@ function storyOf({ story }: WholeRecord): JSX.Element | null {
   )
 }
 
-/** Null for a record that is no text, or too large for a form. */
+/**
+ * The record as input for the send form; null if it is binary, truncated, or has a header value
+ * with a line break.
+ */
 function draftOf({ key, value, headers }: WholeRecord): RecordDraft | null {
   const read = value?.bySchema ?? null
   const isRead = read !== null && 'json' in read && !read.isCut
@@ -173,7 +177,7 @@ function draftOf({ key, value, headers }: WholeRecord): RecordDraft | null {
   }
 }
 
-/** Undefined for bytes that are no text, or not all there. */
+/** Undefined for binary or truncated bytes. */
 function plainOf(part: Part | null): string | null | undefined {
   if (part === null) return null
   const bytes = fromBase64(part.base64)
@@ -194,7 +198,7 @@ interface BytesProps {
 
 type Form = 'Record' | 'JSON' | 'Text' | 'Hex'
 
-/** Colours cost an element each: beyond this the text stands alone. */
+/** Longer text is shown without colours, as each coloured token needs an element. */
 const colouredMax = 20_000
 const hexLinesMax = 4_096
 

@@ -1,5 +1,5 @@
-// The records of a topic, the newest first or from a time or offset on, found by text or key, and
-// live. One that is chosen opens beside the list; all of it is in the address.
+// A topic's records: newest first or from a time or offset, filtered by text or key, or live. The
+// selected record opens beside the list. All of this state is in the URL.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -197,7 +197,7 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
   )
 }
 
-/** As the field for a time takes it, without a zone. */
+/** Converts an ISO time to local time without a zone, for a datetime-local input. */
 function localTime(iso: string): string {
   const at = new Date(iso)
   if (Number.isNaN(at.getTime())) return ''

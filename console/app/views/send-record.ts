@@ -1,4 +1,4 @@
-// Sends one record, as text: a new one, or one that is there already, to be changed first.
+// The dialog that sends one text record: a new one, or an edited copy of an existing one.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -12,7 +12,7 @@ export interface RecordDraft {
   /** Null: a record without a value. */
   readonly value: string | null
   readonly valueSchema: string
-  /** One a line. */
+  /** One name=value per line. */
   readonly headers: string
 }
 
@@ -20,7 +20,7 @@ export interface SendRecordProps {
   readonly topic: string
   readonly partitions: number
   readonly hasRegistry: boolean
-  /** What the form begins with. */
+  /** Initial values of the form. */
   readonly draft: RecordDraft | null
   readonly onClose: () => void
   readonly onDone: () => void
@@ -93,7 +93,7 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
   )
 }
 
-/** 'a=1' on a line, 'b=2' on the next. */
+/** Parses headers, one name=value per line. */
 export function headersIn(text: string): { key: string; value: string }[] {
   return text
     .split('\n')

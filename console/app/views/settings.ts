@@ -1,5 +1,5 @@
-// Configs of a topic, broker or group: those that were set first, each with what it means. A change
-// is checked by the cluster before it is made, and shown as the command that would do the same.
+// Configs of a topic, broker or group with their documentation, explicitly set ones first. The
+// cluster validates a change before it is applied, and the equivalent command is shown.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -89,7 +89,7 @@ function rowOf(
       'div',
       { class: 'setting' },
       h('span', { class: 'name' }, valueOf(config)),
-      // Its heading says so already.
+      // Omit the source if the section's heading already names it.
       h('small', null, inWords(config) ?? (source === type ? '' : source)),
     ),
     edit === null
@@ -112,7 +112,7 @@ function valueOf({ value, isSensitive }: ConfigRow): string {
   return value === null || value === '' ? '–' : visible(value)
 }
 
-/** '604800000' is a week. */
+/** A duration or size in readable units: '604800000' ms as '7 days'. */
 function inWords({ name, value }: ConfigRow): string | undefined {
   const number = Number(value)
   if (value === null || value === '' || !Number.isFinite(number) || number < 1_000) return undefined
@@ -121,7 +121,7 @@ function inWords({ name, value }: ConfigRow): string | undefined {
   return name.endsWith('bytes') ? size(number) : undefined
 }
 
-/** Kafka's texts hold some markup, of which the words are shown. */
+/** The first sentence, without the HTML tags that Kafka's documentation contains. */
 function firstSentence(text: string): string {
   const plain = text
     .replaceAll(/<[^>]*>/g, '')
@@ -141,7 +141,7 @@ interface ChangeConfigProps {
 function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps): JSX.Element {
   const [value, setValue] = useState(config.value ?? '')
   const [isDefault, setDefault] = useState(false)
-  /** What the cluster has accepted as possible. */
+  /** The value that the cluster has validated. */
   const [checked, setChecked] = useState<string | null>()
   const wanted = isDefault ? null : value
   const path = `/api${pathTo('configs', type, name)}`

@@ -1,4 +1,4 @@
-// Who may do what to a topic. A right leads to the answer that says by which entry.
+// Each user's rights on a topic. A right links to the check that shows the ACL behind it.
 
 import { h, type JSX } from 'preact'
 import type { TopicAccess as Answer, TopicRights } from '../../model.ts'
@@ -7,7 +7,7 @@ import { empty, failure, loading, name as nameOf } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
 
-/** As the question on the page of rights has them. */
+/** Operations whose verb in the Access page's form is not just their name in lower case. */
 const verbs: Readonly<Record<string, string>> = { AlterConfigs: 'alter' }
 
 export function TopicAccess({ topic }: { readonly topic: string }): JSX.Element | null {

@@ -1,4 +1,4 @@
-// Changes of a topic that cannot be taken back: what follows from them is said first.
+// Dialogs for irreversible changes of a topic; each states the consequences first.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'

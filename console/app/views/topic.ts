@@ -217,7 +217,7 @@ function Partitions({ topic }: { readonly topic: TopicView }): JSX.Element {
   )
 }
 
-/** Those out of sync are told by a word, not by their colour alone. */
+/** Lists the replicas; those out of sync are marked by a word, not by colour alone. */
 function copies({ replicas, isr, offline }: PartitionRow): JSX.Element {
   return h(
     'span',

@@ -1,4 +1,4 @@
-// All topics: found by a part of the name, sorted by what matters now.
+// The list of topics, sortable and filtered by a part of the name, and the dialog for a new topic.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'

@@ -1,4 +1,4 @@
-// Transactions: first those that hang, as readers of committed records wait for them.
+// The Transactions page. Hanging ones are reported first, as they block read_committed consumers.
 
 import { h, type JSX } from 'preact'
 import type { OpenRow, TransactionRow, TransactionsView } from '../../model.ts'
