@@ -1,4 +1,4 @@
-// Users, rights and quotas; and the question that people ask: may this user do that?
+// Routes for users, ACLs and quotas, and for checking whether a user may perform an operation.
 
 import {
   type Acl,
@@ -103,7 +103,7 @@ async function topicAccess({ cluster, names }: Call): Promise<TopicAccess> {
   }
 }
 
-/** Without an authorizer.class.name. */
+/** Whether the error means that the brokers have no authorizer.class.name. */
 function isUnchecked(error: unknown): boolean {
   return error instanceof KafkaError && error.kafkaError === 'SECURITY_DISABLED'
 }
@@ -112,7 +112,7 @@ function principalOf(user: string): string {
   return user.includes(':') ? user : `User:${user}`
 }
 
-/** Kafka's own default is the least that it accepts; hashing more often takes 10 ms. */
+/** Twice Kafka's default of 4,096, which is also its minimum; hashing takes 10 ms. */
 const iterations = 8_192
 
 async function setPassword({ cluster, fields }: Call): Promise<void> {
@@ -125,7 +125,7 @@ async function setPassword({ cluster, fields }: Call): Promise<void> {
   if (fields.isNew === true && known.length > 0) {
     throw new HttpError(409, `there is a user ${name}: choose it to give it a new password`)
   }
-  // Otherwise the old password would still let its user in by the other mechanism.
+  // Update all of the user's mechanisms, or the old password would still work with the other one.
   const all = [...new Set([chosen, ...known])]
   const set = await Promise.all(all.map((one) => saltedCredential(one, password, iterations)))
   await alterScram(cluster, name, { set, remove: [] })

@@ -1,5 +1,5 @@
-// Configs of topics, brokers and groups: what there is, what it means, a change that the cluster
-// checks, and the change itself.
+// Routes for configs of topics, brokers and groups: read them with their documentation, have the
+// cluster validate a change, and apply it.
 
 import {
   type ConfigChange,
@@ -32,7 +32,7 @@ function resourceOf({ names }: Call): ConfigResource {
   return { type, name: names.name ?? '' }
 }
 
-/** A value of null goes back to the default. */
+/** A null value resets the config to its default. */
 function changesIn({ fields }: Call): ConfigChange[] {
   return listField(fields, 'changes', 100).map((one) => ({
     name: textField(one, 'name'),

@@ -1,5 +1,5 @@
-// Groups of all kinds: who is in them, what they read, how far behind they are, and moves of what
-// they have committed, shown first.
+// Routes for groups of all types: members, assigned partitions, lag, deletion, and offset resets
+// with a preview.
 
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
@@ -48,7 +48,7 @@ async function list(call: Call): Promise<GroupRow[]> {
   const { watch, isOther, seen } = call
   const groups = await seen.groups()
   const lags = (await lastLook(call)) === undefined ? undefined : watch?.summary?.lags
-  // As the brokers tell it: without offsets in topics that this person may not see.
+  // Leave out offsets of topics that this user may not see, as the brokers do.
   const topics = isOther && lags !== undefined ? await seen.topics() : null
   return groups.map(({ groupId, type, protocolType, state, coordinator }) => {
     const read = lags?.get(groupId)?.filter(({ topic }) => topics?.has(topic) ?? true)
@@ -102,7 +102,7 @@ async function view({ cluster, names, seen, watch }: Call): Promise<GroupView> {
   }
 }
 
-/** A group of a kind that has a request of its own is shown by what the list says of it. */
+/** Falls back to the ListGroups entry, without members, for types that describeGroup lacks. */
 async function describeAny(
   cluster: Call['cluster'],
   groupId: string,
@@ -118,7 +118,7 @@ async function describeAny(
   }
 }
 
-/** Of a share group, where it begins: it commits nothing (KIP-932). */
+/** Committed offsets; for a share group, which commits none, its start offsets (KIP-932). */
 async function offsetsOf(
   cluster: Call['cluster'],
   { groupId, type }: Pick<GroupDescription, 'groupId' | 'type'>,
@@ -129,7 +129,7 @@ async function offsetsOf(
   })
 }
 
-/** Topics that are deleted have none, though a group may have offsets there. */
+/** End offsets by partition. Deleted topics have none, though a group may have offsets in them. */
 async function endsOf(
   cluster: Call['cluster'],
   partitions: readonly TopicPartition[],
@@ -166,7 +166,7 @@ async function deadLettersOf(
     }
     return { topic, records: (await sum(latestTimestamp)) - (await sum(earliestTimestamp)) }
   } catch (error) {
-    // Without the right to see them, all else of the group is there.
+    // The rest of the group is still shown if the user may not see the dead letters.
     if (error instanceof KafkaError) return null
     throw error
   }

@@ -1,5 +1,5 @@
-// How the cluster stands, and how it has done in the last hours. The console looks at it by a user
-// of its own; who may see what it has found, the brokers decide for each person.
+// Routes for the cluster's health and its history of the last hours. The console surveys the
+// cluster as its own user; the brokers decide which of the results each logged-in user may see.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { findCoordinator } from '@samsa/kafka-client/groups'
@@ -62,10 +62,10 @@ async function overview(call: Call): Promise<Overview> {
   }
 }
 
-/** Of the topics and groups that an overview names. */
+/** Length of the lists of busiest topics and of groups with the largest lag. */
 const firstMax = 6
 
-/** Settings that work, and may not be meant. */
+/** Warnings about settings that work but may be unintended. */
 function hintsOf({ partitions }: Survey, sight: Sight, brokers: number): string[] {
   const own = partitions.filter(({ isInternal, topic }) => !isInternal && sight.topic(topic))
   const single = brokers < 2 ? [] : topicsBelow(own, 2)
@@ -90,7 +90,9 @@ async function history(call: Call): Promise<History> {
   return watch.timeline.read(names)
 }
 
-/** By a request that needs the right to see what the series is about. */
+/**
+ * Throws if the user may not see the series' subject, by sending a request that needs this right.
+ */
 async function refuseUnseen(cluster: Cluster, series: string): Promise<void> {
   const [kind = '', ...rest] = series.split(':')
   const subject = rest.join(':')

@@ -1,4 +1,5 @@
-// Records of a topic: pages forward and back in time, one as a whole, one as a file, and a new one.
+// Routes for a topic's records: pages forward and back in time, one full record, downloads, and
+// sending a record.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { describeConfigs } from '@samsa/kafka-client/configs'
@@ -50,7 +51,8 @@ async function page(call: Call): Promise<RecordPage> {
   const keep = (record: ReadRecord) => rowOf(record, reader)
   let found = await readOne(call, question, limit, keep)
   if (reader !== null && reader.missing.size > 0) {
-    // Once more with their schemas, which later pages have: keeping all bytes would take too much.
+    // Load the schemas and read the page again, as keeping all its bytes would take too much
+    // memory. Later pages find the schemas cached.
     await reader.schemas.load([...reader.missing].slice(0, schemasAskedMax))
     found = await readOne(call, question, limit, keep)
   }
@@ -71,8 +73,9 @@ interface Question {
 }
 
 /**
- * `from`: newest, oldest, an offset or a time. `cursor`: of an earlier page, with `back=1` where
- * that one went back. `find`: text in key, value or headers; `key`: a whole key.
+ * Parses the query. `from`: newest, oldest, an offset or a time. `cursor`: from an earlier page,
+ * with `back=1` if that page was read backwards. `find`: text in key, value or headers; `key`: a
+ * whole key.
  */
 async function questionIn({ cluster, names, query }: Call): Promise<Question> {
   const topic = names.topic ?? ''
@@ -110,7 +113,7 @@ async function readOne<T>(
   })
 }
 
-/** The same records as pages show, whole, as `samsa produce --format json` takes them. */
+/** Downloads the records of the pages in full, as lines for `samsa produce --format json`. */
 async function lines(call: Call): Promise<Download> {
   const { names, query } = call
   const limit = Math.min(fileRecordsMax, Math.max(1, Number(query.get('limit')) || fileRecordsMax))
@@ -135,7 +138,10 @@ async function lines(call: Call): Promise<Download> {
   return new Download(`${names.topic ?? ''}.jsonl`, Buffer.from(found.join('')))
 }
 
-/** For one read, which may hold more records than it returns. */
+/**
+ * Formats records as JSON lines and throws above `bytesMax`. Counts during a read, which may hold
+ * more records than it returns.
+ */
 function boundedWriter(bytesMax: number): (record: ReadRecord) => string {
   let bytes = 0
   return (record) => {
@@ -166,7 +172,7 @@ async function rangesOf(
   return led.flatMap(({ partition }) => {
     const start = starts.offsets.get(`${topic}-${partition}`)
     const end = ends.offsets.get(`${topic}-${partition}`)
-    // A partition without a leader keeps none of the others from being read.
+    // Skip a partition without a leader, so that the others can still be read.
     return start === undefined || end === undefined ? [] : [{ partition, start, end, at: start }]
   })
 }
@@ -184,7 +190,7 @@ async function placesOf(
   return new Map(found.map(({ partition, offset }) => [partition, offset]))
 }
 
-/** By bytes: text is not made of records that are passed over. */
+/** Compares bytes, so that skipped records are never decoded to text. */
 export function filterOf(key: string | null, find: string | null): (record: ReadRecord) => boolean {
   const wantedKey = key === null || key === '' ? null : Buffer.from(key)
   const part = find === null || find === '' ? null : Buffer.from(find)
@@ -214,7 +220,7 @@ function rowOf(
   }
 }
 
-/** Those who wait for an answer do not wait for reads whose browser has gone to another page. */
+/** Queues a read. Skips it if its browser has disconnected, so that it delays no other read. */
 async function inTurn<R>({ request, reading }: Call, read: () => Promise<R>): Promise<R> {
   return await reading.run(async () => {
     if (request.socket.destroyed) throw new HttpError(499, 'the browser has gone')
@@ -256,7 +262,7 @@ async function whole(call: Call): Promise<WholeRecord> {
   }
 }
 
-/** Elsewhere the headers of a delay mean nothing. */
+/** Whether the topic delays records; in other topics the delay headers have no effect. */
 async function delaysRecords(cluster: Cluster, topic: string): Promise<boolean> {
   try {
     const resource = { type: 'topic', name: topic } as const
@@ -275,14 +281,14 @@ async function download(call: Call): Promise<Download> {
   return new Download(name, record[part] ?? Buffer.alloc(0))
 }
 
-/** `valueSchema`: a subject or an id of the registry, by which the value is written from JSON. */
+/** `valueSchema`: a registry subject or schema id with which the JSON value is encoded. */
 async function send({ cluster, schemas, names, fields }: Call): Promise<void> {
   const topic = names.topic ?? ''
   const schema = textOrNull(fields, 'valueSchema')
   if (schema !== null && schemas === null) throw new HttpError(409, 'no schema registry is named')
   const encode = schema === null ? undefined : await schemas?.writer(schema)
   const value = bytesOf(fields, 'value')
-  // Otherwise a broker might make a topic of a name that was typed wrong.
+  // Check that the topic exists, or a broker might auto-create one with a mistyped name.
   await cluster.topic(topic)
   const producer = await Producer.open(cluster, {
     topic,

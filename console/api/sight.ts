@@ -1,5 +1,5 @@
-// What the console's own user has seen, and the names in it that a person may see: the console may
-// see more than they, or less, and tells each person only of theirs.
+// Access to the latest survey, and filters for the names in it. The console's own user may see more
+// or less than a logged-in user, who is shown only the topics and groups that they may see.
 
 import { AuthenticationError, KafkaError } from '@samsa/kafka-client/errors'
 import type { Survey } from '../history/survey.ts'
@@ -21,8 +21,8 @@ export async function sightOf({ seen, isOther }: Call): Promise<Sight> {
 }
 
 /**
- * The last look at the cluster. Undefined where the console has no user of its own, or one that the
- * brokers refuse: people who log in then go without rates, and see all else.
+ * The latest survey of the cluster. Undefined if the console has no user of its own, or the brokers
+ * refuse that user: logged-in users then see everything except rates.
  */
 export async function lastLook({ watch, isOther }: Call): Promise<Survey | undefined> {
   try {

@@ -1,4 +1,5 @@
-// Topics: the list, one with its partitions and readers, and changes of them.
+// Routes for topics: the list, one topic with its partitions and consumer groups, creation, adding
+// partitions, and deletion.
 
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
@@ -32,8 +33,8 @@ export const topicRoutes: readonly Route[] = [
 ]
 
 /**
- * By the last look at the cluster: asking it for thousands of topics for each visitor costs much.
- * Those that people see and the user of the console does not are asked for by theirs.
+ * Uses the latest survey, as requesting thousands of topics for each visitor is expensive. Topics
+ * that the logged-in user sees and the console's user does not are requested as the logged-in user.
  */
 async function list(call: Call): Promise<TopicRow[]> {
   const { cluster, watch, isOther, seen } = call
@@ -92,13 +93,13 @@ async function configsOf(cluster: Call['cluster'], name: string): Promise<readon
   try {
     return await describeConfigs(cluster, { type: 'topic', name }, null, true)
   } catch (error) {
-    // Without DescribeConfigs all else of the topic is there.
+    // The rest of the topic is still shown without the DescribeConfigs right.
     if (error instanceof KafkaError) return []
     throw error
   }
 }
 
-/** Of the groups that this person may see. */
+/** The groups with offsets in the topic, among those that this user may see. */
 async function readersOf({ seen, watch }: Call, topic: string): Promise<Reader[]> {
   const lags = watch?.summary?.lags
   return (await seen.groups()).flatMap(({ groupId }) => {

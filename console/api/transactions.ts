@@ -1,5 +1,5 @@
-// Transactions as their coordinators know them, and those that hang in partitions: readers of
-// committed records wait for them, and no coordinator will end them (KIP-664).
+// Routes that list transactions and abort hanging ones: those that are open in a partition and that
+// no coordinator will end. They block read_committed consumers (KIP-664).
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
@@ -23,20 +23,20 @@ export const transactionRoutes: readonly Route[] = [
   change('/api/transactions/abort', abort),
 ]
 
-/** Transactions whose partitions are asked for; further ones are listed by name. */
+/** Maximum transactions that are described with their partitions; further ones are only listed. */
 const describedMax = 100
-/** Partitions that are asked who writes there. */
+/** Maximum partitions whose producers are requested. */
 const askedMax = 200
 const idle = new Set(['Empty', 'CompleteCommit', 'CompleteAbort', 'Dead'])
-/** Kafka's default of transaction.max.timeout.ms: coordinators end all that is older. */
+/** Kafka's default of transaction.max.timeout.ms: coordinators end all older transactions. */
 const oldMs = 15 * 60_000
 
 type Open = Omit<OpenRow, 'transactionalId' | 'isHanging'>
 
 /**
- * To abort what its coordinator may yet commit would lose a part of it. So the partitions are asked
- * first, then the coordinators, and then the partitions again: what is open all the time, and not
- * for its coordinator, hangs.
+ * Aborting a transaction that its coordinator may still commit would lose part of it. So this asks
+ * the partitions, then the coordinators, then the partitions again: a transaction hangs if it was
+ * open both times and its coordinator does not have it open.
  */
 async function view({ cluster }: Call): Promise<TransactionsView> {
   const open = await openIn(cluster, await heldPartitions(cluster))
@@ -59,12 +59,12 @@ function keyOf({ topic, partition, producerId, startOffset }: Open): string {
   return `${topic}-${partition} ${producerId} ${startOffset}`
 }
 
-/** Whether a coordinator may know of it, and so will end it. */
+/** Whether a coordinator may know the transaction, and so will end it. */
 function mayEnd({ topic, partition, lastMs }: Open, owner: TransactionRow | undefined): boolean {
-  // Its transactional id has expired, or is not for this person to see.
+  // Its transactional id has expired, or this user may not see it.
   if (owner === undefined) return Date.now() - lastMs < oldMs
   if (idle.has(owner.state)) return false
-  // Not described, or with this partition.
+  // The transaction was not described, or it includes this partition.
   return (
     owner.timeoutMs === null ||
     owner.partitions.some((one) => one.topic === topic && one.partition === partition)
@@ -98,7 +98,7 @@ async function known(
   })
 }
 
-/** Where committed records end before all records do. */
+/** Partitions whose last stable offset is below their end offset. */
 async function heldPartitions(cluster: Cluster): Promise<LedPartition[]> {
   const topics = await cluster.listTopics()
   const led = topics.flatMap(({ name, partitions }) =>
