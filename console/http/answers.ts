@@ -1,4 +1,4 @@
-// Sends answers: JSON, files and text, each with the security headers, compressed where it pays.
+// Sends responses: JSON, files and text, all with the security headers, compressed if worthwhile.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { promisify } from 'node:util'
@@ -6,7 +6,7 @@ import { gzip } from 'node:zlib'
 import type { Asset } from '../assets/source.ts'
 import { securityHeaders } from './headers.ts'
 
-/** Below this a packet holds it anyway. */
+/** Smaller responses are not compressed: they take about one packet anyway. */
 const compressedFrom = 2_048
 
 export async function sendJson(
@@ -20,7 +20,7 @@ export async function sendJson(
   const bytes = isLarge ? await promisify(gzip)(text, { level: 1 }) : Buffer.from(text)
   if (isLarge) response.setHeader('content-encoding', 'gzip')
   response.statusCode = status
-  // Records and names of a cluster are nobody else's to keep.
+  // Browsers and proxies must not cache a cluster's records and names.
   response.setHeader('cache-control', 'no-store')
   send(response, 'application/json; charset=utf-8', bytes)
 }

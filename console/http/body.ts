@@ -1,4 +1,4 @@
-// Reads the JSON of a request, and no more of it than its route may take.
+// Reads the JSON body of a request, up to a size limit.
 
 import type { IncomingMessage } from 'node:http'
 import { HttpError } from './errors.ts'

@@ -1,4 +1,4 @@
-// Errors that the console itself answers with, and what an error of the client means to a browser.
+// The console's own HTTP errors, and the HTTP status for each error of the Kafka client.
 
 import { ClientError, InputError } from '@samsa/kafka-client/client-error'
 import {
@@ -19,7 +19,7 @@ export class HttpError extends Error {
   }
 }
 
-/** Undefined for a bug, which people are not told the inside of. */
+/** The HTTP status of an error; undefined for a bug, whose details are not shown to users. */
 export function statusOf(error: unknown): number | undefined {
   if (error instanceof HttpError) return error.status
   if (error instanceof InputError) return 400

@@ -1,5 +1,5 @@
-// Reads what a browser has sent, field by field: what is not of the type that a route asks for is
-// refused by name.
+// Reads typed fields from a request's JSON. A field of the wrong type is refused with an error that
+// names it.
 
 import { HttpError } from './errors.ts'
 
@@ -33,7 +33,7 @@ export function listField(fields: Fields, name: string, itemsMax = 1_000): reado
   return value.map(fieldsOf)
 }
 
-/** One of some words. */
+/** A field whose value must be one of `words`. */
 export function wordField<const W extends readonly string[]>(
   fields: Fields,
   name: string,

@@ -1,6 +1,6 @@
-// Judges a request before anything looks at it: who sent it, by which name, from which page. Pure.
-// Against DNS rebinding the console answers to addresses, to localhost and to the name it was
-// given; against forged requests it takes changes from its own pages alone, with their token.
+// Checks a request's Host, Origin, Sec-Fetch-Site and content type before it is handled. Pure.
+// Against DNS rebinding, the console accepts only IP addresses, localhost and its configured name.
+// Against CSRF, it accepts changes only from its own pages, which also send the session's token.
 
 import { isIP } from 'node:net'
 
@@ -11,7 +11,10 @@ export interface GuardedRequest {
   /** Sec-Fetch-Site, which browsers send and pages cannot change. */
   readonly site: string | undefined
   readonly contentType: string | undefined
-  /** A link of another page may open a page of the console, which that page cannot look into. */
+  /**
+   * Whether this is a top-level navigation. Other sites may link to the console, as they cannot
+   * read the page that opens.
+   */
   readonly isOpening: boolean
 }
 
@@ -37,14 +40,14 @@ export function refusalOf(request: GuardedRequest, names: ReadonlySet<string>): 
   if (request.site !== undefined && !request.isOpening && !sites.includes(request.site)) {
     return { status: 403, reason: 'requests from other pages are refused' }
   }
-  // A form of another page cannot send this type.
+  // A cross-site form cannot send this content type.
   if (!isRead && request.contentType !== 'application/json') {
     return { status: 415, reason: 'changes are sent as application/json' }
   }
   return null
 }
 
-/** Without the port; null for what is none. An IPv6 address without its brackets. */
+/** The host name without port or IPv6 brackets; null for a missing or invalid Host header. */
 export function hostNameOf(host: string | undefined): string | null {
   if (host === undefined || !URL.canParse(`http://${host}`)) return null
   const url = new URL(`http://${host}`)
@@ -56,7 +59,7 @@ export function hostNameOf(host: string | undefined): string | null {
 function isOwn(origin: string, host: string | undefined, names: ReadonlySet<string>): boolean {
   if (!URL.canParse(origin)) return false
   const { protocol, host: from, hostname } = new URL(origin)
-  // A proxy may ask the console by http, and by another name than the browser has asked for.
+  // A proxy may forward the request over http, and with another host name than the browser used.
   const isPage = protocol === 'http:' || protocol === 'https:'
   return isPage && (from === host?.toLowerCase() || names.has(hostname))
 }

@@ -1,6 +1,5 @@
-// Headers of every answer, as OWASP's Secure Headers Project has them: nothing is loaded from
-// elsewhere, no script or style stands in a document, no string becomes markup, nobody frames a
-// page.
+// Security headers of every response, following OWASP's Secure Headers Project: no resources from
+// other origins, no inline scripts or styles, no strings assigned as markup, no framing.
 
 const contentSecurityPolicy = [
   "default-src 'none'",

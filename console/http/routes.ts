@@ -1,4 +1,4 @@
-// A request finds its handler by method and path; parts of a path that begin with ':' are names.
+// Finds a request's handler by method and path; path segments that begin with ':' are parameters.
 
 import type { IncomingMessage } from 'node:http'
 import type { Cluster } from '@samsa/kafka-client/cluster'
@@ -10,17 +10,17 @@ import type { Turns } from './turns.ts'
 
 export interface Call {
   readonly request: IncomingMessage
-  /** Of the person who asks: what it may do, the broker decides. */
+  /** The requesting user's client; the brokers authorize its requests. */
   readonly cluster: Cluster
-  /** What it may see. */
+  /** The topics and groups that this user may see. */
   readonly seen: Seen
-  /** Where reads of records wait for each other. */
+  /** Limits concurrent reads of records, across all users. */
   readonly reading: Turns
-  /** Null where no schema registry is named. */
+  /** Null if no schema registry is configured. */
   readonly schemas: Schemas | null
-  /** Null where the console has no user of its own to look at the cluster with. */
+  /** Null if the console has no user of its own to survey the cluster with. */
   readonly watch: Watch | null
-  /** Whether that user may see names that this person may not. */
+  /** Whether the console's own user may see names that the requesting user may not. */
   readonly isOther: boolean
   readonly names: Readonly<Record<string, string>>
   readonly query: URLSearchParams
@@ -28,7 +28,7 @@ export interface Call {
   readonly fields: Fields
 }
 
-/** An answer that the browser saves as a file, whatever is in it. */
+/** A response that the browser saves as a file, whatever its content. */
 export class Download {
   readonly fileName: string
   readonly bytes: Buffer
@@ -43,7 +43,7 @@ export interface Route {
   readonly method: 'GET' | 'POST' | 'DELETE'
   /** '/api/topics/:topic/records'. */
   readonly path: string
-  /** Refused by a console that is read-only. */
+  /** Whether the route changes the cluster; a read-only console refuses it then. */
   readonly changes: boolean
   readonly handle: (call: Call) => Promise<unknown>
 }
@@ -52,7 +52,7 @@ export function get(path: string, handle: Route['handle']): Route {
   return { method: 'GET', path, changes: false, handle }
 }
 
-/** Asks for something that takes a body, and changes nothing. */
+/** A POST route that takes a body and changes nothing. */
 export function ask(path: string, handle: Route['handle']): Route {
   return { method: 'POST', path, changes: false, handle }
 }

@@ -1,5 +1,5 @@
-// Lets a few tasks run at once; the others wait in line. Reads of records hold whole batches in
-// memory, which ten people would add up.
+// Limits the number of concurrent tasks; the others wait in a queue. Reads of records hold whole
+// batches in memory, which would add up with many users.
 
 import { HttpError } from './errors.ts'
 
@@ -9,7 +9,7 @@ export class Turns {
   #running = 0
   readonly #waiting: (() => void)[] = []
 
-  /** More than `waitingMax` that wait are refused. */
+  /** Tasks are refused while `waitingMax` others are waiting. */
   constructor(atOnce: number, waitingMax = Number.POSITIVE_INFINITY) {
     this.#atOnce = atOnce
     this.#waitingMax = waitingMax
@@ -26,7 +26,7 @@ export class Turns {
       return await task()
     } finally {
       const next = this.#waiting.shift()
-      // The place is handed on, so that nobody slips in between.
+      // Hand the slot directly to the next task, so that a new one cannot take it first.
       if (next === undefined) this.#running--
       else next()
     }
