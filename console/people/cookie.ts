@@ -1,10 +1,13 @@
-// The cookie of a session: no script reads it, and no other site sends it along.
+// The session cookie: scripts cannot read it, and cross-site requests do not include it.
 
 const plainName = 'samsa-console'
-/** Browsers take a cookie of this name from this very host alone, and by https alone (RFC 6265bis). */
+/** Browsers accept a cookie with this prefix only from this host, over https (RFC 6265bis). */
 const secureName = '__Host-samsa-console'
 
-/** By https only the cookie that no other host of the domain can set, nor a page by http. */
+/**
+ * The session secret in a Cookie header. With https only the __Host- cookie counts, as neither
+ * another host of the domain nor an http page can set it.
+ */
 export function secretIn(header: string | undefined, isSecure: boolean): string | undefined {
   const wanted = isSecure ? secureName : plainName
   for (const part of (header ?? '').split(';')) {
@@ -14,7 +17,7 @@ export function secretIn(header: string | undefined, isSecure: boolean): string 
   return undefined
 }
 
-/** An empty secret ends the cookie. */
+/** An empty secret deletes the cookie. */
 export function cookieOf(secret: string, isSecure: boolean): string {
   const name = isSecure ? secureName : plainName
   const end = secret === '' ? '; Max-Age=0' : ''

@@ -1,6 +1,6 @@
-// Who is logged in: each person has connections of their own, opened with their name and password,
-// so that the brokers decide what they may do. A console without log-in has one person, who is the
-// user of its --command-config. Owns the sessions; a password is kept no longer than its session.
+// Logged-in users. Each has their own connections, opened with their name and password, so that the
+// brokers authorize their requests. Without log-in all visitors share the user of --command-config.
+// Owns the sessions; a password is kept no longer than its session.
 
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { Cluster } from '@samsa/kafka-client/cluster'
@@ -23,9 +23,9 @@ export interface Person {
   readonly name: string | null
   readonly cluster: Cluster
   readonly seen: Seen
-  /** Its questions: nobody takes the memory and the time of all. */
+  /** Limits this user's concurrent requests, so that one user cannot take all memory and time. */
   readonly turns: Turns
-  /** Goes with every change, and is known to our own pages alone. */
+  /** CSRF token: sent with every change, and known only to the console's own pages. */
   readonly token: string
 }
 
@@ -39,7 +39,7 @@ export interface PeopleOptions {
   readonly requestTimeoutMs: number
   readonly signal: AbortSignal
   readonly security: ClientSecurity
-  /** How people log in; null: there is no log-in. */
+  /** SASL mechanism for log-ins; null if the console has no log-in. */
   readonly mechanism: PasswordLogIn['mechanism'] | null
 }
 
@@ -48,7 +48,7 @@ const secretBytes = 32
 export class People {
   readonly #options: PeopleOptions
   readonly #sessions = new Map<string, SessionEntry>()
-  /** The only person of a console without log-in. */
+  /** The user that all visitors share if the console has no log-in. */
   readonly #everybody: Person | null
   readonly #ending: NodeJS.Timeout
   #loggingIn = 0
@@ -61,7 +61,7 @@ export class People {
       mechanism === null
         ? personOf(name ? security.logIn.username : null, this.#open(security), everybodyFactor)
         : null
-    // Also at night, when nobody asks: a session holds a password and connections.
+    // Expire sessions even when no requests arrive: each holds a password and connections.
     this.#ending = setInterval(() => this.#endIdle(Date.now()), endIdleMs).unref()
   }
 
@@ -69,7 +69,7 @@ export class People {
     return this.#everybody === null
   }
 
-  /** `secret`: of the cookie. */
+  /** The user of a session, by its cookie's secret; null if there is none. Marks it as used. */
   find(secret: string | undefined, nowMs: number): Person | null {
     if (this.#everybody !== null) return this.#everybody
     this.#endIdle(nowMs)
@@ -79,7 +79,7 @@ export class People {
     return entry.person
   }
 
-  /** Logs in to the cluster; the secret is for the cookie. */
+  /** Logs in to the cluster, and returns the secret for the session cookie. */
   async logIn(username: string, password: string, nowMs: number): Promise<string> {
     const { mechanism, security } = this.#options
     if (mechanism === null) throw new HttpError(409, 'this console has no log-in')
@@ -127,7 +127,7 @@ export class People {
   }
 }
 
-/** All who look at a console without log-in are one person. */
+/** Multiplies the request limits of a console without log-in, whose visitors share one user. */
 const everybodyFactor = 10
 
 function personOf(name: string | null, cluster: Cluster, factor = 1): Person {

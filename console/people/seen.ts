@@ -1,5 +1,5 @@
-// Which topics and groups a person may see, as the brokers tell it: asked for once in some seconds,
-// however many views and questions need it.
+// The topics and groups that the brokers list for a user. Cached for `seenKeptMs`, however many
+// views and requests need them.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
@@ -25,14 +25,14 @@ export class Seen {
     return await this.#groups.get()
   }
 
-  /** After a change: it is to be seen at once. */
+  /** Clears the cache, so that a change is visible at once. */
   forget(): void {
     this.#topics.forget()
     this.#groups.forget()
   }
 }
 
-/** Not longer than it is fresh: people who are logged in and do nothing hold nothing. */
+/** A cached value that is dropped when it expires, so that idle sessions hold no lists. */
 class Kept<T> {
   readonly #ask: () => Promise<T>
   #value: Promise<T> | undefined
