@@ -1,4 +1,5 @@
-// Where the next page of records begins, as text that the browser gives back: '0:120,1:95'. Pure.
+// The cursor for the next page of records: offsets by partition, as text that the browser sends
+// back, such as '0:120,1:95'. Pure.
 
 import { HttpError } from '../http/errors.ts'
 

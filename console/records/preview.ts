@@ -1,13 +1,14 @@
-// What a list shows of a key or value: its beginning, as text where it is text. Pure.
+// Converts a key or value for display: a short preview for lists, as text or hex, and a longer part
+// for an opened record. Pure.
 
 import type { Decoded, Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import { listedBySchemaBytesMax, previewBytes, shownBytesMax } from '../limits.ts'
 import type { BySchema, Part, Preview } from '../model.ts'
 
-/** Among text these are rare; binary formats are full of them. */
+/** Control characters, which are rare in text and frequent in binary formats. */
 const controls = /(?![\t\n\v\f\r])\p{Cc}/gu
 
-/** What reads by schemas that are known, and remembers which are not. */
+/** The schemas to decode with; `missing` collects the ids of those that are not loaded yet. */
 export interface SchemaReader {
   readonly schemas: Schemas
   readonly missing: Set<number>
@@ -32,7 +33,10 @@ export function previewOf(
   return { kind: 'binary', text: digits.replaceAll(/(..)(?=.)/g, '$1 '), bytes: bytes.length }
 }
 
-/** Undefined for what is no UTF-8; a character that is cut at the end is left out. */
+/**
+ * Undefined for invalid UTF-8, or if over a tenth are control characters. An incomplete last
+ * character is dropped.
+ */
 function textOf(bytes: Buffer): string | undefined {
   try {
     const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes, {

@@ -1,5 +1,5 @@
-// What the headers of a record tell of its way: a share group has given it up (KIP-1191), or it
-// waits to be delivered. Pure.
+// Reads from a record's headers whether it is a dead letter of a share group (KIP-1191) or a
+// delayed record. Pure.
 
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import { deadLetterHeaders, headerText } from '@samsa/proto/record/dead-letter'
@@ -26,7 +26,7 @@ function wholeNumber(text: string | null): number | null {
   return text !== null && /^\d{1,15}$/.test(text) ? Number(text) : null
 }
 
-/** 0 for what is not delayed, and for headers that brokers would refuse in a topic that delays. */
+/** The due time; 0 without a delay, and for headers that a topic with delays would refuse. */
 function dueOf(headers: ReadRecord['headers'], appendedMs: number): number {
   try {
     return dueMs(delayOf(headers), appendedMs)
