@@ -1,11 +1,11 @@
-// What every error of this package is. Its message is one line for the user, as it stands; all else
-// that is thrown is a bug.
+// Base class of this package's errors. The message is one line, shown to the user unchanged; any
+// other thrown error is a bug.
 
 export class ClientError extends Error {
   override readonly name: string = 'ClientError'
 }
 
-/** What was asked for makes no sense: it fails before anything is sent. */
+/** Invalid input, detected before anything is sent. */
 export class InputError extends ClientError {
   override readonly name = 'InputError'
 }

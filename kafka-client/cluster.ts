@@ -184,8 +184,8 @@ export class Cluster {
   }
 
   /**
-   * Those of these topics (null: of all) that are there and that this user may see. They are not
-   * remembered: of thousands few are ever used.
+   * Returns those of these topics (null: all) that exist and that this user may see. They are not
+   * cached, as few of thousands are ever used.
    */
   async listTopics(names: readonly string[] | null = null): Promise<Topic[]> {
     const answer = await this.#metadata(names, false)
@@ -218,7 +218,7 @@ export class Cluster {
     return response.topics
   }
 
-  /** What has been deleted: a client may run for months. */
+  /** Drops deleted topics from the cache, as a client may run for months. */
   #forgetAllBut(names: ReadonlySet<string>): void {
     for (const name of this.#topics.keys()) if (!names.has(name)) this.#topics.delete(name)
   }
@@ -253,7 +253,7 @@ export class Cluster {
     return partition.leader
   }
 
-  /** Asks all known addresses one after another, beginning with `begin` or the last that answered. */
+  /** Asks all known addresses in turn, beginning with `begin` or the last that answered. */
   async #askAny<R>(ask: (address: Address) => Promise<R>, begin?: Address): Promise<R> {
     const all = new Map<string, Address>()
     for (const one of [...this.#brokers.values(), ...this.#bootstrap])

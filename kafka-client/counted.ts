@@ -1,4 +1,4 @@
-// Counts in sentences.
+// Formats counts for messages.
 
 /** Formats a count with its noun: '1 topic', '5 topics'. */
 export function counted(count: number, what: string): string {

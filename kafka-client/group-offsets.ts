@@ -1,5 +1,5 @@
-// The committed offsets of many groups, a hundred in a request to their coordinator; with brokers
-// before Kafka 3.0, one in each.
+// Fetches the committed offsets of many groups: a hundred groups per request to their coordinator,
+// or one per request with brokers before Kafka 3.0.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { saturated } from '@samsa/proto/wire/int64'

@@ -71,7 +71,7 @@ export interface GroupMember {
 
 export interface GroupDescription {
   readonly groupId: string
-  /** As ListGroups names it. */
+  /** The group's type, as ListGroups names it. */
   readonly type: string
   readonly state: string
   readonly protocol: string
@@ -147,7 +147,7 @@ async function describeNewGroup(
   }
 }
 
-/** The same for a share group (KIP-932). */
+/** Describes a share group (KIP-932); undefined for other groups. */
 export async function describeShareGroup(
   cluster: Cluster,
   groupId: string,
@@ -158,7 +158,7 @@ export async function describeShareGroup(
   const { response } = await cluster.toBroker(coordinator, 'shareGroupDescribe', body)
   const [group] = response.groups
   if (group === undefined || group.errorCode === errorCodes.GROUP_ID_NOT_FOUND) return undefined
-  // Turned off by share.version.
+  // Share groups are turned off by the feature share.version.
   if (group.errorCode === errorCodes.UNSUPPORTED_VERSION) return undefined
   throwIfError(group.errorCode, `group ${groupId}`, group.errorMessage)
   return {

@@ -1,5 +1,5 @@
-// How a cluster stands: its nodes with their load, and each problem as a sentence with what mends
-// it. Pure; cluster-survey.ts and `samsa cluster status` bring the facts.
+// A cluster's health: its nodes with their load, and each problem as a sentence with its fix. Pure;
+// the console's survey and `samsa cluster status` collect the input.
 
 import type { ClusterState, SupportedFeature } from './cluster-state.ts'
 import { counted } from './counted.ts'
@@ -58,7 +58,7 @@ export function healthOf(
 
 interface Found {
   readonly state: ClusterState
-  /** Null where the user may not see it. */
+  /** Null if the user may not see it. */
   readonly quorum: Quorum | null
   readonly partitions: readonly PartitionState[]
   readonly sizes: ReadonlyMap<number, BrokerSizes>
@@ -122,7 +122,7 @@ function stateOf(
 }
 
 export interface Problem {
-  /** The same for as long as the problem lasts, whatever its numbers are. */
+  /** Identifies the problem: stays the same while it lasts, even if its numbers change. */
   readonly key: string
   readonly text: string
   readonly fix: string

@@ -1,5 +1,5 @@
-// Records that a topic with delivery.target or queue.enable has yet to deliver, as the leaders of
-// its partitions know them. Samsa alone has such topics.
+// Lists and cancels the records that a topic with delivery.target or queue.enable has yet to
+// deliver, as reported by its partitions' leaders. Only Samsa has such topics.
 
 import { delayHeaders } from '@samsa/proto/record/delay'
 import type { Cluster } from './cluster.ts'
@@ -10,22 +10,22 @@ import type { ReadRecord } from './records.ts'
 export interface HeldRecord {
   readonly partition: number
   readonly offset: number
-  /** 0: at once. */
+  /** When the record is due; 0: immediately. */
   readonly dueMs: number
-  /** Too late to cancel it. */
+  /** Delivery has begun, so it can no longer be cancelled. */
   readonly isOnItsWay: boolean
-  /** Half a message, which waits for a decision. */
+  /** A half message that waits for its commit or rollback. */
   readonly isUndecided: boolean
-  /** Null also where the record can be read by its offset, and tells itself. */
+  /** Null without a name, and also if the record can be read by its offset: see nameOf. */
   readonly name: string | null
   readonly key: string | null
 }
 
 export interface Held {
   readonly count: number
-  /** The time by which they are delivered; the earliest of the leaders'. */
+  /** The current time on the clock that decides delivery; the earliest among the leaders. */
   readonly nowMs: number
-  /** The first ones to be delivered. */
+  /** The next records to be delivered. */
   readonly records: readonly HeldRecord[]
 }
 
@@ -35,7 +35,7 @@ export interface HeldQuestion {
   readonly limit: number
 }
 
-/** Null if the topic holds nothing back. */
+/** Returns the topic's held records; null if it is not a topic that holds records back. */
 export async function heldRecords(
   cluster: Cluster,
   topic: string,
@@ -86,14 +86,14 @@ function textOf(bytes: Buffer | null): string | null {
   return bytes?.toString() ?? null
 }
 
-/** The name by which a record can be cancelled, or decided on; null if it has none. */
+/** The name used to cancel, commit or roll back a record; null if it has none. */
 export function nameOf({ headers }: ReadRecord): string | null {
   const names: readonly string[] = [delayHeaders.id, delayHeaders.half]
   const named = headers.findLast(({ key }) => names.includes(key))
   return named?.value?.toString() ?? null
 }
 
-/** Cancels what has this x-delay-id in these partitions, unless it is on its way. */
+/** Cancels the records with this x-delay-id in these partitions, unless delivery has begun. */
 export async function cancelHeld(
   cluster: Cluster,
   topic: string,

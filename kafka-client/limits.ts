@@ -7,7 +7,7 @@
 export const responseBytesMax = 256 * 1024 * 1024
 
 export const connectTimeoutMs = 10_000
-/** The protocol has it as an int32. */
+/** The protocol encodes it as an int32. */
 export const requestTimeoutMsMax = 2 ** 31 - 1
 /** How long to wait for one broker before also asking the next, where any can answer. */
 export const silenceMs = 500
@@ -51,7 +51,7 @@ export const fetchPartitionBytesMax = 1024 * 1024
 export const fetchWaitMs = 500
 /** Larger batches are refused. */
 export const decompressedBytesMax = 256 * 1024 * 1024
-/** Offsets of a partition that one answer gives to the member of a share group. */
+/** Maximum offsets of one partition that a ShareFetch response may acquire. */
 export const acquiredRecordsMax = 1_000_000
 /** Fetch responses from all brokers that wait for the output. */
 export const fetchesQueuedMax = 2
@@ -77,6 +77,6 @@ export const adminPartitionsMax = 2_000
 /** Resources in one request for configs. */
 export const configResourcesMax = 500
 
-/** Dead letters that one run sends back, some 100 bytes of memory each; and one batch of them. */
+/** Maximum dead letters in one redrive (about 100 bytes of memory each), and in one batch. */
 export const redriveLettersMax = 1_000_000
 export const redriveBatchMax = 500

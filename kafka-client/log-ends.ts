@@ -1,5 +1,5 @@
-// Where the logs of many partitions begin or end, for views of a whole cluster: a partition that
-// cannot answer is left out, and holds up none of the others.
+// Gets the start or end offsets of many partitions, for views of a whole cluster. A partition that
+// fails is left out and does not affect the others.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Cluster } from './cluster.ts'
@@ -18,7 +18,7 @@ export interface LogEnds {
   readonly unusable: ReadonlySet<string>
 }
 
-/** `timestamp`: one of the special ones of offsets.ts. */
+/** `timestamp`: one of the special timestamps in offsets.ts. */
 export async function logEnds(
   cluster: Cluster,
   partitions: readonly LedPartition[],
@@ -54,7 +54,7 @@ export async function logEnds(
   return { offsets, unusable }
 }
 
-/** Brokers that do not answer are told of elsewhere. */
+/** Whether this is a broker's failure. Those are ignored here and reported elsewhere. */
 function isOfBroker(error: unknown): boolean {
   return (
     error instanceof ConnectionError || error instanceof TimeoutError || error instanceof KafkaError

@@ -1,6 +1,6 @@
-// Reads records of a topic page by page, forward or back in time, for people who look at them: the
-// next page begins where the last one ended, and nothing is kept at the broker. A page costs a
-// bounded number of bytes and a bounded time, also where a filter takes few of many records.
+// Reads a topic's records page by page, forward or back in time, for browsing. Each page begins
+// where the last one ended; the broker keeps no state. A page is limited in bytes and time, even if
+// a filter matches few of many records.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Chunk } from './chunk.ts'
@@ -13,9 +13,9 @@ import type { ReadRecord } from './records.ts'
 
 export interface PartitionRange {
   readonly partition: number
-  /** Where the log begins. */
+  /** The log's start offset. */
   readonly start: number
-  /** Where it ends, or ended when the reader came. */
+  /** The log's end offset, now or when reading began. */
   readonly end: number
   /** Forward: the next offset to read. Back: records below this one are next. */
   readonly at: number
@@ -27,11 +27,11 @@ export interface PageRequest<T> {
   readonly isBack: boolean
   readonly limit: number
   readonly isolation: IsolationLevel
-  /** What to keep of a record; undefined passes over it. */
+  /** Maps a record to the value to keep; undefined skips the record. */
   readonly keep: (record: ReadRecord) => T | undefined
   readonly bytesMax: number
   readonly timeMs: number
-  /** Lets few read at a time, as each holds a batch in memory. */
+  /** Limits concurrent reads, as each holds a batch in memory. */
   readonly inTurn: <R>(read: () => Promise<R>) => Promise<R>
 }
 
@@ -43,12 +43,12 @@ export interface Kept<T> {
 }
 
 export interface Page<T> {
-  /** In the order of reading: the oldest first, or back in time the newest. */
+  /** In reading order: oldest first, or newest first when reading backwards. */
   readonly records: readonly Kept<T>[]
-  /** Where each partition goes on; its range ends there. */
+  /** Each partition's `at` for the next page. */
   readonly next: ReadonlyMap<number, number>
   readonly scanned: number
-  /** Nothing is left in this direction. */
+  /** Whether no records are left in this direction. */
   readonly isDone: boolean
   /** Batches that could not be read, each with the reason. */
   readonly damaged: readonly string[]
@@ -59,7 +59,7 @@ interface Read<T> {
   readonly next: number
 }
 
-/** What a page has cost so far, and what was found to be damaged. */
+/** The records, bytes and deadline of a page so far, and its damaged batches. */
 interface Spent {
   scanned: number
   bytes: number
@@ -78,7 +78,7 @@ export async function readPage<T>(cluster: Cluster, request: PageRequest<T>): Pr
   const reads = new Map<number, Read<T>>()
   const asked = request.partitions.map(async (range) => {
     const read = await request.inTurn(async () => {
-      // Without the time that it has waited for its turn: it would come to nothing.
+      // The time limit starts with the first read: time in the queue could otherwise use it all up.
       spent.untilMs = Math.min(spent.untilMs, performance.now() + request.timeMs)
       return request.isBack
         ? await readBack(cluster, request, range, spent)
@@ -96,8 +96,8 @@ export async function readPage<T>(cluster: Cluster, request: PageRequest<T>): Pr
 }
 
 /**
- * The records that come next in time, each partition in its own order; those left out are read
- * again with the next page.
+ * Merges the partitions' records by timestamp, up to `limit`, keeping each partition's order. The
+ * rest is read again for the next page.
  */
 export function merged<T>(
   reads: ReadonlyMap<number, Read<T>>,
@@ -152,7 +152,7 @@ async function readOn<T>(
   return { kept, next }
 }
 
-/** Windows of offsets, each before the last one and larger: compaction may have emptied them. */
+/** Reads backwards in windows of offsets that grow, as compaction may have emptied them. */
 async function readBack<T>(
   cluster: Cluster,
   request: PageRequest<T>,
@@ -165,7 +165,7 @@ async function readBack<T>(
   while (to > start && found.length < request.limit && !isSpent(spent, request)) {
     const from = Math.max(start, to - size)
     const bytesBefore = spent.bytes
-    // The first one is small, and is read to its end, so that each page comes further.
+    // The first window is small and always read to its end, so that every page makes progress.
     const mayStop = to < at
     const window = await readWindow(cluster, request, { partition, from, to, mayStop, spent })
     if (window === undefined) break
@@ -189,8 +189,8 @@ interface Window {
 }
 
 /**
- * The last records of a window. Undefined when the page is spent before its end: records may be far
- * larger here than where the window's size was found, and the next page reads it in small ones.
+ * The last records of a window. Undefined if the page's budget runs out first: records here may be
+ * far larger than those that set the window's size, and the next page uses small windows again.
  */
 async function readWindow<T>(
   cluster: Cluster,
@@ -220,7 +220,7 @@ function keepOne<T>(request: PageRequest<T>, record: ReadRecord, kept: Kept<T>[]
   kept.push({ partition, offset, timestampMs: Number(timestampMs), record: found })
 }
 
-/** A damaged batch is told of, and the page goes on behind it. */
+/** Reports a damaged batch in `spent`; the page continues after this chunk. */
 function* recordsOf(chunk: Chunk, isolation: IsolationLevel, spent: Spent): Generator<ReadRecord> {
   try {
     for (const record of readRecords(chunk, isolation, unpackedBytesMax)) {
@@ -234,7 +234,7 @@ function* recordsOf(chunk: Chunk, isolation: IsolationLevel, spent: Spent): Gene
 }
 
 const fetchBytes = 1024 * 1024
-/** Of a batch: larger ones are told of, as one would take the memory of all readers. */
+/** Batches that decompress to more are reported, not read: one would take all readers' memory. */
 const unpackedBytesMax = 48 * 1024 * 1024
 
 interface Place {
@@ -268,7 +268,7 @@ async function fetchAt(
       })
       throwIfError(response.errorCode, `fetch from broker ${leader}`)
       const answered = response.responses[0]?.partitions[0]
-      // Deleted by retention meanwhile: the page goes on at what is left.
+      // Deleted by retention meanwhile: treated like the end of the partition.
       if (answered?.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) return undefined
       throwIfError(answered?.errorCode ?? 0, `partition ${topic}-${partition}`)
       return answered

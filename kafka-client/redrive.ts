@@ -1,6 +1,6 @@
-// Sends the dead letters of a share group back to the topics that they come from. Which ones were
-// sent is noted in their own topic, behind each batch of them, so that a later run goes on where
-// one was broken off: the notes live as long as what they are about.
+// Sends a share group's dead letters back to their source topics. After each batch, a note with the
+// sent offsets is written to the dead-letter topic, so that a later run resumes an interrupted one.
+// The notes are retained as long as the letters that they refer to.
 
 import { deadLetterHeaders, headerText, redrivenHeaders } from '@samsa/proto/record/dead-letter'
 import type { Cluster } from './cluster.ts'
@@ -14,7 +14,7 @@ import { pauseQuietly } from './retry.ts'
 
 export interface RedriveFilter {
   readonly group: string
-  /** Where the letters come from; empty: from anywhere. */
+  /** Source topics of the letters; empty: all. */
   readonly topics: readonly string[]
   /** Empty: any. */
   readonly reasons: readonly string[]
@@ -22,7 +22,7 @@ export interface RedriveFilter {
   readonly toMs: number
 }
 
-/** Letters of one topic that were written for one reason. */
+/** The letters with the same source topic and reason. */
 export interface RedrivePart {
   readonly topic: string
   readonly reason: string
@@ -35,22 +35,22 @@ export interface RedrivePlan {
   readonly deadLetterTopic: string
   readonly group: string
   readonly parts: readonly RedrivePart[]
-  /** Topics that are no more: their letters stay. */
+  /** Source topics that no longer exist; their letters are not sent. */
   readonly missingTopics: readonly string[]
-  /** By partition of the dead letters: those that are to be sent, ascending. */
+  /** Offsets of the letters to send, ascending, by partition of the dead-letter topic. */
   readonly offsets: ReadonlyMap<number, readonly number[]>
   readonly ranges: readonly PartitionRange[]
-  /** There are more: another run finds them. */
+  /** Whether the plan reached its size limit; another run finds the remaining letters. */
   readonly isCut: boolean
 }
 
 export interface Redriven {
   readonly sent: number
-  /** Their records were not copied, and are not in their topics any more. */
+  /** Letters without a copy of their record, whose source topic no longer has it either. */
   readonly gone: number
 }
 
-/** How much one page may read, and for how long, before the next begins. */
+/** Limits of bytes and time for reading one page. */
 const page = { bytesMax: 64 * 1024 * 1024, timeMs: 10_000 }
 
 type OffsetRange = readonly [first: number, last: number]
@@ -73,7 +73,7 @@ export async function planRedrive(
   for (const range of ranges) {
     const scan = { deadLetterTopic, range, filter, parts, max: left }
     const first = await lettersIn(cluster, scan, [])
-    // Notes come behind their letters: where there is no room for all, those that are done go.
+    // Notes follow their letters, so if the limit was reached, scan again without those sent.
     const isFull = first.letters.length === left && first.done.length > 0
     const { letters } = isFull ? await lettersIn(cluster, scan, first.done) : first
     const isDone = ascendingWithin(first.done)
@@ -103,7 +103,7 @@ export async function planRedrive(
 
 export interface RedriveOptions {
   readonly perSecondMax: number
-  /** Ends after the batch that is under way. */
+  /** Stops the redrive after the current batch. */
   readonly signal: AbortSignal
   readonly onSent: (sent: number) => void
 }
@@ -133,7 +133,7 @@ export async function redrive(
       }
       const [first] = letters
       if (signal.aborted || first === undefined) break
-      // From here on nothing ends early: what is sent is noted, too.
+      // No abort from here on, so that every sent batch also gets its note.
       await send(ready)
       if (ready.length > 0) {
         const done = ready.map(({ offset }) => offset)
@@ -151,7 +151,7 @@ export async function redrive(
   return { sent, gone }
 }
 
-/** A record on its way back, and the offset of its dead letter. */
+/** A record to send back, and the offset of its dead letter. */
 interface Ready {
   readonly producer: Producer
   readonly record: NewRecord
@@ -160,7 +160,7 @@ interface Ready {
 
 async function send(ready: readonly Ready[]): Promise<void> {
   for (const { producer, record } of ready) {
-    // Topics may have been made anew with fewer partitions.
+    // The topic may have been created again with fewer partitions.
     const isThere = (record.partition ?? 0) < producer.partitionCount
     await producer.room()
     producer.add(isThere ? record : { ...record, partition: undefined })
@@ -185,7 +185,7 @@ interface Scan {
   readonly max: number
 }
 
-/** The first letters of a partition but for those in `known`, and all that were sent before. */
+/** A partition's first `max` letters outside `known`, and the offset ranges noted as sent. */
 async function lettersIn(
   cluster: Cluster,
   { deadLetterTopic, range, filter, parts, max }: Scan,
@@ -238,7 +238,7 @@ function pageOf(topic: string, range: PartitionRange) {
   return { ...page, topic, partitions: [range], isBack: false, isolation, inTurn }
 }
 
-/** The letters of a plan, in the order of their offsets; each batch is of one partition. */
+/** The letters of a plan in offset order; each batch is from one partition. */
 async function* batches(
   cluster: Cluster,
   { deadLetterTopic, offsets, ranges }: RedrivePlan,
@@ -260,7 +260,7 @@ async function* batches(
   }
 }
 
-/** Null for what is no dead letter, or one that is not asked for. */
+/** The letter's part of the plan; null if the record is no dead letter or the filter rejects it. */
 function partOf(
   { headers, timestampMs }: Pick<ReadRecord, 'headers' | 'timestampMs'>,
   { group, topics, reasons, fromMs, toMs }: RedriveFilter,
@@ -283,7 +283,7 @@ function partOf(
   return part
 }
 
-/** Whether one of the ranges has an offset, for offsets that ascend from call to call. */
+/** Returns a test for whether an offset is in one of the ranges; call it with ascending offsets. */
 function ascendingWithin(ranges: readonly OffsetRange[]): (offset: number) => boolean {
   const sorted = ranges.toSorted(([a], [b]) => a - b)
   let [index, to] = [0, -1]
@@ -295,7 +295,7 @@ function ascendingWithin(ranges: readonly OffsetRange[]): (offset: number) => bo
   }
 }
 
-/** What is no range of offsets is passed over. */
+/** Parses offset ranges such as '3-5,8'; invalid parts are skipped. */
 export function rangesIn(text: string): OffsetRange[] {
   return text.split(',').flatMap((part): OffsetRange[] => {
     const match = /^(\d{1,16})(?:-(\d{1,16}))?$/.exec(part)
@@ -321,7 +321,7 @@ function noteOf(group: string, partition: number, offsets: readonly number[]): N
 
 const ofLetters: ReadonlySet<string> = new Set(Object.values(deadLetterHeaders))
 
-/** The record as it was; null where it was not copied, and its topic has deleted it. */
+/** The original record; null if the letter has no copy and the source topic has deleted it. */
 async function originalOf(cluster: Cluster, letter: ReadRecord): Promise<NewRecord | null> {
   const headers = letter.headers.filter(({ key }) => !ofLetters.has(key))
   const partition = Number(headerText(letter.headers, deadLetterHeaders.partition))
@@ -331,7 +331,7 @@ async function originalOf(cluster: Cluster, letter: ReadRecord): Promise<NewReco
   const topic = headerText(letter.headers, deadLetterHeaders.topic) ?? ''
   const offset = Number(headerText(letter.headers, deadLetterHeaders.offset))
   const found = await readRecord(cluster, topic, { partition, offset })
-  // A younger one is of a topic that was made anew.
+  // A record newer than its dead letter belongs to a topic that was created again.
   if (found === undefined || found.timestampMs > letter.timestampMs) return null
   return { ...sent, key: found.key, value: found.value, headers: found.headers }
 }

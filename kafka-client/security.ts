@@ -1,5 +1,5 @@
-// Settings for TLS and log-in of the client's connections. command/client-config.ts reads them from
-// a file.
+// Settings for TLS and log-in of the client's connections. cli/command/client-config.ts reads them
+// from a file.
 
 import type { ConnectionOptions } from 'node:tls'
 

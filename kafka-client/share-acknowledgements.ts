@@ -1,5 +1,5 @@
-// What the member of a share group says of the records that it has, until that is sent: by
-// partition, as the ranges of ShareAcknowledge. Pure.
+// Collects a share consumer's acknowledgements until they are sent: by partition, as the offset
+// ranges of ShareAcknowledge. Pure.
 
 export const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 export type AcknowledgeType = Exclude<keyof typeof acknowledgeTypes, 'gap'>
@@ -12,7 +12,7 @@ export interface SharePartition {
 export interface AcknowledgementBatch {
   readonly firstOffset: number
   readonly lastOffset: number
-  /** One for all records, or one a record. */
+  /** One type for all records, or one per record. */
   readonly acknowledgeTypes: readonly number[]
 }
 
@@ -31,7 +31,7 @@ export class ShareAcknowledgements {
     return this.#partitions.size === 0
   }
 
-  /** What is said last counts. */
+  /** A later acknowledgement of an offset replaces the earlier one. */
   add({ topicId, partition }: SharePartition, offset: number, type: number): void {
     const key = `${topicId}:${partition}`
     let entry = this.#partitions.get(key)
@@ -42,7 +42,7 @@ export class ShareAcknowledgements {
     entry.types.set(offset, type)
   }
 
-  /** Everything that was added since the last time. */
+  /** Removes and returns all collected acknowledgements. */
   take(): AcknowledgedPartition[] {
     const taken = Array.from(this.#partitions.values(), ({ types, ...partition }) => ({
       ...partition,
@@ -53,7 +53,7 @@ export class ShareAcknowledgements {
   }
 }
 
-/** Neighbours go together, whatever is said of each. */
+/** Joins consecutive offsets into one batch, even if their types differ. */
 function batchesOf(types: ReadonlyMap<number, number>): AcknowledgementBatch[] {
   const batches: AcknowledgementBatch[] = []
   const sorted = [...types].sort(([a], [b]) => a - b)

@@ -1,6 +1,6 @@
 // A share consumer (KIP-932): shares the records of topics with the other members of its group, and
-// says of each what became of it. Fetches while poll() waits, from one broker as from all; what is
-// said of records goes out with the next poll() or commit().
+// acknowledges each record. Fetches from every leader while poll() waits. Acknowledgements are sent
+// with the next poll() or commit().
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { setTimeout } from '@samsa/proto/timers'
@@ -21,7 +21,7 @@ import { ShareMember } from './share-member.ts'
 import { acquiredRecords, type SharedRecord } from './share-records.ts'
 import { ShareSession } from './share-session.ts'
 
-/** What a broker did not take: the records are delivered again. */
+/** Acknowledgements that a broker did not accept; their records are delivered again. */
 export interface RefusedAcknowledgement extends TopicPartition {
   readonly records: number
   readonly error: unknown
@@ -32,26 +32,28 @@ export interface ShareConsumerOptions {
   readonly topics: readonly string[]
   /** `implicit`: the next poll() or commit() accepts what the last poll() returned. */
   readonly acknowledgement: 'implicit' | 'explicit'
-  /** Called before the poll() or commit() that waits for it returns. */
+  /**
+   * Called for refused acknowledgements, before a poll() or commit() that waits for them returns.
+   */
   readonly onRefused: (refused: RefusedAcknowledgement) => void
-  /** Called with the reason when errors keep interrupting it. */
+  /** Called with the reason when errors keep interrupting the consumer. */
   readonly onRetrying?: (reason: string) => void
 }
 
 export interface PollOptions {
-  /** Whole batches are preferred, so that there may be more; 500 if omitted. */
+  /** A soft limit, as brokers prefer whole batches; 500 if omitted. */
   readonly recordsMax?: number
-  /** Never more than `recordsMax`. */
+  /** Makes `recordsMax` a hard limit. */
   readonly isExact?: boolean
 }
 
 type FetchedPartition = ResponseOf<'shareFetch'>['responses'][number]['partitions'][number]
 
-/** What the member has of one broker. */
+/** The consumer's state for one broker. */
 interface Broker {
   readonly session: ShareSession
   readonly acknowledgements: ShareAcknowledgements
-  /** Acknowledgements on their way. */
+  /** ShareAcknowledge requests in progress. */
   readonly sending: Set<Promise<void>>
   isFetching: boolean
   /** Records that poll() has yet to return. */
@@ -94,14 +96,14 @@ export class ShareConsumer {
     })
   }
 
-  /** How long a record is this member's; 0 before the first one. */
+  /** Duration of a record's acquisition lock; 0 before the first fetch response. */
   get lockMs(): number {
     return this.#lockMs
   }
 
   /**
-   * The next records, of one broker. None after `timeoutMs`, or when wake() is called; the first
-   * call also waits until the topics are known.
+   * Returns the next records, all from one broker; none after `timeoutMs`, or when wake() is
+   * called. The first call also waits for the topics' metadata.
    */
   async poll(timeoutMs: number, options: PollOptions = {}): Promise<readonly SharedRecord[]> {
     if (!this.#isJoined) await this.#join()
@@ -127,14 +129,14 @@ export class ShareConsumer {
     this.#wakeUp?.('woken')
   }
 
-  /** Sent with the next poll() or commit(). */
+  /** Queues an acknowledgement for the next poll() or commit(). */
   acknowledge(record: SharedRecord, type: Exclude<AcknowledgeType, 'renew'> = 'accept'): void {
     const { topicId, partition, brokerId, offset } = record
     const broker = this.#brokerOf(brokerId)
     broker.acknowledgements.add({ topicId, partition }, offset, acknowledgeTypes[type])
   }
 
-  /** Resolves once the brokers have stored, or refused, what was said of records. */
+  /** Sends the acknowledgements; resolves once the brokers have stored or refused them. */
   async commit(): Promise<void> {
     this.#acceptImplicitly()
     this.#sendAcknowledgements()
@@ -142,8 +144,8 @@ export class ShareConsumer {
   }
 
   /**
-   * The locks of these records begin anew, for work that takes longer, and of those that poll() has
-   * yet to return: they would run out meanwhile, and count as deliveries.
+   * Renews the locks of these records, for work that takes longer. Also renews those of records
+   * that poll() has yet to return, which would otherwise expire and count as deliveries.
    */
   async renew(records: readonly SharedRecord[]): Promise<void> {
     const waiting = Array.from(this.#brokers.values(), ({ arrived }) => arrived)
@@ -162,7 +164,7 @@ export class ShareConsumer {
     await Promise.all(sent)
   }
 
-  /** Sends what was said of records, gives the others back, and leaves the group. */
+  /** Sends pending acknowledgements, releases all other records, and leaves the group. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.wake()
@@ -254,7 +256,7 @@ export class ShareConsumer {
     this.#names = new Map(topics.map(({ id, name }) => [id, name]))
   }
 
-  /** From every broker that leads some of the partitions and is not being asked. */
+  /** Starts a fetch at each leader of assigned partitions that has none in progress. */
   #fetchMore(options: PollOptions): void {
     const byLeader = new Map<number, SharePartition[]>()
     for (const one of this.#assigned) {
@@ -265,7 +267,7 @@ export class ShareConsumer {
       else list.push(one)
     }
     for (const [leader, partitions] of byLeader) {
-      // Errors are handled there.
+      // Errors are handled in #fetch.
       if (!this.#brokerOf(leader).isFetching) void this.#fetch(leader, partitions, options)
     }
   }
@@ -289,7 +291,7 @@ export class ShareConsumer {
       this.#lockMs = fetched.acquisitionLockTimeoutMs
       let failure: unknown
       for (const { topicId, partitions: rows } of fetched.responses) {
-        // All are taken, whatever is wrong with others: their records are this member's.
+        // Process every partition even if one has failed: its records are already acquired.
         for (const row of rows) {
           const error = this.#take(brokerId, topicId, row)
           failure ??= error
@@ -345,7 +347,7 @@ export class ShareConsumer {
     }
   }
 
-  /** Tells the user, where this goes on for long. */
+  /** Notifies the user if the failures go on for long. */
   #tell(error: unknown): void {
     const nowMs = performance.now()
     if (this.#failures === 0) this.#failingSinceMs = nowMs

@@ -1,5 +1,5 @@
-// Where share groups (KIP-932) are in their topics, and how that is changed. What they have are
-// start offsets of share partitions, not commits: APIs of their own tell and change them.
+// Reads, resets and deletes the offsets of share groups (KIP-932). These are start offsets of share
+// partitions, not commits, and have their own APIs.
 
 import type { Cluster } from './cluster.ts'
 import { throwIfError } from './errors.ts'
@@ -14,13 +14,13 @@ export async function isShareGroup(cluster: Cluster, groupId: string): Promise<b
 }
 
 export interface ShareOffset extends TopicPartition {
-  /** Where the group is: all before it is done. Null before its first record. */
+  /** The start offset: all earlier records are done. Null before the group's first record. */
   readonly offset: number | null
-  /** Records that are not done; null where the broker cannot tell. */
+  /** Number of records that are not done; null if the broker does not report it. */
   readonly lag: number | null
 }
 
-/** Of all share partitions that the group has. */
+/** The offsets of all share partitions of the group. */
 export async function fetchShareOffsets(cluster: Cluster, groupId: string): Promise<ShareOffset[]> {
   return await cluster.retrying(async () => {
     const coordinator = await findCoordinator(cluster, groupId)
@@ -69,7 +69,7 @@ export async function resetShareOffsets(
   })
 }
 
-/** Of whole topics. The group must have no members. */
+/** Deletes the offsets of whole topics. The group must have no members. */
 export async function deleteShareOffsets(
   cluster: Cluster,
   groupId: string,

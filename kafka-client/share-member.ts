@@ -1,6 +1,6 @@
-// A member of a share group (KIP-932): its heartbeats join the group, say what it gets, and leave.
-// A broker that is asked for records does not look at the membership, so what was acquired stays
-// the member's while the coordinator is away.
+// Membership in a share group (KIP-932): joins, receives assignments and leaves, all by heartbeats.
+// Brokers do not check the membership on a fetch, so the member keeps its acquired records while
+// the coordinator is unavailable.
 
 import { setTimeout } from '@samsa/proto/timers'
 import type { Cluster } from './cluster.ts'
@@ -13,11 +13,11 @@ import type { SharePartition } from './share-acknowledgements.ts'
 export interface ShareMemberOptions {
   readonly groupId: string
   readonly topics: readonly string[]
-  /** The partitions that it reads from now on. */
+  /** Called with each new assignment. */
   readonly onAssigned: (partitions: readonly SharePartition[]) => void
-  /** The group does not take it, and will not. */
+  /** Called when the group refuses the member permanently. */
   readonly onRefused: (error: unknown) => void
-  /** The coordinator cannot be reached; it is tried again. */
+  /** Called when the coordinator cannot be reached; the heartbeat is retried. */
   readonly onRetrying: (error: unknown) => void
 }
 
@@ -61,7 +61,7 @@ export class ShareMember {
     const beforeRetry = async () => {
       this.#coordinator = -1
     }
-    // Also after the user has stopped the command.
+    // Own signal, as leaving must also work after the user has stopped the command.
     const signal = AbortSignal.timeout(closeTimeoutMs)
     try {
       await withRetries(leave, { timeoutMs: closeTimeoutMs, signal, beforeRetry })
@@ -91,7 +91,7 @@ export class ShareMember {
     this.#timer = setTimeout(() => this.start(), waitMs)
   }
 
-  /** Returns when the next one is due. */
+  /** Sends a heartbeat, and returns the milliseconds until the next one. */
   async #heartbeat(): Promise<number> {
     const isJoining = this.#epoch === joinEpoch
     const { memberEpoch, assignment, heartbeatIntervalMs } = await this.#ask(this.#epoch)
@@ -104,7 +104,7 @@ export class ShareMember {
       this.#isAssigned = partitions.length > 0
       this.#options.onAssigned(partitions)
     }
-    // The group sets up the partitions of its first member after the answer: the next one has them.
+    // A group sets up its first member's partitions only after responding, so ask again soon.
     if (this.#isAssigned) return heartbeatIntervalMs
     return Math.min(heartbeatIntervalMs, firstHeartbeatMs * 2 ** Math.min(this.#beats++, 20))
   }
@@ -131,7 +131,7 @@ export class ShareMember {
   }
 }
 
-/** It must join again; what it has stays its own until the locks run out. */
+/** Whether the member must join again; it keeps its acquired records until their locks expire. */
 function isFenced(error: unknown): boolean {
   if (!(error instanceof KafkaError)) return false
   return error.kafkaError === 'UNKNOWN_MEMBER_ID' || error.kafkaError === 'FENCED_MEMBER_EPOCH'

@@ -1,5 +1,5 @@
-// The records of a ShareFetch answer that are the member's: it holds whole batches, and ranges that
-// say what of them was acquired.
+// Extracts the acquired records from a ShareFetch response, which holds whole batches and the
+// offset ranges of them that this member has acquired.
 
 import { ClientError } from './client-error.ts'
 import { acquiredRecordsMax } from './limits.ts'
@@ -7,11 +7,11 @@ import type { TopicPartition } from './offsets.ts'
 import { readRecords } from './read-records.ts'
 import type { ReadRecord } from './records.ts'
 
-/** A record that this member has until it says what became of it, or the lock runs out. */
+/** A record that this member holds until it acknowledges it or the lock expires. */
 export interface SharedRecord extends ReadRecord {
-  /** 1 the first time. */
+  /** 1 for the first delivery. */
   readonly deliveryCount: number
-  /** The broker that it came from, which is told what became of it. */
+  /** The broker that delivered the record, and must receive its acknowledgement. */
   readonly brokerId: number
   readonly topicId: string
 }
@@ -24,13 +24,13 @@ export interface AcquiredRange {
 
 export interface AcquiredRecords {
   readonly records: readonly SharedRecord[]
-  /** Offsets that were acquired and have no record: markers, and what compaction took. */
+  /** Acquired offsets without a record: transaction markers, and records removed by compaction. */
   readonly gaps: readonly number[]
 }
 
 type Source = TopicPartition & Pick<SharedRecord, 'brokerId' | 'topicId'>
 
-/** Throws a ClientError for damaged batches, and for ranges that no broker has reason to send. */
+/** Throws a ClientError for damaged batches, and for more than `acquiredRecordsMax` offsets. */
 export function acquiredRecords(
   place: Source,
   batches: Buffer,

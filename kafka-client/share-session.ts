@@ -1,6 +1,6 @@
-// What the member of a share group has open at one broker (KIP-932): requests are numbered, and
-// name only the partitions that are new or that it fetches no more. It ends with its connection, or
-// when a request fails; the next fetch opens another.
+// A member's share session at one broker (KIP-932). Requests are numbered by an epoch and name only
+// added or removed partitions. The session ends with its connection or when a request fails; the
+// next fetch opens a new one.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Cluster } from './cluster.ts'
@@ -17,7 +17,7 @@ export interface ShareSessionOptions {
 
 export interface ShareFetchLimits {
   readonly recordsMax: number
-  /** No more than that, even where a batch has more: the others of it stay for other members. */
+  /** Makes `recordsMax` a hard limit; the rest of a batch is left for other members. */
   readonly isExact: boolean
 }
 
@@ -29,14 +29,14 @@ export class ShareSession {
   readonly #cluster: Cluster
   readonly #options: ShareSessionOptions
   readonly #lane: string
-  /** Of the next request; 0 opens a session. */
+  /** Epoch of the next request; 0 opens a session. */
   #epoch = 0
   #partitions = new Map<string, SharePartition>()
 
   constructor(cluster: Cluster, options: ShareSessionOptions) {
     this.#cluster = cluster
     this.#options = options
-    // A fetch may wait, and its session must not end with the connection of others.
+    // Own connection: a fetch may wait, and the session must not end when a shared one closes.
     this.#lane = `share ${options.memberId}`
   }
 
@@ -91,7 +91,7 @@ export class ShareSession {
     return await this.#acknowledge(this.#nextEpoch(), partitions, { isRenewal })
   }
 
-  /** Says what is left to say, and gives back all other records. */
+  /** Sends the last acknowledgements and closes the session, which releases all other records. */
   async close(
     partitions: readonly AcknowledgedPartition[],
   ): Promise<ResponseOf<'shareAcknowledge'> | undefined> {

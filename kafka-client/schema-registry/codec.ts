@@ -1,5 +1,4 @@
-// Chooses what reads and writes the records of a schema. Formats are loaded when a schema of theirs
-// comes.
+// Chooses the codec for a schema. A format's module is loaded when it is first needed.
 
 import type { Codec, Schema } from './schema.ts'
 import { SchemaError } from './schema-error.ts'
@@ -15,7 +14,7 @@ export async function codecOf(schema: Schema): Promise<Codec> {
   }
 }
 
-/** The registry's schema only says what is valid; the record is text already. */
+/** JSON Schema only defines what is valid; the record is already JSON text. */
 const jsonCodec: Codec = {
   decode: (bytes) => {
     const text = bytes.toString()

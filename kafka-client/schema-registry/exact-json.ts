@@ -1,11 +1,10 @@
-// JSON whose whole numbers stay what they are: JSON.parse rounds those beyond 2^53, which ids often
-// are.
+// Parses JSON without rounding integers. JSON.parse rounds those beyond 2^53, which ids often are.
 
 import { SchemaError } from './schema-error.ts'
 
 type Visit = (key: string, value: unknown, context?: { readonly source?: string }) => unknown
 
-/** Whole numbers that a number would round are bigints. */
+/** Returns unsafe integers as bigints. */
 export function parseExactly(text: string): unknown {
   const visit: Visit = (_, value, context) => {
     if (typeof value !== 'number' || Number.isSafeInteger(value)) return value

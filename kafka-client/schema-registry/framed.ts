@@ -1,10 +1,10 @@
-// How records name their schema, as the serializers of Confluent write it: a zero byte, the id of
-// the schema as an int32, and the record. Pure.
+// Confluent's wire format for records with a schema: a zero byte, the schema id as an int32, then
+// the payload. Pure.
 
 const idBytes = 4
 const headBytes = 1 + idBytes
 
-/** Undefined for bytes that begin otherwise. */
+/** Undefined for bytes that are not in this format. */
 export function schemaIdOf(bytes: Buffer | null): number | undefined {
   if (bytes === null || bytes.length < headBytes || bytes[0] !== 0) return undefined
   const id = bytes.readInt32BE(1)

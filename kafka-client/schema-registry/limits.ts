@@ -1,17 +1,17 @@
-// Limits of what schema registries answer, and of what records may unpack to. Both come from
-// outside: a record may name any schema, and hold bytes that were never made by it.
+// Limits for registry responses and decoded records. Both are untrusted: a record may name any
+// schema, and hold bytes that were not encoded with it.
 
 export const registryTimeoutMs = 5_000
-/** Of one answer: a schema with its names. */
+/** Size of one response: a schema with its metadata. */
 export const answerBytesMax = 2 * 1024 * 1024
-/** Schemas that one refers to, directly and by others. */
+/** Direct and indirect references of one schema. */
 export const referencesMax = 100
-/** Schemas that are kept ready. */
+/** Schemas in the cache. */
 export const schemasMax = 200
-/** How long a schema that could not be had is not asked for again. */
+/** How long a failure to load a schema is cached. */
 export const failureKeptMs = 10_000
 
-/** Values within one Avro record: so many, and more by its size. */
+/** An Avro record may hold `freeValues` values, plus `valuesPerByte` for each of its bytes. */
 export const freeValues = 10_000
 export const valuesPerByte = 10
 export const depthMax = 100

@@ -46,7 +46,7 @@ export class SchemaRegistry {
     return { type: typeOf(answer), text: this.#textOf(answer), references: [...found.values()] }
   }
 
-  /** Each after those that it refers to itself. */
+  /** Adds referenced schemas to `found`, each after its own references. */
   async #addReferences(
     { references = [] }: Fields,
     found: Map<string, Schema['references'][number]>,
@@ -90,7 +90,7 @@ export class SchemaRegistry {
       const answer: unknown = JSON.parse(text)
       if (typeof answer === 'object' && answer !== null) return answer as Fields
     } catch {
-      // A page, perhaps: the same as any other answer that is none of a registry.
+      // Not JSON, perhaps an HTML page: reported below as not coming from a registry.
     }
     throw this.#strange()
   }
@@ -130,7 +130,7 @@ export class SchemaRegistry {
   }
 }
 
-/** Left out for Avro, which came first. */
+/** Registries omit the type for Avro, their original format. */
 function typeOf({ schemaType = 'AVRO' }: Fields): SchemaType {
   const found = schemaTypes.find((one) => one === schemaType)
   if (found !== undefined) return found

@@ -1,4 +1,4 @@
-// Why a record cannot be read or written by its schema; a message for people, as it stands.
+// A record cannot be decoded or encoded with its schema. The message is shown to users unchanged.
 
 import { ClientError } from '../client-error.ts'
 

@@ -1,5 +1,4 @@
-// A schema, and what reads and writes its records: JSON text for people and programs, bytes in the
-// topic.
+// Types for a schema and its codec, which converts between a record's bytes and JSON text.
 
 export const schemaTypes = ['AVRO', 'PROTOBUF', 'JSON'] as const
 export type SchemaType = (typeof schemaTypes)[number]
@@ -7,12 +6,12 @@ export type SchemaType = (typeof schemaTypes)[number]
 export interface Schema {
   readonly type: SchemaType
   readonly text: string
-  /** What it refers to, each after those that it refers to itself. */
+  /** The referenced schemas, each after its own references. */
   readonly references: readonly { readonly name: string; readonly text: string }[]
 }
 
 export interface Codec {
-  /** Throws a SchemaError for bytes that are not of the schema. */
+  /** Throws a SchemaError for bytes that do not match the schema. */
   readonly decode: (bytes: Buffer) => string
   /** Throws a SchemaError that names what does not fit. */
   readonly encode: (json: string) => Buffer

@@ -1,5 +1,6 @@
-// Schemas of a registry, ready to read and write records. Owns the cache: each is asked for once,
-// and one that cannot be had not again for a while: a registry that is down holds up nobody.
+// Decodes and encodes records with the schemas of a registry. Owns the cache of schemas for
+// decoding. Failures are cached for a while, too, so that a registry that is down does not delay
+// every read.
 
 import { codecOf } from './codec.ts'
 import { framed, schemaIdOf, withoutFrame } from './framed.ts'
@@ -25,9 +26,9 @@ export type Decoded =
       readonly id: number
       readonly type: SchemaType
     }
-  /** It names a schema, and cannot be read by it. */
+  /** The record names a schema, but cannot be decoded with it. */
   | { readonly kind: 'unreadable'; readonly id: number; readonly reason: string }
-  /** Its schema was not asked for yet: see `load`. */
+  /** The record's schema is not loaded yet: see `load`. */
   | { readonly kind: 'unknown'; readonly id: number }
 
 export class Schemas {
@@ -39,7 +40,7 @@ export class Schemas {
     this.#registry = new SchemaRegistry(options)
   }
 
-  /** Undefined for bytes that name no schema. Asks nobody. */
+  /** Decodes with cached schemas only; undefined for bytes that name no schema. */
   read(bytes: Buffer | null): Decoded | undefined {
     const id = schemaIdOf(bytes)
     if (id === undefined || bytes === null) return undefined
@@ -57,7 +58,7 @@ export class Schemas {
     }
   }
 
-  /** Makes schemas known, or why they cannot be had. */
+  /** Loads these schemas into the cache, or the errors that prevent it. */
   async load(ids: Iterable<number>): Promise<void> {
     const asked = [...ids].map((id) => {
       const running =
@@ -68,7 +69,7 @@ export class Schemas {
     await Promise.all(asked)
   }
 
-  /** How a value is written by a schema, which is named by its id or its subject. */
+  /** Returns a function that encodes JSON with the schema of this id or subject. */
   async writer(name: string): Promise<(json: Buffer) => Buffer> {
     const { id, schema }: NamedSchema = /^\d+$/.test(name)
       ? { id: Number(name), schema: await this.#registry.byId(Number(name)) }

@@ -1,4 +1,4 @@
-// Records by an Avro schema.
+// The codec for Avro schemas.
 
 import { parseExactly } from '../exact-json.ts'
 import type { Codec, Schema } from '../schema.ts'

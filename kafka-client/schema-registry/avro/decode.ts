@@ -1,5 +1,6 @@
-// Avro's binary encoding to JSON text. avsc's own decoder trusts the counts in the bytes: a few
-// that another schema has written would keep it busy for ever. Here each value is counted.
+// Decodes Avro's binary encoding to JSON text. avsc's decoder trusts the counts in the data, so a
+// few bytes written with another schema could keep it busy for ever. This one limits the number of
+// values.
 
 import type { Type, types } from 'avsc'
 import { depthMax, freeValues, valuesPerByte } from '../limits.ts'
@@ -16,7 +17,7 @@ export function decodeAvro(type: Type, bytes: Buffer): string {
 
 class Decoder {
   readonly #reader: AvroReader
-  /** Nulls and empty records take no byte, so that the bytes alone do not bound them. */
+  /** Remaining budget of values. Nulls and empty records take no bytes, so size is no bound. */
   #valuesLeft: number
 
   constructor(bytes: Buffer) {
@@ -67,7 +68,7 @@ class Decoder {
     }
   }
 
-  /** Blocks of items, each with their count, and with their size where that is negative. */
+  /** Reads blocks of items. Each begins with a count, followed by its size if that is negative. */
   #items(read: () => string): string[] {
     const items: string[] = []
     for (;;) {
@@ -112,7 +113,7 @@ class Decoder {
   }
 }
 
-/** Bytes as Avro has them in JSON: a character for each. */
+/** Bytes become a string with one character per byte, as in Avro's JSON encoding. */
 function jsonOf(value: number | bigint | string | Buffer): string {
   if (typeof value === 'bigint') return String(value)
   if (typeof value === 'number' && !Number.isFinite(value)) return JSON.stringify(String(value))

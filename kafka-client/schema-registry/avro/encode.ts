@@ -1,5 +1,5 @@
-// JSON to Avro's binary encoding. Takes what decode.ts gives, and Avro's own JSON, where a value of
-// a union stands under the name of its type. Errors name the field.
+// Encodes JSON in Avro's binary encoding. Accepts the output of decode.ts, and Avro's own JSON
+// encoding, which wraps a union's value in the name of its type. Errors name the field.
 
 import type { Type, types } from 'avsc'
 import { SchemaError } from '../schema-error.ts'
@@ -14,7 +14,7 @@ export function encodeAvro(type: Type, json: unknown): Buffer {
 
 function write(writer: AvroWriter, given: Type, json: unknown, name: string): void {
   const { type, logical } = plainOf(given)
-  // Numbers are taken as they are stored, too.
+  // A logical type also accepts its underlying number.
   const read = typeof json === 'string' ? logical?.read(json) : undefined
   if (logical !== undefined && typeof json === 'string' && read === undefined) {
     throw misfit(name, logical.form)
@@ -66,7 +66,7 @@ function writeRecord(
   }
 }
 
-/** The first branch that takes the value, or the one that it names. */
+/** Writes the first branch that accepts the value, or the branch that the value names. */
 function writeUnion(writer: AvroWriter, type: Type, value: unknown, name: string): void {
   const branches = branchesOf(type)
   const [key = '', ...others] = typeof value === 'object' ? Object.keys(value ?? {}) : []
@@ -88,7 +88,7 @@ function writeUnion(writer: AvroWriter, type: Type, value: unknown, name: string
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error
       writer.goBack(mark)
-      // That of null says least.
+      // The null branch's error is the least helpful, so prefer any other.
       failure = one.branch.typeName === 'null' ? (failure ?? error) : error
     }
   }
@@ -146,7 +146,7 @@ function bytesOf(value: unknown, name: string): Buffer {
   return Buffer.from(value, 'latin1')
 }
 
-/** A decimal of a fixed size has its sign in all bytes before it. */
+/** Sign-extends a decimal to the size of its fixed type. */
 function widened(bytes: Buffer, type: Type): Buffer {
   if (type.typeName !== 'fixed') return bytes
   const missing = (type as types.FixedType).size - bytes.length

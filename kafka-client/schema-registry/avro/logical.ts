@@ -1,20 +1,20 @@
-// Logical types of Avro as people read them: 12.50 for the bytes of a decimal, a date for a number
-// of days. Each way takes what the other gives. Pure.
+// Converts Avro's logical types to readable text and back: 12.50 for the bytes of a decimal, a date
+// for a number of days. Pure.
 
 import { SchemaError } from '../schema-error.ts'
 
-/** What a type without its logical meaning has in its bytes. */
+/** A value of a logical type's underlying type. */
 export type Plain = number | bigint | string | Buffer
 
 export interface Logical {
-  /** What its text looks like, for errors. */
+  /** Describes the expected text, for error messages. */
   readonly form: string
   readonly show: (value: Plain) => string
   /** Undefined for text of another form. */
   readonly read: (text: string) => Plain | undefined
 }
 
-/** Undefined for those that are read as they are stored. */
+/** Undefined for logical types that are shown as their underlying value. */
 export function logicalOf(name: string, scale: number): Logical | undefined {
   return name === 'decimal' ? decimal(scale) : logicals[name]
 }
@@ -53,7 +53,7 @@ const logicals: Readonly<Record<string, Logical>> = {
   'local-timestamp-nanos': timestamp(9, ''),
 }
 
-/** `digits`: of a second. */
+/** `digits`: decimal places of a second. */
 function timestamp(digits: number, zone: 'Z' | ''): Logical {
   const unit = 10n ** BigInt(digits)
   return {
@@ -84,7 +84,7 @@ function timeOfDay(digits: number): Logical {
   }
 }
 
-/** Years that a date cannot hold are shown as their number. */
+/** Throws a SchemaError for times outside the range of Date. */
 function dateTime(seconds: bigint, part: bigint, digits: number): string {
   const date = new Date(Number(seconds) * 1000)
   if (Number.isNaN(date.getTime())) throw new SchemaError(`${seconds} s are no date`)
@@ -92,13 +92,13 @@ function dateTime(seconds: bigint, part: bigint, digits: number): string {
   return digits === 0 ? clock : `${clock}.${String(part).padStart(digits, '0')}`
 }
 
-/** Rounded down, so that the rest is never negative. */
+/** Quotient and remainder, rounded down so that the remainder is never negative. */
 function divided(value: bigint, by: bigint): [bigint, bigint] {
   const rest = ((value % by) + by) % by
   return [(value - rest) / by, rest]
 }
 
-/** Big-endian two's complement, and how many of its digits stand behind the point. */
+/** Decimals are big-endian two's complement; `scale` is the number of decimal places. */
 function decimal(scale: number): Logical {
   return {
     form: `a number with up to ${scale} digits behind the point`,

@@ -23,7 +23,7 @@ export class AvroReader {
     return byte
   }
 
-  /** A bigint where a number would be rounded. */
+  /** Returns a bigint if a number would lose precision. */
   long(): number | bigint {
     let value = 0
     let unit = 1

@@ -1,5 +1,5 @@
-// Avro schemas as avsc reads them: names, namespaces, references and defaults. Logical types keep
-// their meaning beside the type that is stored.
+// Parses Avro schemas with avsc: names, namespaces, references and defaults. A logical type is kept
+// together with its underlying type.
 
 import avro, { type Type } from 'avsc'
 import type { Schema } from '../schema.ts'
@@ -28,7 +28,7 @@ export function readAvroSchema({ text, references }: Schema): Type {
   }
 }
 
-/** The type that is stored, and what it means. */
+/** The underlying type, and the logical type if there is one. */
 export function plainOf(type: Type): { readonly type: Type; readonly logical?: Logical } {
   if (!(type instanceof LogicalType)) return { type }
   const { logical, underlyingType } = type
@@ -38,7 +38,7 @@ export function plainOf(type: Type): { readonly type: Type; readonly logical?: L
 export interface Branch {
   readonly name: string
   readonly type: Type
-  /** Its JSON tells it from the others; where not, it stands under its name: {"long": 5}. */
+  /** Whether its JSON form is unique in the union; if not, values are wrapped: {"long": 5}. */
   readonly isPlain: boolean
 }
 

@@ -35,14 +35,14 @@ export class AvroWriter {
     this.#parts.push(bytes)
   }
 
-  /** One block with all of them, and the empty one that ends them. */
+  /** Writes all items as one block, then the empty block that ends the list. */
   items<T>(items: readonly T[], write: (item: T, index: number) => void): void {
     if (items.length > 0) this.long(items.length)
     for (const [index, item] of items.entries()) write(item, index)
     this.long(0)
   }
 
-  /** Given to `goBack`, which drops what came later. */
+  /** Returns a position for `goBack`, which discards everything written after it. */
   mark(): number {
     return this.#parts.length
   }

@@ -1,5 +1,5 @@
-// Records by a Protobuf schema. Before the message stands which one of the schema it is, by its
-// place among the others: 0 for the first, the usual one.
+// The codec for Protobuf schemas. A record begins with the index of its message type in the schema:
+// usually 0, the first.
 
 import protobuf from 'protobufjs'
 import { fromJson, toJsonString } from 'protobufjs/ext/protojson.js'
@@ -40,7 +40,7 @@ function readProto({ text, references }: Schema): readonly protobuf.Type[] {
   const root = new protobuf.Root()
   try {
     const imported = new Set<string>()
-    // The first one alone, so that no message of another file is among its own.
+    // Parse the schema's own file first, so that its list has no messages of other files.
     const own = add(root, text, imported)
     for (const one of references) if (!isKnown(one.name)) add(root, one.text, imported)
     for (const name of imported) {
@@ -54,7 +54,7 @@ function readProto({ text, references }: Schema): readonly protobuf.Type[] {
   }
 }
 
-/** Types of Google that come with protobufjs. */
+/** Whether this is one of Google's well-known types, which come with protobufjs. */
 function isKnown(name: string): boolean {
   return protobuf.common.get(name) != null
 }
@@ -71,7 +71,7 @@ function messagesIn(place: protobuf.ReflectionObject | null): protobuf.Type[] {
   return place.nestedArray.filter((one) => one instanceof protobuf.Type)
 }
 
-/** [1, 0]: the first message within the second one. */
+/** Reads the message indexes; [1, 0] is the first message nested in the second one. */
 function indexesIn(reader: ExactReader): number[] {
   const count = reader.sint32()
   if (count === 0) return [0]
@@ -86,7 +86,7 @@ function messageAt(messages: readonly protobuf.Type[], indexes: readonly number[
   return rest.length === 0 ? found : messageAt(messagesIn(found), rest)
 }
 
-/** As Protobuf has them in JSON. */
+/** Converts bigints to strings, as in Protobuf's JSON mapping. */
 function withLongsAsText(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value)
   if (Array.isArray(value)) return value.map(withLongsAsText)

@@ -1,5 +1,5 @@
-// Reads messages with 64-bit integers as bigints. What the reader of protobufjs gives for them
-// depends on who else uses the package in this process: gRPC has them as checked numbers.
+// A Protobuf reader that returns 64-bit integers as bigints. The default reader's result depends on
+// process-wide settings of protobufjs, which the gRPC code sets to checked numbers.
 
 import protobuf from 'protobufjs'
 
