@@ -1,22 +1,22 @@
-// What a member says of the records that it has acquired, checked and made into steps. Pure;
-// changes nothing. One bad acknowledgement refuses all that a request has for the partition.
+// Validates a member's acknowledgements and splits them into steps. Pure; changes nothing. One bad
+// acknowledgement fails all that the request has for the partition.
 
 import { assert, assertNever } from '../assert.ts'
 import type { DeliverySettings } from './terms.ts'
 import type { DeadLetterReason, DeliveryState, Window } from './window.ts'
 
-/** By their numbers in requests. */
+/** Indexed by their codes in requests. */
 export const ackTypes = ['gap', 'accept', 'release', 'reject', 'renew'] as const
 
 export type AckType = (typeof ackTypes)[number]
 
-/** As requests have it. */
+/** A batch as in ShareFetch and ShareAcknowledge requests. */
 export interface AcknowledgementBatch {
   readonly firstOffset: number
   readonly lastOffset: number
-  /** One for all records, or one a record. */
+  /** One type for all records, or one per record. */
   readonly acknowledgeTypes: readonly number[]
-  /** Of released records, instead of the group's backoff. Kafka's requests have no such field. */
+  /** Delay of released records, instead of the group's backoff. Not in Kafka's requests. */
   readonly delayMs?: number
 }
 
@@ -24,13 +24,13 @@ export interface AckStep {
   readonly first: number
   readonly last: number
   readonly type: AckType
-  /** 0 where none was asked for. */
+  /** 0 if no delay was requested. */
   readonly delayMs: number
 }
 
 export type AckError = 'INVALID_REQUEST' | 'INVALID_RECORD_STATE'
 
-/** Whether batches are such as a request may have; `mayRenew`: it says that it renews locks. */
+/** Whether the batches are valid in a request; `mayRenew`: the request declares renewals. */
 export function areWellFormed(
   batches: readonly AcknowledgementBatch[],
   { mayRenew }: { readonly mayRenew: boolean },
@@ -65,7 +65,7 @@ function typeOf(number: number | undefined): AckType {
   return type
 }
 
-/** Why the step cannot be done; null where it can. What is finished already is passed over. */
+/** Returns the error that refuses the step, or null. Ignores offsets before the window. */
 export function refusalOf(
   window: Window,
   owner: number,
@@ -73,7 +73,7 @@ export function refusalOf(
 ): AckError | null {
   const { start, end } = window
   if (last < start) return null
-  // Kafka knows of no such record, or that it was not fetched, by whether it has any in memory.
+  // As in Kafka, the error depends on whether the share partition has any records in flight.
   if (last >= end) return start === end ? 'INVALID_RECORD_STATE' : 'INVALID_REQUEST'
   for (let index = window.indexAt(Math.max(first, start)); ; index++) {
     const run = window.runs[index]
@@ -83,7 +83,7 @@ export function refusalOf(
   }
 }
 
-/** What a record becomes, and why it gets a dead letter then. */
+/** A record's next state, and the reason if it gets a dead letter. */
 export interface Outcome {
   readonly state: DeliveryState
   readonly reason: DeadLetterReason | null
@@ -115,13 +115,13 @@ export function outcomeOf(
   }
 }
 
-/** Of a record that its member has had for too long, or has left with. */
+/** Outcome for a record that is released, also by an expired lock or an ended session. */
 export function freed(deliveries: number, settings: DeliverySettings): Outcome {
   const mayCome = deliveries < settings.deliveryCountLimit
   return mayCome ? available : givenUp('delivery_limit', settings)
 }
 
-/** It waits for its dead letter where the group has a topic for those. */
+/** Outcome for a given-up record: archiving if it gets a dead letter, otherwise archived. */
 export function givenUp(
   reason: DeadLetterReason,
   { deadLetters = null }: DeliverySettings,

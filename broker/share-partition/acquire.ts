@@ -1,8 +1,8 @@
-// What a member acquires of the records that a read of the log has found: those that were never
-// delivered, or may be again, in the order of their offsets. Pure; changes the window.
+// Acquires records for a member from the result of a log read: new and redeliverable ones, in
+// offset order. Pure; changes the window.
 //
-// Records that failed often are delivered apart from others, in halves, quarters and so on, and
-// alone when it is for the last time: one that breaks its consumers takes no others to the archive.
+// Records that failed often are delivered separately, in halves, quarters and so on, and alone on
+// their last delivery, so that a record that crashes its consumers gets no others archived.
 
 import { giveUp } from './give-up.ts'
 import { runsMax, windowOffsetsMax } from './limits.ts'
@@ -12,15 +12,15 @@ import type { Run, Window } from './window.ts'
 export interface AcquireRequest {
   readonly owner: number
   readonly nowMs: number
-  /** May be exceeded to the end of a batch, but for where `isRecordLimited`. */
+  /** May be exceeded up to the end of a batch, unless `isRecordLimited`. */
   readonly recordsMax: number
-  /** Ranges are cut near so many records, where a batch of the log begins. */
+  /** Acquired ranges are split at the first batch boundary after this many records. */
   readonly batchSize: number
   /** share.acquire.mode=record_limit (KIP-1206) */
   readonly isRecordLimited: boolean
 }
 
-/** As the response has it. */
+/** A range as in the ShareFetch response. */
 export interface AcquiredRange {
   readonly firstOffset: number
   lastOffset: number
@@ -32,7 +32,7 @@ export interface Acquired {
   readonly records: number
 }
 
-/** Whether records may be acquired that were never delivered. */
+/** Whether the window has room for records that were never delivered. */
 export function hasRoom(window: Window, { recordLocksMax }: DeliverySettings): boolean {
   const { locks, delivered, runs } = window
   return locks < recordLocksMax && delivered < windowOffsetsMax && runs.length < runsMax
@@ -50,7 +50,7 @@ export function acquire(
   return acquisition
 }
 
-/** From so many deliveries on a record is suspected. */
+/** The delivery count from which a record is suspected of making its consumers fail. */
 function suspectedFrom(deliveryCountLimit: number): number {
   return Math.max(2, Math.ceil(deliveryCountLimit / 2))
 }
@@ -61,7 +61,7 @@ class Acquisition implements Acquired {
   readonly #window: Window
   readonly #request: AcquireRequest
   readonly #settings: DeliverySettings
-  /** The last of the suspected records that are delivered apart; null where none is. */
+  /** Last offset of the suspected records that are delivered separately; null if there are none. */
   #lastApart: number | null = null
 
   constructor(window: Window, request: AcquireRequest, settings: DeliverySettings) {
@@ -98,7 +98,7 @@ class Acquisition implements Acquired {
     this.#archive(position, end - 1)
   }
 
-  /** Nothing is there for the group: compaction, markers, aborted transactions. */
+  /** Archives offsets without deliverable records: compacted, markers, aborted transactions. */
   #archive(first: number, last: number): void {
     if (last < first) return
     if (last >= this.#window.end) this.#window.extendTo(last)
@@ -109,7 +109,7 @@ class Acquisition implements Acquired {
     })
   }
 
-  /** What members have is theirs until they are done with it. */
+  /** Gives up only available records; acquired ones stay with their members. */
   #giveUp(first: number, last: number, reason: GiveUpReason): void {
     const window = this.#window
     if (last >= window.end) window.extendTo(last)
@@ -122,7 +122,7 @@ class Acquisition implements Acquired {
     }
   }
 
-  /** False where nothing more may be taken. */
+  /** Returns false if no more records may be acquired. */
   #takeBatch(first: number, last: number): boolean {
     const { recordsMax, batchSize, isRecordLimited } = this.#request
     if (this.records >= recordsMax) return false
@@ -146,7 +146,7 @@ class Acquisition implements Acquired {
     return true
   }
 
-  /** Up to where the run may be taken from the offset on; before it where not at all. */
+  /** The last offset that may be acquired from `offset` on; less than `offset` if none may. */
   #lastOf({ deliveries }: Readonly<Run>, offset: number): number {
     const { recordsMax, isRecordLimited } = this.#request
     const { recordLocksMax, deliveryCountLimit } = this.#settings
@@ -166,7 +166,7 @@ class Acquisition implements Acquired {
     return Math.min(offset + size - 1, this.#lastApart ?? Number.POSITIVE_INFINITY)
   }
 
-  /** How many records from there on were delivered equally often. */
+  /** Counts the consecutive available records from `offset` on with this delivery count. */
   #alikeFrom(offset: number, deliveries: number): number {
     const { runs } = this.#window
     let end = offset

@@ -1,9 +1,8 @@
-// The pure core of a share partition (KIP-932): which records a group has acquired, finished, or
-// may be given, and what of that is to be stored. Events in, answers and writes out; time is passed
-// in. Owns the window. What a member says counts once it is stored, and is undone where that fails;
-// locks that run out and sessions that end change the state at once. What gets a dead letter
-// (KIP-1191) is finished when that is written, which begins once it is stored that there has to be
-// one.
+// The pure core of a share partition (KIP-932): which records of a group are available, acquired or
+// finished, and what must be stored. Events in, results and writes out; time is passed in. Owns the
+// window. An acknowledgement takes effect once it is stored, and is undone if that fails; expired
+// locks and ended sessions change the state at once. A record that gets a dead letter (KIP-1191) is
+// first stored as archiving, and is finished once the letter is written.
 
 import type { SharePartitionState, StateBatch, StateWrite } from '../coordinator/share/persister.ts'
 import {
@@ -28,7 +27,7 @@ export type WindowWrite = Omit<StateWrite, 'stateEpoch' | 'leaderEpoch'>
 
 export interface Acknowledged {
   readonly error: AckError | null
-  /** The write that it has to wait for, counted from 1; 0 where there is nothing to wait for. */
+  /** Number of the write to wait for, counted from 1; 0 if there is none. */
   readonly write: number
 }
 
@@ -36,15 +35,15 @@ const never = Number.POSITIVE_INFINITY
 
 export class Deliveries {
   readonly #window: Window
-  /** Writes that have begun; the next one has the number after. */
+  /** Number of writes started so far. */
   #writes = 0
   #isWriting = false
   #isWriteDue = false
-  /** A write has failed: the next one tells everything. */
+  /** The last write failed, so the next one contains the whole state. */
   #isStoreStale = false
-  /** No lock runs out before it. */
+  /** No lock expires before this time. */
   #nextLockEndMs = never
-  /** The window may begin before it, with records that wait for their dead letters. */
+  /** The log start offset. The window may start earlier, while dead letters are pending. */
   #logStart = 0
 
   constructor(startOffset: number) {
@@ -52,8 +51,8 @@ export class Deliveries {
   }
 
   /**
-   * As the last leader left it. What lies between stored batches was delivered and never finished,
-   * or was not there: either way it is to be looked for again.
+   * Restores the state that the previous leader stored. Offsets between stored batches were either
+   * delivered and never finished, or had no record: both must be read again.
    */
   static load({ startOffset, batches }: Pick<SharePartitionState, 'startOffset' | 'batches'>) {
     const deliveries = new Deliveries(startOffset)
@@ -77,7 +76,7 @@ export class Deliveries {
     })
   }
 
-  /** Null where nobody wants to know. */
+  /** Sets the watcher of state changes; null removes it. */
   watch(watcher: RunWatcher | null): void {
     this.#window.watcher = watcher
   }
@@ -95,7 +94,7 @@ export class Deliveries {
     return this.#window.runs
   }
 
-  /** Acquired records, those that were and may be again, and those that wait for dead letters. */
+  /** Unfinished records that were delivered at least once or wait for their dead letters. */
   get locks(): number {
     return this.#window.locks
   }
@@ -114,10 +113,10 @@ export class Deliveries {
     return this.#nextLockEndMs
   }
 
-  /** From where records may be acquired; null where the group has to finish some first. */
+  /** The first offset that can be acquired; null if the group must finish some records first. */
   fetchOffset(settings: DeliverySettings): number | null {
-    // What lies between finished records takes no room: a leader before may have delivered it, and
-    // the window stays full until somebody finishes it.
+    // Gaps between finished records are exempt from the window's size limit: an earlier leader may
+    // have delivered them, and the window stays full until a member finishes them.
     const mayLock = this.#window.locks < settings.recordLocksMax
     if (this.#window.available > 0) {
       for (const { first, state, deliveries } of this.#window.runs) {
@@ -127,7 +126,7 @@ export class Deliveries {
     return hasRoom(this.#window, settings) ? this.#window.end : null
   }
 
-  /** Of a record that may be delivered before those that come first. */
+  /** Whether an urgent record can be delivered now, ahead of older records. */
   standingOf(offset: number, settings: DeliverySettings): Standing {
     const window = this.#window
     if (offset < window.start) return 'done'
@@ -135,7 +134,7 @@ export class Deliveries {
     if (run !== undefined && isFinal(run.state)) return 'done'
     if (run !== undefined && run.state !== 'available') return 'held'
     if (run !== undefined && run.deliveries > 0) return 'free'
-    // Each one that is delivered ahead cuts a run in three: the rest is for those at the start.
+    // Each early delivery splits a run in three. Half of the runs are kept for the oldest records.
     return hasRoom(window, settings) && window.runs.length < runsMax / 2 ? 'free' : 'held'
   }
 
@@ -144,13 +143,13 @@ export class Deliveries {
     const acquired = acquire(this.#window, found, request, settings)
     this.#advance()
     if (acquired.records > 0) this.#lockUntil(request.nowMs + settings.recordLockDurationMs)
-    // What was archived is told with the acknowledgements to come; if none will, now.
+    // Archived offsets are stored with the next acknowledgements; if none will come, store now.
     else if (this.#window.start > before) this.#isWriteDue = true
     if (this.#window.archiving > archiving) this.#isWriteDue = true
     return acquired
   }
 
-  /** All or nothing, but for locks that were renewed before something was refused. */
+  /** All or nothing, except that locks renewed before a refused step stay renewed. */
   acknowledge(
     owner: number,
     batches: readonly AcknowledgementBatch[],
@@ -197,8 +196,8 @@ export class Deliveries {
   }
 
   /**
-   * Takes back what was acquired for too long, and returns how many records that were. Released
-   * ones whose time has come are available again, which the store takes them for anyway.
+   * Releases the records whose locks have expired, and returns their number. Waiting records whose
+   * delay has passed become available; that needs no write, as they are stored as available.
    */
   expireLocks(nowMs: number, settings: DeliverySettings): number {
     this.#window.updateEach(
@@ -213,7 +212,7 @@ export class Deliveries {
     return count
   }
 
-  /** A session has ended: what it has acquired is free, and what it has said is still written. */
+  /** Releases the records of an ended session. Its pending acknowledgements are still stored. */
   release(owner: number, nowMs: number, settings: DeliverySettings): void {
     this.#window.updateEach(
       (run) => run.owner === owner && run.next !== null,
@@ -239,7 +238,7 @@ export class Deliveries {
     return count
   }
 
-  /** What is pending looks after its lock itself, if its write fails. */
+  /** Skips runs with a pending acknowledgement: endWrite checks their locks if the write fails. */
   #findNextLockEnd(): void {
     this.#nextLockEndMs = never
     for (const { state, next, lockEndMs } of this.#window.runs) {
@@ -249,8 +248,8 @@ export class Deliveries {
   }
 
   /**
-   * The log begins later now: what lay before is finished, whoever has it. Only what waits for its
-   * dead letter is kept until that is written.
+   * Finishes all records before the new log start offset, including acquired ones. Only records
+   * that wait for their dead letters are kept until those are written.
    */
   logStartsAt(offset: number): void {
     if (offset <= Math.max(this.#window.start, this.#logStart)) return
@@ -272,7 +271,7 @@ export class Deliveries {
     })
   }
 
-  /** Returns how many records nobody is given any more. */
+  /** Returns the number of records that were given up. */
   giveUp(range: OffsetRange, reason: GiveUpReason, settings: DeliverySettings): number {
     const count = giveUp(this.#window, range, reason, settings)
     if (count > 0) this.#isWriteDue = true
@@ -298,8 +297,8 @@ export class Deliveries {
   }
 
   /**
-   * The dead letters of these are written, or will never be. Returns the write to wait for before
-   * others are: a new leader looks for the last ones only.
+   * Archives records whose dead letters are written or dropped. Returns the write that must be
+   * stored before more letters are written: a new leader recognises only the last batch of them.
    */
   endLetters(ranges: readonly OffsetRange[]): number {
     for (const { first, last } of ranges) {
@@ -312,7 +311,7 @@ export class Deliveries {
     return this.#writes + 1
   }
 
-  /** What is to be stored now; null where there is nothing, or a write is under way. */
+  /** Starts the next write; returns null if none is due or one is in progress. */
   beginWrite(): WindowWrite | null {
     if (this.#isWriting || !this.#isWriteDue) return null
     this.#isWriting = true
@@ -329,7 +328,7 @@ export class Deliveries {
     return write
   }
 
-  /** Makes final what was stored, or undoes it: a lock that ran out meanwhile has run out. */
+  /** Applies the write's acknowledgements, or undoes them and expires the overdue locks. */
   endWrite(isStored: boolean, nowMs: number, settings: DeliverySettings): void {
     this.#isWriting = false
     this.#isStoreStale = !isStored

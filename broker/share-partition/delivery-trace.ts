@@ -1,5 +1,5 @@
-// The story of sampled records in one share partition, told from the changes of its window. Exists
-// only where the topic asks for it (queue.trace.sample).
+// Derives trace events for the sampled records of one share partition from the changes of its
+// window. Exists only if the topic sets queue.trace.sample.
 
 import { isSampled, type TraceEvent, type TraceStage } from '../trace/event.ts'
 import { tracedAtOnceMax } from './limits.ts'
@@ -29,7 +29,7 @@ export class DeliveryTrace implements RunWatcher {
     return this.#options.share
   }
 
-  /** Who the owner of runs is. */
+  /** Records the member id that belongs to an owner. */
   name(owner: number, memberId: string): void {
     if (owner !== noOwner) this.#members.set(owner, memberId)
   }
@@ -54,7 +54,7 @@ export class DeliveryTrace implements RunWatcher {
   }
 }
 
-/** Null where nothing has happened that anybody asks about. */
+/** Returns null if the change is not traced. */
 function stageOf(
   before: Readonly<Run>,
   after: Readonly<Run>,
@@ -67,7 +67,7 @@ function stageOf(
   }
   if (before.state === 'archiving' && after.state === 'archived') return 'dead-letter'
   if (before.state !== 'acquired') return reason
-  // What a member said was told when it said it.
+  // An acknowledgement was already traced when it arrived.
   if (before.next !== null) return null
   return reason ?? (isGivenUp(after.state) ? 'given-up' : 'taken-back')
 }

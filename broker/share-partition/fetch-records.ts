@@ -1,27 +1,27 @@
-// One ShareFetch on its way to records: tries the share partitions in their order, and waits where
-// there is nothing to acquire. It is woken by what may change that, never by time alone: records
-// that become visible, acknowledgements, locks that run out, members that leave.
+// Gets the records for one ShareFetch: tries the share partitions in order, and waits if there is
+// nothing to acquire. It does not poll; it is woken by newly visible records, acknowledgements,
+// expired locks and members that leave.
 
 import type { Clock, Timers } from '../clock.ts'
 import type { SharePartition, Taken, TakeRequest } from './share-partition.ts'
 import type { WaitingFetch } from './waiting-fetches.ts'
 
 export interface FetchRequest extends Omit<TakeRequest, 'maxBytes'> {
-  /** In the order in which they have their turn. */
+  /** In the order in which they are tried. */
   readonly partitions: readonly SharePartition[]
   readonly minBytes: number
   readonly maxBytes: number
   readonly waitMaxMs: number
-  /** Null where memory is used up. */
+  /** Returns null if the memory budget is used up. */
   readonly allocatableBytes: () => number | null
-  /** Gives back what was read in vain: whoever waits is to hold none of it. */
+  /** Frees the buffers of reads that acquired nothing: a waiting fetch must hold none. */
   readonly release: () => void
   readonly signal: AbortSignal
 }
 
 export type FetchedRecords = ReadonlyMap<SharePartition, Taken>
 
-/** Errors that a client can do something about are told at once. */
+/** Errors that a client can act on, and that therefore end the wait at once. */
 const pressing: ReadonlySet<unknown> = new Set([
   'NOT_LEADER_OR_FOLLOWER',
   'UNKNOWN_TOPIC_OR_PARTITION',
@@ -47,11 +47,11 @@ export async function fetchRecords(
     for (;;) {
       turn.begin()
       isDue ||= clock.monotonicMs() >= endMs || partitions.some(({ error }) => pressing.has(error))
-      // Noted before: what comes during the attempt is waited for no more, but still taken.
+      // Read before the attempt: if the wait ends during it, one more attempt follows.
       const isLast = isDue
       await takeRecords(request, isLast, taken)
       if (taken.size === 0) request.release()
-      // Nothing is for it once its session has ended: what woke it is for the next.
+      // A fetch whose session has ended returns, and passes its wake-up on to the next.
       if (isLast || taken.size > 0 || !request.isWanted()) return taken
       await turn.woken
     }
@@ -96,7 +96,7 @@ async function bytesThere(partitions: readonly SharePartition[], enough: number)
   return bytes
 }
 
-/** The place of a fetch among those that wait for the same share partitions. */
+/** A fetch's entry in the wait queues of its share partitions. */
 class Turn implements WaitingFetch {
   readonly #partitions: readonly SharePartition[]
   #woken = Promise.withResolvers<void>()
@@ -105,7 +105,7 @@ class Turn implements WaitingFetch {
     this.#partitions = partitions
   }
 
-  /** From now on it hears of what happens; whoever waits already keeps their place. */
+  /** Registers for the next wake-up. The fetch keeps its position in queues that still have it. */
   begin(): void {
     this.#woken = Promise.withResolvers()
     for (const { waiting } of this.#partitions) waiting.add(this)
@@ -119,7 +119,7 @@ class Turn implements WaitingFetch {
     this.#woken.resolve()
   }
 
-  /** What woke it and was left is for the next. */
+  /** Leaves the queues and wakes the next fetches, in case records are left. */
   leave(): void {
     for (const { waiting } of this.#partitions) waiting.remove(this)
     for (const { waiting } of this.#partitions) waiting.wakeNext()

@@ -1,5 +1,5 @@
-// What a read of the log is for a share group: which offsets have records that it may be given, and
-// the bytes that the answer needs of them. Pure, on the headers of batches alone.
+// Interprets a read of the log for a share group: which offsets have deliverable records, and which
+// bytes the response needs. Pure; reads only batch headers and transaction markers.
 
 import {
   baseOffset,
@@ -16,8 +16,8 @@ import type { AcquiredRange } from './acquire.ts'
 import type { FoundBatch, FoundRecords } from './terms.ts'
 
 /**
- * Markers, aborted records and what compaction has emptied are nothing for anybody: the group has
- * done with them without a consumer having to say so.
+ * Leaves out markers, aborted records and batches that compaction has emptied: the group finishes
+ * their offsets without an acknowledgement.
  */
 export function foundRecords(
   from: number,
@@ -33,7 +33,7 @@ export function foundRecords(
   return { from, end: nextOffset, batches }
 }
 
-/** Whole batches, from the first that has something acquired to the last. */
+/** Returns whole batches, from the first with an acquired record to the last. */
 export function sliceOf(records: Buffer, ranges: readonly AcquiredRange[]): Buffer {
   const first = ranges[0]?.firstOffset ?? 0
   const last = ranges.at(-1)?.lastOffset ?? -1
@@ -47,7 +47,7 @@ export function sliceOf(records: Buffer, ranges: readonly AcquiredRange[]): Buff
   return records.subarray(from, Math.max(from, to))
 }
 
-/** The batches alone that have something acquired, moved together within `records`. */
+/** Returns only the batches with acquired records, moved together in place within `records`. */
 export function packed(records: Buffer, ranges: readonly AcquiredRange[]): Buffer {
   let [size, next] = [0, 0]
   for (let at = 0; at < records.length; ) {
@@ -62,7 +62,7 @@ export function packed(records: Buffer, ranges: readonly AcquiredRange[]): Buffe
   return records.subarray(0, size)
 }
 
-/** Whose transaction is aborted at a place, as batches are gone through in their order. */
+/** Tracks the producers that are in an aborted transaction. Pass the batches in offset order. */
 class AbortedProducers {
   readonly #transactions: readonly AbortedTransaction[]
   readonly #producers = new Set<number>()

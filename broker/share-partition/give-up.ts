@@ -1,13 +1,13 @@
-// How a group has done with records that no member has finished: those that nobody may have any
-// more, and those that are not for it. Pure; changes the window.
+// Finishes records without an acknowledgement: those that have expired, and those that the group's
+// filter rejects. Pure; changes the window.
 
 import { givenUp, type Outcome } from './acknowledgements.ts'
 import type { DeliverySettings, GiveUpReason, OffsetRange } from './terms.ts'
 import { noOwner, type Run, sizeOf, type Window } from './window.ts'
 
 /**
- * Gives up what is available or acquired of the range, and returns how many records that were. What
- * a member has acknowledged stays as it is, and what lies behind the window's end joins it.
+ * Gives up the available, waiting and acquired records in the range, and returns their number.
+ * Acknowledged records stay unchanged, also while being stored. Extends the window if necessary.
  */
 export function giveUp(
   window: Window,
@@ -34,7 +34,7 @@ function isFree({ state, next }: Run): boolean {
   return state === 'available' || state === 'waiting' || (state === 'acquired' && next === null)
 }
 
-/** Nobody has it any more. */
+/** Removes the run's owner and lock, and sets its new state. */
 export function free(run: Run, { state, reason }: Outcome): void {
   run.state = state
   run.reason = reason

@@ -1,73 +1,73 @@
-// Bounds on what share partitions keep.
+// Limits of share partitions.
 
 /**
- * Offsets between the start of a share partition and its end that were delivered, or may be again:
- * a record that nobody finishes holds up those behind it only so far.
+ * Locked or acknowledged offsets in the window of a share partition. An unfinished record stops the
+ * delivery of new ones only at this limit.
  */
 export const windowOffsetsMax = 50_000
 
-/** Runs of offsets alike, some 100 bytes each; stored they take 20. */
+/** Runs (ranges of offsets with the same state) in a window: about 100 bytes each, 20 stored. */
 export const runsMax = 5_000
 
-/** Share partitions of all groups that a broker keeps, some 4 KB each where little is acquired. */
+/** Share partitions of all groups on a broker; about 4 KB each if few records are acquired. */
 export const sharePartitionsMax = 100_000
 
-/** Partitions that all share sessions of a broker name together. */
+/** Total of the partitions in all share sessions of a broker. */
 export const sessionPartitionsMax = 500_000
 
-/** Kafka's bound on the ids that clients make for themselves. */
+/** Kafka's limit for member ids, which clients generate. */
 export const memberIdLengthMax = 36
 
-/** After a failure that may pass, the state is asked for, or told, again. */
+/** Delay before a failed load or write of the state, or a failed read of the log, is retried. */
 export const retryMs = 1_000
 
-/** Read at least, however few records a member asks for: one read costs more than its bytes. */
+/** Minimum read size, however few records a member asks for: each read has a fixed cost. */
 export const readBytesMin = 16 * 1024
 
-/** Read at most of a queue topic, in which few records may be for the group. */
+/** Maximum read size on a queue topic, where the group may get only a few of the records. */
 export const selectedBytesMax = 1024 * 1024
 
-/** Of the value of a header that a group's filter asks for, so much is looked at. */
+/** A group's filter sees only this many bytes of a header's value. */
 export const filteredBytesMax = 1024
 
-/** Urgent records that are known ahead of a group, some 8 bytes each. */
+/** Urgent records that are tracked ahead of a group, about 8 bytes each. */
 export const urgentRecordsMax = 10_000
 
-/** So many times in a row urgent records go before the oldest ones. */
+/** Consecutive reads in which urgent records may overtake the oldest ones. */
 export const urgentInRowMax = 15
 
-/** For one answer, urgent records are read from so many places of the log at most. */
+/** Reads of the log that collect the urgent records for one response. */
 export const urgentReadsMax = 64
 
-/** Before each answer, so far the log is looked through ahead: some 2 ms where it is not compressed. */
+/** The scan ahead before each response: about 2 ms for uncompressed batches. */
 export const aheadReadBytes = 256 * 1024
 export const aheadReadsMax = 8
 
-/** From so many records on that nobody has looked at, that is done in the background. */
+/** A backlog with at least this many unscanned records is scanned in the background. */
 export const backlogRecordsMin = 500
 
-/** Of records whose state changes together, so many leave a trace at most. */
+/** Trace events for one state change of a run. */
 export const tracedAtOnceMax = 500
 
-/** Of a group whose lag is asked for, so long at most is spent on what has expired. */
+/** Time limit for finishing expired records when a group's lag is requested. */
 export const settleMsMax = 1_000
 
-/** Compressed batches up to this size are looked into on the event loop: see log/limits.ts. */
+/** Batches within these sizes are decompressed on the event loop: see log/limits.ts. */
 export const packedHereMax = 64 * 1024
 export const unpackedHereMax = 256 * 1024
 
-/** Of share partitions that the store refuses one is told of so often. */
+/** Minimum interval between reports that the state store refuses a share partition. */
 export const refusalsToldEveryMs = 60_000
 
-/** Dead letters in a batch, and the bytes of one: they are built in memory. */
+/** Records and bytes in a batch of dead letters, which is built in memory. */
 export const deadLettersPerBatchMax = 500
 export const deadLetterBytesMax = 1024 * 1024
 
-/** Kafka's number of attempts, for groups that rather lose a dead letter than wait. */
+/** Kafka's number of attempts, for groups that prefer losing a dead letter to waiting. */
 export const deadLetterAttemptsMax = 5
 
 /** The longest pause between two attempts to write dead letters; the first is `retryMs`. */
 export const deadLetterRetryMsMax = 60_000
 
-/** A dead letter may be given up, too: so many of them may follow from one record. */
+/** Longest chain of dead letters from one record: a dead letter can be given up, too. */
 export const deadLetterHopsMax = 16

@@ -1,5 +1,4 @@
-// The state of a share partition as a new leader takes it over: what the store has of it, held
-// against the log that there is.
+// Loads the stored state of a share partition for a new leader, and checks it against the log.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock } from '../clock.ts'
@@ -33,7 +32,7 @@ export async function loadDeliveries(
   options: LoadOptions,
 ): Promise<LoadedDeliveries | KafkaErrorName> {
   const { key, leading, persister } = options
-  // What is committed is known only then, and with it where the log ends for consumers.
+  // The high watermark, and so the end of the log for consumers, is only known after this.
   const ended = await leading.whenCaughtUp()
   if (ended !== null) return ended
   const state = await persister.read(key, leading.leaderEpoch)
@@ -44,7 +43,10 @@ export async function loadDeliveries(
   return { deliveries: Deliveries.load(error ?? state), stateEpoch }
 }
 
-/** A state to go on from instead, which is stored by then; null where what there is will do. */
+/**
+ * Stores and returns a new state if the loaded one has no start offset or exceeds the log. Returns
+ * null if the loaded state can be used.
+ */
 async function begin(
   state: SharePartitionState,
   options: LoadOptions,
@@ -53,15 +55,15 @@ async function begin(
   const { leaderEpoch, log } = leading
   const { stateEpoch, startOffset, batches } = state
   if (startOffset < 0) {
-    // Left to the first acknowledgement, `latest` would mean another offset to the next leader, and
-    // the group would miss what lies between.
+    // Store the start offset now. Otherwise `latest` could mean another offset to the next leader,
+    // and the group would miss the records in between.
     const start = { startOffset: await resetOffset(options), deliveryCompleteCount: 0, batches: [] }
     const error = await persister.write(key, { ...start, stateEpoch, leaderEpoch })
     return error ?? { ...start, stateEpoch }
   }
   const knownEnd = Math.max(startOffset, (batches.at(-1)?.lastOffset ?? -1) + 1)
   if (knownEnd <= log.logEndOffset) return null
-  // An unclean election has cut the log: other records will have these offsets.
+  // An unclean election has truncated the log: other records will get these offsets.
   const start = Math.min(startOffset, log.logEndOffset)
   const error = await persister.initialize(key, { stateEpoch, startOffset: start })
   return error ?? { stateEpoch, startOffset: start, deliveryCompleteCount: 0, batches: [] }

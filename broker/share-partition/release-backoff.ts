@@ -3,7 +3,9 @@
 import type { ReleaseBackoff } from '../config/share-groups.ts'
 import type { Run } from './window.ts'
 
-/** Of the delay, either way: what was released together does not come back all at once. */
+/**
+ * Fraction of the delay, up or down, so that records released together do not all return at once.
+ */
 const jitter = 0.2
 
 export function releaseDelayMs(
@@ -15,7 +17,7 @@ export function releaseDelayMs(
   return Math.round(Math.min(delayMs * factor, maxMs))
 }
 
-/** Between 0 and 1, the same for the same number. */
+/** Hashes a number to a value between 0 and 1. */
 function spread(value: number): number {
   return (Math.imul(value, 0x9e37_79b1) >>> 0) / 2 ** 32
 }

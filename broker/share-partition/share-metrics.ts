@@ -1,4 +1,4 @@
-// What is counted of share groups at this broker; broker/admin reads it off when asked.
+// This broker's counters for share groups; broker/admin reads them on request.
 
 import { type AcknowledgementBatch, type AckType, ackTypes } from './acknowledgements.ts'
 import type { Acquired } from './acquire.ts'

@@ -1,7 +1,7 @@
-// A share partition at the broker that leads its partition, in one leader epoch: the shell around
-// deliveries.ts. Reads the state from its store, records from the log for one member at a time,
-// has what changed stored, one write at a time, and looks after the lock that runs out next. Ends
-// with the leadership, or when the store refuses it, and is not used again.
+// A share partition on the leader of its partition, for one leader epoch: the shell around
+// deliveries.ts. Loads the state from the store, reads the log for one member at a time, stores
+// changes with one write at a time, and keeps a timer for the next lock to expire. Ends with the
+// leadership, or when the store refuses it, and is never reused.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../clock.ts'
@@ -44,16 +44,16 @@ export interface SharePartitionOptions {
   readonly settings: () => ShareGroupSettings
   readonly queue: () => QueueConfig
   readonly deadLetters: DeadLetterTopics
-  /** Null until there is somebody to tell. */
+  /** Returns the receiver of trace events; null until one is set. */
   readonly tellTrace: () => TellTrace | null
   readonly clock: Clock
   readonly timers: Timers
   readonly metrics: ShareMetrics
   readonly scans: BacklogScans
-  /** Resolves once nothing of a former one is on its way to the store any more. */
+  /** Resolves once the previous instance for this key has no write in progress. */
   readonly after: Promise<void>
   readonly onEnd: (partition: SharePartition) => void
-  /** The store refuses it for a reason that does not pass by itself. */
+  /** Called when loading or storing the state fails with a permanent, unexpected error. */
   readonly onRefused: (key: SharePartitionKey, error: KafkaErrorName) => void
 }
 
@@ -66,7 +66,7 @@ export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
 }
 
 export interface Taken extends Acquired {
-  /** Whole batches: the ranges say what of them was acquired. */
+  /** Whole batches; `ranges` lists the records in them that were acquired. */
   readonly batches: Buffer
 }
 
@@ -74,7 +74,7 @@ const noBytes = Buffer.alloc(0)
 const nothing: Taken = { ranges: [], records: 0, batches: noBytes }
 const notLeader = 'NOT_LEADER_OR_FOLLOWER'
 
-/** At least one: the more a queue has that is not for the group, the more is read at a time. */
+/** Counts deliverable records, at least 1: the fewer a read finds, the larger the next read is. */
 function countForGroup({ batches }: FoundRecords): number {
   let count = 0
   for (const { first, last, fate } of batches) if (fate === undefined) count += last - first + 1
@@ -87,21 +87,21 @@ export class SharePartition implements AdvanceListener, Backlog {
   readonly #options: SharePartitionOptions
   readonly #queueReads: QueueReads
   readonly waiting = new WaitingFetches(() => this.isReady)
-  /** It is there for its dead letters alone. */
+  /** No member uses it any more; it stays only to write its dead letters. */
   isLeft = false
-  /** Of the first attempt. */
+  /** Resolves when the first attempt to load the state has ended. */
   readonly #loaded: Promise<void>
   #deliveries: Deliveries | null = null
   #leading: Leading | null = null
   #trace: DeliveryTrace | null = null
   #stateEpoch = 0
   #ended: KafkaErrorName | null = null
-  /** A member is being read for: others wait. */
+  /** A read for one member is in progress; other fetches wait. */
   #isRead = false
-  /** The log could not be read: all wait until it is tried again. */
+  /** Set after a failed read of the log; all fetches wait for the retry. */
   #unreadable: { readonly error: KafkaErrorName; cancel(): void } | null = null
   #bytesPerRecord = 1024
-  /** Who waits for a write, by its number; the store is told of one at a time. */
+  /** Callbacks of waiting acknowledgements, by write number. One write runs at a time. */
   readonly #onStored = new Map<number, OnStored[]>()
   #writes = 0
   #storing: Promise<void> | null = null
@@ -128,34 +128,34 @@ export class SharePartition implements AdvanceListener, Backlog {
     return this.#options.partition.topic
   }
 
-  /** Null until the state is there. */
+  /** Null until the state is loaded. */
   get deliveries(): Deliveries | null {
     return this.#deliveries
   }
 
-  /** Why it is not served here any more, or not now. */
+  /** The error for clients if it has ended or its log is unreadable; otherwise null. */
   get error(): KafkaErrorName | null {
     return this.#ended ?? this.#unreadable?.error ?? null
   }
 
-  /** Resolves once nothing is on its way to the store any more. */
+  /** Resolves when the write in progress, if any, has ended. */
   get settled(): Promise<void> {
     return this.#storing ?? Promise.resolve()
   }
 
-  /** Resolves once everything is stored, or the store was not to be reached. */
+  /** Resolves once all changes are stored, or a write has failed and is left for a retry. */
   async flushed(): Promise<void> {
     while (this.#storing !== null) await this.#storing
   }
 
-  /** No member needs it: it ends once it has no dead letters to write, which nobody else would. */
+  /** Marks it as unused. It ends once its dead letters are written: nothing else writes them. */
   leave(): void {
     this.isLeft = true
     const archiving = this.#deliveries?.archiving ?? 0
     if (archiving === 0 && this.#lettersWrite === 0) this.end(notLeader)
   }
 
-  /** Whether there may be records for whoever asks next. */
+  /** Whether the next fetch may find records. */
   get isReady(): boolean {
     if (this.#isRead || this.#unreadable !== null) return false
     const offset = this.#fetchOffset()
@@ -177,13 +177,13 @@ export class SharePartition implements AdvanceListener, Backlog {
     return deliveries.fetchOffset(this.#options.settings())
   }
 
-  /** A lower bound of what could be read now, up to `enough`. */
+  /** A lower bound of the bytes that can be read now, counted up to `enough`. */
   async bytesThere(enough: number): Promise<number> {
     const [offset, { log }] = [this.#fetchOffset(), this.#options.partition]
     if (offset === null || log === null || this.#isRead) return 0
     const end = this.#visibleEnd
     if (offset >= end) return 0
-    // What is wrong with the log is found by the read.
+    // On an error, let the fetch go on to its read, which reports it.
     return log.bytesWithin(offset, end, enough).catch(() => enough)
   }
 
@@ -217,7 +217,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     })
   }
 
-  /** Acquires what there is for a member; nothing where another is being read for. */
+  /** Acquires available records for a member; none while a read for another is in progress. */
   async take(request: TakeRequest): Promise<Taken> {
     const offset = this.#fetchOffset()
     const [deliveries, { log }] = [this.#deliveries, this.#options.partition]
@@ -244,7 +244,7 @@ export class SharePartition implements AdvanceListener, Backlog {
       const { records, ...rest } = await readForConsumer(log, read)
       return this.#acquire(foundRecords(offset, { records, ...rest }), records, request)
     } catch (error) {
-      // The log begins later now, which the next look finds.
+      // The log start offset has advanced; the next #fetchOffset call picks that up.
       const isGone = error instanceof BrokerError && error.kafkaError === 'OFFSET_OUT_OF_RANGE'
       if (isGone && offset < log.logStartOffset) return nothing
       if (!(error instanceof BrokerError)) throw error
@@ -252,14 +252,14 @@ export class SharePartition implements AdvanceListener, Backlog {
       return nothing
     } finally {
       this.#isRead = false
-      // Where nothing has changed, as in a log that ends in a gap, others would find nothing, too.
+      // If nothing has changed, as in a log that ends in a gap, other fetches would find nothing.
       const hasChanged = this.#fetchOffset() !== offset || this.#visibleEnd !== end
       if (hasChanged || hasUrgent) this.waiting.wakeNext()
       this.#scanBacklog()
     }
   }
 
-  /** A group that keeps up has none, and its records are read only once. */
+  /** Starts a background scan of a large backlog. A group that keeps up reads records once. */
   #scanBacklog(): void {
     const deliveries = this.#deliveries
     if (deliveries === null || !this.#hasPriorities) return
@@ -286,7 +286,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     }
   }
 
-  /** Has sampled records leave a trace, if the topic asks for it. */
+  /** Switches the tracing of sampled records on or off, as the topic's config says. */
   #follow({ traceShare: share }: QueueConfig, deliveries: Deliveries, request: TakeRequest): void {
     const tell = share > 0 ? this.#options.tellTrace() : null
     if (tell === null && this.#trace === null) return
@@ -299,7 +299,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     deliveries.watch(this.#trace)
   }
 
-  /** Its fetch goes on with other partitions. */
+  /** Pauses reads after an error of the log; the fetch continues with its other partitions. */
   #tryLater(error: KafkaErrorName): void {
     if (this.#ended !== null) return
     const timer = this.#options.timers.schedule(retryMs, () => {
@@ -309,7 +309,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     this.#unreadable = { error: clientError(error), cancel: () => timer.cancel() }
   }
 
-  /** What is to be delivered before the oldest, if anything is. */
+  /** Acquires urgent records, if any should overtake the oldest ones. */
   async #takeUrgent(
     read: ConsumerRead & Pick<TakeRequest, 'recordsMax'>,
     log: PartitionLog,
@@ -343,7 +343,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     return { ranges, records, batches: isQueue ? packed(read, ranges) : sliceOf(read, ranges) }
   }
 
-  /** Finishes what has expired at the start, as a member's fetch would. */
+  /** Finishes expired records at the start offset, as a member's fetch would. */
   async settle(): Promise<void> {
     const { clock, timers } = this.#options
     const { promise: isOver, resolve } = Promise.withResolvers<void>()
@@ -369,13 +369,16 @@ export class SharePartition implements AdvanceListener, Backlog {
     await this.flushed()
   }
 
-  /** Resolves once what the member says is stored, or with the error that undoes it. */
+  /**
+   * Resolves with null once the acknowledgements are stored; with an error if they are refused or
+   * undone.
+   */
   acknowledge(
     owner: number,
     batches: readonly AcknowledgementBatch[],
   ): Promise<KafkaErrorName | null> {
     if (this.#ended !== null) return Promise.resolve(this.#ended)
-    // It was acquired from a leader before.
+    // The state is not loaded yet, so the records were acquired from an earlier leader.
     if (this.#deliveries === null) return Promise.resolve('INVALID_RECORD_STATE')
     const { clock, settings, metrics } = this.#options
     const nowMs = clock.monotonicMs()
@@ -392,7 +395,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     })
   }
 
-  /** A session has ended, or names the partition no more. */
+  /** Releases the records that a session has acquired. */
   release(owner: number): void {
     const { clock, settings } = this.#options
     this.#deliveries?.release(owner, clock.monotonicMs(), settings())
@@ -400,7 +403,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     this.#afterChange()
   }
 
-  /** Nobody is given these any more; what waits behind them may be. */
+  /** Gives up these records, which may make room to deliver later ones. */
   giveUp(ranges: readonly OffsetRange[], reason: GiveUpReason): void {
     if (this.#ended !== null || this.#deliveries === null) return
     const settings = this.#options.settings()
@@ -422,7 +425,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     return new DeadLetterWriter({ ...this.#options, stateEpoch, topic, log, unpack, topics })
   }
 
-  /** One batch at a time, each once it is stored that the records before have theirs. */
+  /** Writes one batch at a time, each after the records of the last are stored as archived. */
   #writeDeadLetters(): void {
     if (this.#ended !== null || this.#writingLetters !== null || this.#lettersWrite > 0) return
     const due = this.#deliveries?.dueLetters() ?? []
@@ -437,7 +440,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     this.#afterChange()
   }
 
-  /** What gathers while a write is under way goes with the next one. */
+  /** Starts a write if one is due. Changes made during a write go into the next one. */
   #store(): void {
     if (this.#ended !== null) return
     const write = this.#deliveries?.beginWrite() ?? null
@@ -474,12 +477,12 @@ export class SharePartition implements AdvanceListener, Backlog {
     if (!isPassing(error)) return this.#refuse(error)
     this.#watchLocks()
     this.waiting.wakeNext()
-    // What nobody waits for is told again later, or with the next thing that is.
+    // If no acknowledgement waits, retry after a delay, or with the next change.
     if (this.#onStored.size > 0) this.#store()
     else this.#retry = this.#options.timers.schedule(retryMs, () => this.#store())
   }
 
-  /** One timer, for the lock that runs out next. */
+  /** Keeps one timer, for the lock that expires next. */
   #watchLocks(): void {
     const nextMs = this.#deliveries?.nextLockEndMs ?? Number.POSITIVE_INFINITY
     if (this.#ended !== null || nextMs >= this.#lockTimerMs) return
@@ -502,7 +505,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     this.#scanBacklog()
   }
 
-  /** The leadership has ended, or begins anew, or the log has failed. */
+  /** Called when the leadership ends or restarts, or the log fails. */
   onUnavailable(): void {
     this.end(notLeader)
   }
@@ -510,12 +513,12 @@ export class SharePartition implements AdvanceListener, Backlog {
   #refuse(error: KafkaErrorName): void {
     if (this.#ended !== null) return
     const told = clientError(error)
-    // Clients are told no more than that something is wrong.
+    // Clients only see a generic error, so report the real one.
     if (told === 'UNKNOWN_SERVER_ERROR') this.#options.onRefused(this.key, error)
     this.end(told)
   }
 
-  /** A write that is under way still answers those who wait for it. */
+  /** A write in progress still answers its acknowledgements; those of later writes get `error`. */
   end(error: KafkaErrorName): void {
     if (this.#ended !== null) return
     this.#ended = error

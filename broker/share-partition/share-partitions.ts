@@ -1,6 +1,6 @@
-// The share partitions that this broker leads, and the sessions of those who fetch them. A share
-// partition is there from the first fetch of its group until the leadership, or the last session of
-// the group here, has ended. Owns both tables, and nothing of what a share partition does.
+// The share partitions that this broker leads, and the share sessions that fetch from them. A share
+// partition exists from its group's first fetch until the leadership or the group's last session
+// here ends. Owns both tables; what a share partition does is in share-partition.ts.
 
 import type { TopicImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -23,18 +23,18 @@ export interface SharePartitionsOptions {
   readonly replicas: Pick<ReplicaManager, 'writable' | 'find'>
   readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
   readonly settings: (groupId: string) => ShareGroupSettings
-  /** Of a topic by name. */
+  /** Returns the queue config of a topic, by name. */
   readonly queue: (topic: string) => QueueConfig
   readonly deadLetters: DeadLetterTopics
   /** group.share.max.share.sessions */
   readonly sessionsMax: () => number
   readonly clock: Clock
   readonly timers: Timers
-  /** A group gets nothing of a partition. Told now and then, as its members ask all the time. */
+  /** Reports a share partition that cannot be served. Rate-limited: members keep fetching. */
   readonly onRefused: (key: SharePartitionKey, error: KafkaErrorName) => void
 }
 
-/** Where a client is connected: its signal aborts when that ends. */
+/** A client's connection; the signal aborts when it closes. */
 export interface ClientConnection {
   readonly signal: AbortSignal
 }
@@ -46,10 +46,10 @@ export class SharePartitions {
   readonly scans = new BacklogScans()
   readonly sessions: ShareSessions
   readonly #groups = new Map<string, Map<string, SharePartition>>()
-  /** Those that have ended, and still have a write under way: the next one waits for it. */
+  /** Writes in progress of ended share partitions; a successor waits for them before it loads. */
   readonly #settling = new Map<string, Promise<void>>()
   readonly #connections = new WeakMap<object, Set<ShareSession>>()
-  /** Groups whose share partitions are looked at without members, and how often. */
+  /** Number of `settle` calls in progress by group; they keep a group without sessions in use. */
   readonly #settledGroups = new Map<string, number>()
   #count = 0
   #refusalToldMs = Number.NEGATIVE_INFINITY
@@ -60,7 +60,7 @@ export class SharePartitions {
     this.sessions = new ShareSessions({ sessionsMax, partitionsMax: sessionPartitionsMax })
   }
 
-  /** Who is told what becomes of traced records. */
+  /** Sets the receiver of trace events. */
   tellTraces(tell: TellTrace): void {
     this.#tellTrace = tell
   }
@@ -77,18 +77,17 @@ export class SharePartitions {
     return this.#options.settings(groupId)
   }
 
-  /** The share partition if there is one. */
   existing(groupId: string, topicId: string, index: number): SharePartition | undefined {
     return this.#groups.get(groupId)?.get(`${topicId}:${index}`)
   }
 
-  /** The share partition, made where there is none yet, or the error that a client gets for it. */
+  /** Returns the share partition, created if necessary, or the error for the client. */
   find(
     groupId: string,
     topic: TopicImage | undefined,
     index: number,
   ): SharePartition | KafkaErrorName {
-    // A leader that may not write may have a successor, who gives the same records to others.
+    // A leader that may not write may have a successor that delivers the same records.
     const partition = this.#options.replicas.writable(topic, index)
     if (typeof partition === 'string') return partition
     const { topicId } = partition
@@ -138,8 +137,8 @@ export class SharePartitions {
   }
 
   /**
-   * A new session in the place of the member's old one; null where there are too many, or its
-   * connection has closed meanwhile: nothing would end it.
+   * Opens a session that replaces the member's old one. Returns null at the session limit, or if
+   * the connection has already closed: nothing would end the session.
    */
   openSession(
     groupId: string,
@@ -149,7 +148,7 @@ export class SharePartitions {
     if (connection.signal.aborted) return null
     this.#endLeft(groupId)
     const old = this.sessions.find(groupId, memberId)
-    // By the same connection its client begins anew, and still has what it was given.
+    // A client that restarts its session on the same connection keeps its acquired records.
     const owner = old?.connection === connection ? old.owner : null
     if (old !== undefined) {
       this.sessions.close(old)
@@ -164,14 +163,17 @@ export class SharePartitions {
     return session
   }
 
-  /** Offsets can be set anew, and the group deleted, while it has no members: they are read again. */
+  /**
+   * Ends the group's unused share partitions, so that their state is loaded again: while a group
+   * has no members, its offsets can be reset and it can be deleted.
+   */
   #endLeft(groupId: string): void {
     for (const partition of this.#groups.get(groupId)?.values() ?? []) {
       if (partition.isLeft) partition.end('NOT_LEADER_OR_FOLLOWER')
     }
   }
 
-  /** Ends sessions of partitions that are all led elsewhere by now. */
+  /** Closes the sessions that have no partition led here; returns whether there were any. */
   #makeRoom(): boolean {
     const replicas = this.#options.replicas
     const idle = [...this.sessions.all()].filter(({ partitions }) =>
@@ -198,7 +200,7 @@ export class SharePartitions {
     sessions.add(session)
   }
 
-  /** Frees at once what its member has acquired. False where it has ended before. */
+  /** Releases the session's records at once. Returns false if it was already closed. */
   closeSession(session: ShareSession): boolean {
     if (!this.sessions.close(session)) return false
     this.#release(session)
@@ -210,7 +212,7 @@ export class SharePartitions {
     for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.release(owner)
   }
 
-  /** Resolves once what has expired at the starts is finished, whether there are members or not. */
+  /** Finishes expired records at the start offsets, even if the group has no members. */
   async settle(groupId: string, topic: TopicImage, partitions: readonly number[]): Promise<void> {
     this.#settledGroups.set(groupId, (this.#settledGroups.get(groupId) ?? 0) + 1)
     try {
@@ -229,7 +231,7 @@ export class SharePartitions {
     return this.sessions.has(groupId) || this.#settledGroups.has(groupId)
   }
 
-  /** Nobody fetches for the group here any more. What was said last is stored first. */
+  /** Ends the share partitions of a group without sessions here, after storing pending changes. */
   async #endGroup(groupId: string): Promise<void> {
     const partitions = [...(this.#groups.get(groupId)?.values() ?? [])]
     await Promise.all(partitions.map((partition) => partition.flushed()))

@@ -1,13 +1,13 @@
-// The share sessions of a broker (KIP-932): what each member of a group fetches here, and the
-// number that its next request has to have. Pure. A session lives as long as its connection;
-// whoever ends one sees to the records that it has acquired.
+// The share sessions of a broker (KIP-932): the partitions that each group member fetches here, and
+// the epoch that its next request must have. Pure. A session lives as long as its connection; the
+// caller that closes one must release its acquired records.
 
 export interface ShareSession {
   readonly groupId: string
   readonly memberId: string
-  /** Of what it has acquired. */
+  /** The id under which it acquires records. */
   readonly owner: number
-  /** Stands for its connection. */
+  /** Identifies its connection. */
   readonly connection: object
   readonly epoch: number
   readonly partitions: ReadonlyMap<string, SessionPartition>
@@ -16,7 +16,7 @@ export interface ShareSession {
 export interface SessionPartition {
   readonly topicId: string
   readonly index: number
-  /** Whether its member was told of it. */
+  /** Whether the member's last response for this partition had no error. */
   isKnown: boolean
 }
 
@@ -33,7 +33,7 @@ export type ShareSessionError =
 export interface ShareSessionsOptions {
   /** group.share.max.share.sessions */
   readonly sessionsMax: () => number
-  /** Of all sessions together. */
+  /** Limit for all sessions together. */
   readonly partitionsMax: number
 }
 
@@ -68,14 +68,14 @@ export class ShareSessions {
     return this.#groups.get(groupId)?.get(memberId)
   }
 
-  /** Whether anybody fetches for the group here. */
+  /** Whether the group has a session on this broker. */
   has(groupId: string): boolean {
     return this.#groups.has(groupId)
   }
 
   /**
-   * A new session; null where there is no room. `owner`: of the one that it takes the place of, if
-   * the records of that are still its member's.
+   * Opens a session; returns null at the session limit. `owner` is that of the replaced session if
+   * the member keeps its acquired records, otherwise null.
    */
   open(
     { groupId, memberId }: Pick<ShareSession, 'groupId' | 'memberId'>,
@@ -93,7 +93,7 @@ export class ShareSessions {
     return entry
   }
 
-  /** The session that a request goes on with, which counts the request; or why it cannot. */
+  /** Returns the session of a request and advances its epoch, or returns the error. */
   resume(groupId: string, memberId: string, epoch: number): ShareSession | ShareSessionError {
     const entry = this.#groups.get(groupId)?.get(memberId)
     if (entry === undefined) return 'SHARE_SESSION_NOT_FOUND'
@@ -103,7 +103,7 @@ export class ShareSessions {
     return entry
   }
 
-  /** False where there is no room for another partition. */
+  /** Returns false if the limit of partitions is reached. */
   addPartition(session: ShareSession, topicId: string, index: number): boolean {
     const partitions = this.#entryOf(session)?.partitions
     const key = `${topicId}:${index}`
@@ -114,7 +114,7 @@ export class ShareSessions {
     return true
   }
 
-  /** It is fetched no more; what was acquired of it is still its member's. */
+  /** Stops fetching the partition; the member keeps the records that it has acquired there. */
   removePartition(session: ShareSession, topicId: string, index: number): void {
     const partitions = this.#entryOf(session)?.partitions
     if (partitions?.delete(`${topicId}:${index}`) === true) this.#partitionCount--
@@ -124,7 +124,7 @@ export class ShareSessions {
     return this.#entryOf(session) !== undefined
   }
 
-  /** False where it has ended before. */
+  /** Returns false if the session was already closed. */
   close(session: ShareSession): boolean {
     const entry = this.#entryOf(session)
     const members = this.#groups.get(session.groupId)

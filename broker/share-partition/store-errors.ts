@@ -1,8 +1,8 @@
-// What an error of the store of share partitions' state means to their leader and to clients.
+// Classifies the errors of the state store for the leader of a share partition and for clients.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 
-/** The coordinator is not there at the moment: nothing is wrong with the share partition. */
+/** Transient errors: the coordinator is unavailable, and the share partition itself is sound. */
 const passing: ReadonlySet<KafkaErrorName> = new Set([
   'COORDINATOR_LOAD_IN_PROGRESS',
   'COORDINATOR_NOT_AVAILABLE',
@@ -19,7 +19,7 @@ export function isPassing(error: KafkaErrorName): boolean {
   return passing.has(error)
 }
 
-/** Kafka's clients throw on errors that they do not expect of a partition. */
+/** Errors that are passed on unchanged. Kafka's clients throw on unexpected partition errors. */
 const told: ReadonlySet<KafkaErrorName> = new Set([
   'KAFKA_STORAGE_ERROR',
   'NOT_LEADER_OR_FOLLOWER',

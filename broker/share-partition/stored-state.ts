@@ -1,5 +1,5 @@
-// A window as the store of share partitions' state has it: batches of offsets with a state, in
-// Kafka's numbers. Pure. A lock is never stored: it ends with its leader.
+// Converts a window to the format of the state store: batches of offsets with Kafka's state codes.
+// Pure. Locks are never stored: they end with their leader.
 
 import type { StateBatch, StateWrite, StoredDeliveryState } from '../coordinator/share/persister.ts'
 import {
@@ -11,12 +11,12 @@ import {
   type Window,
 } from './window.ts'
 
-/** Kafka's format has 32 bits for it: where a record waits for days, more are finished behind it. */
+/** Kafka's field has 32 bits; more records can be finished behind one that waits for days. */
 const countMax = 2 ** 31 - 1
 
 /**
- * What the store does not know, or all there is; as if what it waits for were done, which it is
- * once it is stored. So what that finishes at the start is told by the start alone.
+ * Builds a write of the unwritten runs, or of all if `isWhole`. Pending acknowledgements count as
+ * applied, which they are once stored. Finished runs at the start only advance the start offset.
  */
 export function stateWrite(
   { start, runs }: Pick<Window, 'start' | 'runs'>,
@@ -42,7 +42,7 @@ function addBatch(batches: StateBatch[], run: Run): void {
   const deliveryState = storedState(next ?? state)
   const isLocked = state === 'acquired' && next === null
   const deliveryCount = isLocked ? deliveries - 1 : deliveries
-  // Nobody knows of a record that was never delivered.
+  // An available record without a counted delivery needs no stored state.
   if (deliveryCount === 0 && deliveryState === 0) return
   const reason = deliveryState === 3 ? storedReason(run) : undefined
   const before = batches.at(-1)

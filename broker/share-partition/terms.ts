@@ -1,4 +1,4 @@
-// What the core of a share partition and those around it pass to each other: types alone.
+// Types shared by the core of a share partition and the code around it.
 
 import type { ShareGroupSettings } from '../config/share-groups.ts'
 
@@ -13,25 +13,25 @@ export interface OffsetRange {
   readonly last: number
 }
 
-/** `expired`: its time is over. `unfiltered`: the group does not ask for it. */
+/** `expired`: the record's time to live has passed. `unfiltered`: the group's filter rejects it. */
 export type GiveUpReason = 'expired' | 'unfiltered'
 
-/** Records that are there for the group, but for those with a `fate`. */
+/** A range of records: deliverable, or to be given up if it has a `fate`. */
 export interface FoundRange extends OffsetRange {
   readonly fate?: GiveUpReason | undefined
 }
 
-/** A whole batch, and where it lies in what was read. */
+/** A whole batch and its byte position in the buffer that was read. */
 export interface FoundBatch extends OffsetRange {
   readonly at: number
 }
 
-/** What a read has found from an offset of the window up to `end`, which is exclusive. */
+/** Result of a read from an offset in the window up to `end`, which is exclusive. */
 export interface FoundRecords<Range extends OffsetRange = FoundRange> {
   readonly from: number
   readonly end: number
-  /** Ascending. Whatever lies between them is nothing for the group, unless `isSparse`. */
+  /** Ascending. Unless `isSparse`, the offsets between them have no deliverable records. */
   readonly batches: readonly Range[]
-  /** Single records were looked for: nothing is said of others, and they may lie anywhere ahead. */
+  /** Only selected records were read: they may lie anywhere ahead, and the gaps are unknown. */
   readonly isSparse?: boolean
 }

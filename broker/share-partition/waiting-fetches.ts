@@ -1,8 +1,8 @@
-// Fetches that wait for records of a share partition, in the order in which they came. One is woken
-// at a time, since one at a time is read for: it wakes the next when it has taken what it wanted.
+// Queue of the fetches that wait for records of a share partition, in arrival order. The partition
+// reads for one fetch at a time, so only one is woken; it wakes the next when it is done.
 
 export interface WaitingFetch {
-  /** To be called once; it goes on when what woke it has ended. */
+  /** Called once per wait; the fetch resumes asynchronously, after the caller has returned. */
   wake(): void
 }
 
@@ -22,7 +22,7 @@ export class WaitingFetches {
     this.#fetches.delete(fetch)
   }
 
-  /** Wakes the fetch that has waited longest, if there is something for it. */
+  /** Wakes the fetch that has waited longest, if the share partition is ready. */
   wakeNext(): void {
     if (this.#fetches.size === 0 || !this.#isReady()) return
     const [first] = this.#fetches

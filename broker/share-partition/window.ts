@@ -1,14 +1,13 @@
-// The window of a share partition: from its start, before which everything is finished, to its end,
-// behind which nothing was delivered yet. Its offsets are kept as runs that are alike, in one
-// sorted array without holes. Owns the runs and counts them; which state may follow which is
-// deliveries.ts.
+// The window of a share partition: all offsets before its start are finished, and none from its end
+// on was delivered yet. Stored as runs of offsets with the same state, in one sorted array without
+// gaps. Owns the runs and their counts; the state transitions are in deliveries.ts.
 
 import { assert } from '../assert.ts'
 import type { GiveUpReason } from './terms.ts'
 
 export type DeliveryState =
   | 'available'
-  /** Released, and not to be given to anybody for a while (KIP-1395). */
+  /** Released, and not deliverable until its delay has passed (KIP-1395). */
   | 'waiting'
   | 'acquired'
   /** Given up, and archived once its dead letter is written (KIP-1191). */
@@ -16,7 +15,7 @@ export type DeliveryState =
   | 'acknowledged'
   | 'archived'
 
-/** Why a record gets a dead letter. The store has their numbers, from 1: new ones come last. */
+/** Why a record gets a dead letter. Stored by position, from 1: add new reasons at the end. */
 export const deadLetterReasons = ['rejected', 'delivery_limit', 'expired'] as const
 
 export type DeadLetterReason = (typeof deadLetterReasons)[number]
@@ -27,23 +26,23 @@ export interface Run {
   state: DeliveryState
   /** Deliveries so far. */
   deliveries: number
-  /** Of acquired records: the session that has them. */
+  /** The session that has acquired the records. */
   owner: number
-  /** Of acquired and waiting records: when they are available again. */
+  /** When acquired or waiting records become available again. */
   lockEndMs: number
-  /** What an acquired run becomes once that is stored; null where nothing was asked for. */
+  /** The state of an acquired run once its acknowledgement is stored; null if none is pending. */
   next: DeliveryState | null
-  /** Of a run that is going to wait: how long its member has asked for; 0: the group's backoff. */
+  /** The delay that the member requested with its release; 0: the group's backoff. */
   delayMs: number
-  /** The write that stores it, or that the run is archiving, counted from 1; 0: none. */
+  /** Number of the write that stores `next` or the archiving state, counted from 1; 0: none. */
   write: number
-  /** Of what is archiving, or is going to be; null where it is not known. */
+  /** Why the run is archiving, or will be; null if unknown. */
   reason: DeadLetterReason | null
-  /** The store knows of another state, or of none. */
+  /** The run has a change that is not in any write yet. */
   isUnwritten: boolean
 }
 
-/** Is told of every change of a run. */
+/** Called for every change of a run. */
 export interface RunWatcher {
   onChange(before: Readonly<Run>, after: Readonly<Run>, reason: GiveUpReason | null): void
 }
@@ -93,7 +92,7 @@ export class Window {
     return last === undefined ? this.#start : last.last + 1
   }
 
-  /** Offsets that are acquired, or were and may be again, or wait for their dead letters. */
+  /** Unfinished offsets that were delivered at least once or wait for their dead letters. */
   get locks(): number {
     return this.#locks
   }
@@ -106,7 +105,7 @@ export class Window {
     return this.#archiving
   }
 
-  /** What the window is held to: what was archived, or never delivered, costs nothing. */
+  /** The count that `windowOffsetsMax` limits; archived and undelivered offsets are free. */
   get delivered(): number {
     return this.#locks + this.#acknowledged
   }
@@ -115,7 +114,7 @@ export class Window {
     return this.#runs
   }
 
-  /** The run that has the offset; the number of runs where it is behind all of them. */
+  /** Index of the run that contains the offset; the number of runs if it is past the end. */
   indexAt(offset: number): number {
     let [low, high] = [0, this.#runs.length]
     while (low < high) {
@@ -130,7 +129,7 @@ export class Window {
     return this.#runs[index]
   }
 
-  /** Has the window go to that offset: what is new was never delivered. */
+  /** Extends the window to include `last`; the new offsets are available and undelivered. */
   extendTo(last: number): void {
     const first = this.end
     assert(last >= first, 'the window grows at its end')
@@ -140,7 +139,7 @@ export class Window {
     this.#join(this.#runs.length - 1, this.#runs.length)
   }
 
-  /** Takes back what was added and not delivered. */
+  /** Removes the last run if it is available and was never delivered. */
   retract(): void {
     const last = this.#runs.at(-1)
     if (last === undefined || last.state !== 'available' || last.deliveries > 0) return
@@ -148,7 +147,7 @@ export class Window {
     this.#tally(last, -1)
   }
 
-  /** Changes everything from `first` to `last`, and joins what is alike then. */
+  /** Changes the offsets from `first` to `last`, then merges equal neighbouring runs. */
   update(
     first: number,
     last: number,
@@ -162,7 +161,7 @@ export class Window {
     this.#join(from, to)
   }
 
-  /** Changes the runs that `change` is for, each as a whole. */
+  /** Changes each run for which `applies` is true, without splitting it. */
   updateEach(applies: (run: Readonly<Run>) => boolean, change: (run: Run) => void): void {
     let [from, to] = [-1, 0]
     for (let index = 0; index < this.#runs.length; index++) {
@@ -202,7 +201,10 @@ export class Window {
     }
   }
 
-  /** Has a run begin at the offset, and returns its index; no run where the offset is outside. */
+  /**
+   * Splits a run at the offset and returns the index of the run that begins there. Splits nothing
+   * if the offset is outside the window.
+   */
   #cut(offset: number): number {
     const index = this.indexAt(offset)
     const run = this.#runs[index]
@@ -212,7 +214,7 @@ export class Window {
     return index + 1
   }
 
-  /** Joins neighbours that are alike, from the one before `from` to the one at `to`. */
+  /** Merges equal neighbouring runs, from the one before `from` to the one at `to`. */
   #join(from: number, to: number): void {
     const begin = Math.max(0, from - 1)
     const end = Math.min(this.#runs.length, to + 1)
@@ -229,7 +231,7 @@ export class Window {
 
 function areAlike(a: Run, b: Run): boolean {
   if (a.state !== b.state) return false
-  // How often it took is no matter any more.
+  // The delivery count of finished records does not matter.
   if (isFinal(a.state)) return true
   return (
     a.deliveries === b.deliveries &&
@@ -243,7 +245,7 @@ function areAlike(a: Run, b: Run): boolean {
   )
 }
 
-/** The store takes a state for newer by its deliveries, so the larger number stays. */
+/** Keeps the larger delivery count: the store treats the state with more deliveries as newer. */
 function absorb(run: Run, next: Run): void {
   run.last = next.last
   run.deliveries = Math.max(run.deliveries, next.deliveries)

@@ -1,5 +1,5 @@
-// A dead letter (KIP-1191) as a record: where the record comes from and why it was given up, as
-// headers by Kafka's names, behind what is copied of it. Pure.
+// Builds the record of a dead letter (KIP-1191). Headers with Kafka's names give the origin of the
+// record and why it was given up; they follow the headers copied from the original. Pure.
 
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import { batchPositions } from '@samsa/proto/record/batches'
@@ -10,7 +10,7 @@ import type { DeadLetterReason } from '../window.ts'
 
 const names: ReadonlySet<string> = new Set(Object.values(deadLetterHeaders))
 
-/** Those of rejected records and of ones that were delivered too often are Kafka's. */
+/** The texts for `rejected` and `delivery_limit` are Kafka's. */
 const messages: Readonly<Record<DeadLetterReason, string>> = {
   rejected: 'Offset rejected by client.',
   delivery_limit: 'Offset delivery count exceeded the threshold.',
@@ -29,7 +29,7 @@ export interface GivenUp {
   readonly reason: DeadLetterReason
 }
 
-/** What is copied of a record. */
+/** The parts of a record that are copied into its dead letter. */
 export type Original = Pick<RecordInput, 'key' | 'value'> & {
   readonly headers: readonly RecordHeader[]
 }
@@ -64,7 +64,7 @@ export function hopsOf(headers: readonly RecordHeader[]): number {
   return Number.isSafeInteger(hops) && hops > 0 ? hops : 0
 }
 
-/** The offsets of an origin that a stored batch has dead letters of. */
+/** Returns the offsets in the origin for which a stored batch has dead letters. */
 export function offsetsIn(batch: Buffer, { group, topic, partition }: Origin): Set<number> {
   const offsets = new Set<number>()
   for (const at of batchPositions(batch)) {

@@ -1,7 +1,7 @@
-// Writes the dead letters of one share partition (KIP-1191), a batch at a time, and tries until
-// each is committed. Its producer has the same id at each leader, so the topic's own log tells a
-// new one which letters its predecessor wrote last. Owns that producer; what is done with records
-// that have their letters is the share partition's matter.
+// Writes the dead letters of one share partition (KIP-1191), a batch at a time, and retries until
+// each is committed. The producer id is the same on every leader, so a new leader learns from the
+// dead-letter topic which letters its predecessor wrote last. Owns that producer; the share
+// partition archives the records afterwards.
 
 import { createHash } from 'node:crypto'
 import { batchHeaderBytes } from '@samsa/proto/record/batch'
@@ -34,19 +34,19 @@ export interface DeadLetterTopic {
 }
 
 export interface DeadLetterTopics {
-  /** The topic, made where that is allowed; or why there can be no dead letters in it, as text. */
+  /** Returns the topic, created if that is allowed; or a text that says why it cannot be used. */
   find(name: string): Promise<DeadLetterTopic | string>
   /** Whether records of the topic may be dead letters themselves. */
   hasDeadLetters(name: string): boolean
-  /** Rejects where the batch is refused, or what became of it is not known. */
+  /** Rejects if the batch is refused or the outcome is unknown. */
   append(request: AppendOnceRequest): Promise<AppendedOnce>
-  /** Dead letters of a group have to wait. */
+  /** Reports a failed attempt to write a group's dead letters. */
   onProblem(group: string, topic: string, problem: string): void
 }
 
 export interface DeadLetterWriterOptions {
   readonly key: SharePartitionKey
-  /** Tells the group's state from one that was begun anew: both may give up the same offsets. */
+  /** Distinguishes the state from a reinitialized one: both may give up the same offsets. */
   readonly stateEpoch: number
   readonly topic: string
   readonly log: PartitionLog
@@ -60,7 +60,7 @@ export interface DeadLetterWriterOptions {
 
 type Due = Pick<Run, 'first' | 'last' | 'deliveries' | 'reason'>
 
-/** The offsets of a batch of dead letters, and of records that get none. */
+/** A batch of dead letters and the offsets that it covers, including those that get no letter. */
 interface Letters {
   readonly records: RecordInput[]
   readonly ranges: OffsetRange[]
@@ -83,8 +83,8 @@ export class DeadLetterWriter {
   }
 
   /**
-   * Resolves with those of the records that are done with: their dead letters are committed, or
-   * they get none. Empty once it is closed.
+   * Resolves with the records that can be archived: their dead letters are committed, or they get
+   * none. Empty once the writer is closed.
    */
   async write(due: readonly Due[]): Promise<readonly OffsetRange[]> {
     const { settings, topics, metrics } = this.#options
@@ -118,7 +118,7 @@ export class DeadLetterWriter {
     })
   }
 
-  /** Text says why it has to be tried again. */
+  /** Returns the finished ranges, or a text that says why the attempt failed. */
   async #attempt(
     due: readonly Due[],
     settings: DeadLetterSettings,
@@ -132,7 +132,7 @@ export class DeadLetterWriter {
       const producer = { producerId: this.#producerId, producerEpoch: 0, baseSequence: 0 }
       const records = encodeBatch(letters.records, producer)
       const place = { topicId: topic.id, partition: this.#origin.partition % topic.partitions }
-      // The first answer may be what a leader before wrote, and the second that it is gone.
+      // The first answer may be an earlier leader's batch, and the second that this batch is gone.
       for (let tries = 0; tries < 3; tries++) {
         const afterOffset = this.#lastAt(place)
         const { lastOffset, other } = await topics.append({ ...place, records, afterOffset })
@@ -168,7 +168,7 @@ export class DeadLetterWriter {
     const bytesMax = Math.min(batchBytesMax, deadLetterBytesMax) - batchHeaderBytes
     const timestampMs = clock.nowMs()
     let bytes = 0
-    // The window goes on changing its runs.
+    // Copied, because the window keeps changing its runs.
     const runs = due.map((run) => ({ ...run }))
     const isRead = copiesRecords || mayHaveHops
     const found = new Ascending(isRead ? originals(log, runs, unpack) : null)
@@ -176,19 +176,19 @@ export class DeadLetterWriter {
       const guessed = deliveries >= settings().deliveryCountLimit ? 'delivery_limit' : 'rejected'
       for (let offset = first; offset <= last; offset++) {
         const read = await found.at(offset)
-        // Elsewhere the header is the producer's own, and says nothing.
+        // On other topics the header comes from a client, and is ignored.
         const hops = (mayHaveHops ? hopsOf(read?.headers ?? []) : 0) + 1
         const givenUp = { offset, deliveries, reason: reason ?? guessed }
         const letterOf = (original: Original | null) => {
           return deadLetter(this.#origin, givenUp, { original, hops })
         }
         let letter = letterOf(copiesRecords ? read : null)
-        // Without its copy it still says where the record is.
+        // If too large, drop the copy: the headers still locate the original.
         if (sizeOf(letter) > batchBytesMax - batchHeaderBytes) letter = letterOf(null)
         bytes += sizeOf(letter)
         const isFull = bytes > bytesMax || letters.records.length === deadLettersPerBatchMax
         if (isFull && letters.records.length > 0) return letters
-        // Beyond that, topics send each other their dead letters in a circle.
+        // More hops mean that topics pass their dead letters around in a cycle.
         if (hops <= deadLetterHopsMax) letters.records.push({ ...letter, timestampMs })
         letters.ranges.push({ first: offset, last: offset })
       }
@@ -197,7 +197,7 @@ export class DeadLetterWriter {
   }
 }
 
-/** Above those that controllers give to producers, and the same at each leader. */
+/** Above the producer ids that controllers allocate, and the same on every leader. */
 function producerIdOf(
   { groupId, topicId, partition }: SharePartitionKey,
   stateEpoch: number,
@@ -207,7 +207,7 @@ function producerIdOf(
   return 2 ** 52 + digest.readUIntBE(0, 6) * 16 + (digest.readUInt8(6) % 16)
 }
 
-/** At most what it takes in a batch. */
+/** An upper bound of the record's size in a batch. */
 function sizeOf({ key, value, headers = [] }: RecordInput): number {
   const partBytes = 5
   let size = 30 + (key?.length ?? 0) + (value?.length ?? 0)
@@ -217,7 +217,7 @@ function sizeOf({ key, value, headers = [] }: RecordInput): number {
   return size
 }
 
-/** Records that come in the order of their offsets, asked for in that order. */
+/** Looks up records in a stream that is ordered by offset. Ask for ascending offsets only. */
 class Ascending {
   readonly #source: AsyncGenerator<readonly [offset: number, Original], void, void> | null
   #next: readonly [offset: number, Original] | null = null

@@ -1,5 +1,5 @@
-// Records of the log by their offsets, to be copied into dead letters. What the log has deleted, or
-// nobody can decompress, is not there: its dead letter has the headers alone.
+// Reads records by offset, to copy them into dead letters. Records that were deleted or cannot be
+// decompressed are skipped: their dead letters have only headers.
 
 import { baseOffset, batchHeaderBytes, batchSize, compressionId } from '@samsa/proto/record/batch'
 import { batchPositions } from '@samsa/proto/record/batches'
@@ -12,7 +12,7 @@ import { unpacked } from '../select/read-batches.ts'
 import type { OffsetRange } from '../terms.ts'
 import type { Original } from './dead-letter.ts'
 
-/** Of ranges that ascend. Each batch is opened once, however many of them lie in it. */
+/** `ranges` must ascend. Each batch is decoded once, however many ranges lie in it. */
 export async function* originals(
   log: PartitionLog,
   ranges: readonly OffsetRange[],
@@ -60,7 +60,7 @@ async function readAt(log: PartitionLog, offset: number) {
       abortedTransactions: false,
     })
   } catch (error) {
-    // Deleted since it was looked for.
+    // The log start offset has passed `offset` meanwhile.
     if (error instanceof BrokerError && error.kafkaError === 'OFFSET_OUT_OF_RANGE') return nothing
     throw error
   }
@@ -71,7 +71,7 @@ async function payloadOf(batch: Buffer, unpack: UnpackBatch): Promise<Buffer | n
   return isPlain ? batch.subarray(batchHeaderBytes) : unpacked(batch, unpack)
 }
 
-/** Up to the first record that nobody can read. */
+/** Yields the records before the first unreadable one. */
 function* readable(payload: Buffer): Generator<RecordCursor, void> {
   const cursor = new RecordCursor(payload)
   try {

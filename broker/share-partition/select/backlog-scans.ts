@@ -1,16 +1,16 @@
-// Looks through the backlogs of queues for urgent records while no fetch waits for it. The share
-// partitions of a broker take turns, one read at a time, so that all of them need one buffer.
+// Scans the backlogs of queue topics for urgent records in the background. The share partitions of
+// a broker take turns, one read at a time, so that they can share one buffer.
 
 import { aheadReadBytes } from '../limits.ts'
 
 export type Allocate = (sizeBytes: number) => Buffer
 
 export interface Backlog {
-  /** Looks through the next part; true if there is more. */
+  /** Scans the next part; resolves with true if there may be more. */
   scanNext(allocate: Allocate): Promise<boolean>
 }
 
-/** The same buffer for each read ahead, but for a batch that does not fit. */
+/** Returns an allocator that reuses one buffer, except for a batch that does not fit into it. */
 export function reusing(allocate: Allocate): Allocate {
   let place: Buffer | undefined
   return (sizeBytes) => {
@@ -30,7 +30,7 @@ export class BacklogScans {
     this.#running ??= this.#run()
   }
 
-  /** Resolves once nothing is left to look through. */
+  /** Resolves once all backlogs are scanned. */
   get done(): Promise<void> {
     return this.#running ?? Promise.resolve()
   }

@@ -1,14 +1,13 @@
-// When a record expires: its timestamp, and the smaller of its own time to live and its topic's.
-// Pure.
+// A record expires at its timestamp plus the smaller of its own time to live and its topic's. Pure.
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 
-/** How many milliseconds after its timestamp a record is delivered at the latest. */
+/** Header with a record's time to live, in milliseconds after its timestamp. */
 export const ttlHeader = 'x-ttl-ms'
 
 const digitsMax = 15
 
-/** Of the header's text; infinite if there is none, or it is no whole number. */
+/** Parses the header's value; infinite if it is missing or not an integer of up to 15 digits. */
 export function ttlOf(text: string | null): number {
   if (text === null || text.length === 0 || text.length > digitsMax) return Number.POSITIVE_INFINITY
   for (let index = 0; index < text.length; index++) {

@@ -1,5 +1,5 @@
-// What becomes of each record of a batch in a queue topic: for the group, or given up. Pure; goes
-// through the records in steps, so that a large batch does not hold up others.
+// Decides for each record of a queue topic whether the group gets it or gives it up. Pure; works in
+// steps, so that a large batch does not block the event loop.
 
 import { baseOffset, maxTimestamp } from '@samsa/proto/record/batch'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
@@ -12,11 +12,11 @@ import type { BatchReader } from './read-batches.ts'
 import { RecordHeaders, stepHeaderBytes, stepRecords } from './record-headers.ts'
 
 export interface SelectionRules {
-  /** On the clock of timestamps. */
+  /** Wall-clock time, comparable with record timestamps. */
   readonly nowMs: number
   /** message.ttl.ms; infinite if there is none. */
   readonly ttlMs: number
-  /** Of the group. */
+  /** The group's share.filter. */
   readonly filter: Filter | null
 }
 
@@ -29,7 +29,7 @@ export class Judge implements BatchReader {
   readonly #headers: RecordHeaders
   readonly #filterText = (header: number) => this.#headers.text(header + 1, filteredBytesMax)
 
-  /** Of `ranges`, those of the batches before. */
+  /** Length of `ranges` before the current batch. */
   #countBefore = 0
 
   constructor(records: Buffer, rules: SelectionRules) {
@@ -38,12 +38,12 @@ export class Judge implements BatchReader {
     this.#headers = new RecordHeaders([ttlHeader, ...(rules.filter?.headers ?? [])])
   }
 
-  /** Whether all of it has expired, which its head tells. */
+  /** Returns true, and adds the batch as expired, if its timestamps show that all of it is. */
   isKnown(batch: FoundBatch): boolean {
     const { ttlMs, nowMs, filter } = this.#rules
     const { at } = batch
     this.#countBefore = this.ranges.length
-    // What the group does not ask for has no time to live.
+    // With a filter each record is checked: those that it rejects must not count as expired.
     if (filter !== null || !isExpired(maxTimestamp(this.#records, at), ttlMs, nowMs)) return false
     const latest = latestTimestampWithin(this.#records, at, 0)
     if (latest === null || !isExpired(latest, ttlMs, nowMs)) return false
@@ -83,7 +83,7 @@ export class Judge implements BatchReader {
     this.#add(batch)
   }
 
-  /** Most batches have nothing to judge: that is found without a look at each record. */
+  /** Fast check without decoding records: no rule applies to most batches. */
   #hasRulesFor(payload: Buffer): boolean {
     const { ttlMs, filter } = this.#rules
     return filter !== null || Number.isFinite(ttlMs) || payload.includes(ttlHeaderBytes)

@@ -15,7 +15,7 @@ export class PriorityReader implements BatchReader {
   readonly #urgent: UrgentRecords
   readonly #headers = new RecordHeaders([priorityHeader])
 
-  /** What lies before `from` is known already. */
+  /** Offsets before `from` were already scanned. */
   constructor(records: Buffer, from: number, urgent: UrgentRecords) {
     this.#records = records
     this.#from = from
@@ -27,7 +27,7 @@ export class PriorityReader implements BatchReader {
   }
 
   *read({ at }: FoundBatch, payload: Buffer): Generator<void, void, void> {
-    // Most batches have none: that is found without a look at each record.
+    // Fast check without decoding records: most batches have no priority header.
     if (!payload.includes(priorityHeaderBytes)) return
     const base = baseOffset(this.#records, at)
     const cursor = new RecordCursor(payload)
@@ -46,6 +46,6 @@ export class PriorityReader implements BatchReader {
   }
 
   leave(): void {
-    // Ordinary records, as far as anybody can tell.
+    // The records of an unreadable batch count as not urgent.
   }
 }

@@ -1,7 +1,6 @@
-// Reads a queue topic for one group: only there are headers looked at. Gives what has expired or
-// does not pass the group's filter a fate, and looks ahead for urgent records, so that they are
-// delivered before those that were there first. Owns what it knows of the log ahead; changes no
-// window.
+// Reads a queue topic for one group; only on such topics do record headers affect delivery. Marks
+// expired and filtered-out records with a fate, and scans ahead for urgent records, so that they
+// are delivered before older ones. Owns the results of the scan; never changes the window.
 
 import type { Clock } from '../../clock.ts'
 import type { ShareGroupSettings } from '../../config/share-groups.ts'
@@ -31,7 +30,7 @@ export interface QueueReadsOptions {
   readonly clock: Clock
 }
 
-/** What was read, and which of it is for the group. */
+/** The bytes that were read, and which records in them the group gets. */
 export interface ReadRecords {
   readonly found: FoundRecords
   readonly records: Buffer
@@ -39,7 +38,7 @@ export interface ReadRecords {
 
 export interface UrgentRead extends ConsumerRead {
   readonly recordsMax: number
-  /** What the group has finished before it is looked at no more. */
+  /** The group's start offset; earlier records are not scanned. */
   readonly startOffset: number
   readonly standingOf: (offset: number) => Standing
 }
@@ -49,7 +48,7 @@ type ScanRead = Pick<UrgentRead, 'startOffset' | 'committed' | 'allocate'>
 export class QueueReads {
   readonly #options: QueueReadsOptions
   readonly #urgent = new UrgentRecords()
-  /** Times that urgent records went before the oldest. */
+  /** Reads of urgent records since the oldest records last had their forced turn. */
   #inRow = 0
   #scanning: Promise<boolean> | null = null
 
@@ -75,10 +74,10 @@ export class QueueReads {
     return select(found, records, rules, lookUps.unpackerOf(log))
   }
 
-  /** Null where the oldest are next: nothing is urgent, or they have waited long enough. */
+  /** Returns null if the oldest records are next: none is urgent, or it is their turn. */
   async readUrgent(log: PartitionLog, read: UrgentRead): Promise<ReadRecords | null> {
     const end = visibleEnd(log, read.committed)
-    // What fits into one answer needs no order.
+    // Priorities do not matter if the whole backlog fits into one response.
     if (!this.#options.settings().hasPriorities || end - read.offset <= read.recordsMax) return null
     const ahead = { ...read, allocate: reusing(read.allocate) }
     for (let count = 0; count < aheadReadsMax && this.#urgent.end < end; count++) {
@@ -94,14 +93,14 @@ export class QueueReads {
     return this.#readAt(offsets, log, read)
   }
 
-  /** Exclusive: up to there the urgent records are known. */
+  /** The offset up to which urgent records are known, exclusive. */
   get scannedEnd(): number {
     return this.#urgent.end
   }
 
   /**
-   * Looks through the next part of the log, or joins the look that is under way: offsets must be
-   * added in their order. False where it got no further.
+   * Scans the next part of the log, or joins the scan in progress, because offsets must be added in
+   * order. Resolves with false if it made no progress.
    */
   scan(log: PartitionLog, read: ScanRead): Promise<boolean> {
     this.#scanning ??= this.#scan(log, read).finally(() => {
@@ -150,7 +149,7 @@ export class QueueReads {
   }
 }
 
-/** Of the ranges, the offsets before `end` alone. What is in none of them is nothing for the group. */
+/** Returns a range for each offset before `end`. Offsets outside `ranges` are given up. */
 function only(
   offsets: readonly number[],
   ranges: readonly FoundRange[],

@@ -1,4 +1,4 @@
-// Opens batches of a queue topic for whoever wants to know what is in them. Never holds up the
+// Decompresses the batches of a queue topic and passes them to a BatchReader. Never blocks the
 // event loop: it works in time slices, and large compressed batches are decompressed in another
 // thread.
 
@@ -12,15 +12,15 @@ import { packedHereMax, unpackedHereMax } from '../limits.ts'
 import type { FoundBatch } from '../terms.ts'
 
 export interface BatchReader {
-  /** True where there is no need to open the batch. Asked of each before anything else. */
+  /** Called first for each batch; returns true if its records need not be read. */
   isKnown(batch: FoundBatch): boolean
   /** `payload` has its records, decompressed. */
   read(batch: FoundBatch, payload: Buffer): Generator<void, void, void>
-  /** Nobody can read the batch, which may turn out in the middle. */
+  /** Called for an unreadable batch, possibly after `read` has processed a part of it. */
   leave(batch: FoundBatch): void
 }
 
-/** `records` has the batches where they say. */
+/** `batches` have their byte positions in `records`. */
 export async function readBatches(
   batches: readonly FoundBatch[],
   records: Buffer,
@@ -35,7 +35,7 @@ export async function readBatches(
   }
 }
 
-/** Null for a batch that nobody can decompress: its consumers are to find that out. */
+/** Returns null if the batch cannot be decompressed; that error is left to its consumers. */
 export async function unpacked(batch: Buffer, unpack: UnpackBatch): Promise<Buffer | null> {
   try {
     return (await unpack(batch)).subarray(batchHeaderBytes)
@@ -57,7 +57,7 @@ class Reading {
   readonly #records: Buffer
   readonly #reader: BatchReader
   #next = 0
-  /** Of the next batch, if it was decompressed elsewhere. */
+  /** Payload of the next batch, if another thread has decompressed it; null if that failed. */
   #unpacked: Buffer | null | undefined
 
   constructor(batches: readonly FoundBatch[], records: Buffer, reader: BatchReader) {
@@ -70,7 +70,7 @@ class Reading {
     this.#unpacked = payload
   }
 
-  /** Returns a batch that has to be decompressed elsewhere first; null at the end. */
+  /** Returns a batch that another thread must decompress first; null at the end. */
   *steps(): Generator<void, Buffer | null, void> {
     for (; this.#next < this.#batches.length; this.#next++) {
       const batch = this.#batches[this.#next]

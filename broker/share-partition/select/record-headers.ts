@@ -1,17 +1,17 @@
-// The headers of a record that somebody asks for, found by name without an object for each header.
-// The cursor has checked the record, so its headers lie where they say.
+// Finds selected headers of a record by name, without allocating an object for each header. The
+// cursor has validated the record, so the lengths in it can be trusted.
 
 import type { RecordCursor } from '@samsa/proto/record/record-cursor'
 
-/** Work between two looks at the clock: some ten microseconds. */
+/** Work between two checks of the clock: about ten microseconds. */
 export const stepRecords = 64
 export const stepHeaderBytes = 4096
 
 export class RecordHeaders {
-  /** By the bytes of the name, as Latin-1: the cost of a header is the same for any number. */
+  /** Index of each name, keyed by its bytes as Latin-1: one look-up for any number of names. */
   readonly #places: ReadonlyMap<string, number>
   readonly #nameSizes: ReadonlySet<number>
-  /** For each name, the place of the first that is the same. */
+  /** For each name, the index of its first occurrence in the list. */
   readonly #firsts: readonly number[]
   readonly #starts: number[]
   /** -1: absent, or null. */
@@ -52,8 +52,8 @@ export class RecordHeaders {
   }
 
   /**
-   * The value of the header with the name at that place in the list, or its beginning; null if
-   * there is none.
+   * Returns up to `bytesMax` bytes of the value of the header whose name has this index; null if
+   * the header is missing or its value is null.
    */
   text(index: number, bytesMax = Number.POSITIVE_INFINITY): string | null {
     const place = this.#firsts[index] ?? index

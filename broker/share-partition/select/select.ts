@@ -1,4 +1,4 @@
-// Which of the records that a read has found in a queue topic the group gets.
+// Selects the records that a group gets from a read of a queue topic.
 
 import type { UnpackBatch } from '../../log/partition-log.ts'
 import type { FoundBatch, FoundRecords } from '../terms.ts'

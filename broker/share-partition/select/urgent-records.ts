@@ -1,5 +1,5 @@
-// Which records that a group has yet to finish are urgent: their offsets by priority, as far as the
-// log was looked through. Pure. Keeps so many at most; it looks no further until some are done.
+// The offsets of a group's unfinished urgent records, by priority, as far as the log was scanned.
+// Pure. At `urgentRecordsMax` the scan pauses until some of them are finished.
 
 import { urgentRecordsMax } from '../limits.ts'
 
@@ -10,7 +10,7 @@ export function priorityOf(text: string | null): number {
   return text?.length === 1 && text >= '0' && text <= '9' ? Number(text) : 0
 }
 
-/** Of a record for its group: may be delivered now, not now, or is finished. */
+/** A record's status in its group: deliverable now, not deliverable now, or finished. */
 export type Standing = 'free' | 'held' | 'done'
 
 export class UrgentRecords {
@@ -19,7 +19,7 @@ export class UrgentRecords {
   #count = 0
   #end = 0
 
-  /** Exclusive: from there on nothing is known. */
+  /** The first offset that is not scanned yet. */
   get end(): number {
     return this.#end
   }
@@ -28,12 +28,12 @@ export class UrgentRecords {
     return this.#count < urgentRecordsMax
   }
 
-  /** Offsets come in their order. */
+  /** Offsets must be added in ascending order. */
   add(offset: number, priority: number): void {
     if (priority === 0) return
     this.#offsets[priority]?.push(offset)
     this.#count++
-    // A look that fails halfway goes on from here, and adds no offset twice.
+    // A scan that fails halfway resumes here, and adds no offset twice.
     this.lookedUpTo(offset + 1)
   }
 
@@ -41,7 +41,7 @@ export class UrgentRecords {
     this.#end = Math.max(this.#end, end)
   }
 
-  /** Of the highest priority that has any, up to so many that may be delivered now, ascending. */
+  /** Up to `countMax` deliverable offsets, ascending, of the highest priority that has any. */
   next(countMax: number, standingOf: (offset: number) => Standing): readonly number[] {
     for (let priority = 9; priority > 0; priority--) {
       const free = this.#freeOf(this.#offsets[priority] ?? [], countMax, standingOf)
@@ -50,7 +50,7 @@ export class UrgentRecords {
     return []
   }
 
-  /** Forgets those that are done on the way. One that is held may be free again later. */
+  /** Also removes the finished offsets that it passes. Held ones stay: they may become free. */
   #freeOf(
     offsets: number[],
     countMax: number,
