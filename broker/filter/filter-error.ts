@@ -1,4 +1,4 @@
-// A filter that cannot be understood, and where.
+// A syntax error in a filter, with its position.
 
 export class FilterError extends Error {
   constructor(what: string, place: number) {

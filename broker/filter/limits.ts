@@ -1,6 +1,6 @@
-// Bounds on filters, so that one costs its group little for each record.
+// Limits that keep the cost of a filter per record low.
 
 export const filterLengthMax = 4096
 
-/** Of parentheses and `not` within each other. */
+/** Nesting depth of parentheses and `not`. */
 export const filterDepthMax = 32

@@ -1,5 +1,5 @@
-// A filter on headers, from its text to functions: share.filter of a group. Pure, bounded in size
-// and depth; a fault names its place.
+// Parses a filter on headers (share.filter of a group) into a predicate. Pure; limited in length
+// and depth. An error names its position.
 //
 //   tag in ('paid', 'sent') and (price >= 10 or routing_key matches 'order.*.paid.#')
 
@@ -21,7 +21,7 @@ import {
 import { type Token, tokensOf } from './tokens.ts'
 
 export interface Filter {
-  /** The headers that it asks for: a number in `accepts` is a place in this list. */
+  /** Names of the headers that the filter uses; `accepts` requests them by index in this list. */
   readonly headers: readonly string[]
   readonly accepts: (text: HeaderText) => boolean
 }
@@ -35,7 +35,7 @@ export function parseFilter(text: string): Filter {
   return { headers: parser.headers, accepts: (header) => test(header) === true }
 }
 
-/** Short names for the headers that are asked for most. */
+/** Short names for the most common headers. */
 const shortNames: ReadonlyMap<string, string> = new Map([
   ['tag', 'x-tag'],
   ['routing_key', 'x-routing-key'],
@@ -151,7 +151,7 @@ class Parser {
     throw new FilterError('expected one character to escape by', place)
   }
 
-  /** Its number; names in quotation marks are taken as they are. */
+  /** Parses a header name and returns its index. Quoted names are taken literally. */
   #header(): number {
     const { kind, text } = this.#token
     const isName = kind === 'name' && !keywords.has(text.toLowerCase())
@@ -180,7 +180,7 @@ class Parser {
     return text
   }
 
-  /** Keywords are the same in capitals. */
+  /** Consumes the next token if it is `word`. Keywords are case-insensitive. */
   #skip(word: string): boolean {
     const { kind, text } = this.#token
     const isThere = (kind === 'name' || kind === 'symbol') && text.toLowerCase() === word

@@ -1,18 +1,18 @@
-// What a filter can ask of headers, as functions. Pure. By SQL's logic of three values: a question
-// about a header that is missing has no answer, null, and neither has its opposite.
+// The predicates of a filter, as functions on headers. Pure. Uses SQL's three-valued logic: a
+// comparison with a missing header gives null (unknown), and so does its negation.
 
 import { fits, likeWildcards, topicWildcards, wordsOf } from './wildcards.ts'
 
 export type Answer = boolean | null
 
-/** Of the header with that number; null if it is missing. */
+/** Returns the value of the header with this index; null if it is missing. */
 export type HeaderText = (header: number) => string | null
 
 export type Test = (text: HeaderText) => Answer
 
 export type Comparison = '=' | '<>' | '<' | '<=' | '>' | '>='
 
-/** A number is compared with what a header's text is as a number, a text with the text. */
+/** A number is compared with the header's value parsed as a number, a string with its text. */
 export type Value = string | number
 
 export function compare(header: number, by: Comparison, value: Value): Test {
@@ -75,7 +75,7 @@ export function anyOf(tests: readonly Test[]): Test {
   return untilOne(tests, true)
 }
 
-/** The answer that decides it, or else that there is none, or the opposite. */
+/** Gives `decisive` if any test does; otherwise null if any test does; otherwise `!decisive`. */
 function untilOne(tests: readonly Test[], decisive: boolean): Test {
   const [first] = tests
   if (first !== undefined && tests.length === 1) return first

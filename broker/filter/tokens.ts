@@ -1,4 +1,4 @@
-// The words of a filter, and where they stand. Pure.
+// Splits a filter into tokens with their positions. Pure.
 
 import { FilterError } from './filter-error.ts'
 
@@ -6,11 +6,11 @@ export interface Token {
   readonly kind: 'name' | 'quoted-name' | 'text' | 'number' | 'symbol' | 'end'
   /** Without quotation marks. */
   readonly text: string
-  /** From 1, as people count. */
+  /** Position in the filter, counted from 1. */
   readonly place: number
 }
 
-/** One of them begins at each place. Quotation marks within a text or name are doubled. */
+/** Matches one token or white space. A quotation mark inside a text or name is doubled. */
 const pattern =
   /(?<space>\s+)|(?<text>'(?:[^']|'')*')|(?<quoted>"(?:[^"]|"")+")|(?<name>[A-Za-z_][\w.-]*)|(?<number>-?\d+(?:\.\d+)?)|(?<symbol><>|!=|<=|>=|[=<>(),])/y
 

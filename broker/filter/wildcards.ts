@@ -1,13 +1,13 @@
-// Texts with wildcards: `like` of SQL, by characters, and the patterns of AMQP's topic exchanges,
-// by words between dots. Pure; takes at most the product of both lengths.
+// Wildcard matching: SQL's `like`, by characters, and the patterns of AMQP's topic exchanges, by
+// dot-separated words. Pure; the time is at most the pattern's length times the text's.
 
 export const one = Symbol('one')
 export const any = Symbol('any')
 
-/** `one` stands for any part, `any` for any number of them, also none. */
+/** `one` matches exactly one character or word; `any` matches zero or more. */
 export type Wildcards = readonly (string | typeof one | typeof any)[]
 
-/** What follows the escape character stands for itself. */
+/** The character after the escape character is taken literally. */
 export function likeWildcards(text: string, escape: string | null): Wildcards {
   const characters = Array.from(text)
   const parts: (string | typeof one | typeof any)[] = []
@@ -33,7 +33,7 @@ export function wordsOf(text: string): readonly string[] {
 
 export function fits(wildcards: Wildcards, parts: readonly string[]): boolean {
   let [at, part] = [0, 0]
-  // Where the last `any` stands, and how far it reaches so far: only that one can be wrong.
+  // Index of the last `any`, and the end of its match so far: only it needs backtracking.
   let [anyAt, anyEnd] = [-1, 0]
   while (part < parts.length) {
     const wildcard = wildcards[at]
