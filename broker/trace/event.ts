@@ -1,21 +1,21 @@
-// What is told of a sampled record, and which records are: pure. A record of the topic
-// __message_trace has an event as JSON, with the place of the record that it is about as its key.
+// Trace events of sampled records, and the sampling rule. Pure. Each record of the topic
+// __message_trace has an event as JSON; its key is the traced record's topic, partition and offset.
 
 export type TraceStage =
   | 'delivered'
-  /** What the member said, as it is being stored. */
+  /** Acknowledgements are traced when they arrive, before they are stored. */
   | 'accepted'
   | 'released'
   /** Rejected, or delivered too often. */
   | 'given-up'
-  /** What the member said could not be stored: the record is still with it. */
+  /** The acknowledgement could not be stored: the member still has the record. */
   | 'not-stored'
-  /** Taken back from a member: its lock ran out, or its session ended. */
+  /** Taken back from a member: its lock expired, or its session ended. */
   | 'taken-back'
   | 'expired'
-  /** It is in the group's dead-letter topic, or was lost where the group allows that. */
+  /** Written to the group's dead-letter topic, or lost if the group allows that. */
   | 'dead-letter'
-  /** The group's filter does not ask for it. */
+  /** The group's filter rejects the record. */
   | 'unfiltered'
 
 export interface TraceEvent {
@@ -25,7 +25,7 @@ export interface TraceEvent {
   readonly offset: number
   readonly group: string
   readonly member?: string
-  /** How many times it was delivered to the group by then. */
+  /** The record's delivery count in the group at the time of the event. */
   readonly deliveries?: number
 }
 
@@ -37,7 +37,7 @@ export function traceKey({
   return `${topic}:${partition}:${offset}`
 }
 
-/** The same records whoever asks, spread evenly: `share` of them, from 0 to 1. */
+/** Samples the fraction `share` (0 to 1) of offsets, evenly spread and the same on every node. */
 export function isSampled(offset: number, share: number): boolean {
   let hash = Math.imul(offset % 2 ** 32, 0x9e37_79b1)
   hash = Math.imul(hash ^ (hash >>> 15), 0x85eb_ca77)
