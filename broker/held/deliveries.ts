@@ -1,23 +1,22 @@
-// The leader of a hold log decides here what is delivered next. Pure: events in, effects out. What
-// is due is planned, written to the log's journal, and sent once that is committed. Each partition
-// of the target has one part under way; a slow one does not hold up the others. Owns what is under
-// way.
+// Decides what the leader of a hold log delivers next. Pure: events in, effects out. Due records
+// are planned, written to the log's journal, and sent once that is committed. Each target partition
+// has at most one part in flight; a slow one does not delay the others. Owns the parts in flight.
 
 import type { SentPart } from './hold-index.ts'
 import { dueAsBefore, type Part, type Postponed } from './journal.ts'
 import type { PlannedPart } from './plan-parts.ts'
 
 export type DeliveryEffect =
-  /** Read what is committed, and plan what is due; answered by `planned`. */
+  /** Index the committed records and plan the due ones; answered by `planned`. */
   | {
       readonly type: 'plan'
       readonly busy: readonly Place[]
-      /** The most records of a part, where it is not the usual number. */
+      /** Maximum records per part, for partitions that have refused a part. */
       readonly limits: readonly (Place & { readonly records: number })[]
     }
   /** Write these to the journal; answered by `journaled`. */
   | { readonly type: 'journal'; readonly parts: readonly Part[] }
-  /** Send until the target has it, or refuses it for good; answered by `sent`. */
+  /** Send until the target appends the part or refuses it permanently; answered by `sent`. */
   | { readonly type: 'send'; readonly part: SentPart }
   /** Call `wake` after this time at the latest. */
   | { readonly type: 'sleep'; readonly ms: number }
@@ -26,11 +25,11 @@ export type Place = Pick<SentPart, 'topicId' | 'partition'>
 
 export interface Plan {
   readonly parts: readonly (PlannedPart & Pick<SentPart, 'topicId' | 'isQuestion'>)[]
-  /** Until the next record is due; null if there is none. */
+  /** Time until the next record is due; null if there is none. */
   readonly nextDueInMs: number | null
 }
 
-/** The last offset of what was sent, or that the target refuses it. */
+/** The batch's last offset in the target, or that the target refuses it. */
 export type SendResult = { readonly lastOffset: number } | 'refused'
 
 interface UnderWay {
@@ -40,22 +39,22 @@ interface UnderWay {
 }
 
 /**
- * What was delivered last is left open in the journal for so long, because the next part closes it,
- * too. A leader that finds it open only sends it once more.
+ * A delivered part stays open in the journal for this long, because the next part closes it without
+ * an extra entry. A new leader that finds it open only repeats the idempotent send.
  */
 const closeAfterMs = 1_000
-/** A record that the target refuses is offered again after this time. */
+/** A record that the target refuses is sent again after this time. */
 const postponedMs = 60_000
-/** The log takes nothing at the moment. */
+/** Delay before a retry if the journal entry could not be written. */
 const retryMs = 200
 
 export class Deliveries {
-  /** This leader's own, for all targets. */
+  /** This leader's producer id, used for all targets. */
   readonly #producerId: number
   readonly #underWay = new Map<string, UnderWay>()
   /** Where this leader's last batch ends in each partition. */
   readonly #lastOffsets = new Map<string, number>()
-  /** Partitions that refused a part get smaller ones, until they take them. */
+  /** Partitions that refused a part get smaller ones, until they accept them. */
   readonly #limits = new Map<string, Place & { readonly records: number }>()
   #isWorking = false
   #isWoken = false
@@ -64,7 +63,7 @@ export class Deliveries {
     this.#producerId = producerId
   }
 
-  /** `open`: what the leader before has left under way. */
+  /** `open`: the parts that the previous leader left in flight. */
   start(open: readonly SentPart[]): DeliveryEffect[] {
     const sends = open.map((part): DeliveryEffect => {
       this.#underWay.set(keyOf(part), { part, result: null })
@@ -73,12 +72,12 @@ export class Deliveries {
     return [...sends, ...this.wake()]
   }
 
-  /** Records were committed, time has passed, or something has ended. */
+  /** Call when records were committed, a sleep is over, or a send or journal write has ended. */
   wake(): DeliveryEffect[] {
     this.#isWoken = this.#isWorking
     if (this.#isWorking) return []
     this.#isWorking = true
-    // What was refused is due again first: nothing may overtake it.
+    // A partition stays busy until its refused records are due again: none may overtake them.
     const going = [...this.#underWay.values()].filter(({ result }) => result?.isRefused !== false)
     const busy = going.map(({ part }) => part)
     return [{ type: 'plan', busy, limits: [...this.#limits.values()] }]
@@ -109,7 +108,7 @@ export class Deliveries {
     return ms === Number.POSITIVE_INFINITY ? [] : [{ type: 'sleep', ms }]
   }
 
-  /** The entry is committed; or, if not `isWritten`, will never be there. */
+  /** Call when the journal entry is committed or, with `isWritten` false, was not written. */
   journaled(parts: readonly Part[], isWritten: boolean): DeliveryEffect[] {
     this.#isWorking = false
     if (!isWritten) return [{ type: 'sleep', ms: retryMs }]
@@ -148,10 +147,10 @@ export class Deliveries {
   }
 }
 
-/** From here on a limit makes no difference. */
+/** A limit that has grown to this many records is removed. */
 const usualRecords = 1_000
 
-/** One that is refused alone waits; of several, the others get through in smaller parts. */
+/** A single refused record is postponed; several stay due, and are retried in smaller parts. */
 function postponed({ part, result }: UnderWay, nowMs: number): Postponed[] {
   if (result?.isRefused !== true) return []
   const { offsets } = part

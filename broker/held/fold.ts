@@ -1,5 +1,5 @@
-// What the batches of a hold log mean for its index: records that wait, names that replace and
-// cancel, transactions, and the journal of what was sent. The same log always gives the same index.
+// Applies the batches of a hold log to its index: waiting records, replacements and cancels by
+// name, transactions, and the journal of deliveries. The same log always gives the same index.
 
 import { hash } from 'node:crypto'
 import {
@@ -24,12 +24,12 @@ import { journalParts } from './journal.ts'
 import { type Location, locator } from './locations.ts'
 
 export interface FoldOptions {
-  /** The topic delivers to itself: only what it holds back counts. */
+  /** The topic delivers to itself: only its held records are indexed. */
   readonly isOwn: boolean
   readonly questions: QuestionTimes
 }
 
-/** Batches that follow on the index's position, whole and committed. */
+/** `batches` must be whole, committed, and follow the index's position. */
 export function fold(index: HoldIndex, batches: Buffer, options: FoldOptions): void {
   const { isOwn } = options
   let position = index.position
@@ -77,7 +77,7 @@ function foldRecords(index: HoldIndex, batches: Buffer, at: number, options: Fol
   }
 }
 
-/** Up to the first record that nobody can read: it could not be delivered either. */
+/** Yields the records before the first unreadable one, which could not be delivered either. */
 function* readable(batches: Buffer, at: number): Generator<RecordCursor, void> {
   try {
     const cursor = recordCursor(batches, at)
@@ -110,24 +110,27 @@ function entryOf(
   const { half, id, isCancel } = delay
   if (half !== null) {
     const name = nameDigest(Buffer.concat([halfNames, half.id]))
-    // A half message is due to be asked about; its decision counts at once.
+    // For a half message this is the time of the first question; a decision applies at once.
     return { ...facts, dueMs: appendedMs + firstMs, name, kind: half.kind }
   }
   const name = id === null ? null : nameDigest(id)
   return { ...facts, dueMs: dueMs(delay, appendedMs), name, kind: isCancel ? 'cancel' : 'record' }
 }
 
-/** Half messages and delayed ones have names of their own. */
+/** Prefix that separates the names of half messages from those of delayed records. */
 const halfNames = Buffer.from('half message ')
 
-/** Enough that no two names meet, whoever chooses them. */
+/** Long enough to rule out collisions, even between deliberately chosen names. */
 const nameBytes = 16
 
 export function nameDigest(name: Buffer | string): Buffer {
   return hash('sha256', name, 'buffer').subarray(0, nameBytes)
 }
 
-/** Records that were there before the topic had a target may have any headers: due at once. */
+/**
+ * Returns null (due at once) for invalid headers, which records from before the topic had a target
+ * may have.
+ */
 function knownDelay(cursor: RecordCursor): Delay | null {
   try {
     return delayOf(cursor.headers())

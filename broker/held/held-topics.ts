@@ -25,7 +25,7 @@ export interface HeldTopicsOptions
 }
 
 const targetConfig = 'delivery.target'
-/** Also where it was set to false: what waits by then is still delivered. */
+/** Counts even if set to false: records that are already waiting must still be delivered. */
 const ownConfig = 'queue.enable'
 
 export class HeldTopics {
@@ -53,7 +53,7 @@ export class HeldTopics {
     }
   }
 
-  /** Call it once the replicas have changed. */
+  /** Call this after the replica manager has applied the same change. */
   onMetadata(image: MetadataImage, delta: MetadataDelta): void {
     for (const { id } of delta.deletedTopics) this.#closeTopic(id)
     const changed = new Set(delta.changedTopics)
@@ -66,7 +66,7 @@ export class HeldTopics {
       const topic = image.topicsById.get(id)
       if (topic !== undefined) this.#apply(image, topic)
     }
-    // Their targets may be there by now.
+    // A missing target topic may have been created.
     if (changed.size > 0) for (const replica of this.all()) replica.wake()
   }
 

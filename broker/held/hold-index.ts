@@ -1,6 +1,6 @@
-// What a hold log still has to deliver, by due time, offset and name: a table on disk that follows
-// from the log, so that millions of records cost hardly any memory and a restart reads only what is
-// new. Owns the table; what its changes mean is fold.ts. Runs in the thread of held-thread/.
+// The records that a hold log still has to deliver, by due time, offset and name. An SQLite table
+// derived from the log, so that millions of records need little memory and a restart reads only new
+// batches. Owns the table; fold.ts decides on its changes. Runs in the thread of held-thread/.
 
 import { DatabaseSync, type StatementSync } from 'node:sqlite'
 import type { Location } from './locations.ts'
@@ -12,9 +12,9 @@ export interface HeldRecord {
 }
 
 export interface ListedRecord extends HeldRecord {
-  /** Too late to cancel it. */
+  /** It is being delivered, and can no longer be cancelled. */
   readonly isOnItsWay: boolean
-  /** Half a message: what is due, or on its way, is the question to its producer. */
+  /** A half message: `dueMs` and `isOnItsWay` refer to the question to its producer. */
   readonly isUndecided: boolean
 }
 
@@ -28,15 +28,15 @@ export interface HeldEntry extends DueRecord {
   readonly location: Location | null
   /** A digest of x-delay-id, or of the id of a half message. */
   readonly name: Buffer | null
-  /** A cancel, commit or rollback concerns what has the same name, and is never delivered. */
+  /** A cancel, commit or rollback applies to records with the same name, and is never delivered. */
   readonly kind: 'record' | 'cancel' | 'half' | 'commit' | 'rollback'
 }
 
-/** What has been sent to a partition, or will be. */
+/** The records that have been, or will be, sent to one target partition as one batch. */
 export interface SentPart {
   readonly topicId: string
   readonly partition: number
-  /** It asks for decisions on half messages, which wait on. */
+  /** The part asks for decisions on half messages, which stay in the index. */
   readonly isQuestion: boolean
   readonly producerId: number
   readonly afterOffset: number
@@ -51,32 +51,32 @@ export interface HoldPosition {
 
 /** When the producers of half messages are asked for their decisions. */
 export interface QuestionTimes {
-  /** So long after the message. */
+  /** Delay between the half message and the first question. */
   readonly firstMs: number
   readonly intervalMs: number
-  /** How often at most. */
+  /** Maximum number of questions. */
   readonly max: number
 }
 
 export interface DueQuery {
   readonly nowMs: number
-  /** Half messages whose producers are to be asked, instead of records to deliver. */
+  /** Selects half messages whose questions are due, instead of records to deliver. */
   readonly isQuestion: boolean
   readonly partitionCount: number
-  /** Partitions of the target that take nothing at the moment. */
+  /** Target partitions that cannot take another part now. */
   readonly busy: readonly number[]
   readonly limit: number
-  /** No record follows the one that exceeds it. */
+  /** The result ends with the record that exceeds this total size. */
   readonly bytesMax?: number
 }
 
 const locationColumns = 'batch integer, start integer, stop integer, checksum integer'
-/** One statement for many records costs a fraction of one for each. */
+/** One statement for many records is far cheaper than one for each. */
 const amongOffsets = 'offset in (select value from json_each(?))'
 
-// `due` is below 0 while a record is on its way: -1 less its due time. `asked` is for half
-// messages: how often their producers were asked; -1 for one that was committed while a question
-// was on its way. `open` has what transactions have not committed yet.
+// While a record is being delivered, `due` is -1 minus its due time. `asked` is set for half
+// messages: the number of questions to the producer, or -1 if the message was committed while a
+// question was being sent. The table `open` has the records of open transactions.
 const schema = `
   create table if not exists held (
     offset integer primary key, due integer not null, size integer not null,
@@ -101,13 +101,13 @@ const schema = `
   ) strict;
 `
 
-/** The file's format; another one is made anew. */
+/** Version of the file format; a file with another version is rebuilt. */
 const formatVersion = 2
-/** Beyond all times that SQLite compares: nobody asks again. */
+/** The due time of a half message after its last question: later than any real time. */
 const neverMs = Number.MAX_SAFE_INTEGER
-/** The rest is the system's to keep. */
+/** SQLite's own cache; the rest is left to the operating system's page cache. */
 const cacheKiB = 2048
-/** A name that is closed in order: the file is whole whatever happens to the machine. */
+/** Stored as the boot id by a clean close: the file is synced, and valid after a reboot. */
 const closedBoot = ''
 
 const never = Number.POSITIVE_INFINITY
@@ -126,8 +126,8 @@ export class HoldIndex {
   #cancelled = 0
 
   /**
-   * `boot` tells one run of the machine from another: what was written without a sync survives the
-   * process, but not the machine. Throws if the file cannot be relied on: delete it then.
+   * `boot` is the machine's boot id: unsynced writes survive a crash of the process, but not of the
+   * machine. Throws if the file cannot be trusted; the caller must then delete it.
    */
   constructor(path: string, boot: string) {
     this.#boot = boot
@@ -155,7 +155,7 @@ export class HoldIndex {
       this.#position = { offset: Number(position), leaderEpoch: Number(leaderEpoch) }
       this.#pending = Number(pending)
     }
-    // Synced, before anything is written that is not.
+    // Sync the boot id before any unsynced write.
     this.#saveState(this.#position, this.#boot)
     this.#db.exec('pragma wal_checkpoint(truncate); pragma synchronous = off')
   }
@@ -164,7 +164,7 @@ export class HoldIndex {
     return this.#position
   }
 
-  /** Records that are not delivered yet, those on their way included. */
+  /** Number of undelivered records, including those being delivered. */
   get pending(): number {
     return this.#pending
   }
@@ -182,7 +182,7 @@ export class HoldIndex {
     return found.length === 0 ? null : Math.min(...found)
   }
 
-  /** When the first delayed record is due that is not known to be delivered; null: none is. */
+  /** Earliest due time of the delayed records not known to be delivered; null if there are none. */
   get firstDueMs(): number | null {
     const leaving = this.#get(
       'select max(due) as first from held where due < -1 and asked is null',
@@ -199,7 +199,7 @@ export class HoldIndex {
     return typeof next === 'number' && next !== neverMs ? next : null
   }
 
-  /** Makes the changes and the new position together, or none of them. */
+  /** Applies the changes and the new position in one transaction. */
   change(position: HoldPosition, work: () => void): void {
     const [pending, cancelled] = [this.#pending, this.#cancelled]
     this.#db.exec('begin')
@@ -221,12 +221,15 @@ export class HoldIndex {
     this.#run(sql, offset, leaderEpoch, this.#pending, boot)
   }
 
-  /** Replaces, cancels or decides on what has the same name, unless that is on its way. */
+  /**
+   * Adds a record, or applies a cancel, commit or rollback. An earlier record with the same name is
+   * replaced or cancelled, unless it is being delivered.
+   */
   add({ offset, dueMs, sizeBytes, keyHash, name, kind, location }: HeldEntry): void {
     if (kind === 'commit') return this.#commit(name)
     const isHalf = kind === 'half' || kind === 'rollback'
     if (name !== null) {
-      // Of a half message it is only the question that can be on its way.
+      // A half message can always be removed: only its question can be in flight.
       const which = isHalf ? 'asked is not null' : 'due >= 0'
       const gone = this.#run(`delete from held where name = ? and ${which}`, name)
       this.#pending -= gone
@@ -247,14 +250,14 @@ export class HoldIndex {
     this.#pending++
   }
 
-  /** A half message becomes a record that is due; nothing with its name can undo that. */
+  /** Turns a half message into a due record, and clears its name so that nothing can undo that. */
   #commit(name: Buffer | null): void {
     const which = 'where name = ? and asked is not null'
     this.#run(`update held set asked = -1, name = null ${which} and due < 0`, name)
     this.#run(`update held set asked = null, name = null, due = 0 ${which} and due >= 0`, name)
   }
 
-  /** A record of a transaction, which counts once that is committed. */
+  /** Adds a record of an open transaction; it takes effect when the transaction commits. */
   addOpen(producerId: number, entry: HeldEntry): void {
     const { offset, dueMs, sizeBytes, keyHash, name, kind, location } = entry
     const sql = 'insert or replace into open values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)'
@@ -270,8 +273,8 @@ export class HoldIndex {
   }
 
   /**
-   * Replaces what was under way to the partition: that is delivered, but for what is sent again, or
-   * postponed.
+   * Replaces the part in flight to the partition. The records of the previous part count as
+   * delivered, except those that are sent again or postponed.
    */
   send(
     part: SentPart,
@@ -279,7 +282,7 @@ export class HoldIndex {
     times: Omit<QuestionTimes, 'firstMs'> & { readonly atMs: number },
   ): void {
     const { topicId, partition, offsets } = part
-    // A decision may have come since the question was planned: the message is a record by then.
+    // A half message may have been committed since its question was planned, and be a record now.
     const ofKind = part.isQuestion ? 'asked is not null' : 'asked is null'
     const which = `offset = ? and ${ofKind}`
     for (const { offset, dueMs } of postponed) {
@@ -334,12 +337,12 @@ export class HoldIndex {
     return row === undefined ? undefined : partOf(row)
   }
 
-  /** All that is under way. */
+  /** Returns all parts in flight. */
   parts(): SentPart[] {
     return this.#all('select * from part').map(partOf)
   }
 
-  /** What is due, by due time and offset, but for what goes to a busy partition. */
+  /** Returns due records by due time and offset, except those keyed to a busy partition. */
   due({ nowMs, isQuestion, partitionCount, busy, limit, bytesMax = never }: DueQuery): DueRecord[] {
     const which = isQuestion ? 'asked is not null' : 'asked is null'
     const free =
@@ -349,7 +352,7 @@ export class HoldIndex {
     const sql = `
       select offset, due, size, key_hash from held where due between 0 and ? and ${which} ${free}
       order by due, offset limit ?`
-    // Kept only where it is always the same text.
+    // Cache the statement only if its text is constant.
     const statement = busy.length === 0 ? this.#statement(sql) : this.#db.prepare(sql)
     statement.setReturnArrays(true)
     const rows = statement.iterate(nowMs, limit) as unknown as Iterable<DueRow>
@@ -363,9 +366,9 @@ export class HoldIndex {
     return due
   }
 
-  /** By offset, for those records that have a location. */
+  /** Returns the locations by offset; records without a location are left out. */
   locate(offsets: readonly number[]): Map<number, Location> {
-    // As one text: a row costs more than its look-up.
+    // Returned as one JSON text: passing a row to JavaScript costs more than looking it up.
     const sql = `
       select json_group_array(json_array(offset, batch, start, stop, checksum)) as found
       from held where ${amongOffsets} and batch is not null`
@@ -377,11 +380,11 @@ export class HoldIndex {
     return located
   }
 
-  /** What is on its way, and then what waits, as it is due; all, or only what has the name. */
+  /** Lists records being delivered, then waiting ones, by due time; `name` filters if not null. */
   list(name: Buffer | null, limit: number): ListedRecord[] {
     const named = name === null ? '' : 'and name = ?'
     const values = name === null ? [limit] : [name, limit]
-    // Each of them has an index that is in this order.
+    // Four queries, so that each can use an index for its order.
     const found = ['asked is null', 'asked is not null'].flatMap((which) => [
       ...this.#all(
         `select * from held where due < 0 and ${which} ${named} order by due desc, offset limit ?`,
@@ -395,13 +398,13 @@ export class HoldIndex {
     return found.map(listed).toSorted(inOrder).slice(0, limit)
   }
 
-  /** The log begins there: what lay before was deleted by its users. */
+  /** Removes the records before the log start offset, which users have deleted from the log. */
   forgetBefore(offset: number): void {
     this.#pending -= this.#run('delete from held where offset < ?', offset)
     this.#run('delete from open where offset < ?', offset)
   }
 
-  /** Afterwards the file is whole whatever happens to the machine. */
+  /** Syncs the file and marks it as cleanly closed, so that it stays valid after a reboot. */
   close(): void {
     try {
       this.#db.exec('pragma synchronous = full')

@@ -1,5 +1,5 @@
-// The indexes of all hold logs of a node, asked by messages: this runs in a thread, because tables,
-// unpacking and checksums would hold up the event loop. Owns the open indexes.
+// Answers requests to the indexes of all hold logs of a node. Runs in a worker thread, because
+// SQLite, decompression and checksums would block the event loop. Owns the open indexes.
 
 import { rmSync } from 'node:fs'
 import { assertNever } from '../assert.ts'
@@ -19,14 +19,14 @@ export interface IndexStatus {
   readonly position: HoldPosition
   readonly pending: number
   readonly cancelled: number
-  /** When the first delayed record is due that is not known to be delivered; null: none is. */
+  /** Earliest due time of the delayed records not known to be delivered; null if there are none. */
   readonly firstDueMs: number | null
   /** The log must keep this record and all that follow; null if it need not keep any. */
   readonly firstOffset: number | null
 }
 
 export interface ListQuery {
-  /** Only what has this x-delay-id. */
+  /** Lists only records with this x-delay-id; null lists all. */
   readonly name: string | null
   readonly limit: number
 }
@@ -47,21 +47,21 @@ interface Answers {
 }
 
 export type IndexRequest =
-  /** `path`: of its file, which also names it. `isNew`: the log is another one than it was. */
+  /** `path` is the index's file, and identifies it. `isNew` replaces the file with an empty one. */
   | { readonly type: 'open'; readonly path: string; readonly isNew: boolean }
-  /** What follows in the log, and where that begins by now. */
+  /** Applies the next batches of the log, and the current log start offset. */
   | ({
       readonly type: 'fold'
       readonly path: string
       readonly batches: Uint8Array | null
-      /** How far nothing that follows concerns the index. */
+      /** A position to skip to: no batch before it changes the index. */
       readonly passed: HoldPosition | null
       readonly logStartOffset: number
     } & FoldOptions)
   | ({ readonly type: 'plan'; readonly path: string } & Pick<DueQuery, 'nowMs' | 'isQuestion'> &
       Room)
   | { readonly type: 'parts'; readonly path: string }
-  /** These three make the batch of a part: see read-part.ts. */
+  /** `begin`, `take` and `build` make the batch of a part: see read-part.ts. */
   | (BatchPlace & {
       readonly type: 'begin'
       readonly part: SentPart
@@ -79,16 +79,16 @@ export type IndexRequest =
 
 export type IndexAnswer<Type extends IndexRequest['type']> = Answers[Type]
 
-/** Records that are planned at once: few milliseconds of work. */
+/** Records in one plan: a few milliseconds of work. */
 const plannedMax = 2_000
 
 export class HoldIndexes {
   readonly #open = new Map<string, HoldIndex>()
   readonly #boot: string
-  /** Batches that are being made, by what they are for. */
+  /** Batches under construction, by index path and target partition. */
   readonly #outgoing = new Map<string, Outgoing>()
 
-  /** `boot` tells one run of the machine from another. */
+  /** `boot` is the machine's boot id. */
   constructor(boot: string) {
     this.#boot = boot
   }
@@ -181,12 +181,12 @@ export class HoldIndexes {
     index?.close()
   }
 
-  /** Whoever opens it next gets a new one. */
+  /** Closes and deletes a damaged index; the next `open` creates a new one. */
   #discard(path: string): void {
     try {
       this.#close(path)
     } catch {
-      // What it could not save is of no use.
+      // The file is deleted anyway.
     }
     removeIndex(path)
   }
@@ -201,7 +201,7 @@ export class HoldIndexes {
   }
 }
 
-/** One that cannot be read, or relied on, is made anew: it follows from the log. */
+/** An unreadable or untrusted index is replaced with an empty one, and rebuilt from the log. */
 function openedIndex(path: string, boot: string): HoldIndex {
   try {
     return new HoldIndex(path, boot)
@@ -219,7 +219,7 @@ function removeIndex(path: string): void {
   for (const end of ['', '-wal', '-shm', '-journal']) rmSync(path + end, { force: true })
 }
 
-/** SQLite's codes for a file that is malformed, or none of its own; the upper bits tell more. */
+/** SQLITE_CORRUPT and SQLITE_NOTADB. Extended result codes add detail in the upper bits. */
 const damageCodes = [11, 26]
 
 function isDamage(error: unknown): boolean {

@@ -1,5 +1,5 @@
-// Delivers the records of one hold log while this node leads it: carries out what deliveries.ts
-// decides. Ends with the leadership; what is under way then is sent again by the next one.
+// Delivers the records of one hold log while this node leads it, by carrying out the effects of
+// deliveries.ts. Ends with the leadership; the next leader sends the parts in flight again.
 
 import type { TopicImage } from '@samsa/controller/image'
 import type { Timers } from '../clock.ts'
@@ -18,47 +18,47 @@ export interface HoldLeaderOptions {
   readonly leading: Leading
   readonly feed: IndexFeed
   readonly targets: Pick<Targets, 'deliver'>
-  /** The topics that records go to, and questions; without those that do not exist. */
+  /** The target topics for records and for questions; topics that do not exist are left out. */
   readonly destinations: () => readonly Destination[]
   readonly nextProducerId: () => Promise<number>
   /** The time that all clocks have reached. The node's own clock alone is never used. */
   readonly reachedMs: () => number
   readonly timers: Timers
   readonly onFault: (error: unknown) => void
-  /** The target refuses a record, which is offered again later. */
+  /** Called when the target refuses a single record, which is retried later. */
   readonly onRefused: (error: string) => void
 }
 
 export interface Destination {
-  /** It gets the questions to the producers of half messages. */
+  /** The topic gets the questions to the producers of half messages. */
   readonly isQuestion: boolean
   readonly topic: TopicImage
   readonly batchBytesMax: number
-  /** The partition that all records go to; null: that is open. */
+  /** The partition for all records; null if any may be used. */
   readonly only: number | null
 }
 
 type Constraints = Pick<DeliveryEffect & { type: 'plan' }, 'busy' | 'limits'>
 
-/** After a fault of the index, the log or the controller. */
+/** Delay before a retry after an error of the index, the log or the controller. */
 const retryMs = 500
-/** A clock that was behind may be corrected meanwhile. */
+/** Limits each sleep, because a clock that is behind may be corrected meanwhile. */
 const sleepMsMax = 10_000
 const never = Number.POSITIVE_INFINITY
-/** It ends with the leadership. */
+/** In effect no timeout: the wait for a commit ends with the leadership. */
 const noTimeoutMs = 2 ** 31
-/** Room for the headers that a delivery adds, and for those of the batch. */
+/** Fraction of a batch for records; the rest is for added headers and the batch header. */
 const spareShare = 0.8
 const partBytesMax = 1024 * 1024
 
 export class HoldLeader {
   readonly leading: Leading
   readonly #options: HoldLeaderOptions
-  /** Null until all that former leaders did is known. */
+  /** Null until the journal entries of earlier leaders are loaded. */
   #deliveries: Deliveries | null = null
   readonly #end = new AbortController()
   #timer: { cancel(): void } | null = null
-  /** Where the next records without a key go. */
+  /** Rotates the partition for records without a key. */
   #turn = 0
 
   constructor(options: HoldLeaderOptions) {
@@ -83,7 +83,7 @@ export class HoldLeader {
 
   async #start(): Promise<void> {
     const { feed, nextProducerId } = this.#options
-    // What former leaders wrote to the journal counts, even if they did not learn that it is there.
+    // Journal entries of earlier leaders count, even if those never saw them committed.
     if ((await this.leading.whenCaughtUp()) !== null) return
     const open = await this.#untilDone(async () => {
       const producerId = await nextProducerId()
@@ -95,7 +95,7 @@ export class HoldLeader {
     this.#carryOut(this.#deliveries.start(open.parts))
   }
 
-  /** Tries until it works; null once the leadership is over. */
+  /** Retries until `work` succeeds; returns null once the leadership has ended. */
   async #untilDone<T>(work: () => Promise<T>): Promise<T | null> {
     while (!this.#isOver) {
       try {
@@ -129,7 +129,7 @@ export class HoldLeader {
   async #plan(given: Constraints): Promise<void> {
     const { reachedMs } = this.#options
     const plan = await this.#untilDone(async () => {
-      // First of all the cancels that came before now.
+      // Read the time before catching up, so that all cancels committed by then are applied.
       const nowMs = reachedMs()
       return { nowMs, ...(await this.#due(nowMs, given)) }
     })
@@ -140,7 +140,7 @@ export class HoldLeader {
     this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs }, reachedMs()) ?? [])
   }
 
-  /** The metadata wakes this leader when there are more destinations. */
+  /** Plans the due records of each destination. A metadata change wakes the leader for new ones. */
   async #due(nowMs: number, given: Constraints) {
     await this.#options.feed.catchUp()
     const parts: Plan['parts'][number][] = []
@@ -178,7 +178,9 @@ export class HoldLeader {
     if (isWritten !== null) this.#carryOut(this.#deliveries?.journaled(parts, isWritten) ?? [])
   }
 
-  /** Null if that is not known, because the leadership is over. */
+  /**
+   * Writes a journal entry and returns whether it is committed; null if the leadership has ended.
+   */
   async #committed(parts: readonly Part[]): Promise<boolean | null> {
     const { leading } = this
     const batch = journalBatch(parts, this.#options.reachedMs())

@@ -1,5 +1,6 @@
-// One replica of a hold log: the partition of a topic with delivery.target. Keeps its index up to
-// date in any role, and has it delivered while this node leads. Owns both.
+// One replica of a hold log: a partition of a topic with delivery.target or queue.enable. Keeps its
+// index up to date in any role, and delivers its records while this node leads. Owns the index feed
+// and the HoldLeader.
 
 import type { AdvanceListener, Partition } from '../replica/partition.ts'
 import type { QuestionTimes } from './hold-index.ts'
@@ -12,10 +13,10 @@ export interface HoldReplicaOptions
   extends Omit<HoldLeaderOptions, 'leading' | 'feed' | 'onFault' | 'onRefused'> {
   readonly partition: Partition
   readonly indexes: Indexes
-  /** Whether the topic delivers to itself, and most of its records wait for nothing. */
+  /** Whether the topic delivers to itself; most of its records are then not delayed. */
   readonly isOwn: boolean
   readonly questions: () => QuestionTimes
-  /** Once the replica that was here before has ended. */
+  /** Resolves once the previous replica of this partition has closed. */
   readonly closed: Promise<void>
   readonly onFault: (partition: Partition, error: unknown) => void
   readonly onRefused: (partition: Partition, error: string) => void
@@ -23,15 +24,15 @@ export interface HoldReplicaOptions
 
 export interface HeldState {
   readonly count: number
-  /** The time by which records are delivered. */
+  /** The current time on the clock that deliveries use. */
   readonly nowMs: number
-  /** With names and keys only where consumers cannot read them. */
+  /** Names and keys are included only if consumers cannot read the records. */
   readonly records: readonly ShownRecord[]
 }
 
-/** A follower reads a little later, and more at once. */
+/** A follower updates its index after this delay, so that it reads more at once. */
 const followEveryMs = 500
-/** A shorter delay is longer by up to so much, on a topic that delivers to itself. */
+/** Wake-up delay on a topic that delivers to itself; shorter delays can be late by this much. */
 const ownWakeMs = 20
 
 export class HoldReplica implements AdvanceListener {
@@ -51,13 +52,13 @@ export class HoldReplica implements AdvanceListener {
     this.#options = options
     this.feed = new IndexFeed(options)
     partition.listen(this)
-    // The role may have begun before.
+    // The partition may already be a leader or follower.
     this.#followLater()
   }
 
   onAdvance(): void {
     if (this.isOwn) this.#wakeSoon()
-    // A leadership calls this as it begins, when it is not known yet.
+    // Deferred: a new leadership calls this before `partition.leading` is set.
     else queueMicrotask(() => this.wake())
   }
 
@@ -66,7 +67,7 @@ export class HoldReplica implements AdvanceListener {
     this.#followLater()
   }
 
-  /** What comes in is seldom delayed: it is looked at in pieces. */
+  /** Few incoming records are delayed, so several appends share one wake-up. */
   #wakeSoon(): void {
     this.#waking ??= this.#options.timers.schedule(ownWakeMs, () => {
       this.#waking = null
@@ -95,13 +96,13 @@ export class HoldReplica implements AdvanceListener {
     })
   }
 
-  /** How long ago the first delayed record was due that is not known to be delivered. */
+  /** How overdue the earliest delayed record is that is not known to be delivered. */
   get lateMs(): number {
     const firstDueMs = this.feed.status?.firstDueMs ?? Number.POSITIVE_INFINITY
     return Math.max(this.#options.reachedMs() - firstDueMs, 0)
   }
 
-  /** What is not delivered yet, all that is committed included. */
+  /** Lists undelivered records, after the index has caught up with the high watermark. */
   async describe(query: ListQuery): Promise<HeldState> {
     const { feed } = this
     await feed.catchUp()

@@ -1,5 +1,5 @@
-// Keeps the index of a hold log up with the log, on leaders and followers alike, so that a new
-// leader need not read what waits. Tells the log what it must keep. Owns the index's file.
+// Keeps the index of a hold log up to date, on leaders and followers, so that a new leader need not
+// read the waiting records. Sets the offset from which the log must be kept. Owns the index's file.
 
 import { batchSize, isControl, isHolding, leaderEpoch, nextOffset } from '@samsa/proto/record/batch'
 import { BrokerError } from '../errors.ts'
@@ -9,17 +9,17 @@ import type { HoldPosition, QuestionTimes } from './hold-index.ts'
 import type { IndexAnswer, IndexRequest, IndexStatus } from './hold-indexes.ts'
 
 export interface Indexes {
-  /** Rejects if the index is not open, or cannot do it. */
+  /** Rejects if the index is not open or the request fails. */
   ask<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
   ): Promise<IndexAnswer<Type>>
 }
 
-/** By whether the topic delivers to itself: after a change of that, the index is made anew. */
+/** `own` is for a topic that delivers to itself. Changing that setting builds a new index. */
 const fileNames = { own: 'delayed.index', other: 'held.index' }
-/** Bytes of one read: few milliseconds of work for the index. */
+/** Bytes of one read: a few milliseconds of work for the index. */
 const readBytes = 1024 * 1024
-/** So much may be read again after a restart. */
+/** Skipped bytes after which the position is saved; a restart may read this much again. */
 const passedBytesMax = 64 * 1024 * 1024
 
 export interface IndexFeedOptions {
@@ -28,7 +28,7 @@ export interface IndexFeedOptions {
   /** Whether the topic delivers to itself. */
   readonly isOwn: boolean
   readonly questions: () => QuestionTimes
-  /** Once another feed of the same file has ended. */
+  /** Resolves once the previous feed of the same file has closed. */
   readonly closed: Promise<void>
 }
 
@@ -37,12 +37,12 @@ export class IndexFeed implements Indexes {
   readonly #indexes: Indexes
   #path: string | null = null
   #status: IndexStatus | null = null
-  /** The log's start that the index knows of. */
+  /** The log start offset that was last sent to the index. */
   #startOffset = 0
   #last: Promise<unknown>
   readonly #isOwn: boolean
   readonly #questions: () => QuestionTimes
-  /** Read since the index was last told how far. */
+  /** Bytes skipped since the position was last sent to the index. */
   #passedBytes = 0
 
   constructor({ partition, indexes, isOwn, questions, closed }: IndexFeedOptions) {
@@ -58,18 +58,18 @@ export class IndexFeed implements Indexes {
     return this.#status
   }
 
-  /** Of the index that is open. */
+  /** Path of the open index. */
   get path(): string {
     if (this.#path === null) throw new Error('the index is not open')
     return this.#path
   }
 
-  /** Resolves once the index has all that is committed by now. */
+  /** Resolves once the index has reached the current high watermark. */
   catchUp(): Promise<void> {
     return this.#inTurn(() => this.#catchUp())
   }
 
-  /** Asks the index; one that fails, as its thread has ended, is opened again by catchUp. */
+  /** Sends a request. After a failure, such as the thread ending, catchUp reopens the index. */
   async ask<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
   ): Promise<IndexAnswer<Type>> {
@@ -141,7 +141,7 @@ export class IndexFeed implements Indexes {
     return this.#status
   }
 
-  /** The index, made anew if the log is no longer the one that it was made of. */
+  /** Opens the index, and replaces it if the log no longer matches it. */
   async #opened(log: PartitionLog): Promise<IndexStatus> {
     const path = `${log.directory}/${this.#isOwn ? fileNames.own : fileNames.other}`
     const before = this.#path
@@ -159,7 +159,10 @@ export class IndexFeed implements Indexes {
   }
 }
 
-/** Null if some of the batches concern a topic that delivers to itself. */
+/**
+ * For a topic that delivers to itself: the position after the batches if the index can skip them
+ * all; null if one is a control batch or has held records.
+ */
 function positionAfterOthers(batches: Buffer): HoldPosition | null {
   let last = 0
   for (let at = 0; at < batches.length; at += batchSize(batches, at)) {
@@ -169,7 +172,7 @@ function positionAfterOthers(batches: Buffer): HoldPosition | null {
   return { offset: nextOffset(batches, last), leaderEpoch: leaderEpoch(batches, last) }
 }
 
-/** A log that lost its end has another epoch there, or ends before. */
+/** Whether the log matches the index: a truncated log ends earlier or has another epoch there. */
 function continues(log: PartitionLog, { position }: IndexStatus): boolean {
   const { offset, leaderEpoch } = position
   if (offset <= log.logStartOffset) return true

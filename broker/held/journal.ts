@@ -1,6 +1,6 @@
 // The journal of a hold log: control records in the log itself, which every client skips. An entry
-// says what the leader is about to deliver, and as whom; it is committed before anything is sent.
-// So whoever leads next sends the same again, and the target recognises what it has.
+// says which records the leader will deliver, and with which producer id; it is committed before
+// they are sent. So the next leader sends the same batch again, and the target detects duplicates.
 
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -9,19 +9,19 @@ import { message } from '@samsa/proto/wire/message'
 import { array, boolean, int32, int64, uuid } from '@samsa/proto/wire/types'
 
 /**
- * What goes to one partition of a target, as one batch in this order. Replaces what was under way
- * there: that is delivered, but for `postponed`.
+ * The records for one target partition, sent as one batch in this order. Replaces the part in
+ * flight there, whose records then count as delivered, except for `postponed`.
  */
 export interface Part {
   readonly topicId: string
   readonly partition: number
-  /** These are questions for the producers of half messages, which wait on. */
+  /** The records are questions to the producers of half messages; the messages keep waiting. */
   readonly isQuestion: boolean
   readonly producerId: number
-  /** The last offset of the producer's batch before, in the target; -1: there is none. */
+  /** Last offset of the producer's previous batch in the target; -1 if there is none. */
   readonly afterOffset: number
   readonly offsets: readonly number[]
-  /** The target refused these, and is asked again when they are due. */
+  /** Records that the target refused; they are sent again when they are due. */
   readonly postponed: readonly Postponed[]
 }
 
@@ -30,7 +30,7 @@ export interface Postponed {
   readonly dueMs: number
 }
 
-/** The due time of a record that keeps its own. */
+/** As `Postponed.dueMs`: the record keeps its original due time. */
 export const dueAsBefore = -1
 
 /** Beyond Kafka's types of control records: transactions have 0 and 1, KRaft the next ones. */

@@ -1,5 +1,5 @@
-// Makes the batch that a target gets, of the records as the hold log has them. A delivered record
-// has the time of its delivery, and no header that would delay it again, here or in a mirror.
+// Builds the batch for a target from records of the hold log. A delivered record has the time of
+// its delivery as its timestamp, and no header that would delay it again, here or in a mirror.
 
 import {
   baseOffset,
@@ -24,7 +24,7 @@ import { addToTimestamp, type Timestamp } from '@samsa/proto/record/timestamp'
 import type { SentPart } from './hold-index.ts'
 import { checksummer, isIntact, type Location } from './locations.ts'
 
-/** About what a delivery adds to a record. */
+/** Approximate size of the headers that a delivery adds to a record. */
 const addedHeaderBytes = 48
 
 interface Found {
@@ -40,7 +40,7 @@ interface Origin {
   readonly nowMs: number
 }
 
-/** Collects the records of a part from what is read of the log. */
+/** Collects the records of a part from reads of the log. */
 export class Outgoing {
   readonly #part: OutgoingPart
   readonly #from: Origin
@@ -104,8 +104,8 @@ export class Outgoing {
   }
 
   /**
-   * Null if there is none: the users of the log have deleted what is missing. The sequence is for
-   * the leader of the target to set.
+   * Returns null if no record was found; missing records were deleted from the log by its users.
+   * The target's leader sets the sequence number.
    */
   build(): Buffer | null {
     const { offsets, producerId } = this.#part
@@ -141,7 +141,7 @@ function deliveredHeaders(
   return headers
 }
 
-/** The question has the message, so that its producer can tell what it is about. */
+/** A question includes the half message, so that its producer can identify it. */
 function questionHeaders(cursor: RecordCursor, { index }: Origin): RecordHeader[] {
   const headers = cursor.headers().map(({ key, value }) => {
     return { key: key === delayHeaders.half ? delayHeaders.question : key, value: copyOf(value) }
@@ -155,7 +155,7 @@ function dueMsOf(headers: readonly RecordHeader[], appendedMs: number): number {
   try {
     return dueMs(delayOf(headers), appendedMs)
   } catch {
-    // It was there before the topic had a target, and is delivered as it is.
+    // Invalid headers: the record was written before the topic had a target, and was due at once.
     return appendedMs
   }
 }

@@ -1,6 +1,5 @@
-// Divides what is due among the partitions of the target: with a key where a producer would put it,
-// without one where there is room. Pure. Records for one partition keep the order of their due
-// times.
+// Divides due records among the target's partitions: keyed records as a producer would, others to a
+// partition with room. Pure. Records for one partition keep the order of their due times.
 
 import type { DueRecord } from './hold-index.ts'
 
@@ -11,22 +10,22 @@ export interface PlannedPart {
 
 export interface Room {
   readonly partitionCount: number
-  /** Where all records go, whatever their keys; null: that is open. */
+  /** The partition for all records, whatever their keys; null if any may be used. */
   readonly only: number | null
-  /** Partitions that take nothing at the moment: nothing with a key for them is due. */
+  /** Partitions that cannot take another part now; the due records include none keyed to them. */
   readonly busy: readonly number[]
-  /** Where records without a key go, if it is free; then to the next one. */
+  /** The first partition to try for records without a key; the following ones come next. */
   readonly first: number
-  /** Of the records of one part; a larger record goes alone. */
+  /** Maximum total size of a part's records; a larger record is sent alone. */
   readonly bytesMax: number
-  /** By partition: the most records of its part, if there is a limit. */
+  /** Maximum number of records in a part, for partitions that have such a limit. */
   readonly limits: ReadonlyMap<number, number>
 }
 
 interface Filling {
   readonly offsets: number[]
   bytes: number
-  /** Whatever comes later for this partition must not overtake. */
+  /** Set once a record does not fit, so that later records cannot overtake it. */
   isFull: boolean
 }
 
@@ -53,7 +52,7 @@ export function planParts(due: readonly DueRecord[], room: Room): PlannedPart[] 
   return filled.map(([partition, { offsets }]) => ({ partition, offsets }))
 }
 
-/** All that are free, from the first on. */
+/** The partitions that are not busy, in order from `first` on. */
 function freePartitions({ partitionCount, busy, first }: Room): number[] {
   const taken = new Set(busy)
   const all = Array.from({ length: partitionCount }, (_, index) => (first + index) % partitionCount)

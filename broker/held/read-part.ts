@@ -1,5 +1,5 @@
-// Reads the records of a part from the hold log, and has the index's thread make the batch for the
-// target of them.
+// Reads the records of a part from the hold log, and has the index thread build the target's batch
+// from them.
 
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { SentPart } from './hold-index.ts'
@@ -12,11 +12,11 @@ export interface PartSource {
   /** The partition of the log. */
   readonly index: number
   readonly nowMs: number
-  /** Aborts with the leadership. */
+  /** Aborts when the leadership ends. */
   readonly signal: AbortSignal
 }
 
-/** Of one read of whole batches, and of what is collected for one message to the thread. */
+/** Size of one read of whole batches, and of one message to the thread. */
 const pieceBytes = 256 * 1024
 const concurrentReads = 4
 
@@ -24,7 +24,7 @@ const concurrentReads = 4
 export async function readPart(part: SentPart, source: PartSource): Promise<Buffer | null> {
   const { log, feed, index, nowMs, signal } = source
   const ask: IndexFeed['ask'] = (request) => {
-    // The next leadership of this node may be making the same batch by now, in the same place.
+    // A later leadership on this node may already be building a batch under the same key.
     signal.throwIfAborted()
     return feed.ask(request)
   }

@@ -1,5 +1,5 @@
-// Names and keys of records that wait on their own topic, for who asks what waits: consumers cannot
-// read them there.
+// Reads the names and keys of records that wait in their own topic, for listings of waiting
+// records: consumers cannot read them there.
 
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { batchRecords } from '@samsa/proto/record/records'
@@ -12,7 +12,7 @@ export interface ShownRecord extends ListedRecord {
   readonly key: Buffer | null
 }
 
-/** Each may be in a batch of its own, which is read and unpacked. */
+/** Each record may be in a separate batch, which must be read and decompressed. */
 const shownMax = 100
 
 const nameHeaders: readonly string[] = [delayHeaders.id, delayHeaders.half]

@@ -1,5 +1,5 @@
-// Sends batches to the partitions that records are delivered to, until each has its batch or
-// refuses it for good. Knows nothing of where they are led.
+// Sends batches to target partitions, and retries until each is appended or permanently refused.
+// Does not know which nodes lead the partitions.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../clock.ts'
@@ -8,13 +8,13 @@ import type { AppendedOnce, AppendOnceRequest } from '../partition-io/append-onc
 import type { SendResult } from './deliveries.ts'
 
 export interface TargetsOptions {
-  /** Rejects where the batch is refused, or what became of it is not known. */
+  /** Rejects if the batch is refused or the outcome is unknown. */
   readonly append: (request: AppendOnceRequest) => Promise<AppendedOnce>
   readonly clock: Clock
   readonly timers: Timers
 }
 
-/** The same batch will not be taken later either, unless the topic changes. */
+/** Permanent errors: a retry of the same batch fails, too, unless the topic changes. */
 const refusals: readonly KafkaErrorName[] = [
   'CORRUPT_MESSAGE',
   'INVALID_RECORD',
@@ -24,7 +24,7 @@ const refusals: readonly KafkaErrorName[] = [
   'RECORD_LIST_TOO_LARGE',
   'UNSUPPORTED_COMPRESSION_TYPE',
 ]
-/** A topic that was made a moment ago may not be known everywhere yet. */
+/** Retried for `goneAfterMs`: a new topic may not be known on every node yet. */
 const absences: readonly KafkaErrorName[] = ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID']
 const goneAfterMs = 5_000
 
@@ -52,9 +52,9 @@ export class Targets {
       const answer = await this.#try({ ...request, afterOffset })
       if (typeof answer !== 'string') {
         const { lastOffset, other } = answer
-        // Another batch than the one before: this one, as nobody else writes by this id.
+        // A different last batch can only be this one, because the producer id is not shared.
         if (other === null || lastOffset >= 0) return { lastOffset }
-        // The partition has forgotten its producer, which has been silent for days.
+        // The partition has expired the producer id, after days without a write.
         afterOffset = -1
         continue
       }
@@ -69,7 +69,7 @@ export class Targets {
 
   async #try(request: AppendOnceRequest): Promise<AppendedOnce | KafkaErrorName> {
     try {
-      // A log writes into what it appends, and may still do so when the next attempt begins.
+      // Copied: the log modifies the buffer, and may still do so when the next attempt begins.
       return await this.#options.append({ ...request, records: Buffer.from(request.records) })
     } catch (error) {
       return error instanceof BrokerError ? error.kafkaError : 'UNKNOWN_SERVER_ERROR'
