@@ -1,4 +1,4 @@
-// Keeps the indexes of hold logs in a thread of its own, which runs as long as one of them is open.
+// Keeps the indexes of hold logs in a worker thread, which runs from the first request until close.
 
 import type { Timers } from '../clock.ts'
 import type { IndexAnswer, IndexRequest } from '../held/hold-indexes.ts'
@@ -12,14 +12,14 @@ export class HeldThread {
   readonly #thread: OnDemandThread<IndexRequest, FromHeldThread>
 
   constructor(timers: Timers) {
-    // SQLite's types are not final yet, which Node says once a process.
+    // node:sqlite is experimental, and Node would print a warning about that.
     const execArgv = ['--disable-warning=ExperimentalWarning']
     const idleMsMax = Number.POSITIVE_INFINITY
     const moved = (request: IndexRequest) => movable(bytesOf(request))
     this.#thread = new OnDemandThread({ entry, name: 'held', timers, execArgv, idleMsMax, moved })
   }
 
-  /** Rejects if the index cannot do it, or the thread has ended: open the index again then. */
+  /** Rejects if the request fails or the thread has ended; the index must then be reopened. */
   async ask<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
   ): Promise<IndexAnswer<Type>> {

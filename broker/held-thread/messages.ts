@@ -13,7 +13,7 @@ export function bytesOf(request: IndexRequest): readonly Uint8Array[] {
   return request.type === 'fold' && request.batches !== null ? [request.batches] : []
 }
 
-/** The memory that can be moved to the other thread instead of copied: not that of Node's pool. */
+/** The buffers that can be transferred to the other thread instead of copied: not Node's pool. */
 export function movable(views: readonly Uint8Array[]): ArrayBuffer[] {
   const memory = views.map(({ buffer }) => buffer as ArrayBuffer)
   return memory.filter((buffer) => !isMarkedAsUntransferable(buffer))

@@ -1,4 +1,4 @@
-// The entry of the thread that keeps the indexes of hold logs, one request after the other.
+// Entry point of the thread that keeps the indexes of hold logs. Handles one request at a time.
 
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -6,7 +6,7 @@ import { parentPort } from 'node:worker_threads'
 import { HoldIndexes, type IndexRequest } from '../held/hold-indexes.ts'
 import { type FromHeldThread, movable } from './messages.ts'
 
-/** Elsewhere than on Linux no index outlives a process that was killed. */
+/** Outside Linux the id is random, so an index is rebuilt after its process was killed. */
 function bootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
