@@ -1,5 +1,5 @@
-// Everything that can happen to the core of a partition of `__share_group_state`, and what it
-// answers. Questions are what the Persister asks; they carry the token that their answer goes to.
+// The events and responses of the core for a partition of `__share_group_state`. A StateQuestion is
+// a request of the Persister; a StateRequest adds the token that identifies its response.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { CommonEvent } from '../led-shard.ts'
@@ -26,7 +26,7 @@ export type StateQuestion = { readonly key: SharePartitionKey } & (
 
 export interface StateAnswer {
   readonly error: KafkaErrorName | null
-  /** Of questions that read. */
+  /** Null after an error or a delete. */
   readonly state: StoredState | null
 }
 
@@ -36,8 +36,8 @@ export type StateEvent =
   | CommonEvent
   | StateRequest
   /**
-   * States of deleted topics go, and what has not changed for long is written again where it keeps
-   * old records from being deleted.
+   * Deletes the state of deleted topics, and writes new snapshots of idle share partitions whose
+   * old records prevent pruning.
    */
   | { readonly type: 'tidy' }
 
@@ -45,7 +45,7 @@ export function refusedState(error: KafkaErrorName): StateAnswer {
   return { error, state: null }
 }
 
-/** What the state's partition follows from, and how Kafka names it. */
+/** Kafka's text form of the key; its hash selects the partition of `__share_group_state`. */
 export function textOfKey({ groupId, topicId, partition }: SharePartitionKey): string {
   return `${groupId}:${topicId}:${partition}`
 }

@@ -11,9 +11,9 @@ import {
   type Surroundings,
 } from './share-state-shard.ts'
 
-/** A partition of the log whose beginning can be deleted. */
+/** A writer that can also delete the beginning of a partition's log. */
 export interface PrunableWriter extends PartitionWriter {
-  /** What lies before the offset goes. Rejects with a BrokerError where that cannot be done. */
+  /** Deletes the records before the offset. Rejects with a BrokerError if that fails. */
   deleteBefore(partition: number, offset: number): Promise<void>
 }
 
@@ -65,7 +65,7 @@ export class LedShareState extends LedShard<
     return textOfKey(key)
   }
 
-  /** What was asked for is done all the same. */
+  /** An abandoned request is still carried out. */
   protected override abandoned(): null {
     return null
   }
@@ -76,6 +76,6 @@ export class LedShareState extends LedShard<
   }
 
   protected override onDropped(): void {
-    // Nothing but the core follows from its effects.
+    // There is no state outside the core to clean up.
   }
 }

@@ -1,10 +1,10 @@
-// Bounds on what the share coordinator does and is asked at one time.
+// Limits on the share coordinator's work and on the requests to it.
 
-/** Share partitions of one partition of `__share_group_state` that are written again in one go. */
+/** Snapshots of idle share partitions in one `tidy`, per partition of `__share_group_state`. */
 export const coldSnapshotsMax = 1_000
 
-/** Questions in one call to another node. */
+/** Requests in one call to another node. */
 export const questionsPerCallMax = 1_000
 
-/** Of a partition of `__share_group_state`, at one node: far more than share partitions have. */
+/** Requests that a node queues per partition of `__share_group_state`; far above normal load. */
 export const waitingQuestionsMax = 100_000

@@ -1,6 +1,6 @@
-// The batches of a share partition's state with changes on top. Where two are about the same
-// offsets, the one with more deliveries holds, and with as many the one that is further on: a write
-// that is late or comes twice takes nothing back. Pure.
+// Merges changes into the state batches of a share partition. Where two batches overlap, the higher
+// delivery count wins, then the higher state code, so a late or repeated write undoes nothing.
+// Pure.
 
 import type { StateBatch } from './persister.ts'
 
@@ -15,7 +15,7 @@ export function mergeBatches(stored: Batches, changed: Batches, startOffset: num
   return result.batches
 }
 
-/** Usually one: whoever writes them has them in order. */
+/** Splits the batches into ascending runs; usually one, because leaders write them in order. */
 function ascendingRuns(batches: Batches): StateBatch[][] {
   const runs: StateBatch[][] = []
   let lastOffset = Number.POSITIVE_INFINITY
@@ -29,11 +29,11 @@ function ascendingRuns(batches: Batches): StateBatch[][] {
   return runs
 }
 
-/** Both ascend without overlap, and so does what comes of them. */
+/** Both inputs ascend without overlap, and so does the result. */
 function overlay(left: Batches, right: Batches): Batches {
   const result = new Result(-1)
   let [a, b] = [0, 0]
-  /** Offsets before it are done. */
+  /** Offsets before this one are merged. */
   let from = 0
   for (;;) {
     const [x, y] = [left[a], right[b]]
@@ -60,7 +60,7 @@ function outranks(batch: StateBatch, other: StateBatch): boolean {
     : batch.deliveryCount > other.deliveryCount
 }
 
-/** Joins neighbours that say the same. */
+/** Collects batches, and joins adjacent ones with the same state. */
 class Result {
   readonly batches: StateBatch[] = []
   readonly #startOffset: number

@@ -1,6 +1,5 @@
-// A Persister that begins and deletes the state of a share partition in the order in which that is
-// asked for. One of these that is late, as it has to be tried again, would otherwise meet the state
-// of a group that was made anew with the same name.
+// A Persister that initializes and deletes the state of a share partition in call order. Otherwise
+// a call that is delayed by retries could change the state of a new group with the same name.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { textOfKey } from './events.ts'
@@ -10,7 +9,7 @@ type Outcome = Promise<KafkaErrorName | null>
 
 export class OrderedPersister implements Persister {
   readonly #store: Persister
-  /** What was asked for last of each share partition, until it ends. */
+  /** The last unfinished initialize or delete of each share partition. */
   readonly #last = new Map<string, Outcome>()
 
   constructor(store: Persister) {

@@ -1,5 +1,5 @@
-// Where the state of share partitions is kept (Kafka's Persister): what their leaders and the group
-// coordinator ask of the share coordinator, on whatever node it is. Types alone.
+// The interface of the state store of share partitions (Kafka's Persister): the requests of their
+// leaders and of the group coordinator to the share coordinator, on any node. Types only.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 
@@ -10,7 +10,7 @@ export interface SharePartitionKey {
   readonly partition: number
 }
 
-/** As stored: 0 available, 2 acknowledged, 3 archiving, 4 archived. Acquired (1) never is. */
+/** 0 available, 2 acknowledged, 3 archiving, 4 archived. Acquired (1) is never stored. */
 export type StoredDeliveryState = 0 | 2 | 3 | 4
 
 export interface StateBatch {
@@ -18,7 +18,7 @@ export interface StateBatch {
   readonly lastOffset: number
   readonly deliveryState: StoredDeliveryState
   readonly deliveryCount: number
-  /** Of archiving records: why they get a dead letter, as a number from 1; absent: not known. */
+  /** Why archiving records get a dead letter, as a number from 1; absent if unknown. */
   readonly reason?: number
 }
 
@@ -26,7 +26,7 @@ export interface SharePartitionState {
   readonly stateEpoch: number
   /** -1: none yet; share.auto.offset.reset decides. */
   readonly startOffset: number
-  /** Finished offsets at or above the start offset; -1 where that is not known. */
+  /** Number of finished offsets at or above the start offset; -1 if unknown. */
   readonly deliveryCompleteCount: number
   /** Ascending, without overlap. */
   readonly batches: readonly StateBatch[]
@@ -41,23 +41,23 @@ export interface StateSummary {
 
 export interface StateWrite {
   readonly stateEpoch: number
-  /** Of the partition whose records are shared, not of the state's topic. */
+  /** Leader epoch of the data partition, not of `__share_group_state`. */
   readonly leaderEpoch: number
   /** -1: unchanged. */
   readonly startOffset: number
   readonly deliveryCompleteCount: number
-  /** What has changed. */
+  /** The changed batches. */
   readonly batches: readonly StateBatch[]
 }
 
-/** Retries while the coordinator cannot be reached, within bounds; an error ends the request. */
+/** Retries for a limited time while the coordinator is unreachable; a returned error is final. */
 export interface Persister {
-  /** A start offset of -1 leaves it to the first leader. */
+  /** With a start offset of -1, the first leader chooses it. */
   initialize(
     key: SharePartitionKey,
     state: { readonly stateEpoch: number; readonly startOffset: number },
   ): Promise<KafkaErrorName | null>
-  /** A new leader epoch fences the leader before. */
+  /** A new leader epoch fences the previous leader. */
   read(key: SharePartitionKey, leaderEpoch: number): Promise<SharePartitionState | KafkaErrorName>
   /** Resolves once the state is committed. */
   write(key: SharePartitionKey, write: StateWrite): Promise<KafkaErrorName | null>

@@ -1,5 +1,5 @@
 // The share coordinator (KIP-932): one LedShareState for each partition of `__share_group_state`
-// that this node leads, and the way of each question to the one that keeps its share partition.
+// that this node leads. Routes each request to the one that stores its share partition.
 
 import type { Clock, Timers } from '../../clock.ts'
 import { javaHash } from '../key-partition.ts'
@@ -17,22 +17,22 @@ import type { ShareStateConfig, Surroundings } from './share-state-shard.ts'
 export interface ShareCoordinatorOptions {
   readonly config: () => ShareStateConfig
   readonly pruneIntervalMs: () => number
-  /** Of `__share_group_state`: as the topic is, or as it is going to be made. */
+  /** Partitions of `__share_group_state`; the configured number until the topic exists. */
   readonly partitionCount: () => number
   readonly hasPartition: Surroundings['hasPartition']
   readonly writer: PrunableWriter
   readonly clock: Clock
   readonly timers: Timers
-  /** A partition that could not be read, or broke a rule. It is read again by itself. */
+  /** Reports an error of a partition. One that failed to load or broke an invariant is reloaded. */
   readonly onFault: (partition: number, error: unknown) => void
 }
 
-/** Nobody takes back a question by closing the connection. */
+/** Never aborts: closing a connection does not cancel a request. */
 const forGood = new AbortController().signal
 
 const smallestHash = -(2 ** 31)
 
-/** Kafka's own, unlike keyPartition, so that its tools look where the state is. */
+/** Kafka's formula, unlike keyPartition, so that Kafka's tools find the state. */
 export function statePartition(key: string, partitionCount: number): number {
   const hash = javaHash(key)
   return hash === smallestHash ? 0 : Math.abs(hash) % partitionCount
@@ -64,7 +64,7 @@ export class ShareCoordinator {
     })
   }
 
-  /** Their states go with them. */
+  /** Deletes the state of share partitions whose topics were deleted. */
   onTopicsDeleted(): void {
     for (const states of this.led.all()) states.feed({ type: 'tidy' })
   }

@@ -1,8 +1,7 @@
-// The share coordinator's core for one partition of `__share_group_state` (KIP-932): what is known
-// of each share partition, held to what its records say. Takes events and says what is to be done.
-// No clock, I/O, timers or randomness inside: the same events give the same effects. The state of a
-// share partition changes when its record is durable, and one write of it is under way at a time;
-// what is asked meanwhile waits.
+// The share coordinator's core for one partition of `__share_group_state` (KIP-932): the state of
+// each share partition, as its records define it. Events in, effects out. No clock, I/O, timers or
+// randomness inside: the same events give the same effects. A share partition's state changes when
+// its record is durable. It has one write in progress at a time; requests meanwhile are queued.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { DecodeError } from '@samsa/proto/wire/errors'
@@ -47,23 +46,23 @@ export interface Surroundings {
 export type StateEffect =
   | RespondEffect
   | WriteEffect
-  /** Something is wrong with the records that were read. */
+  /** Reports a problem with the loaded records. */
   | { readonly type: 'report'; readonly problem: string }
 
-/** A snapshot and the updates since, in one. */
+/** A snapshot merged with the updates that followed it. */
 interface Known extends Snapshot {
   readonly updates: number
-  /** Its last snapshot lies behind this offset of the log, or at it. */
+  /** A lower bound of the log offset of the last snapshot. */
   readonly snapshotFrom: number
 }
 
 interface Entry {
   readonly key: SharePartitionKey
-  /** Null: nothing is stored, or a removal is. */
+  /** Null if nothing is stored, or the last record is a tombstone. */
   known: Known | null
-  /** Of its last snapshot, or of an update since, not all could be read. */
+  /** The last snapshot, or a later update, could not be decoded. */
   isUnreadable: boolean
-  /** The write under way. */
+  /** The write in progress. */
   write: PendingWrite | null
 }
 
@@ -76,7 +75,7 @@ interface PendingWrite {
 export class ShareStateShard implements Core {
   readonly #entries = new Map<string, Entry>()
   readonly #writes = new Map<number, Entry>()
-  /** Of the last record that is known to be in the log. */
+  /** Offset of the last record that is known to be in the log. */
   #lastOffset = -1
   #nextWriteId = 1
 
@@ -99,7 +98,7 @@ export class ShareStateShard implements Core {
     return null
   }
 
-  /** What cannot be read is known by its entry: a later snapshot mends it. */
+  /** Does nothing: the entry marks unreadable state, and a later snapshot repairs it. */
   forget(): void {}
 
   step(event: StateEvent, surroundings: Surroundings): StateEffect[] {
@@ -108,12 +107,12 @@ export class ShareStateShard implements Core {
     return effects
   }
 
-  /** No record before it is needed; null where nothing is known of the log. */
+  /** The first offset that the log must keep; null if that is unknown. */
   neededFrom(): number | null {
     if (this.#lastOffset < 0) return null
     let from = this.#lastOffset + 1
     for (const { known, isUnreadable } of this.#entries.values()) {
-      // Nobody knows what it needs.
+      // It is unknown which records an unreadable entry needs.
       if (isUnreadable) return null
       if (known !== null) from = Math.min(from, known.snapshotFrom)
     }
@@ -167,7 +166,7 @@ export class ShareStateShard implements Core {
         if (leaderEpoch === -1 || leaderEpoch === known.leaderEpoch) {
           return respond(turn, token, { error: null, state: stateOf(known) })
         }
-        // The leader before is fenced once this one is known by the records.
+        // The previous leader is fenced once the new epoch is stored.
         const change = {
           leaderEpoch,
           startOffset: -1,
@@ -192,7 +191,7 @@ export class ShareStateShard implements Core {
     }
   }
 
-  /** As an update, or as a snapshot where there have been enough of those. */
+  /** Writes an update, or a snapshot after `updatesPerSnapshot` updates. */
   #update(
     turn: Turn,
     entry: Entry,
@@ -216,7 +215,7 @@ export class ShareStateShard implements Core {
     })
   }
 
-  /** The whole state. */
+  /** Writes a snapshot. */
   #write(turn: Turn, entry: Entry, known: Known, token: number | null): void {
     const answer = { error: null, state: stateOf(known) }
     this.#push(turn, entry, {
@@ -280,7 +279,7 @@ export class ShareStateShard implements Core {
         continue
       }
       if (known === null || entry.isUnreadable || snapshots === coldSnapshotsMax) continue
-      // After a round of these each lies among the last records, one for each share partition.
+      // After a round of snapshots all are among the last `size` records, so none triggers again.
       const holdsUp = this.#lastOffset - known.snapshotFrom > 2 * this.#entries.size
       const ageMs = now.wallMs - known.writtenMs
       if (!holdsUp || ageMs < config.coldPartitionSnapshotIntervalMs) continue
@@ -309,12 +308,12 @@ export class ShareStateShard implements Core {
     return entry
   }
 
-  /** Questions about what is not there leave nothing behind. */
+  /** Removes an entry without state, so that requests for unknown keys use no memory. */
   #dropEmpty(entry: Entry): void {
     const { key, known, isUnreadable, write } = entry
     if (known !== null || isUnreadable || write !== null) return
     const text = textOfKey(key)
-    // Another may have taken its place: of a share partition that was begun anew meanwhile.
+    // The entry may have been replaced, if the share partition was initialized again meanwhile.
     if (this.#entries.get(text) === entry) this.#entries.delete(text)
   }
 }
@@ -323,7 +322,7 @@ interface Turn extends Surroundings {
   readonly effects: StateEffect[]
 }
 
-/** -1 stands for what does not change. */
+/** -1 means unchanged. */
 type Change = Omit<Update, 'snapshotEpoch'>
 
 const none: StoredState = {
@@ -343,7 +342,7 @@ function stateOf(known: StoredState): StoredState {
   return { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches }
 }
 
-/** Begins anew, whatever was there; the leader before stays fenced. */
+/** Replaces any earlier state, but keeps the leader epoch, so that old leaders stay fenced. */
 function initialState(
   known: Known | null,
   { stateEpoch, startOffset }: StateRequest & { type: 'initialize' },
@@ -354,7 +353,7 @@ function initialState(
 }
 
 function changed(known: StoredState, change: Change): StoredState {
-  // It only goes on: one before it is of a write that comes late.
+  // The start offset never decreases: a lower one comes from a late write.
   const startOffset = Math.max(known.startOffset, change.startOffset)
   return {
     stateEpoch: known.stateEpoch,
@@ -365,7 +364,7 @@ function changed(known: StoredState, change: Change): StoredState {
   }
 }
 
-/** Why a request is refused by what is known; null where it is not. An epoch of -1 is no matter. */
+/** Returns the error that refuses the request, or null. An epoch of -1 is not checked. */
 function refusalOf(turn: Turn, entry: Entry, request: StateRequest): KafkaErrorName | null {
   const { key, known, isUnreadable } = entry
   if (request.type === 'delete') return null
@@ -388,9 +387,9 @@ function refusalOf(turn: Turn, entry: Entry, request: StateRequest): KafkaErrorN
   return turn.hasPartition(key.topicId, key.partition) ? null : 'UNKNOWN_TOPIC_OR_PARTITION'
 }
 
-/** Throws DecodeError for what cannot be read. */
+/** Throws DecodeError if the value cannot be decoded. */
 function replaySnapshot(entry: Entry, value: Buffer | null, offset: number): void {
-  // It is about all of the share partition: what was before does not matter any more.
+  // A snapshot or tombstone replaces all earlier state of the share partition.
   entry.known = null
   entry.isUnreadable = false
   if (value === null) return
@@ -399,10 +398,10 @@ function replaySnapshot(entry: Entry, value: Buffer | null, offset: number): voi
   entry.known = { ...snapshot, batches, updates: 0, snapshotFrom: offset }
 }
 
-/** Throws DecodeError for what cannot be read. */
+/** Throws DecodeError if the value cannot be decoded. */
 function replayUpdate(entry: Entry, value: Buffer | null): void {
   const { known } = entry
-  // What it changes has been deleted; or cannot be read, as it then is itself.
+  // The snapshot that it updates was deleted, or is unreadable and the entry is already marked.
   if (known === null || value === null) return
   const update = decodeUpdate(value)
   entry.known = { ...known, ...changed(known, update), updates: known.updates + 1 }

@@ -1,7 +1,7 @@
-// The Persister of a node: brings each question to the share coordinator that keeps its share
-// partition, on this node or another, and tries again while none can be reached. Questions to
-// another node about the same partition of `__share_group_state` gather while a call is under way.
-// Decides nothing about states.
+// The Persister of a node: sends each request to the share coordinator of its share partition, on
+// this node or another, and retries while that is unreachable. Requests to another node for the
+// same partition of `__share_group_state` are batched while a call is in progress. Makes no
+// decisions about the state.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../../clock.ts'
@@ -19,13 +19,13 @@ export interface StatePersisterOptions {
   readonly nodeId: number
   /** The partition of `__share_group_state` that keeps a share partition. */
   readonly partitionFor: (key: string) => number
-  /** The broker that leads it; null while there is none, undefined where there is no such topic. */
+  /** The partition's leader; null while it has none, undefined if the topic does not exist. */
   readonly leaderOf: (partition: number) => number | null | undefined
-  /** Resolves once the topic is there, or could not be made. */
+  /** Resolves once the topic exists or its creation has failed. */
   readonly makeTopic: () => Promise<void>
   readonly hasPartition: (topicId: string, partition: number) => boolean
   readonly askHere: (question: StateQuestion) => Promise<StateAnswer>
-  /** In the order of the questions. Rejects where the answer is not known. */
+  /** Resolves with the answers in request order. Rejects if the outcome is unknown. */
   readonly askBroker: (
     brokerId: number,
     questions: readonly StateQuestion[],
@@ -36,10 +36,10 @@ export interface StatePersisterOptions {
 
 const retryMsMin = 20
 const retryMsMax = 1_000
-/** As long as a record stays locked by default: whoever waits has given up by then. */
+/** The default record lock duration: a waiting client has given up by then. */
 const givenUpAfterMs = 30_000
 
-/** Another try may be answered otherwise. */
+/** Errors that are retried. */
 const retried: ReadonlySet<KafkaErrorName | null> = new Set<KafkaErrorName>([
   'COORDINATOR_LOAD_IN_PROGRESS',
   'COORDINATOR_NOT_AVAILABLE',
@@ -107,7 +107,7 @@ export class StatePersister implements Persister {
     for (let retryMs = retryMsMin; ; retryMs = Math.min(retryMs * 2, retryMsMax)) {
       const answer = await this.#askOnce(question)
       const { error } = answer
-      // The coordinator's node may be behind in the metadata.
+      // The coordinator's node may have older metadata.
       const isBehind = error === 'UNKNOWN_TOPIC_OR_PARTITION' && hasPartition(topicId, partition)
       if (!retried.has(error) && !isBehind) return answer
       if (this.#isClosed || clock.monotonicMs() + retryMs > endMs) return answer
@@ -119,7 +119,7 @@ export class StatePersister implements Persister {
     if (this.#isClosed) return refusedState('COORDINATOR_NOT_AVAILABLE')
     const { nodeId, partitionFor, leaderOf, makeTopic, askHere } = this.#options
     if (leaderOf(0) === undefined) await makeTopic()
-    // How many partitions there are is known once the topic is.
+    // The partition count is only certain once the topic exists.
     const partition = partitionFor(textOfKey(question.key))
     const leader = leaderOf(partition) ?? null
     if (leader === null) return refusedState('COORDINATOR_NOT_AVAILABLE')
@@ -136,7 +136,7 @@ export class StatePersister implements Persister {
     lane.waiting.push({ question, resolve })
     if (!lane.isBusy) {
       lane.isBusy = true
-      // With what else comes in this turn.
+      // Deferred, to batch the requests of this event loop iteration.
       setImmediate(() => void this.#drain(partition, lane))
     }
     return promise
@@ -155,7 +155,7 @@ export class StatePersister implements Persister {
 
   async #call(partition: number, batch: readonly Waiting[]): Promise<readonly StateAnswer[]> {
     const { nodeId, leaderOf, askBroker } = this.#options
-    // It may be another one since they were asked; this node asks itself in another way.
+    // The leader may have changed meanwhile. If it is this node, the retry uses `askHere`.
     const leader = leaderOf(partition) ?? null
     if (leader === null || leader === nodeId) return []
     try {

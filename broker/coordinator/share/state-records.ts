@@ -69,7 +69,7 @@ export interface DecodedKey {
   readonly key: SharePartitionKey
 }
 
-/** Undefined for a kind of record that is not known. Throws DecodeError for a damaged one. */
+/** Returns undefined for an unknown record type. Throws DecodeError for a damaged key. */
 export function decodeStateKey(bytes: Buffer): DecodedKey | undefined {
   const reader = new Reader(bytes)
   const recordType = reader.int16()
@@ -82,7 +82,7 @@ export function decodeStateKey(bytes: Buffer): DecodedKey | undefined {
   return undefined
 }
 
-/** Throws DecodeError for what cannot be read. */
+/** Throws DecodeError if the value cannot be decoded. */
 export function decodeSnapshot(bytes: Buffer): Snapshot {
   const value = decodeVersioned(shareSnapshotValue, bytes)
   const { stateBatches, createTimestamp, writeTimestamp, ...rest } = value
@@ -94,7 +94,7 @@ export function decodeSnapshot(bytes: Buffer): Snapshot {
   }
 }
 
-/** Throws DecodeError for what cannot be read. */
+/** Throws DecodeError if the value cannot be decoded. */
 export function decodeUpdate(bytes: Buffer): Update {
   const { stateBatches, ...rest } = decodeVersioned(shareUpdateValue, bytes)
   return { ...rest, batches: batchesOf(stateBatches) }
