@@ -26,7 +26,7 @@ interface Seat {
   readonly slots: Set<Slot>
 }
 
-/** `partitions`: the available ones by topic id. */
+/** `partitions`: the assignable partitions by topic id. */
 export function assignSimply(
   members: readonly SharingMember[],
   partitions: Partitions,

@@ -102,8 +102,9 @@ function initialized(
   const made = split(asked, (topicId, index) => failures.get(topicId)?.has(index) !== true)
   const value = endInitializing(endInitializing(group.statePartitions, failed, false), made, true)
   changeShare(changes, { type: 'statePartitions', groupId, value })
-  // Left by a group of the same name. Deleted only by who can still write the group's records: a
-  // coordinator that has a successor would delete what that one began.
+  // A fenced state was left by an earlier group of the same name. Delete it only after this write
+  // succeeds: a coordinator that has been replaced would delete the state that its successor
+  // created.
   const foreign = split(failed, (topicId, index) => {
     return failures.get(topicId)?.get(index) === 'FENCED_STATE_EPOCH'
   })

@@ -74,7 +74,7 @@ export function beginInitializing(state: StatePartitions, topics: StateTopics): 
   return { ...state, initializing: union(state.initializing, topics), deleting }
 }
 
-/** The states were created or, with `isThere` false, could not be. */
+/** Call when the states were created or, with `isThere` false, their creation failed. */
 export function endInitializing(
   state: StatePartitions,
   topics: StateTopics,

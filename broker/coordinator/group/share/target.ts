@@ -39,9 +39,7 @@ function assignable(turn: Turn, group: ShareGroup): Partitions {
   return partitions
 }
 
-/**
- * Whether a share partition has got its state since the last assignment, so that no member has it.
- */
+/** Whether a share partition was initialized after the last assignment, and so has no member. */
 export function hasUnassigned(turn: Turn, group: ShareGroup): boolean {
   if (group.members.size === 0 || group.assignmentEpoch < group.groupEpoch) return false
   const left = new Map<string, Set<number>>()
