@@ -7,7 +7,7 @@ import type { Chunk } from './chunk.ts'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { throwIfError } from './errors.ts'
-import { type IsolationLevel, isolationCode } from './offsets.ts'
+import { earliestTimestamp, type IsolationLevel, isolationCode, listOffsets } from './offsets.ts'
 import { endOfBatches, readRecords } from './read-records.ts'
 import type { ReadRecord } from './records.ts'
 
@@ -243,7 +243,10 @@ interface Place {
   readonly spent: Spent
 }
 
-/** Undefined at the end of the partition. */
+/**
+ * Undefined at the end of the partition. If the offset was deleted meanwhile, the chunk is empty
+ * and leads to the first record that is left.
+ */
 async function fetchAt(
   cluster: Cluster,
   { topic, isolation }: { readonly topic: string; readonly isolation: IsolationLevel },
@@ -268,13 +271,18 @@ async function fetchAt(
       })
       throwIfError(response.errorCode, `fetch from broker ${leader}`)
       const answered = response.responses[0]?.partitions[0]
-      // Deleted by retention meanwhile: treated like the end of the partition.
-      if (answered?.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) return undefined
+      if (answered?.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) return 'out of range'
       throwIfError(answered?.errorCode ?? 0, `partition ${topic}-${partition}`)
       return answered
     },
     { topics: [topic] },
   )
+  if (fetched === 'out of range') {
+    const [start] = await listOffsets(cluster, [{ topic, partition, timestamp: earliestTimestamp }])
+    if (start === undefined || start.offset <= offset) return undefined
+    const records = Buffer.alloc(0)
+    return { topic, partition, offset, records, nextOffset: start.offset, abortedTransactions: [] }
+  }
   const records = fetched?.records ?? null
   const nextOffset = records === null ? undefined : endOfBatches(records)
   if (fetched === undefined || records === null || nextOffset === undefined) return undefined

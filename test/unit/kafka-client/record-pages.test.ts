@@ -1,6 +1,7 @@
 // Pages of records from several partitions: in the order of time, none twice and none left out.
 
-import { type Kept, merged, readPage } from '@samsa/kafka-client/record-pages'
+import { type Kept, merged, readPage, readRecord } from '@samsa/kafka-client/record-pages'
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import { setBaseOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import * as fc from 'fast-check'
@@ -137,6 +138,53 @@ describe('a page back in time', () => {
       isDone = page.isDone
     }
     expect(found).toEqual([end - 1, 1_999, 1_499, 999, 499])
+  })
+})
+
+describe('a log that has become shorter since its range was read', () => {
+  const [start, end] = [4, 7]
+  const cluster = fakeCluster({
+    topics: [fakeTopic('short')],
+    answers: {
+      listOffsets: () => ({
+        topics: [
+          { name: 'short', partitions: [{ partitionIndex: 0, errorCode: 0, offset: start }] },
+        ],
+      }),
+      fetch: ({ topics: [topic] }: Fetch) => {
+        const { partition, fetchOffset } = topic.partitions[0]
+        const records = encodeBatch([{ key: null, value: null, headers: [], timestampMs: 0 }])
+        setBaseOffset(records, 0, fetchOffset)
+        const answered =
+          fetchOffset < start || fetchOffset >= end
+            ? { partition, errorCode: errorCodes.OFFSET_OUT_OF_RANGE, records: null }
+            : { partition, errorCode: 0, records }
+        return { errorCode: 0, responses: [{ topic: 'short', partitions: [answered] }] }
+      },
+    },
+  })
+
+  it.each([
+    { isBack: false, at: 1, offsets: [4, 5, 6] },
+    { isBack: true, at: 9, offsets: [6, 5, 4] },
+  ])('still gives the records that are left: $offsets', async ({ isBack, at, offsets }) => {
+    const page = await readPage(cluster, {
+      topic: 'short',
+      partitions: [{ partition: 0, start: 0, end: 9, at }],
+      isBack,
+      limit: 50,
+      isolation: 'read_uncommitted',
+      keep: ({ offset }) => offset,
+      bytesMax: 1_000_000,
+      timeMs: 60_000,
+      inTurn: async (read) => await read(),
+    })
+    expect(page.records.map(({ record }) => record)).toEqual(offsets)
+    expect(page.isDone).toBe(true)
+  })
+
+  it('has no record at a deleted offset', async () => {
+    expect(await readRecord(cluster, 'short', { partition: 0, offset: 1 })).toBeUndefined()
   })
 })
 
