@@ -34,7 +34,10 @@ class Decoder {
       throw new SchemaError('it has far more values than bytes: another schema has written it')
     }
     const { type, logical } = plainOf(given)
-    if (logical !== undefined) return JSON.stringify(logical.show(this.#plain(type)))
+    if (logical !== undefined) {
+      const plain = this.#plain(type)
+      return jsonOf(logical.show(plain) ?? plain)
+    }
     switch (type.typeName) {
       case 'null':
         return 'null'

@@ -1,15 +1,14 @@
 // Converts Avro's logical types to readable text and back: 12.50 for the bytes of a decimal, a date
 // for a number of days. Pure.
 
-import { SchemaError } from '../schema-error.ts'
-
 /** A value of a logical type's underlying type. */
 export type Plain = number | bigint | string | Buffer
 
 export interface Logical {
   /** Describes the expected text, for error messages. */
   readonly form: string
-  readonly show: (value: Plain) => string
+  /** Undefined for a value that has no such text, such as a time after the year 9999. */
+  readonly show: (value: Plain) => string | undefined
   /** Undefined for text of another form. */
   readonly read: (text: string) => Plain | undefined
 }
@@ -33,11 +32,12 @@ export const logicalNames = [
 ] as const
 
 const daySeconds = 86_400
+const firstDay = '1970-01-01T'
 
 const logicals: Readonly<Record<string, Logical>> = {
   date: {
     form: 'a date, as 2026-01-31',
-    show: (days) => dateTime(BigInt(days as number) * BigInt(daySeconds), 0n, 0).slice(0, 10),
+    show: (days) => dateTime(BigInt(days as number) * BigInt(daySeconds), 0n, 0)?.slice(0, 10),
     read: (text) => {
       const ms = /^\d{4}-\d\d-\d\d$/.test(text) ? Date.parse(text) : Number.NaN
       return Number.isNaN(ms) ? undefined : ms / 1000 / daySeconds
@@ -60,7 +60,7 @@ function timestamp(digits: number, zone: 'Z' | ''): Logical {
     form: `a time, as 2026-01-31T14:05:09.123${zone}`,
     show: (value) => {
       const [seconds, part] = divided(BigInt(value as number | bigint), unit)
-      return `${dateTime(seconds, part, digits)}${zone}`
+      return dateTime(seconds, part, digits)?.concat(zone)
     },
     read: (text) => {
       const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)?$/.exec(text)
@@ -76,18 +76,22 @@ function timeOfDay(digits: number): Logical {
   const { show, read } = timestamp(digits, '')
   return {
     form: 'a time of day, as 14:05:09.123',
-    show: (value) => show(value).slice('1970-01-01T'.length),
+    show: (value) => {
+      const text = show(value)
+      return text?.startsWith(firstDay) === true ? text.slice(firstDay.length) : undefined
+    },
     read: (text) => {
-      const value = read(`1970-01-01T${text}`)
+      const value = read(firstDay + text)
       return digits === 3 && value !== undefined ? Number(value) : value
     },
   }
 }
 
-/** Throws a SchemaError for times outside the range of Date. */
-function dateTime(seconds: bigint, part: bigint, digits: number): string {
+/** Undefined outside the years 0 to 9999, as `read` takes no others. */
+function dateTime(seconds: bigint, part: bigint, digits: number): string | undefined {
   const date = new Date(Number(seconds) * 1000)
-  if (Number.isNaN(date.getTime())) throw new SchemaError(`${seconds} s are no date`)
+  const year = date.getUTCFullYear()
+  if (Number.isNaN(year) || year < 0 || year > 9999) return undefined
   const clock = date.toISOString().replace(/\.\d+Z$/, '')
   return digits === 0 ? clock : `${clock}.${String(part).padStart(digits, '0')}`
 }

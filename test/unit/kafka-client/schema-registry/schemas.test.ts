@@ -65,6 +65,20 @@ it('writes what it reads, by the newest schema of a subject', async () => {
   expect(fails('id=1')).toThrow('it is no JSON')
 })
 
+it.each([
+  ['long', 'timestamp-millis', '9223372036854775807'],
+  ['long', 'timestamp-micros', '-9223372036854775808'],
+  ['long', 'local-timestamp-millis', '253402300800000'],
+  ['int', 'date', '2147483647'],
+  ['int', 'date', '2932897'],
+  ['int', 'time-millis', '86400000'],
+  ['long', 'time-micros', '-1'],
+])('shows the %s of a %s that no calendar or clock has: %s', async (type, logicalType, json) => {
+  registry.schemas.push({ ...registered, schema: JSON.stringify({ type, logicalType }) })
+  const write = await schemas.writer('orders-value')
+  expect(await read(write(Buffer.from(json)))).toMatchObject({ kind: 'record', json })
+})
+
 it('reads schemas that refer to others', async () => {
   const address = { type: 'record', name: 'Address', fields: [{ name: 'city', type: 'City' }] }
   registry.schemas.push(
