@@ -3,6 +3,7 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks'
 import type { RecordPage, RecordRow } from '../../model.ts'
 import { read } from '../server.ts'
+import { follow, type Tail } from './live.ts'
 
 export interface Pages {
   readonly rows: readonly RecordRow[]
@@ -21,6 +22,7 @@ const liveMs = 1_000
 export function usePages(path: string, isBack: boolean, isLive: boolean): Pages {
   const [rows, setRows] = useState<readonly RecordRow[]>([])
   const [last, setLast] = useState<RecordPage>()
+  const [tail, setTail] = useState<Tail>()
   const [scanned, setScanned] = useState(0)
   const [isLoading, setLoading] = useState(true)
   const [error, setError] = useState<Error>()
@@ -39,9 +41,8 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
           (cursor === undefined ? page.records : [...old, ...page.records]).slice(0, rowsMax),
         )
         setScanned((old) => (cursor === undefined ? 0 : old) + page.scanned)
-        setLast((old) =>
-          cursor === undefined || old === undefined ? page : { ...page, newest: old.newest },
-        )
+        setLast(page)
+        if (cursor === undefined) setTail({ cursor: page.newest })
       } catch (caught) {
         if (signal.aborted) return
         setError(caught as Error)
@@ -55,33 +56,28 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
     stop.current = new AbortController()
     setRows([])
     setLast(undefined)
+    setTail(undefined)
     void load(undefined)
     return () => stop.current.abort()
   }, [load])
 
-  const newest = last?.newest
   useEffect(() => {
-    if (!isLive || newest === undefined) return undefined
-    let [cursor, timer] = [newest, 0]
-    const { signal } = stop.current
-    const look = async () => {
-      try {
-        const page = document.hidden
+    if (!isLive || tail === undefined) return undefined
+    const off = new AbortController()
+    const { signal } = off
+    // Ends by the signal, and reports its errors itself.
+    void follow(tail, {
+      read: async (cursor) =>
+        document.hidden
           ? undefined
-          : await read<RecordPage>(`${path}&cursor=${cursor}&back=0`, signal)
-        if (signal.aborted) return
-        if (page !== undefined) cursor = page.cursor
-        const added = page?.records.toReversed() ?? []
-        if (added.length > 0) setRows((old) => [...added, ...old].slice(0, rowsMax))
-      } catch (caught) {
-        if (signal.aborted) return
-        setError(caught as Error)
-      }
-      timer = window.setTimeout(() => void look(), liveMs)
-    }
-    void look()
-    return () => clearTimeout(timer)
-  }, [isLive, newest, path])
+          : await read<RecordPage>(`${path}&cursor=${cursor}&back=0`, signal),
+      pause: () => new Promise((resolve) => window.setTimeout(resolve, liveMs)),
+      onRecords: (added) => setRows((old) => [...added, ...old].slice(0, rowsMax)),
+      onError: setError,
+      signal,
+    })
+    return () => off.abort()
+  }, [isLive, tail, path])
 
   const more = useCallback(() => void load(last?.cursor), [load, last])
   return { rows, last, scanned, isLoading, error, more }

@@ -1,0 +1,36 @@
+// Polls for the records that follow a cursor, for live mode. Uses nothing of the browser.
+
+import type { RecordPage, RecordRow } from '../../model.ts'
+
+/** Where live mode continues. It outlasts a pause, so that no record is shown twice. */
+export interface Tail {
+  cursor: string
+}
+
+export interface Following {
+  /** Undefined if this poll is skipped. */
+  readonly read: (cursor: string) => Promise<Pick<RecordPage, 'records' | 'cursor'> | undefined>
+  readonly pause: () => Promise<void>
+  readonly onRecords: (newestFirst: readonly RecordRow[]) => void
+  readonly onError: (error: Error) => void
+  readonly signal: AbortSignal
+}
+
+/** Polls until `signal` aborts; an answer that arrives later is dropped. Never rejects. */
+export async function follow(tail: Tail, following: Following): Promise<void> {
+  const { read, pause, onRecords, onError, signal } = following
+  while (!signal.aborted) {
+    try {
+      const page = await read(tail.cursor)
+      if (signal.aborted) return
+      if (page !== undefined) {
+        tail.cursor = page.cursor
+        if (page.records.length > 0) onRecords(page.records.toReversed())
+      }
+    } catch (error) {
+      if (signal.aborted) return
+      onError(error as Error)
+    }
+    await pause()
+  }
+}
