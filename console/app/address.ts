@@ -2,6 +2,7 @@
 // works. Owns the browser's location; links change it without reloading the page.
 
 import { useEffect, useState } from 'preact/hooks'
+import { partsOf } from './text/path.ts'
 
 export interface Place {
   /** Decoded parts of the path: ['topics', 'orders']. */
@@ -12,8 +13,7 @@ export interface Place {
 const changed = 'samsa-address'
 
 export function placeOf(url: { readonly pathname: string; readonly search: string }): Place {
-  const path = url.pathname.split('/').filter((part) => part !== '')
-  return { path: path.map(decodeURIComponent), query: new URLSearchParams(url.search) }
+  return { path: partsOf(url.pathname), query: new URLSearchParams(url.search) }
 }
 
 export function pathTo(...parts: readonly (string | number)[]): string {
@@ -71,6 +71,8 @@ export function followLinks(): void {
     if (link === null || !isPlain || link.origin !== location.origin) return
     if (link.hasAttribute('download') || link.target !== '' || event.defaultPrevented) return
     event.preventDefault()
-    goTo(link.pathname + link.search)
+    // The skip link moves the focus, and leaves the URL as it is.
+    if (link.hash === '') goTo(link.pathname + link.search)
+    else document.getElementById(link.hash.slice(1))?.focus()
   })
 }
