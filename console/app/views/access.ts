@@ -10,6 +10,7 @@ import { empty, failure, loading, name, state, tabs, useTitle } from '../parts/e
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
 import { count, size, visible } from '../text/format.ts'
+import { verbs } from '../text/verbs.ts'
 import { AddAcl, RemoveAcl, RemoveUser, SetPassword, SetQuota } from './access-changes.ts'
 
 export interface AccessProps {
@@ -60,14 +61,6 @@ function usersIn({ users: known, acls }: View): string[] {
     .sort()
 }
 
-const verbs = {
-  read: 'Read',
-  write: 'Write',
-  create: 'Create',
-  delete: 'Delete',
-  alter: 'Alter',
-  describe: 'Describe',
-} as const
 const things = ['topic', 'group', 'transactional-id', 'cluster'] as const
 
 interface QuestionProps {
@@ -87,7 +80,7 @@ function Question({ query, users: known }: QuestionProps): JSX.Element {
   const isAsked = asked.user !== '' && (asked.thing !== '' || asked.type === 'cluster')
   const parameters = new URLSearchParams({
     user: asked.user,
-    operation: verbs[asked.verb as keyof typeof verbs] ?? 'Read',
+    operation: verbs.get(asked.verb) ?? 'Read',
     type: asked.type,
     name: asked.type === 'cluster' ? 'kafka-cluster' : asked.thing,
   })
@@ -127,7 +120,7 @@ function Question({ query, users: known }: QuestionProps): JSX.Element {
         { id: 'users' },
         known.map((one) => h('option', { key: one, value: one })),
       ),
-      choice('Operation', given.verb, Object.keys(verbs), 'verb'),
+      choice('Operation', given.verb, [...verbs.keys()], 'verb'),
       ' the ',
       choice('Kind', given.type, things, 'type'),
       given.type === 'cluster'

@@ -6,9 +6,7 @@ import { pathTo } from '../address.ts'
 import { empty, failure, loading, name as nameOf } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
-
-/** Operations whose verb in the Access page's form is not just their name in lower case. */
-const verbs: Readonly<Record<string, string>> = { AlterConfigs: 'alter' }
+import { verbOf } from '../text/verbs.ts'
 
 export function TopicAccess({ topic }: { readonly topic: string }): JSX.Element | null {
   const { data, error } = useAnswer<Answer>(`/api${pathTo('topics', topic)}/access`)
@@ -50,7 +48,7 @@ export function TopicAccess({ topic }: { readonly topic: string }): JSX.Element 
 }
 
 function questionOf(principal: string, operation: string, topic: string): string {
-  const may = verbs[operation] ?? operation.toLowerCase()
+  const may = verbOf(operation) ?? ''
   const user = principal.replace(/^User:/, '')
   return `/access?${new URLSearchParams({ user, may, type: 'topic', name: topic }).toString()}`
 }

@@ -1,0 +1,16 @@
+// The links from a topic's rights to the question about each of them.
+
+import { rightsOn } from '@samsa/console/access/rights'
+import { verbOf, verbs } from '@samsa/console/app/text/verbs'
+import { expect, it } from 'vitest'
+
+it('each right that a topic lists is asked about as that operation', () => {
+  const on = { resourceType: 'topic', resourceName: 'orders', patternType: 'literal' } as const
+  const [rights] = rightsOn(
+    [{ ...on, principal: 'User:ann', host: '*', permission: 'allow', operation: 'All' }],
+    'orders',
+  )
+  const listed = rights?.operations ?? []
+  expect(listed).toContain('AlterConfigs')
+  expect(listed.map((one) => verbs.get(verbOf(one) ?? ''))).toEqual(listed)
+})
