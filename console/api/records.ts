@@ -18,7 +18,14 @@ import {
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import { parseTarget } from '@samsa/kafka-client/target'
 import { HttpError } from '../http/errors.ts'
-import { type Fields, listField, numberField, textField, textOrNull } from '../http/fields.ts'
+import {
+  type Fields,
+  fieldsOf,
+  listField,
+  numberField,
+  textField,
+  textOrNull,
+} from '../http/fields.ts'
 import { type Call, change, Download, get, type Route } from '../http/routes.ts'
 import {
   fileBytesMax,
@@ -312,7 +319,12 @@ async function send({ cluster, schemas, names, fields }: Call): Promise<void> {
   }
 }
 
+/** A field that is text, `{ base64 }` or null. */
 function bytesOf(fields: Fields, name: string): Buffer | null {
+  const given = fields[name]
+  if (typeof given === 'object' && given !== null) {
+    return Buffer.from(textField(fieldsOf(given), 'base64'), 'base64')
+  }
   const text = textOrNull(fields, name)
   return text === null ? null : Buffer.from(text, 'utf8')
 }

@@ -5,11 +5,11 @@ export function fromBase64(text: string): Uint8Array {
   return Uint8Array.from(binary, (one) => one.charCodeAt(0))
 }
 
-/** Undefined for invalid UTF-8; an incomplete last character is dropped. */
-export function textOf(bytes: Uint8Array): string | undefined {
+/** Undefined for invalid UTF-8. Unless `isWhole`, an incomplete last character is dropped. */
+export function textOf(bytes: Uint8Array, isWhole = false): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes, {
-      stream: true,
+      stream: !isWhole,
     })
   } catch {
     return undefined

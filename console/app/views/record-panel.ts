@@ -8,9 +8,9 @@ import { pathTo, setQuery } from '../address.ts'
 import { failure, loading } from '../parts/elements.ts'
 import { useAnswer } from '../server.ts'
 import { fromBase64, hexLines, textOf } from '../text/bytes.ts'
+import { draftOf, type RecordDraft } from '../text/draft.ts'
 import { duration, size, time, visible } from '../text/format.ts'
 import { jsonPieces } from '../text/json.ts'
-import type { RecordDraft } from './send-record.ts'
 
 export interface RecordPanelProps {
   readonly topic: string
@@ -155,39 +155,10 @@ function storyOf({ story }: WholeRecord): JSX.Element | null {
   )
 }
 
-/**
- * The record as input for the send form; null if it is binary, truncated, or has a header value
- * with a line break.
- */
-function draftOf({ key, value, headers }: WholeRecord): RecordDraft | null {
-  const read = value?.bySchema ?? null
-  const isRead = read !== null && 'json' in read && !read.isCut
-  const fields = [
-    plainOf(key),
-    isRead ? read.json : plainOf(value),
-    ...headers.map((one) => plainOf(one.value)),
-  ]
-  const [keyText, valueText, ...headerTexts] = fields
-  if (fields.includes(undefined) || headerTexts.some((one) => one?.includes('\n'))) return null
-  return {
-    key: keyText ?? '',
-    value: valueText ?? null,
-    valueSchema: isRead ? String(read.id) : '',
-    headers: headers.map((one, at) => `${one.key}=${headerTexts[at] ?? ''}`).join('\n'),
-  }
-}
-
-/** Undefined for binary or truncated bytes. */
-function plainOf(part: Part | null): string | null | undefined {
-  if (part === null) return null
-  const bytes = fromBase64(part.base64)
-  return bytes.length === part.bytes ? textOf(bytes) : undefined
-}
-
 function headerText(value: Part | null): string {
   if (value === null) return 'null'
   const bytes = fromBase64(value.base64)
-  return visible(textOf(bytes) ?? hexLines(bytes, 1))
+  return visible(textOf(bytes, bytes.length === value.bytes) ?? hexLines(bytes, 1))
 }
 
 interface BytesProps {
@@ -205,8 +176,11 @@ const hexLinesMax = 4_096
 function Bytes({ title, part, download }: BytesProps): JSX.Element {
   const [chosen, setChosen] = useState<Form>()
   const bytes = useMemo(() => (part === null ? null : fromBase64(part.base64)), [part])
-  const text = useMemo(() => (bytes === null ? undefined : textOf(bytes)), [bytes])
   const isWhole = bytes !== null && part !== null && bytes.length === part.bytes
+  const text = useMemo(
+    () => (bytes === null ? undefined : textOf(bytes, isWhole)),
+    [bytes, isWhole],
+  )
   const json = useMemo(
     () => (text !== undefined && isWhole && /^\s*[[{"]/.test(text) ? jsonPieces(text) : undefined),
     [text, isWhole],

@@ -7,10 +7,11 @@ import type { Preview, RecordRow } from '../../model.ts'
 import { pathTo, setQuery } from '../address.ts'
 import { useDialog } from '../parts/dialog.ts'
 import { empty, failure, loading } from '../parts/elements.ts'
+import type { RecordDraft } from '../text/draft.ts'
 import { count, size, time, visible } from '../text/format.ts'
 import { type Pages, usePages } from './pages.ts'
 import { RecordPanel } from './record-panel.ts'
-import { type RecordDraft, SendRecord } from './send-record.ts'
+import { SendRecord } from './send-record.ts'
 
 export interface RecordsProps {
   readonly topic: string

@@ -5,16 +5,8 @@ import { useState } from 'preact/hooks'
 import { pathTo } from '../address.ts'
 import { Dialog, field } from '../parts/dialog.ts'
 import { send } from '../server.ts'
+import { type RecordDraft, recordOf } from '../text/draft.ts'
 import { visible } from '../text/format.ts'
-
-export interface RecordDraft {
-  readonly key: string
-  /** Null: a record without a value. */
-  readonly value: string | null
-  readonly valueSchema: string
-  /** One name=value per line. */
-  readonly headers: string
-}
 
 export interface SendRecordProps {
   readonly topic: string
@@ -30,10 +22,10 @@ const anywhere = 'By the key'
 
 export function SendRecord(props: SendRecordProps): JSX.Element {
   const { topic, partitions, hasRegistry, draft, onClose, onDone } = props
-  const [key, setKey] = useState(draft?.key ?? '')
-  const [value, setValue] = useState(draft?.value ?? '')
-  const [valueSchema, setValueSchema] = useState(draft?.valueSchema ?? '')
-  const [headers, setHeaders] = useState(draft?.headers ?? '')
+  const [key, setKey] = useState(draft?.form.key ?? '')
+  const [value, setValue] = useState(draft?.form.value ?? '')
+  const [valueSchema, setValueSchema] = useState(draft?.form.valueSchema ?? '')
+  const [headers, setHeaders] = useState(draft?.form.headers ?? '')
   const [partition, setPartition] = useState(anywhere)
   const [isTombstone, setTombstone] = useState(draft !== null && draft.value === null)
   const indexes = Array.from({ length: Math.min(partitions, 200) }, (_, index) => String(index))
@@ -45,16 +37,18 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
       onClose,
       onAction: async () => {
         await send(`/api${pathTo('topics', topic)}/records`, {
-          key: key === '' ? null : key,
-          value: isTombstone ? null : value,
-          valueSchema: valueSchema === '' || isTombstone ? null : valueSchema,
-          headers: headersIn(headers),
+          ...recordOf({ key, value: isTombstone ? null : value, valueSchema, headers }, draft),
           partition: partition === anywhere ? null : Number(partition),
         })
         onDone()
       },
     },
-    field({ label: 'Key', value: key, onInput: setKey, hint: 'Empty: no key' }),
+    field({
+      label: 'Key',
+      value: key,
+      onInput: setKey,
+      hint: draft?.key === '' ? 'Empty: an empty key, as the record has' : 'Empty: no key',
+    }),
     isTombstone ? null : field({ label: 'Value', value, onInput: setValue, isLong: true }),
     hasRegistry && !isTombstone
       ? field({
@@ -91,15 +85,4 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
         })
       : null,
   )
-}
-
-/** Parses headers, one name=value per line. */
-export function headersIn(text: string): { key: string; value: string }[] {
-  return text
-    .split('\n')
-    .filter((one) => one.trim() !== '')
-    .map((one) => {
-      const [key = '', ...rest] = one.split('=')
-      return { key: key.trim(), value: rest.join('=').trim() }
-    })
 }

@@ -1,0 +1,99 @@
+// Converts a record to the text of the send form, and the form to a request. What the user has not
+// edited is sent exactly as it was, even where the form cannot show the difference. Pure.
+
+import type { Part, WholeRecord } from '../../model.ts'
+import { fromBase64, textOf } from './bytes.ts'
+
+export interface RecordForm {
+  readonly key: string
+  /** Null: a record without a value. */
+  readonly value: string | null
+  readonly valueSchema: string
+  /** One name=value per line. */
+  readonly headers: string
+}
+
+interface Header {
+  readonly key: string
+  readonly value: string | null
+}
+
+export interface RecordDraft {
+  readonly form: RecordForm
+  readonly key: string | null
+  readonly value: Part | null
+  readonly headers: readonly Header[]
+}
+
+export interface SentRecord {
+  readonly key: string | null
+  readonly value: string | { readonly base64: string } | null
+  readonly valueSchema: string | null
+  readonly headers: readonly Header[]
+}
+
+/** Null if the record is binary, truncated, or has a header with a line break. */
+export function draftOf(
+  record: Pick<WholeRecord, 'key' | 'value' | 'headers'>,
+): RecordDraft | null {
+  const { value } = record
+  const read = value?.bySchema ?? null
+  const isRead = read !== null && 'json' in read && !read.isCut && wholeBytes(value) !== undefined
+  const [key, valueText] = [plainOf(record.key), isRead ? read.json : plainOf(value)]
+  if (key === undefined || valueText === undefined) return null
+  const headers: Header[] = []
+  for (const header of record.headers) {
+    const text = plainOf(header.value)
+    if (text === undefined || /[\n\r]/.test(header.key + (text ?? ''))) return null
+    headers.push({ key: header.key, value: text })
+  }
+  const form = {
+    key: key ?? '',
+    value: valueText,
+    valueSchema: isRead ? String(read.id) : '',
+    headers: headers.map(lineOf).join('\n'),
+  }
+  return { form, key, value, headers }
+}
+
+/** `draft`: what the form began with; null for a new record. */
+export function recordOf(form: RecordForm, draft: RecordDraft | null): SentRecord {
+  const { key, value, valueSchema, headers } = form
+  const typed = { value, valueSchema: valueSchema === '' || value === null ? null : valueSchema }
+  // Encoding the JSON again could lose what the schema does not know.
+  const kept = value === draft?.form.value && valueSchema === draft.form.valueSchema && draft.value
+  return {
+    key: key === draft?.form.key ? draft.key : key === '' ? null : key,
+    ...(kept ? { value: { base64: kept.base64 }, valueSchema: null } : typed),
+    headers:
+      headers === draft?.form.headers ? draft.headers : headersIn(headers, draft?.headers ?? []),
+  }
+}
+
+/** Parses one name=value per line. A line that shows one of `kept` is that header. */
+function headersIn(text: string, kept: readonly Header[]): Header[] {
+  const byLine = new Map(kept.map((one) => [lineOf(one), one]))
+  return text
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .map((line) => {
+      const [key = '', ...rest] = line.split('=')
+      return byLine.get(line) ?? { key: key.trim(), value: rest.join('=').trim() }
+    })
+}
+
+function lineOf({ key, value }: Header): string {
+  return value === null ? key : `${key}=${value}`
+}
+
+/** Undefined for binary or truncated bytes. */
+function plainOf(part: Part | null): string | null | undefined {
+  if (part === null) return null
+  const bytes = wholeBytes(part)
+  return bytes === undefined ? undefined : textOf(bytes, true)
+}
+
+function wholeBytes(part: Part | null): Uint8Array | undefined {
+  const bytes = fromBase64(part?.base64 ?? '')
+  return bytes.length === part?.bytes ? bytes : undefined
+}
