@@ -11,6 +11,7 @@ spec:
       volumes:
         - id: 0
           size: 10Gi
+          accessMode: ReadWriteOncePod # needs a CSI driver; leave it out for other storage
       resources:
         requests: { cpu: 250m, memory: 256Mi }
         limits: { memory: 512Mi }
@@ -21,6 +22,7 @@ spec:
       volumes:
         - id: 0
           size: 500Gi
+          accessMode: ReadWriteOncePod
       resources:
         requests: { cpu: "2", memory: 4Gi }
         limits: { memory: 4Gi }

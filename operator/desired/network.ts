@@ -18,7 +18,6 @@ import {
   ports,
 } from './names.ts'
 import type { NodePorts } from './node-ports.ts'
-import { prefixOf } from './object-prefix.ts'
 import { merged } from './pods.ts'
 
 interface ServicePort {
@@ -192,11 +191,15 @@ function service(
 }
 
 /** `minAvailable` is decided by rollout/disruption.ts. */
-export function disruptionBudget(cluster: KafkaCluster, minAvailable: number): KubeObject {
+export function disruptionBudget(
+  cluster: KafkaCluster,
+  name: string,
+  minAvailable: number,
+): KubeObject {
   const budget = {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
-    metadata: ownedMetadata(cluster, prefixOf(cluster)),
+    metadata: ownedMetadata(cluster, name),
     // maxUnavailable needs pods with an owner that has a scale subresource.
     spec: {
       minAvailable,
@@ -217,8 +220,7 @@ export function serviceAccount(cluster: KafkaCluster, name: string): KubeObject 
 }
 
 /** Restricts the ports between nodes to nodes and the operator; listeners and metrics are open. */
-export function networkPolicy(cluster: KafkaCluster): KubeObject {
-  const { name } = cluster.metadata
+export function networkPolicy(cluster: KafkaCluster, name: string): KubeObject {
   const tcp = (port: number) => ({ port, protocol: 'TCP' })
   const operator = {
     namespaceSelector: {},
@@ -227,9 +229,9 @@ export function networkPolicy(cluster: KafkaCluster): KubeObject {
   const policy = {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
-    metadata: ownedMetadata(cluster, prefixOf(cluster)),
+    metadata: ownedMetadata(cluster, name),
     spec: {
-      podSelector: { matchLabels: { [labelKeys.cluster]: name } },
+      podSelector: { matchLabels: { [labelKeys.cluster]: cluster.metadata.name } },
       policyTypes: ['Ingress'],
       ingress: [
         {

@@ -9,7 +9,7 @@ import { isInvalid, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts'
 import { bad, good } from '../status/conditions.ts'
 import { keepBudget } from './disruption.ts'
-import { applyOwn, nameTaken, takenAgainMs } from './own-objects.ts'
+import { applyOwn, currentName, nameTaken, takenAgainMs } from './own-objects.ts'
 import type { Pass, Step } from './step.ts'
 
 /** A node port is released shortly after its Service is deleted. */
@@ -22,7 +22,8 @@ export const access: Step = {
     const { cluster, nodes } = pass
     const taken: string[] = []
     const budget = await keepBudget(pass, taken)
-    await applyOwn(pass, kinds.networkPolicy, networkPolicy(cluster), taken)
+    const policy = networkPolicy(cluster, await currentName(pass, kinds.networkPolicy))
+    await applyOwn(pass, kinds.networkPolicy, policy, taken)
     const { made, withoutPort, refused } = await applyServices(pass, taken)
     if (budget.refusal !== null) refused.push(budget.refusal)
     if (withoutPort.length > 0) {

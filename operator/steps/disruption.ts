@@ -9,7 +9,7 @@ import { type Pod, viewOf } from '../observe/pods.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type Disruption, decideDisruption } from '../rollout/disruption.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
-import { applyOwn } from './own-objects.ts'
+import { applyOwn, currentName } from './own-objects.ts'
 import type { Pass } from './step.ts'
 
 /**
@@ -45,7 +45,8 @@ export async function openIfForced(
 ): Promise<void> {
   const { cluster } = where
   if (!isForced(cluster)) return
-  await applyOwn(where, kinds.disruptionBudget, disruptionBudget(cluster, 0), [])
+  const name = await currentName(where, kinds.disruptionBudget)
+  await applyOwn(where, kinds.disruptionBudget, disruptionBudget(cluster, name, 0), [])
 }
 
 export interface KeptBudget {
@@ -67,8 +68,9 @@ async function applyBudget(
   minAvailable: number,
   taken: string[],
 ): Promise<string | null> {
-  const budget = disruptionBudget(pass.cluster, minAvailable)
   try {
+    const name = await currentName(pass, kinds.disruptionBudget)
+    const budget = disruptionBudget(pass.cluster, name, minAvailable)
     await applyOwn(pass, kinds.disruptionBudget, budget, taken)
     return null
   } catch (error) {

@@ -3,13 +3,12 @@
 
 import { metricsSecretName, needsToken, tokenKey } from '../desired/metrics-access.ts'
 import { clusterLabels, isOwnedBy, labelKeys, ownedMetadata } from '../desired/names.ts'
-import { prefixOf } from '../desired/object-prefix.ts'
 import { isUnavailable, KubeError } from '../kube/errors.ts'
 import { type KubeObject, kinds, type Secret } from '../kube/objects.ts'
 import { encoded } from '../pki/authority.ts'
 import { randomSecret } from '../pki/password.ts'
 import { bad, good } from '../status/conditions.ts'
-import { applyOwn, isOwn, nameTaken, takenText } from './own-objects.ts'
+import { applyOwn, currentName, isOwn, nameTaken, takenText } from './own-objects.ts'
 import type { Pass, Step } from './step.ts'
 
 const againMs = 60_000
@@ -27,7 +26,8 @@ export const monitoring: Step = {
     try {
       if (isWanted) {
         const taken: string[] = []
-        await applyOwn(pass, kinds.podMonitor, podMonitor(pass), taken)
+        const monitor = podMonitor(pass, await currentName(pass, kinds.podMonitor))
+        await applyOwn(pass, kinds.podMonitor, monitor, taken)
         if (taken.length > 0) return { finding: bad(nameTaken, taken.join('; ')), againMs }
         return { finding: good('PodMonitorApplied'), againMs: null }
       }
@@ -61,19 +61,20 @@ async function keepToken({ cluster, client, signal }: Pass): Promise<string | nu
   return null
 }
 
-async function deletePodMonitor({ cluster, client, signal }: Pass): Promise<void> {
-  const { namespace } = cluster.metadata
-  const present = await client.get(kinds.podMonitor, namespace, prefixOf(cluster), signal)
+async function deletePodMonitor(pass: Pass): Promise<void> {
+  const { cluster, client, signal } = pass
+  const name = await currentName(pass, kinds.podMonitor)
+  const present = await client.get(kinds.podMonitor, cluster.metadata.namespace, name, signal)
   if (present === null || !isOwnedBy(cluster, present)) return
   await client.delete(kinds.podMonitor, present, {}, signal)
 }
 
-function podMonitor({ cluster }: Pass): KubeObject {
+function podMonitor({ cluster }: Pass, name: string): KubeObject {
   const credentials = { name: metricsSecretName(cluster), key: tokenKey }
   const monitor = {
     apiVersion: kinds.podMonitor.apiVersion,
     kind: kinds.podMonitor.kind,
-    metadata: ownedMetadata(cluster, prefixOf(cluster)),
+    metadata: ownedMetadata(cluster, name),
     spec: {
       selector: { matchLabels: { [labelKeys.cluster]: cluster.metadata.name } },
       // The dashboard selects clusters by this label.

@@ -2,6 +2,7 @@
 // stays unchanged, and is reported so that the user can rename one of them.
 
 import { clusterLabels, isOwnedBy, isRestored } from '../desired/names.ts'
+import { prefixOf, suffixedName } from '../desired/object-prefix.ts'
 import type { Kind, KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { Pass } from './step.ts'
@@ -47,4 +48,19 @@ export async function applyOwn<T extends KubeObject>(
     return null
   }
   return client.apply<T>(kind, object, signal)
+}
+
+/**
+ * Name of the cluster's one object of a kind that clients do not address, such as its disruption
+ * budget. A cluster of version 0.1.0 keeps the object without the suffix while it has one; once
+ * that is deleted or given back to its application, the cluster moves to the name with the suffix.
+ */
+export async function currentName(
+  { cluster, client, signal }: Pick<Pass, 'cluster' | 'client' | 'signal'>,
+  kind: Kind,
+): Promise<string> {
+  const [former, suffixed] = [prefixOf(cluster), suffixedName(cluster)]
+  if (former === suffixed) return suffixed
+  const present = await client.get(kind, cluster.metadata.namespace, former, signal)
+  return present !== null && isOwn(cluster, present) ? former : suffixed
 }

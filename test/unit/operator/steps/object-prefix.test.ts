@@ -74,6 +74,37 @@ it('pods of 0.1.0 that run under the account of an application get their own, on
   expect(stage.podUids()).toEqual(pods)
 })
 
+it.each([
+  ['policy/v1/poddisruptionbudgets', 'PodDisruptionBudget'],
+  ['networking.k8s.io/v1/networkpolicies', 'NetworkPolicy'],
+  ['monitoring.coreos.com/v1/podmonitors', 'PodMonitor'],
+])('%s of 0.1.0 stay until they are given back, and then move', async (collection, kind) => {
+  const { store } = stage.server
+  stage.create(specOf({ metrics: { podMonitor: true } }))
+  store.mergePatch(clusterPlace, { status: { prefix: 'c' } }, 'status')
+  const owner = { apiVersion: 'samsa.io/v1', kind: 'KafkaCluster', name: 'c' }
+  const ownerReferences = [{ ...owner, uid: store.get(clusterPlace).metadata.uid }]
+  const former = { collection, namespace: 'ns', name: 'c' }
+  const apiVersion = collection.slice(0, collection.lastIndexOf('/'))
+  store.create(former, { apiVersion, kind, metadata: { ownerReferences } })
+  await stage.settle()
+  expect(stage.names(collection)).toEqual(['c'])
+  const pods = stage.podUids()
+
+  const labels = { 'samsa.io/cluster': null }
+  store.mergePatch(former, { metadata: { ownerReferences: null, labels } })
+  const theirs = store.get(former)
+  await stage.settle()
+  expect(stage.names(collection)).toEqual(['c', 'c-kafka'])
+  expect(store.get(former)).toEqual(theirs)
+  expect(stage.condition('Ready')?.status).toBe('True')
+
+  store.delete(former)
+  await stage.settle()
+  expect(stage.names(collection)).toEqual(['c-kafka'])
+  expect(stage.podUids()).toEqual(pods)
+})
+
 it('the account of a deleted cluster is waited for, by whose name there may be rights', async () => {
   await comeUpAsBefore()
   const { store } = stage.server

@@ -25,6 +25,19 @@ afterEach(async () => {
 
 const sizeOf = (id: number) => JSON.stringify(stage.server.store.get(claim(id))['spec'])
 
+it('new volumes are for one pod where the spec says so, and existing ones stay', async () => {
+  stage.create()
+  await stage.settle()
+  stage.change(withVolumes([{ id: 0, size: '10Gi', accessMode: 'ReadWriteOncePod' }], 4))
+  await stage.settle()
+  const specs = [2, 3].map((id) => stage.server.store.get(claim(id))['spec'])
+  expect(specs).toMatchObject([
+    { accessModes: ['ReadWriteOnce'] },
+    { accessModes: ['ReadWriteOncePod'] },
+  ])
+  expect(stage.condition('StorageReady')?.status).toBe('True')
+})
+
 describe('the volumes of a cluster that is deleted', () => {
   it('stay, and are taken up by one of its name with the id of what they hold', async () => {
     stage.create()
