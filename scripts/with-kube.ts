@@ -1,7 +1,7 @@
 // Runs the suites on a real Kubernetes: `node scripts/with-kube.ts vitest run ... FOLDER [NAME...]`,
 // those of these names or all of the folder. Takes the one that KUBECONFIG names, whose nodes must
 // have the images, or starts three nodes of its own by test/kube, builds and loads the images, and
-// takes all of it down at the end. With SAMSA_KUBE_IP=ipv6 they have no IPv4; with
+// takes all of it down at the end. SAMSA_KUBE_IP=ipv6 or dual chooses their IP families; with
 // SAMSA_KUBE_IMAGES=kept the images are those that the run before has built.
 
 import { existsSync } from 'node:fs'
@@ -21,6 +21,7 @@ const named = args.slice(args.indexOf(folder) + 1).filter((name) => /^[a-z-]+$/.
 const furtherSuites = [
   'chart',
   'given-certificates',
+  'ip-families',
   'many-topics',
   'operator-kills',
   'random-spec',
@@ -30,6 +31,7 @@ const furtherSuites = [
 /** These do to their nodes what only nodes of our own let them. */
 const ownSuites = [
   'install',
+  'ip-families',
   'nodes',
   'frozen-node',
   'drains',
@@ -64,21 +66,27 @@ async function step(what: string, tool: string, ...toolArgs: readonly string[]):
  */
 const first = ['setsid', '--wait', 'sh', '-c', 'echo -20 >/proc/self/autogroup; exec "$@"', 'first']
 
+/** No names: all suites but those that are left out. */
+interface Choice {
+  readonly names: readonly string[]
+  readonly leftOut: readonly string[]
+}
+
 function runSuites(
-  leftOut: readonly string[],
+  { names, leftOut }: Choice,
   env: Readonly<Record<string, string>>,
   before: readonly string[] = [],
 ) {
   if (leftOut.length > 0) console.log(`kube: LEFT OUT: ${leftOut.join(', ')}`)
   const excluded = leftOut.map((name) => `--exclude=${folder}/${name}.test.ts`)
   const others = args.filter((one) => one !== folder && !named.includes(one))
-  const files = named.length === 0 ? [folder] : named.map((name) => `${folder}/${name}.test.ts`)
+  const files = names.length === 0 ? [folder] : names.map((name) => `${folder}/${name}.test.ts`)
   const vitest = [join(root, 'node_modules/.bin', command), ...others, ...files, ...excluded]
   const [program = '', ...programArgs] = [...before, ...vitest]
   return runTool(program, programArgs, env)
 }
 
-async function runOnOwnNodes(leftOut: readonly string[]): Promise<number> {
+async function runOnOwnNodes(choice: Choice): Promise<number> {
   const bin = process.env['KUBE_BIN'] ?? join(homedir(), '.cache/kube-bin')
   const state = process.env['KUBE_STATE'] ?? '/var/tmp/kube'
   try {
@@ -93,7 +101,7 @@ async function runOnOwnNodes(leftOut: readonly string[]): Promise<number> {
     const areKept =
       process.env['SAMSA_KUBE_IMAGES'] === 'kept' && archives.map(pathOf).every(existsSync)
     if (!areKept) await step('building the images', 'images', imagesDir)
-    if (isAll || named.includes('released')) {
+    if (choice.names.length === 0 ? isAll : choice.names.includes('released')) {
       await step('building that of the last release', 'images', imagesDir, releasedCommit)
       archives.push('samsa-released')
     }
@@ -105,15 +113,30 @@ async function runOnOwnNodes(leftOut: readonly string[]): Promise<number> {
       SAMSA_KUBE_KCAT_IMAGE: 'samsa-kcat:test',
       SAMSA_KUBE_RELEASED_CHART: join(imagesDir, 'charts/samsa'),
     }
-    return await runSuites(leftOut, env, first)
+    return await runSuites(choice, env, first)
   } finally {
     await step('taking the nodes down', 'kube', 'down')
   }
 }
 
+/** Each needs nodes of its own. */
+async function runOnOtherFamilies(): Promise<number> {
+  process.env['SAMSA_KUBE_IMAGES'] = 'kept'
+  let worst = 0
+  for (const family of ['ipv6', 'dual']) {
+    console.log(`kube: SAMSA_KUBE_IP=${family}`)
+    process.env['SAMSA_KUBE_IP'] = family
+    worst = Math.max(worst, await runOnOwnNodes({ names: ['ip-families'], leftOut: [] }))
+  }
+  return worst
+}
+
 const isAll = process.env['SAMSA_KUBE_SCENARIOS'] === 'all'
 const leftOut = isAll || named.length > 0 ? [] : furtherSuites
-process.exitCode =
-  process.env['KUBECONFIG'] === undefined
-    ? await runOnOwnNodes(leftOut)
-    : await runSuites([...leftOut, ...ownSuites], {})
+if (process.env['KUBECONFIG'] === undefined) {
+  const hasFamilies = isAll && named.length === 0 && process.env['SAMSA_KUBE_IP'] === undefined
+  const code = await runOnOwnNodes({ names: named, leftOut })
+  process.exitCode = Math.max(code, hasFamilies ? await runOnOtherFamilies() : 0)
+} else {
+  process.exitCode = await runSuites({ names: named, leftOut: [...leftOut, ...ownSuites] }, {})
+}

@@ -18,7 +18,7 @@ const work = mkdtempSync(join(tmpdir(), 'samsa-walk-'))
 const pushed = join(work, 'pushed')
 const image = 'samsa:0.1.0'
 /** The first node's, which pods of all nodes reach. */
-const registryAddress = { host: '10.89.0.1', port: 21_510 }
+const registryHost = process.env['SAMSA_KUBE_IP'] === 'ipv6' ? 'fd89::1' : '10.89.0.1'
 
 let registry: Registry
 
@@ -47,7 +47,7 @@ beforeAll(async () => {
   for (const name of ['docker', 'kind', 'k3s', 'sudo'])
     symlinkSync(standIn, join(work, 'bin', name))
   const login = { username: 'me', password: 'secret' }
-  registry = await startRegistry({ ...registryAddress, layout: pushed, ...login })
+  registry = await startRegistry({ host: registryHost, port: 21_510, layout: pushed, ...login })
   await run(kube, ['registry', 'registry.example.org', registry.url])
 })
 afterAll(async () => {

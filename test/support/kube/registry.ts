@@ -5,6 +5,7 @@ import { readFile, stat } from 'node:fs/promises'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { addressText } from '@samsa/proto/address'
 
 export interface RegistryOptions {
   readonly host: string
@@ -46,7 +47,7 @@ export async function startRegistry(options: RegistryOptions): Promise<Registry>
     server.listen(port, host, resolve)
   })
   return {
-    url: `http://${host}:${(server.address() as AddressInfo).port}`,
+    url: `http://${addressText({ host, port: (server.address() as AddressInfo).port })}`,
     pulled,
     close: () =>
       new Promise((resolve) => {
