@@ -146,7 +146,7 @@ interface Deletion {
 function beginDeletion(turn: Turn, group: ShareGroup, { topics, reason, refused }: Deletion): void {
   const { groupId } = group
   const changes = new Changes(turn.state, groupId)
-  const value = beginDeleting(group.statePartitions, topics.keys())
+  const value = beginDeleting(group.statePartitions, [...topics.keys()])
   changeShare(changes, { type: 'statePartitions', groupId, value })
   const job: StateJob = {
     what: 'delete',

@@ -108,7 +108,10 @@ export function stillInitializing(
 }
 
 /** Moves these topics from the existing states to those being deleted. */
-export function beginDeleting(state: StatePartitions, topicIds: Iterable<string>): StatePartitions {
+export function beginDeleting(
+  state: StatePartitions,
+  topicIds: readonly string[],
+): StatePartitions {
   const deleting = new Map(state.deleting)
   for (const topicId of topicIds) {
     const name = state.initialized.get(topicId)?.name ?? state.initializing.get(topicId)?.name
@@ -117,7 +120,10 @@ export function beginDeleting(state: StatePartitions, topicIds: Iterable<string>
   return { ...withoutTopics(state, topicIds), deleting }
 }
 
-export function withoutTopics(state: StatePartitions, topicIds: Iterable<string>): StatePartitions {
+export function withoutTopics(
+  state: StatePartitions,
+  topicIds: readonly string[],
+): StatePartitions {
   const next = {
     initializing: new Map(state.initializing),
     initialized: new Map(state.initialized),

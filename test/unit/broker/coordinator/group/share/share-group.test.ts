@@ -303,6 +303,17 @@ describe('offsets of a share group', () => {
     expect(joined('a').partitions).toEqual([0, 1])
   })
 
+  it('begin anew if the coordinator changed while they were being deleted', () => {
+    joined('a')
+    beat('a', { memberEpoch: -1 })
+    forget('t')
+    // The store deletes the state, and nobody gets its response.
+    expect(driver.stateJobs.splice(0)).toMatchObject([{ what: 'delete' }])
+    driver.restart()
+    expect(beat('a').partitions).toEqual([])
+    expect(driver.endStateJob().what).toBe('initialize')
+  })
+
   it('are none that consumers’ APIs know', () => {
     joined('a')
     const token = driver.newToken()
