@@ -60,12 +60,18 @@ export class MemoryPersister implements Persister {
   error: KafkaErrorName | null = null
   readonly #held: (() => void)[] = []
   isHolding = false
+  #leaderEpoch = 0
 
   async initialize(): Promise<null> {
     return null
   }
 
-  async read(): Promise<SharePartitionState> {
+  async read(
+    _: SharePartitionKey,
+    leaderEpoch: number,
+  ): Promise<SharePartitionState | KafkaErrorName> {
+    if (leaderEpoch < this.#leaderEpoch) return 'FENCED_LEADER_EPOCH'
+    this.#leaderEpoch = leaderEpoch
     const { startOffset, batches } = this.store.read()
     const { deliveryCompleteCount } = this
     const start = this.isInitialized ? startOffset : -1

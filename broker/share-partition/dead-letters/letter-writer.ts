@@ -8,10 +8,11 @@ import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import { encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder'
 import type { Clock, Timers } from '../../clock.ts'
 import type { DeadLetterSettings, ShareGroupSettings } from '../../config/share-groups.ts'
-import type { SharePartitionKey } from '../../coordinator/share/persister.ts'
+import type { Persister, SharePartitionKey } from '../../coordinator/share/persister.ts'
 import { BrokerError } from '../../errors.ts'
 import type { PartitionLog, UnpackBatch } from '../../log/partition-log.ts'
 import type { AppendedOnce, AppendOnceRequest } from '../../partition-io/append-once.ts'
+import type { Partition } from '../../replica/partition.ts'
 import {
   deadLetterAttemptsMax,
   deadLetterBytesMax,
@@ -49,6 +50,8 @@ export interface DeadLetterWriterOptions {
   /** Distinguishes the state from a reinitialized one: both may give up the same offsets. */
   readonly stateEpoch: number
   readonly topic: string
+  readonly partition: Pick<Partition, 'leaderEpoch'>
+  readonly persister: Pick<Persister, 'read'>
   readonly log: PartitionLog
   readonly unpack: UnpackBatch
   readonly settings: () => Pick<ShareGroupSettings, 'deadLetters' | 'deliveryCountLimit'>
@@ -70,6 +73,7 @@ export class DeadLetterWriter {
   readonly #options: DeadLetterWriterOptions
   readonly #origin: Origin
   readonly #producerId: number
+  readonly #leaderEpoch: number
   /** Where the last batch went, and its last offset. */
   #last = { topicId: '', partition: 0, offset: -1 }
   #isClosed = false
@@ -80,19 +84,23 @@ export class DeadLetterWriter {
     this.#options = options
     this.#origin = { group: key.groupId, topic, partition: key.partition }
     this.#producerId = producerIdOf(key, stateEpoch)
+    this.#leaderEpoch = options.partition.leaderEpoch
   }
 
   /**
    * Resolves with the records that can be archived: their dead letters are committed, or they get
    * none. Empty once the writer is closed.
    */
-  async write(due: readonly Due[]): Promise<readonly OffsetRange[]> {
+  async write(runs: readonly Due[]): Promise<readonly OffsetRange[]> {
     const { settings, topics, metrics } = this.#options
+    // Copied, because the window keeps changing its runs: merged ones would overlap.
+    const due = runs.map((run) => ({ ...run }))
     for (let failures = 0; !this.#isClosed; ) {
       const { deadLetters } = settings()
       if (deadLetters === null || deadLetters.topic === this.#origin.topic) return due
       const result = await this.#attempt(due, deadLetters)
       if (typeof result !== 'string') return result
+      if (this.#isClosed) break
       failures++
       metrics.failedDeadLetterWrites++
       topics.onProblem(this.#origin.group, deadLetters.topic, result)
@@ -133,16 +141,14 @@ export class DeadLetterWriter {
       const records = encodeBatch(letters.records, producer)
       const place = { topicId: topic.id, partition: this.#origin.partition % topic.partitions }
       // The first answer may be an earlier leader's batch, and the second that this batch is gone.
-      for (let tries = 0; tries < 3; tries++) {
+      for (let tries = 0; tries < 3 && !this.#isClosed; tries++) {
         const afterOffset = this.#lastAt(place)
         const { lastOffset, other } = await topics.append({ ...place, records, afterOffset })
+        const done = other === null ? letters.ranges : among(due, offsetsIn(other, this.#origin))
+        const refusal = done.length === 0 ? await this.#refusal() : null
+        if (refusal !== null) return refusal
         this.#last = { ...place, offset: lastOffset }
-        if (other === null) {
-          metrics.deadLetters += letters.records.length
-          return letters.ranges
-        }
-        const written = offsetsIn(other, this.#origin)
-        const done = letters.ranges.filter(({ first }) => written.has(first))
+        if (other === null) metrics.deadLetters += letters.records.length
         if (done.length > 0) return done
       }
       return 'another node writes them, too'
@@ -150,6 +156,16 @@ export class DeadLetterWriter {
       if (error instanceof BrokerError) return `${error.kafkaError}: ${error.message}`
       return String(error)
     }
+  }
+
+  /**
+   * An unknown batch may be a successor's, which has written these letters before it. Only the
+   * store knows whether there is one.
+   */
+  async #refusal(): Promise<string | null> {
+    const { persister, key } = this.#options
+    const state = await persister.read(key, this.#leaderEpoch)
+    return typeof state === 'string' ? `${state}: another node may lead the partition` : null
   }
 
   #lastAt({ topicId, partition }: Pick<AppendOnceRequest, 'topicId' | 'partition'>): number {
@@ -168,11 +184,9 @@ export class DeadLetterWriter {
     const bytesMax = Math.min(batchBytesMax, deadLetterBytesMax) - batchHeaderBytes
     const timestampMs = clock.nowMs()
     let bytes = 0
-    // Copied, because the window keeps changing its runs.
-    const runs = due.map((run) => ({ ...run }))
     const isRead = copiesRecords || mayHaveHops
-    const found = new Ascending(isRead ? originals(log, runs, unpack) : null)
-    for (const { first, last, deliveries, reason } of runs) {
+    const found = new Ascending(isRead ? originals(log, due, unpack) : null)
+    for (const { first, last, deliveries, reason } of due) {
       const guessed = deliveries >= settings().deliveryCountLimit ? 'delivery_limit' : 'rejected'
       for (let offset = first; offset <= last; offset++) {
         const read = await found.at(offset)
@@ -195,6 +209,13 @@ export class DeadLetterWriter {
     }
     return letters
   }
+}
+
+/** Looks at all due records: an earlier leader may have begun its batch at any of them. */
+function among(due: readonly Due[], offsets: ReadonlySet<number>): OffsetRange[] {
+  return [...offsets]
+    .filter((offset) => due.some(({ first, last }) => offset >= first && offset <= last))
+    .map((offset) => ({ first: offset, last: offset }))
 }
 
 /** Above the producer ids that controllers allocate, and the same on every leader. */

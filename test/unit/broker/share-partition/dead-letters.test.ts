@@ -22,6 +22,8 @@ const reject = (first: number, last = first) => [
   { firstOffset: first, lastOffset: last, acknowledgeTypes: [3] },
 ]
 
+const upTo = (length: number) => Array.from({ length }, (_, offset) => offset)
+
 async function open(own: Partial<DeadLetterSettings> = {}, deliveryCountLimit = 5) {
   const settings = { deadLetters: { ...deadLetters, ...own }, deliveryCountLimit }
   const opened = await openSharePartitions(settings)
@@ -167,7 +169,7 @@ describe('a record that is given up', () => {
     deadLetters.fault = null
     time.advance(60_000)
     await vi.waitFor(() => expect(persister.store.read().startOffset).toBe(34), 20_000)
-    expect(deadLetters.offsets).toEqual(Array.from({ length: 34 }, (_, offset) => offset))
+    expect(deadLetters.offsets).toEqual(upTo(34))
   })
 
   it('goes without a dead letter after five failures where the group says so', async () => {
@@ -218,6 +220,51 @@ describe('a record that is given up', () => {
     await next.acknowledge(1, reject(3))
     await settled()
     expect(deadLetters.offsets).toEqual([0, 1, 2, 3])
+  })
+
+  it('gets one dead letter if the next leader has a full batch of earlier ones', async () => {
+    const { shared, deadLetters, persister, partition, sharePartitions } = await open()
+    await partition.produce(600)
+    await takeFrom(shared, 600)
+    deadLetters.fault = 'unanswered'
+    await shared.acknowledge(1, reject(600, 603))
+    await settled()
+    await shared.acknowledge(1, reject(0, 599))
+    partition.resign()
+    deadLetters.fault = null
+    partition.elect()
+    await loaded(sharePartitions)
+    await vi.waitFor(() => expect(persister.store.read().startOffset).toBe(604), 20_000)
+    expect(deadLetters.offsets.toSorted((a, b) => a - b)).toEqual(upTo(604))
+  })
+
+  it('gets one dead letter if its neighbours are given up between two attempts', async () => {
+    const { shared, deadLetters, time } = await open()
+    deadLetters.fault = 'refused'
+    await shared.acknowledge(1, [...reject(0), ...reject(2)])
+    await settled()
+    await shared.acknowledge(1, reject(1))
+    deadLetters.fault = null
+    time.advance(1_000)
+    await settled()
+    expect(deadLetters.offsets.toSorted((a, b) => a - b)).toEqual([0, 1, 2])
+  })
+
+  it('gets no second dead letter from a leader that has not noticed its successor', async () => {
+    const { shared, deadLetters, options, partition, time } = await open()
+    deadLetters.fault = 'refused'
+    await shared.acknowledge(1, reject(0))
+    await settled()
+    deadLetters.fault = null
+    partition.elect()
+    const next = await loaded(new SharePartitions(options))
+    await takeFrom(next)
+    await next.acknowledge(1, reject(1))
+    await settled()
+    expect(deadLetters.offsets).toEqual([0, 1])
+    time.advance(1_000)
+    await settled()
+    expect(deadLetters.offsets).toEqual([0, 1])
   })
 
   it('gets its dead letter after the last member has left', async () => {
