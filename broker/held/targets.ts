@@ -2,15 +2,16 @@
 // Does not know which nodes lead the partitions.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Clock, Timers } from '../clock.ts'
+import type { Timers } from '../clock.ts'
 import { BrokerError } from '../errors.ts'
 import type { AppendedOnce, AppendOnceRequest } from '../partition-io/append-once.ts'
-import type { SendResult } from './deliveries.ts'
+import type { Place, SendResult } from './deliveries.ts'
 
 export interface TargetsOptions {
   /** Rejects if the batch is refused or the outcome is unknown. */
   readonly append: (request: AppendOnceRequest) => Promise<AppendedOnce>
-  readonly clock: Clock
+  /** Whether the partition is in this node's metadata. */
+  readonly exists: (place: Place) => boolean
   readonly timers: Timers
 }
 
@@ -24,9 +25,11 @@ const refusals: readonly KafkaErrorName[] = [
   'RECORD_LIST_TOO_LARGE',
   'UNSUPPORTED_COMPRESSION_TYPE',
 ]
-/** Retried for `goneAfterMs`: a new topic may not be known on every node yet. */
+/**
+ * Permanent only if this node's own metadata agrees. That has known the partition since the part
+ * was planned; another node's may be behind, although an earlier attempt has appended the batch.
+ */
 const absences: readonly KafkaErrorName[] = ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID']
-const goneAfterMs = 5_000
 
 const retryMsMin = 10
 const retryMsMax = 1_000
@@ -44,8 +47,6 @@ export class Targets {
     signal: AbortSignal,
     onRefused: (error: KafkaErrorName) => void,
   ): Promise<SendResult> {
-    const { clock } = this.#options
-    const sinceMs = clock.monotonicMs()
     let { afterOffset } = request
     for (let delayMs = retryMsMin; ; delayMs = Math.min(delayMs * 2, retryMsMax)) {
       signal.throwIfAborted()
@@ -58,7 +59,7 @@ export class Targets {
         afterOffset = -1
         continue
       }
-      const isGone = absences.includes(answer) && clock.monotonicMs() - sinceMs >= goneAfterMs
+      const isGone = absences.includes(answer) && !this.#options.exists(request)
       if (isGone || refusals.includes(answer)) {
         onRefused(answer)
         return 'refused'

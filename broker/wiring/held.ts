@@ -23,12 +23,14 @@ export function holdRecords(
   services: Services,
   { client, time, registry, events }: HeldWiring,
 ): { readonly held: HeldTopics; readonly close: () => Promise<void> } {
-  const { clock, timers, replicas, ownAppends, producerIds } = services
+  const { timers, replicas, ownAppends, producerIds } = services
   const image = () => services.metadata()
   const targets = new Targets({
-    clock,
     timers,
     append: ownAppends.append,
+    exists: ({ topicId, partition }) => {
+      return image().topicsById.get(topicId)?.partitions[partition] !== undefined
+    },
   })
   const thread = new HeldThread(timers)
   const held = new HeldTopics({

@@ -111,7 +111,6 @@ export class HoldNode {
   #start(): HoldReplica {
     const { queue, mistake, nowMs, deliver, nextProducerId, onFault } = this.#world
     const own = () => nowMs() + this.#skewMs
-    const clock = { nowMs: own, monotonicMs: () => queue.nowMs }
     const timers = {
       schedule: (delayMs: number, action: () => void) => plan(queue, delayMs, action),
     }
@@ -122,7 +121,7 @@ export class HoldNode {
       indexes: this.#slow(this.#indexes),
       isOwn: false,
       closed: Promise.resolve(),
-      targets: new Targets({ clock, timers, append: deliver }),
+      targets: new Targets({ timers, append: deliver, exists: () => true }),
       destinations: () => [{ isQuestion: false, topic: targetTopic, batchBytesMax, only: null }],
       questions: () => ({ firstMs: 0, intervalMs: 0, max: 0 }),
       nextProducerId: async () => nextProducerId(),

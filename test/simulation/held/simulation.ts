@@ -92,6 +92,9 @@ export class HeldSimulation {
     }
     const maxMs = this.#isCalm ? 3 : this.#random.pick([3, 3, 3, 2_000])
     return later(this.#world, maxMs, () => {
+      if (isLost && isAnswerLost) {
+        throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', 'the node has stale metadata')
+      }
       if (isLost) throw new BrokerError('NETWORK_EXCEPTION', 'the request is lost')
       const answer = this.#arrive(given)
       if (isAnswerLost) throw new BrokerError('NETWORK_EXCEPTION', 'the answer is lost')
