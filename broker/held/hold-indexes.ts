@@ -42,6 +42,7 @@ interface Answers {
   /** How many records are still missing. */
   take: number
   build: Uint8Array | null
+  drop: null
   list: readonly ListedRecord[]
   close: null
 }
@@ -74,6 +75,8 @@ export type IndexRequest =
       readonly pieces: readonly { readonly bytes: Uint8Array; readonly isExcerpt: boolean }[]
     })
   | (BatchPlace & { readonly type: 'build' })
+  /** Drops the batches that were begun and not built. */
+  | { readonly type: 'drop'; readonly path: string }
   | ({ readonly type: 'list'; readonly path: string } & ListQuery)
   | { readonly type: 'close'; readonly path: string }
 
@@ -86,7 +89,7 @@ export class HoldIndexes {
   readonly #open = new Map<string, HoldIndex>()
   readonly #boot: string
   /** Batches under construction, by index path and target partition. */
-  readonly #outgoing = new Map<string, Outgoing>()
+  readonly #outgoing = new Map<string, Map<string, Outgoing>>()
 
   /** `boot` is the machine's boot id. */
   constructor(boot: string) {
@@ -132,9 +135,12 @@ export class HoldIndexes {
         return this.#take(request)
       case 'build': {
         const outgoing = this.#begun(request)
-        this.#outgoing.delete(keyOf(request))
+        this.#outgoing.get(request.path)?.delete(keyOf(request))
         return outgoing.build()
       }
+      case 'drop':
+        this.#outgoing.delete(request.path)
+        return null
       case 'list': {
         const { path, name, limit } = request
         return this.#of(path).list(name === null ? null : nameDigest(name), limit)
@@ -150,7 +156,8 @@ export class HoldIndexes {
   #begin(request: IndexRequest & { type: 'begin' }): Read[] {
     const { path, part } = request
     const located = this.#open.get(path)?.locate(part.offsets) ?? new Map<number, Location>()
-    this.#outgoing.set(keyOf(request), new Outgoing(part, request, located))
+    const begun = this.#outgoing.get(path) ?? new Map<string, Outgoing>()
+    this.#outgoing.set(path, begun.set(keyOf(request), new Outgoing(part, request, located)))
     return planReads(part.offsets, located)
   }
 
@@ -164,9 +171,9 @@ export class HoldIndexes {
   }
 
   #begun(place: BatchPlace): Outgoing {
-    const outgoing = this.#outgoing.get(keyOf(place))
-    if (outgoing === undefined) throw new Error('the batch was begun by a thread that has ended')
-    return outgoing
+    const outgoing = this.#outgoing.get(place.path)?.get(keyOf(place))
+    if (outgoing !== undefined) return outgoing
+    throw new Error('the batch was dropped, or begun by a thread that has ended')
   }
 
   #of(path: string): HoldIndex {
@@ -178,6 +185,7 @@ export class HoldIndexes {
   #close(path: string): void {
     const index = this.#open.get(path)
     this.#open.delete(path)
+    this.#outgoing.delete(path)
     index?.close()
   }
 
@@ -227,8 +235,8 @@ function isDamage(error: unknown): boolean {
   return damageCodes.includes(code & 0xff)
 }
 
-function keyOf({ path, topicId, partition }: BatchPlace): string {
-  return `${path}/${topicId}/${partition}`
+function keyOf({ topicId, partition }: BatchPlace): string {
+  return `${topicId}/${partition}`
 }
 
 function statusOf(index: HoldIndex): IndexStatus {

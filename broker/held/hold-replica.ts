@@ -116,8 +116,11 @@ export class HoldReplica implements AdvanceListener {
   }
 
   #endLeadership(): void {
-    this.#leader?.end()
+    if (this.#leader === null) return
+    this.#leader.end()
     this.#leader = null
+    // This fails only if the thread has ended, and the batches with it.
+    this.feed.dropBatches().catch(() => undefined)
   }
 
   #followLater(): void {

@@ -81,6 +81,13 @@ export class IndexFeed implements Indexes {
     }
   }
 
+  /** Frees the batches that a leader has left unfinished, before the next one has caught up. */
+  dropBatches(): Promise<void> {
+    return this.#inTurn(async () => {
+      if (this.#path !== null) await this.ask({ type: 'drop', path: this.#path })
+    })
+  }
+
   /** The file stays, for the next start. */
   close(): Promise<void> {
     return this.#inTurn(async () => {

@@ -1,15 +1,19 @@
 // A leader of a hold log reads what it delivers piece by piece, and another leadership of the same
 // node may begin meanwhile.
 
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { HoldIndexes } from '@samsa/broker/held/hold-indexes'
 import { HoldLeader, type HoldLeaderOptions } from '@samsa/broker/held/hold-leader'
+import { HoldReplica, type HoldReplicaOptions } from '@samsa/broker/held/hold-replica'
 import type { Indexes } from '@samsa/broker/held/index-feed'
 import type { ReadOptions } from '@samsa/broker/log/partition-log'
 import type { AppendOnceRequest } from '@samsa/broker/partition-io/append-once'
 import { setBaseOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 
 /** Too far from each other for one read. */
 const offsets = [0, 1_000]
@@ -84,4 +88,41 @@ it('delivers all of a part that the leadership before was still reading', async 
 it('refuses to finish a batch whose first records were lost with a thread', () => {
   const rest = { type: 'build', path: 'held.index', topicId: 'orders', partition: 0 } as const
   expect(() => new HoldIndexes('boot').answer(rest)).toThrow('a thread that has ended')
+})
+
+it('drops an unfinished batch when the leadership ends', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'samsa-held-'))
+  const indexes = new HoldIndexes('boot')
+  const read = vi.fn(() => new Promise(() => {}))
+  const log = { directory, online: true, logStartOffset: 0, highWatermark: 0, read }
+  const leading = { index: 0, log, whenCaughtUp: async () => null }
+  const ask: (request: Parameters<Indexes['ask']>[0]) => Promise<unknown> = async (request) =>
+    request.type === 'parts' ? [underWay] : indexes.answer(request)
+  const replica = new HoldReplica({
+    partition: { log, leading, listen: () => undefined, unlisten: () => undefined },
+    indexes: { ask },
+    closed: Promise.resolve(),
+    destinations: () => [],
+    nextProducerId: async () => 2,
+    reachedMs: () => 0,
+    timers: { schedule: () => ({ cancel: () => undefined }) },
+  } as unknown as HoldReplicaOptions)
+  onTestFinished(async () => {
+    await replica.close()
+    rmSync(directory, { recursive: true })
+  })
+  replica.wake()
+  await vi.waitFor(() => expect(read).toHaveBeenCalled())
+  replica.onUnavailable()
+  await replica.feed.catchUp()
+  const rest = { type: 'build', path: replica.feed.path, topicId: 'orders', partition: 0 } as const
+  expect(() => indexes.answer(rest)).toThrow('was dropped')
+})
+
+it('drops an unfinished batch when its index is closed', () => {
+  const indexes = new HoldIndexes('boot')
+  const place = { path: 'held.index', topicId: 'orders', partition: 0 }
+  indexes.answer({ type: 'begin', ...place, part: underWay, index: 0, nowMs: 0 })
+  indexes.answer({ type: 'close', path: place.path })
+  expect(() => indexes.answer({ type: 'build', ...place })).toThrow('was dropped')
 })
