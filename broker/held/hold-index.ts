@@ -400,8 +400,11 @@ export class HoldIndex {
 
   /** Removes the records before the log start offset, which users have deleted from the log. */
   forgetBefore(offset: number): void {
-    this.#pending -= this.#run('delete from held where offset < ?', offset)
-    this.#run('delete from open where offset < ?', offset)
+    if ((this.firstOffset ?? offset) >= offset) return
+    this.change(this.#position, () => {
+      this.#pending -= this.#run('delete from held where offset < ?', offset)
+      this.#run('delete from open where offset < ?', offset)
+    })
   }
 
   /** Syncs the file and marks it as cleanly closed, so that it stays valid after a reboot. */

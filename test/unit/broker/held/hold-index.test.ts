@@ -203,6 +203,16 @@ describe('the index of a hold log', () => {
     expect(index).toMatchObject({ pending: 1, firstOffset: 1 })
   })
 
+  it('counts right if the process is killed after it has forgotten records', () => {
+    add([{ 'x-delay-ms': 5 }, { 'x-delay-ms': 6 }])
+    index.forgetBefore(1)
+    const killed = join(directory, 'killed')
+    for (const end of ['', '-wal']) copyFileSync(`${directory}/held.index${end}`, killed + end)
+    const found = new HoldIndex(killed, 'one')
+    expect([found.pending, found.firstOffset]).toEqual([1, 1])
+    found.close()
+  })
+
   it('is made anew once it turns out to be damaged', () => {
     const path = join(directory, 'damaged.index')
     const made = new HoldIndex(path, 'one')
