@@ -2,6 +2,7 @@
 // state that cannot be stored, and a topic of dead letters that refuses or does not answer.
 
 import type { Persister } from '@samsa/broker/coordinator/share/persister'
+import type { AppendOnceRequest } from '@samsa/broker/partition-io/append-once'
 import type { DeadLetterTopics } from '@samsa/broker/share-partition/dead-letters/letter-writer'
 import type { SharePartition } from '@samsa/broker/share-partition/share-partition'
 import { SharePartitions } from '@samsa/broker/share-partition/share-partitions'
@@ -24,13 +25,34 @@ const event = fc.record({
   types: fc.array(fc.constantFrom(1, 2, 3, 3), { minLength: 6, maxLength: 6 }),
 })
 
+/** What a leader does wrong on purpose, and the check that must notice it. */
+const mistakes = {
+  'archives a record before its letter is committed': 'has a dead letter',
+  'ignores which letters are there': 'no letter is there twice',
+} as const
+type Mistake = keyof typeof mistakes
+
+async function append(log: DeadLetterTopics, request: AppendOnceRequest, mistake: Mistake | null) {
+  if (mistake === 'archives a record before its letter is committed') {
+    return log.append(request).catch(() => ({ lastOffset: request.afterOffset, other: null }))
+  }
+  const answer = await log.append(request)
+  if (mistake === null || answer.other === null) return answer
+  return log.append({ ...request, afterOffset: answer.lastOffset })
+}
+
 /** A leader's ways out: what it sends after it was killed arrives nowhere, and has no answer. */
 class Leader {
   #isKilled = false
   readonly sharePartitions: SharePartitions
+  readonly mistake: Mistake | null
 
-  constructor(options: Awaited<ReturnType<typeof openSharePartitions>>['options']) {
+  constructor(
+    options: Awaited<ReturnType<typeof openSharePartitions>>['options'],
+    mistake: Mistake | null,
+  ) {
     const { persister, deadLetters } = options
+    this.mistake = mistake
     const persisterHere: Persister = {
       initialize: (key, state) => this.#unlessKilled(() => persister.initialize(key, state)),
       read: (key, epoch) => this.#unlessKilled(() => persister.read(key, epoch)),
@@ -41,7 +63,7 @@ class Leader {
     const lettersHere: DeadLetterTopics = {
       find: (name) => deadLetters.find(name),
       hasDeadLetters: () => false,
-      append: (request) => this.#unlessKilled(() => deadLetters.append(request)),
+      append: (request) => this.#unlessKilled(() => append(deadLetters, request, mistake)),
       onProblem: () => {},
     }
     this.sharePartitions = new SharePartitions({
@@ -86,9 +108,9 @@ class Run {
     this.#shared = shared
   }
 
-  static async open(): Promise<Run> {
+  static async open(mistake: Mistake | null): Promise<Run> {
     const opened = await openSharePartitions(settings)
-    const leader = new Leader(opened.options)
+    const leader = new Leader(opened.options, mistake)
     return new Run(opened, leader, await loaded(leader.sharePartitions))
   }
 
@@ -107,7 +129,7 @@ class Run {
       this.#leader.kill()
       this.#held = []
       partition.elect()
-      this.#leader = new Leader(this.#opened.options)
+      this.#leader = new Leader(this.#opened.options, this.#leader.mistake)
       this.#shared = await loaded(this.#leader.sharePartitions)
     } else {
       persister.error = kind === 'store refused' ? 'NOT_ENOUGH_REPLICAS' : null
@@ -151,19 +173,23 @@ class Run {
   }
 }
 
+function guarantees(mistake: Mistake | null) {
+  return fc.asyncProperty(fc.array(event, { maxLength: 40, size: 'max' }), async (events) => {
+    const run = await Run.open(mistake)
+    for (const one of events) await run.apply(one)
+    await run.finishAll()
+    const { offsets } = run.letters
+    expect(offsets, 'no letter is there twice').toEqual([...new Set(offsets)])
+    for (const offset of run.rejected) expect(offsets, 'has a dead letter').toContain(offset)
+    for (const offset of run.accepted) expect(offsets).not.toContain(offset)
+  })
+}
+
 it('has a dead letter for each record that was given up, and one', async () => {
-  await fc.assert(
-    fc.asyncProperty(fc.array(event, { maxLength: 40, size: 'max' }), async (events) => {
-      const run = await Run.open()
-      for (const one of events) await run.apply(one)
-      await run.finishAll()
-      const { offsets } = run.letters
-      expect(offsets.toSorted((a, b) => a - b)).toEqual(
-        [...new Set(offsets)].toSorted((a, b) => a - b),
-      )
-      for (const offset of run.rejected) expect(offsets).toContain(offset)
-      for (const offset of run.accepted) expect(offsets).not.toContain(offset)
-    }),
-    { numRuns: 60 },
-  )
+  await fc.assert(guarantees(null), { numRuns: 60 })
+})
+
+it.each(Object.keys(mistakes) as Mistake[])('notices a leader that %s', async (mistake) => {
+  const run = await fc.check(guarantees(mistake), { numRuns: 1_000, seed: 1, endOnFailure: true })
+  expect(String(run.errorInstance)).toContain(mistakes[mistake])
 })

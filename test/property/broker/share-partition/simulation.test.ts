@@ -29,6 +29,14 @@ const event = fc.record({
 
 type Event = typeof event extends fc.Arbitrary<infer Value> ? Value : never
 
+/** What a leader does wrong on purpose, and the check that must notice it. */
+const mistakes = {
+  'answers an accept before it is stored': 'is finished, and comes again',
+  'skips the gaps in the stored state': 'is lost',
+  'ends locks too early': 'has an owner, and is given to another',
+} as const
+type Mistake = keyof typeof mistakes
+
 interface Held {
   readonly owner: number
   readonly untilMs: number
@@ -49,6 +57,11 @@ class Group {
   /** Accepted or rejected by somebody, answered or not. */
   readonly #dealtWith = new Set<number>()
   readonly #deliveries = new Map<number, number>()
+  readonly #mistake: Mistake | null
+
+  constructor(mistake: Mistake | null) {
+    this.#mistake = mistake
+  }
 
   apply({ kind, owner, size }: Event): void {
     const nowMs = this.#nowMs
@@ -66,7 +79,7 @@ class Group {
         return this.#acknowledge(owner, size, 3)
       case 'time':
         this.#nowMs += size * 10
-        return void this.#leader.expireLocks(this.#nowMs, settings)
+        return this.#expireLocks()
       case 'leave':
         this.#leader.release(owner, nowMs, settings)
         for (const [offset, held] of this.#held) {
@@ -86,8 +99,22 @@ class Group {
         this.#asked.clear()
         this.#held.clear()
         this.#writes = 0
-        this.#leader = Deliveries.load(this.#store.read())
+        this.#leader = this.#load()
     }
+  }
+
+  #expireLocks(): void {
+    const earlyMs = this.#mistake === 'ends locks too early' ? 50 : 0
+    this.#leader.expireLocks(this.#nowMs + earlyMs, settings)
+  }
+
+  #load(): Deliveries {
+    const stored = this.#store.read()
+    const [first] = stored.batches
+    if (this.#mistake !== 'skips the gaps in the stored state' || first === undefined) {
+      return Deliveries.load(stored)
+    }
+    return Deliveries.load({ ...stored, startOffset: first.firstOffset })
   }
 
   #fetch(owner: number, recordsMax: number): number {
@@ -127,6 +154,7 @@ class Group {
       if (error !== null) continue
       // Until it is answered nobody else may have it: the write may fail, and it is theirs again.
       if (type !== 1) continue
+      if (this.#mistake === 'answers an accept before it is stored') this.#finished.add(offset)
       const asked = this.#asked.get(write) ?? []
       this.#asked.set(write, asked)
       asked.push(offset)
@@ -175,13 +203,19 @@ class Group {
   }
 }
 
+function guarantees(mistake: Mistake | null) {
+  return fc.property(fc.array(event, { maxLength: 150, size: 'max' }), (events) => {
+    const group = new Group(mistake)
+    for (const one of events) group.apply(one)
+    group.settle()
+  })
+}
+
 it('loses no record, gives none to two at a time, and none again that is finished', () => {
-  fc.assert(
-    fc.property(fc.array(event, { maxLength: 150, size: 'max' }), (events) => {
-      const group = new Group()
-      for (const one of events) group.apply(one)
-      group.settle()
-    }),
-    { numRuns: 200 },
-  )
+  fc.assert(guarantees(null), { numRuns: 200 })
+})
+
+it.each(Object.keys(mistakes) as Mistake[])('notices a leader that %s', (mistake) => {
+  const run = fc.check(guarantees(mistake), { numRuns: 1_000, seed: 1, endOnFailure: true })
+  expect(String(run.errorInstance)).toContain(mistakes[mistake])
 })

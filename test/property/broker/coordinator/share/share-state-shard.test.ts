@@ -55,23 +55,36 @@ function knownOf(driver: ShareStateDriver) {
   return keys.map((each) => driver.ask({ type: 'read', key: each, leaderEpoch: -1 }))
 }
 
+/** What a coordinator does wrong with its log on purpose, to see that the check notices it. */
+const mistakes: Readonly<Record<string, (driver: ShareStateDriver) => unknown>> = {
+  'prunes one record too many': ({ log }) => log.shift(),
+  'answers before its last record is written': ({ log }) => log.pop(),
+}
+
+function knowsItsLog(mistake?: (driver: ShareStateDriver) => unknown) {
+  return fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+    const driver = new ShareStateDriver({ coldPartitionSnapshotIntervalMs: 5 })
+    for (const each of steps) {
+      driver.nowMs++
+      if (each.type === 'ask') driver.begin(each.question)
+      else if (each.type === 'settle') driver.settle(each.fails ? 'NOT_ENOUGH_REPLICAS' : null)
+      else if (each.type === 'prune') driver.prune()
+      else driver.feed({ type: 'tidy' })
+    }
+    driver.settle()
+    const known = knownOf(driver)
+    driver.prune()
+    mistake?.(driver)
+    driver.reload()
+    expect(knownOf(driver), 'the next core knows the same').toEqual(known)
+  })
+}
+
 it('knows what its log says', () => {
-  fc.assert(
-    fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-      const driver = new ShareStateDriver({ coldPartitionSnapshotIntervalMs: 5 })
-      for (const each of steps) {
-        driver.nowMs++
-        if (each.type === 'ask') driver.begin(each.question)
-        else if (each.type === 'settle') driver.settle(each.fails ? 'NOT_ENOUGH_REPLICAS' : null)
-        else if (each.type === 'prune') driver.prune()
-        else driver.feed({ type: 'tidy' })
-      }
-      driver.settle()
-      const known = knownOf(driver)
-      driver.prune()
-      driver.reload()
-      expect(knownOf(driver)).toEqual(known)
-    }),
-    { numRuns: 1_000 },
-  )
+  fc.assert(knowsItsLog(), { numRuns: 1_000 })
+})
+
+it.each(Object.entries(mistakes))('notices a coordinator that %s', (_, mistake) => {
+  const run = fc.check(knowsItsLog(mistake), { numRuns: 1_000, seed: 1, endOnFailure: true })
+  expect(String(run.errorInstance)).toContain('the next core knows the same')
 })
