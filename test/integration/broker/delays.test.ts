@@ -191,6 +191,24 @@ describe('a topic with delivery.target', () => {
     expect(responses[0]?.errorMessage).toContain(`makes a loop: ${target} -> ${later} -> ${target}`)
   })
 
+  it('holds a record for ten years, also after a restart', async () => {
+    const delayMs = 3_653 * 86_400_000
+    const { target, later } = await createPair({ 'delivery.delay.max.ms': `${delayMs}` })
+    const tooLate = await produce(later, [record('a', { 'x-delay-ms': delayMs + 1 })])
+    expect(tooLate).toMatchObject({ errorCode: errorCodes.INVALID_RECORD })
+    const appended = await produce(later, [record('a', { 'x-delay-ms': delayMs })])
+    await node.restart()
+    client = await node.connect()
+    await produce(later, [record('now')])
+    await vi.waitFor(async () => expect(await values(target)).toEqual(['now']), until)
+    const env = { SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${node.port}` }
+    const { stdout } = await runSamsa(['topic', 'held', later, '--json'], { env })
+    const dueMs = Number(appended?.logAppendTimeMs) + delayMs
+    expect(JSON.parse(stdout).records).toContainEqual(
+      expect.objectContaining({ offset: 0, dueMs, isOnItsWay: false }),
+    )
+  })
+
   it('delivers after a restart what was due meanwhile, and nothing twice', async () => {
     const { target, later } = await createPair()
     await produce(later, [record('now'), record('soon', { 'x-delay-ms': 1_500 })])

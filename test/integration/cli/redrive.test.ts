@@ -109,7 +109,11 @@ it('go to their topic, and back to where they came from once', async () => {
   expect(JSON.parse(await redrive())).toMatchObject({ parts: [part] })
   expect(JSON.parse(await redrive('--reason', 'expired'))).toMatchObject({ parts: [] })
   expect(JSON.parse(await redrive('--to=-1h'))).toMatchObject({ parts: [] })
-  expect(JSON.parse(await redrive('--execute'))).toMatchObject({ parts: [part], sent: 3 })
+  const sinceMs = performance.now()
+  const sent = await redrive('--execute', '--rate', '2')
+  // The rate is a limit, which no machine may beat: the third letter belongs to the next second.
+  expect(performance.now() - sinceMs).toBeGreaterThanOrEqual(1_000)
+  expect(JSON.parse(sent)).toMatchObject({ parts: [part], sent: 3 })
   expect(JSON.parse(await redrive('--execute'))).toMatchObject({ parts: [] })
   const mails = ['consume', '-t', 'mails', '--from-beginning', '--until-end', '--quiet']
   expect(await samsa([...mails, '--key-separator', ':'])).toBe('k:a\nk:b\nk:c\nk:a\nk:b\nk:c\n')

@@ -62,6 +62,35 @@ describe('samsa consume --share', () => {
     expect((await samsa(shared('asked', '--ack', 'ask'), { input: 'a\n' })).stdout).toBe('c\n')
   })
 
+  it('has groups that `samsa group` lists, resets and deletes', async () => {
+    await fill('tasks', 'a', 'b', 'c')
+    await samsa(shared('tasks', '-n', '3'))
+    const group = async (...args: string[]) => {
+      const { code, stdout, stderr } = await samsa(['group', ...args, '--json'])
+      expect(code, stderr).toBe(0)
+      return JSON.parse(stdout)
+    }
+    const listed = expect.objectContaining({ groupId: 'tasks', type: 'share' })
+    expect(await group('list')).toContainEqual(listed)
+    expect(await group('reset', 'tasks', '--to', '1')).toMatchObject([{ from: 3, to: 1 }])
+    expect((await samsa(shared('tasks', '-n', '2'))).stdout).toBe('b\nc\n')
+    const partly = await samsa([
+      'group',
+      'delete',
+      'tasks',
+      '--topic',
+      'tasks',
+      '--partitions',
+      '0',
+    ])
+    expect(partly.stderr).toContain('whole topics only')
+    await group('delete', 'tasks', '--topic', 'tasks')
+    expect(await group('describe', 'tasks')).toMatchObject([{ partitions: [] }])
+    expect((await samsa(shared('tasks', '-n', '1'))).stdout).toBe('a\n')
+    await group('delete', 'tasks')
+    expect(await group('list')).not.toContainEqual(listed)
+  })
+
   it.each([
     [['--share'], '--share goes with --group'],
     [['--group', 'g', '--ack', 'reject'], '--ack goes with --share'],
