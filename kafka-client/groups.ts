@@ -90,7 +90,8 @@ export async function describeGroup(cluster: Cluster, groupId: string): Promise<
     if (group === undefined || isOther) {
       const other =
         (await describeNewGroup(cluster, groupId, coordinator)) ??
-        (await describeShareGroup(cluster, groupId, coordinator))
+        (await describeShareGroup(cluster, groupId, coordinator)) ??
+        (await describeStreamsGroup(cluster, groupId, coordinator))
       if (other !== undefined) return other
     }
     if (group === undefined || group.groupState === 'Dead') {
@@ -174,6 +175,56 @@ export async function describeShareGroup(
       host: member.clientHost,
       partitions: member.assignment.topicPartitions.flatMap(({ topicName, partitions }) =>
         partitions.map((partition) => ({ topic: topicName, partition })),
+      ),
+    })),
+  }
+}
+
+/**
+ * Describes a group of Kafka Streams (KIP-1071); undefined for other groups. A member reads the
+ * partition of each active task's number in all input topics of the task's subtopology.
+ */
+async function describeStreamsGroup(
+  cluster: Cluster,
+  groupId: string,
+  coordinator: number,
+): Promise<GroupDescription | undefined> {
+  if (!(await cluster.serves('streamsGroupDescribe'))) return undefined
+  const body = { groupIds: [groupId], includeAuthorizedOperations: false }
+  const { response } = await cluster.toBroker(coordinator, 'streamsGroupDescribe', body)
+  const [group] = response.groups
+  if (group === undefined || group.errorCode === errorCodes.GROUP_ID_NOT_FOUND) return undefined
+  // Streams groups are turned off by the feature streams.version.
+  if (group.errorCode === errorCodes.UNSUPPORTED_VERSION) return undefined
+  throwIfError(group.errorCode, `group ${groupId}`, group.errorMessage)
+  const inputs = new Map(
+    group.topology?.subtopologies?.map(
+      ({ subtopologyId, sourceTopics, repartitionSourceTopics }) => [
+        subtopologyId,
+        [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)],
+      ],
+    ),
+  )
+  // A subtopology has as many tasks as its largest input has partitions; others may have fewer.
+  const topics = await cluster.listTopics([...new Set([...inputs.values()].flat())])
+  const counts = new Map(topics.map(({ name, partitions }) => [name, partitions.length]))
+  return {
+    groupId,
+    type: 'streams',
+    state: group.groupState,
+    protocol: '',
+    coordinator,
+    members: group.members.map((member) => ({
+      memberId: member.memberId,
+      instanceId: member.instanceId,
+      clientId: member.clientId,
+      host: member.clientHost,
+      partitions: member.assignment.activeTasks.flatMap(({ subtopologyId, partitions }) =>
+        (inputs.get(subtopologyId) ?? []).flatMap((topic) =>
+          partitions
+            .filter((partition) => partition < (counts.get(topic) ?? 0))
+            .map((partition) => ({ topic, partition })),
+        ),
       ),
     })),
   }
