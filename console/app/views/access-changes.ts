@@ -185,17 +185,21 @@ export function RemoveAcl({
   )
 }
 
-const quotaNames = {
+const clientQuotas: Readonly<Record<string, string>> = {
   'Bytes written a second': 'producer_byte_rate',
   'Bytes read a second': 'consumer_byte_rate',
   'Percent of a request thread': 'request_percentage',
   'Changes of partitions a second': 'controller_mutation_rate',
-} as const
+}
+/** The only quota of an address, which no other entity can have (KIP-612). */
+const ipQuotas: typeof clientQuotas = { 'New connections a second': 'connection_creation_rate' }
 
 export function SetQuota({ onClose, onDone }: Closing): JSX.Element {
   const [type, setType] = useState('user')
   const [name, setName] = useState('')
-  const [what, setWhat] = useState('Bytes written a second')
+  const [chosen, setWhat] = useState('')
+  const quotaNames = type === 'ip' ? ipQuotas : clientQuotas
+  const what = chosen in quotaNames ? chosen : (Object.keys(quotaNames)[0] ?? '')
   const [value, setValue] = useState('')
   return h(
     Dialog,
@@ -204,10 +208,9 @@ export function SetQuota({ onClose, onDone }: Closing): JSX.Element {
       action: value === '' ? 'Remove the quota' : 'Set the quota',
       onClose,
       onAction: async () => {
-        const quota = quotaNames[what as keyof typeof quotaNames]
         await send('/api/quotas', {
           entity: [{ type, name: name === '' ? null : name }],
-          values: [{ name: quota, value: value === '' ? null : Number(value) }],
+          values: [{ name: quotaNames[what], value: value === '' ? null : Number(value) }],
         })
         onDone()
       },

@@ -357,6 +357,14 @@ function quotas(
               ? '–'
               : `${count(values.controller_mutation_rate)}/s`,
         },
+        {
+          title: 'Connections',
+          isNumber: true,
+          cell: ({ values }) =>
+            values.connection_creation_rate === undefined
+              ? '–'
+              : `${count(values.connection_creation_rate)}/s`,
+        },
       ],
     }),
   )
