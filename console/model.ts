@@ -35,6 +35,8 @@ export interface Rates {
   readonly recordsIn: number
   readonly bytesIn: number
   readonly recordsOut: number
+  /** An estimate: the records that groups commit, at the average size in their partition. */
+  readonly bytesOut: number
   readonly lag: number
 }
 
@@ -180,6 +182,27 @@ export type Story =
       readonly reason: string | null
     }
   | { readonly kind: 'due'; readonly atMs: number }
+
+/** A record that waits for its delivery. */
+export interface HeldRow {
+  readonly partition: number
+  readonly offset: number
+  /** 0: at once. */
+  readonly dueMs: number
+  readonly isOnItsWay: boolean
+  /** A half message that waits for its commit or rollback. */
+  readonly isUndecided: boolean
+  readonly name: string | null
+  /** Its beginning. */
+  readonly key: string | null
+}
+
+export interface HeldView {
+  /** Null for a topic that holds nothing back. */
+  readonly count: number | null
+  /** The next ones to be delivered. */
+  readonly records: readonly HeldRow[]
+}
 
 export interface GroupRow {
   readonly groupId: string

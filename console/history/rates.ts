@@ -53,8 +53,9 @@ export function measure(before: Survey, after: Survey): Measured {
   }
   const lags = lagsOf(after)
   const lag = [...lags.values()].reduce((sum, one) => sum + one, 0)
-  const recordsOut = readBetween(before, after) / seconds
-  return { total: { recordsIn, bytesIn, recordsOut, lag }, topics, lags }
+  const read = readBetween(before, after, sizesAfter)
+  const [recordsOut, bytesOut] = [read.records / seconds, read.bytes / seconds]
+  return { total: { recordsIn, bytesIn, recordsOut, bytesOut, lag }, topics, lags }
 }
 
 /** 0 where it was not known, and where retention or a new topic of the name made it less. */
@@ -62,8 +63,16 @@ function grown(before: number | undefined, after: number | undefined): number {
   return before === undefined || after === undefined ? 0 : Math.max(0, after - before)
 }
 
-function readBetween(before: Survey, after: Survey): number {
-  let sum = 0
+/**
+ * What groups have committed meanwhile. Kafka's protocol does not tell the bytes that were fetched,
+ * so each offset counts as the average of its partition: the log's size over its range of offsets.
+ */
+function readBetween(
+  before: Survey,
+  after: Survey,
+  sizes: ReadonlyMap<string, number>,
+): { records: number; bytes: number } {
+  const sum = { records: 0, bytes: 0 }
   for (const [groupId, offsets] of after.committed) {
     const earlier = new Map(
       (before.committed.get(groupId) ?? []).map((one) => [
@@ -72,7 +81,11 @@ function readBetween(before: Survey, after: Survey): number {
       ]),
     )
     for (const { topic, partition, offset } of offsets) {
-      sum += grown(earlier.get(`${topic}-${partition}`), offset)
+      const key = `${topic}-${partition}`
+      const records = grown(earlier.get(key), offset)
+      const kept = grown(after.starts?.get(key), after.ends.get(key))
+      sum.records += records
+      if (kept > 0) sum.bytes += (records * (sizes.get(key) ?? 0)) / kept
     }
   }
   return sum

@@ -9,7 +9,7 @@ import { offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
 import { type CommittedOffset, type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
 import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/log-dirs'
 import { logEnds } from '@samsa/kafka-client/log-ends'
-import { latestTimestamp } from '@samsa/kafka-client/offsets'
+import { earliestTimestamp, latestTimestamp } from '@samsa/kafka-client/offsets'
 import {
   describePartitions,
   listReassignments,
@@ -25,6 +25,8 @@ export interface Survey {
   readonly partitions: readonly PartitionState[]
   /** By partition, such as 'orders-3'. */
   readonly ends: ReadonlyMap<string, number>
+  /** Only of topics in which a group has committed offsets. */
+  readonly starts?: ReadonlyMap<string, number>
   readonly sizes: ReadonlyMap<number, BrokerSizes>
   readonly reassigning: number
   readonly minInsync: ReadonlyMap<string, number>
@@ -47,17 +49,22 @@ export async function takeSurvey(
   const sizes = await unlessRefused(replicaSizes(cluster, up), new Map<number, BrokerSizes>())
   const reassigning = await unlessRefused(listReassignments(cluster), [])
   const groups = await unlessRefused(listGroups(cluster), [])
+  const committed = await offsetsOfGroups(cluster, groups)
+  const read = new Set([...committed.values()].flatMap((all) => all.map(({ topic }) => topic)))
+  const ofRead = led.filter(({ topic }) => read.has(topic))
+  const starts = await logEnds(cluster, ofRead, earliestTimestamp)
   return {
     timeMs,
     state,
     quorum,
     partitions: markOffline(described, unusable),
     ends: offsets,
+    starts: starts.offsets,
     sizes,
     reassigning: reassigning.length,
     minInsync: await withNewTopics(cluster, described, minInsync),
     groups,
-    committed: await offsetsOfGroups(cluster, groups),
+    committed,
   }
 }
 

@@ -23,7 +23,7 @@ const freshMs = 5_000
 export function Overview(): JSX.Element {
   useTitle('Overview')
   const { data, error } = useAnswer<View>('/api/overview', freshMs)
-  const series = ['recordsIn', 'recordsOut', 'bytesIn', 'lag', 'disk']
+  const series = ['recordsIn', 'recordsOut', 'bytesIn', 'bytesOut', 'lag', 'disk']
     .map((one) => `series=${one}`)
     .join('&')
   const history = useAnswer<History>(data === undefined ? null : `/api/history?${series}`, freshMs)
@@ -134,10 +134,13 @@ function charts(history: History | undefined): JSX.Element {
       ],
     }),
     h(Chart, {
-      title: 'Data written',
+      title: 'Data',
       history,
       format: (value) => `${size(value)}/s`,
-      lines: [{ series: 'bytesIn', label: '', color: '--in' }],
+      lines: [
+        { series: 'bytesIn', label: 'written', color: '--in' },
+        { series: 'bytesOut', label: 'read (estimate)', color: '--out' },
+      ],
     }),
     h(Chart, {
       title: 'Lag of all groups',

@@ -48,6 +48,7 @@ const after: Survey = {
     ['orders-0', 300],
     ['new-0', 40],
   ]),
+  starts: new Map([['orders-0', 100]]),
   sizes: new Map([[1, disk({ 'orders-0': 6_000 })]]),
   groups: [group('billing', 'Empty'), group('audit', 'Stable')],
   committed: committed(90),
@@ -56,9 +57,14 @@ const after: Survey = {
 describe('rates', () => {
   it('are of a second: written by the ends of the logs, read by what groups commit', () => {
     const { total, topics, lags } = measure(before, after)
-    expect(total).toEqual({ recordsIn: 20, bytesIn: 500, recordsOut: 3, lag: 210 })
+    expect(total).toEqual({ recordsIn: 20, bytesIn: 500, recordsOut: 3, bytesOut: 90, lag: 210 })
     expect(topics.get('orders')).toEqual({ records: 20, bytes: 500 })
     expect(lags.get('billing')).toBe(210)
+  })
+
+  it('count no bytes as read from a log that keeps no records', () => {
+    const { total } = measure(before, { ...after, starts: after.ends })
+    expect(total).toMatchObject({ recordsOut: 3, bytesOut: 0 })
   })
 
   it('are not below 0 where a topic was made anew or records were deleted', () => {
