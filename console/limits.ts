@@ -42,6 +42,13 @@ export const listedBySchemaBytesMax = 64 * 1024
 /** Schemas that one page asks the registry for: bytes that only look like it name many. */
 export const schemasAskedMax = 10
 
+/** Held messages in a list: each may take a read of its batch. */
+export const heldListedMax = 50
+
+/** Items of a list, and characters of a text, in a line of the audit log. */
+export const auditedItemsMax = 100
+export const auditedTextMax = 256
+
 /** How often the cluster is looked at: while somebody looks at the console, and otherwise. */
 export const surveyMs = 10_000
 export const secondLookMs = 2_000

@@ -9,12 +9,13 @@ import { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import { version } from '@samsa/kafka-client/version'
 import { Assets } from './assets/assets.ts'
 import { icon } from './assets/icon.ts'
+import { auditLine } from './audit.ts'
 import { takeSurvey } from './history/survey.ts'
 import { Watch } from './history/watch.ts'
 import { sendBytes, sendJson, sendText } from './http/answers.ts'
 import { readFields } from './http/body.ts'
 import { HttpError, statusOf } from './http/errors.ts'
-import { fieldsOf, textField } from './http/fields.ts'
+import { type Fields, fieldsOf, textField } from './http/fields.ts'
 import { refusalOf } from './http/guard.ts'
 import { Download, findRoute } from './http/routes.ts'
 import { Turns } from './http/turns.ts'
@@ -34,6 +35,8 @@ export interface ConsoleOptions extends PeopleOptions {
   readonly registry: RegistryOptions | null
   /** Bugs, with their stack. */
   readonly onError: (error: unknown) => void
+  /** A line of JSON for each change that somebody asked for, made or not. */
+  readonly onAudit: (line: string) => void
 }
 
 export class Console {
@@ -153,26 +156,45 @@ export class Console {
     if (found === undefined) throw new HttpError(404, 'there is no such question')
     const person = this.#people.find(this.#secretOf(request), Date.now())
     if (person === null) throw new HttpError(401, 'log in first')
-    if (request.method !== 'GET') this.#checkChange(request, person, found.route.changes)
-    // With its answer: a large one takes memory until it is written.
-    await person.turns.run(async () => {
-      const hasBody = request.method !== 'GET'
-      const answer = await found.route.handle({
-        request,
-        cluster: person.cluster,
-        seen: person.seen,
-        watch: this.#watch,
-        isOther: this.#people.needsLogIn,
-        reading: this.#reading,
-        schemas: this.#schemas,
-        names: found.names,
-        query: url.searchParams,
-        fields: hasBody ? fieldsOf(await readFields(request, bodyBytesMax)) : {},
+    const { route, names } = found
+    // Taken first: a socket that has closed has no address.
+    const host = request.socket.remoteAddress
+    let fields: Fields = {}
+    const audit = (failure: { readonly error: unknown } | null) => {
+      const { audited } = route
+      if (audited === null) return
+      const forwardedFor = oneOf(request.headers['x-forwarded-for'])
+      const attempt = { audited, user: person.name, host, forwardedFor, names, fields }
+      this.#options.onAudit(auditLine(attempt, failure, Date.now()))
+    }
+    let isDone = false
+    try {
+      if (request.method !== 'GET') this.#checkChange(request, person, route.changes)
+      // With its answer: a large one takes memory until it is written.
+      await person.turns.run(async () => {
+        if (request.method !== 'GET') fields = fieldsOf(await readFields(request, bodyBytesMax))
+        const answer = await route.handle({
+          request,
+          cluster: person.cluster,
+          seen: person.seen,
+          watch: this.#watch,
+          isOther: this.#people.needsLogIn,
+          reading: this.#reading,
+          schemas: this.#schemas,
+          names,
+          query: url.searchParams,
+          fields,
+        })
+        isDone = true
+        audit(null)
+        if (route.changes) person.seen.forget()
+        if (answer instanceof Download) return sendFile(response, answer)
+        await sendJson(request, response, answer ?? {})
       })
-      if (found.route.changes) person.seen.forget()
-      if (answer instanceof Download) return sendFile(response, answer)
-      await sendJson(request, response, answer ?? {})
-    })
+    } catch (error) {
+      if (!isDone) audit({ error })
+      throw error
+    }
   }
 
   #secretOf(request: IncomingMessage): string | undefined {

@@ -32,13 +32,16 @@ export async function openConsole(
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
     void write(io.stderr, `samsa: console: ${text}\n`)
   }
+  // Not awaited: writing to stderr never fails, and a slow reader must not hold up changes.
+  const onAudit = (line: string) => void write(io.stderr, line)
   const open = async () => {
     const { Console } = await import('@samsa/console/server').catch((error: unknown) => {
       onError(error)
       throw error
     })
     const names = new Set(url === null ? [] : [url.hostname])
-    return new Console({ ...settings, names, isSecure: url?.protocol === 'https:', onError })
+    const isSecure = url?.protocol === 'https:'
+    return new Console({ ...settings, names, isSecure, onError, onAudit })
   }
   const running = await listen(address, open).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'EADDRINUSE') throw error

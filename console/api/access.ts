@@ -26,24 +26,30 @@ import { type Fields, listField, textField, textOrNull, wordField } from '../htt
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import type { Access, RightsAnswer, TopicAccess } from '../model.ts'
 
+const aclFields = [
+  'principal',
+  'host',
+  'permission',
+  'operation',
+  'resourceType',
+  'resourceName',
+  'patternType',
+].map((name) => `acls.${name}`)
+const quotaFields = ['entity.type', 'entity.name', 'values.name', 'values.value']
+
 export const accessRoutes: readonly Route[] = [
   get('/api/access', view),
   get('/api/rights', rights),
   get('/api/topics/:topic/access', topicAccess),
-  change('/api/users', setPassword),
-  change('/api/users/remove', async ({ cluster, fields }) => {
-    const name = textField(fields, 'name')
-    const found = (await listScram(cluster)).find((user) => user.name === name)
-    const remove = found?.credentials.map(({ mechanism }) => mechanism) ?? []
-    await alterScram(cluster, name, { set: [], remove })
+  change('/api/users', { action: 'set-password', fields: ['name', 'mechanism'] }, setPassword),
+  change('/api/users/remove', { action: 'remove-user', fields: ['name'] }, removeUser),
+  change('/api/acls', { action: 'add-acls', fields: aclFields }, async (call) => {
+    await addAcls(call.cluster, aclsIn(call))
   }),
-  change('/api/acls', async ({ cluster, fields }) => {
-    await addAcls(cluster, listField(fields, 'acls', 100).map(aclOf))
+  change('/api/acls/remove', { action: 'remove-acls', fields: aclFields }, async (call) => {
+    await removeAcls(call.cluster, aclsIn(call))
   }),
-  change('/api/acls/remove', async ({ cluster, fields }) => {
-    await removeAcls(cluster, listField(fields, 'acls', 100).map(aclOf))
-  }),
-  change('/api/quotas', setQuotas),
+  change('/api/quotas', { action: 'set-quotas', fields: quotaFields }, setQuotas),
 ]
 
 async function view({ cluster }: Call): Promise<Access> {
@@ -129,6 +135,17 @@ async function setPassword({ cluster, fields }: Call): Promise<void> {
   const all = [...new Set([chosen, ...known])]
   const set = await Promise.all(all.map((one) => saltedCredential(one, password, iterations)))
   await alterScram(cluster, name, { set, remove: [] })
+}
+
+async function removeUser({ cluster, fields }: Call): Promise<void> {
+  const name = textField(fields, 'name')
+  const found = (await listScram(cluster)).find((user) => user.name === name)
+  const remove = found?.credentials.map(({ mechanism }) => mechanism) ?? []
+  await alterScram(cluster, name, { set: [], remove })
+}
+
+function aclsIn({ fields }: Call): Acl[] {
+  return listField(fields, 'acls', 100).map(aclOf)
 }
 
 function aclOf(fields: Fields): Acl {

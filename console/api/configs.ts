@@ -12,6 +12,9 @@ import { listField, textField, textOrNull } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import type { ConfigRow } from '../model.ts'
 
+/** Without the values: those of brokers may be passwords. */
+const audited = { action: 'change-configs', fields: ['changes.name'] }
+
 export const configRoutes: readonly Route[] = [
   get('/api/configs/:type/:name', async (call): Promise<readonly ConfigRow[]> => {
     return await describeConfigs(call.cluster, resourceOf(call), null, true)
@@ -19,7 +22,7 @@ export const configRoutes: readonly Route[] = [
   ask('/api/configs/:type/:name/check', async (call) => {
     await changeConfigs(call.cluster, resourceOf(call), changesIn(call), true)
   }),
-  change('/api/configs/:type/:name', async (call) => {
+  change('/api/configs/:type/:name', audited, async (call) => {
     await changeConfigs(call.cluster, resourceOf(call), changesIn(call))
   }),
 ]

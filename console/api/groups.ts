@@ -35,9 +35,13 @@ export const groupRoutes: readonly Route[] = [
   get('/api/groups', list),
   get('/api/groups/:group', view),
   ask('/api/groups/:group/moves', previewMoves),
-  change('/api/groups/:group/offsets', moveOffsets),
+  change(
+    '/api/groups/:group/offsets',
+    { action: 'move-offsets', fields: ['moves.topic', 'moves.partition', 'moves.to'] },
+    moveOffsets,
+  ),
   {
-    ...change('/api/groups/:group', async ({ cluster, names }) => {
+    ...change('/api/groups/:group', { action: 'delete-group' }, async ({ cluster, names }) => {
       await deleteGroup(cluster, names.group ?? '')
     }),
     method: 'DELETE',

@@ -47,7 +47,7 @@ export const recordRoutes: readonly Route[] = [
   get('/api/topics/:topic/lines', lines),
   get('/api/topics/:topic/record', whole),
   get('/api/topics/:topic/download', download),
-  change('/api/topics/:topic/records', send),
+  change('/api/topics/:topic/records', { action: 'send-record', fields: ['partition'] }, send),
 ]
 
 async function page(call: Call): Promise<RecordPage> {
@@ -228,7 +228,7 @@ function rowOf(
 }
 
 /** Queues a read. Skips it if its browser has disconnected, so that it delays no other read. */
-async function inTurn<R>({ request, reading }: Call, read: () => Promise<R>): Promise<R> {
+export async function inTurn<R>({ request, reading }: Call, read: () => Promise<R>): Promise<R> {
   return await reading.run(async () => {
     if (request.socket.destroyed) throw new HttpError(499, 'the browser has gone')
     return await read()

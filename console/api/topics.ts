@@ -24,12 +24,13 @@ import { lastLook } from './sight.ts'
 export const topicRoutes: readonly Route[] = [
   get('/api/topics', list),
   get('/api/topics/:topic', view),
-  change('/api/topics', create),
-  change('/api/topics/:topic/partitions', async ({ cluster, watch, names, fields }) => {
-    await addPartitions(cluster, names.topic ?? '', numberField(fields, 'count'))
-    watch?.changed()
-  }),
-  { ...change('/api/topics/:topic', remove), method: 'DELETE' },
+  change(
+    '/api/topics',
+    { action: 'create-topic', fields: ['name', 'partitions', 'replicationFactor', 'configs.name'] },
+    create,
+  ),
+  change('/api/topics/:topic/partitions', { action: 'add-partitions', fields: ['count'] }, grow),
+  { ...change('/api/topics/:topic', { action: 'delete-topic' }, remove), method: 'DELETE' },
 ]
 
 /**
@@ -122,6 +123,11 @@ async function create({ cluster, watch, fields }: Call): Promise<void> {
   }
   throwIfRefused(await createTopics(cluster, [topic], false))
   await waitForLeaders(cluster, [name])
+  watch?.changed()
+}
+
+async function grow({ cluster, watch, names, fields }: Call): Promise<void> {
+  await addPartitions(cluster, names.topic ?? '', numberField(fields, 'count'))
   watch?.changed()
 }
 

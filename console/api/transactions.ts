@@ -20,7 +20,11 @@ import type { OpenRow, TransactionRow, TransactionsView } from '../model.ts'
 
 export const transactionRoutes: readonly Route[] = [
   get('/api/transactions', view),
-  change('/api/transactions/abort', abort),
+  change(
+    '/api/transactions/abort',
+    { action: 'abort-transaction', fields: ['topic', 'partition', 'startOffset'] },
+    abort,
+  ),
 ]
 
 /** Maximum transactions that are described with their partitions; further ones are only listed. */

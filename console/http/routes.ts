@@ -39,26 +39,36 @@ export class Download {
   }
 }
 
+/** What the audit log says of a change. */
+export interface Audited {
+  /** 'create-topic'. */
+  readonly action: string
+  /** The fields of the body that are logged; 'acls.host' is a field of the items of a list. */
+  readonly fields?: readonly string[]
+}
+
 export interface Route {
   readonly method: 'GET' | 'POST' | 'DELETE'
   /** '/api/topics/:topic/records'. */
   readonly path: string
   /** Whether the route changes the cluster; a read-only console refuses it then. */
   readonly changes: boolean
+  /** Null for a route that changes nothing. */
+  readonly audited: Audited | null
   readonly handle: (call: Call) => Promise<unknown>
 }
 
 export function get(path: string, handle: Route['handle']): Route {
-  return { method: 'GET', path, changes: false, handle }
+  return { method: 'GET', path, changes: false, audited: null, handle }
 }
 
 /** A POST route that takes a body and changes nothing. */
 export function ask(path: string, handle: Route['handle']): Route {
-  return { method: 'POST', path, changes: false, handle }
+  return { method: 'POST', path, changes: false, audited: null, handle }
 }
 
-export function change(path: string, handle: Route['handle']): Route {
-  return { method: 'POST', path, changes: true, handle }
+export function change(path: string, audited: Audited, handle: Route['handle']): Route {
+  return { method: 'POST', path, changes: true, audited, handle }
 }
 
 export interface Found {

@@ -24,6 +24,7 @@ const consoleOf = () =>
     names: new Set(),
     isSecure: false,
     onError,
+    onAudit: vi.fn(),
   })
 
 beforeEach(() => {
