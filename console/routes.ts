@@ -3,6 +3,7 @@
 import { accessRoutes } from './api/access.ts'
 import { configRoutes } from './api/configs.ts'
 import { groupRoutes } from './api/groups.ts'
+import { heldRoutes } from './api/held.ts'
 import { overviewRoutes } from './api/overview.ts'
 import { recordRoutes } from './api/records.ts'
 import { topicRoutes } from './api/topics.ts'
@@ -13,6 +14,7 @@ export const routes: readonly Route[] = [
   ...overviewRoutes,
   ...topicRoutes,
   ...recordRoutes,
+  ...heldRoutes,
   ...configRoutes,
   ...groupRoutes,
   ...transactionRoutes,

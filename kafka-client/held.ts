@@ -5,6 +5,7 @@ import { delayHeaders } from '@samsa/proto/record/delay'
 import type { Cluster } from './cluster.ts'
 import { throwIfError } from './errors.ts'
 import { Producer } from './producer.ts'
+import { readRecord } from './record-pages.ts'
 import type { ReadRecord } from './records.ts'
 
 export interface HeldRecord {
@@ -117,4 +118,41 @@ export async function cancelHeld(
   } finally {
     producer.close()
   }
+}
+
+/** As many as a leader names at once. */
+const namedMax = 1_000
+
+export interface Cancelled {
+  /** Records of the name that were waiting. */
+  readonly found: number
+  /** Those of them that fell due before the cancel, and may have been delivered. */
+  readonly late: number
+}
+
+/** Cancels the records with this x-delay-id, in whichever partitions they wait. */
+export async function cancelNamed(
+  cluster: Cluster,
+  topic: string,
+  name: string,
+): Promise<Cancelled> {
+  const question = { name, limit: namedMax }
+  const records = (await heldRecords(cluster, topic, question))?.records ?? []
+  if (records.length === 0) return { found: 0, late: 0 }
+  const partitions = new Set(records.map(({ partition }) => partition))
+  await cancelHeld(cluster, topic, { name, partitions })
+  const nowMs = (await heldRecords(cluster, topic, question))?.nowMs ?? Number.POSITIVE_INFINITY
+  const late = records.filter(({ isOnItsWay, dueMs }) => isOnItsWay || dueMs <= nowMs)
+  return { found: records.length, late: late.length }
+}
+
+/** Adds name and key from the log, where the leader has left them out. */
+export async function withName(
+  cluster: Cluster,
+  topic: string,
+  held: HeldRecord,
+): Promise<HeldRecord> {
+  if (held.name !== null || held.key !== null) return held
+  const record = await readRecord(cluster, topic, held)
+  return record === undefined ? held : { ...held, name: nameOf(record), key: textOf(record.key) }
 }

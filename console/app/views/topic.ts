@@ -20,6 +20,7 @@ import {
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
 import { count, short, size } from '../text/format.ts'
+import { Held } from './held.ts'
 import { Records } from './records.ts'
 import { Settings } from './settings.ts'
 import { TopicAccess } from './topic-access.ts'
@@ -74,6 +75,7 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
     tabs(
       [
         { id: 'records', title: 'Records' },
+        ...(part === 'held' || holdsBack(data) ? [{ id: 'held', title: 'Held' }] : []),
         { id: 'partitions', title: 'Partitions', count: data?.partitions.length ?? 0 },
         { id: 'readers', title: 'Readers', count: data?.readers?.length ?? 0 },
         { id: 'settings', title: 'Settings' },
@@ -92,6 +94,7 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
           hasRegistry: data?.hasRegistry === true,
         })
       : null,
+    part === 'held' ? h(Held, { topic: name, query, mayChange }) : null,
     part === 'partitions' && data !== undefined ? h(Partitions, { topic: data }) : null,
     part === 'readers' && data !== undefined ? readers(data) : null,
     part === 'settings' && data !== undefined
@@ -99,6 +102,12 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
       : null,
     part === 'access' ? h(TopicAccess, { topic: name }) : null,
     dialog,
+  )
+}
+
+function holdsBack(topic: TopicView | undefined): boolean {
+  return (topic?.configs ?? []).some(({ name, value }) =>
+    name === 'queue.enable' ? value === 'true' : name === 'delivery.target' && Boolean(value),
   )
 }
 

@@ -1,0 +1,42 @@
+// Routes for the records that a topic with delivery.target or queue.enable has yet to deliver: the
+// next ones, and cancelling those of a name. Only Samsa has such topics.
+
+import { cancelNamed, heldRecords, withName } from '@samsa/kafka-client/held'
+import { HttpError } from '../http/errors.ts'
+import { textField } from '../http/fields.ts'
+import { type Call, change, get, type Route } from '../http/routes.ts'
+import { heldListedMax, previewBytes } from '../limits.ts'
+import type { HeldRow, HeldView } from '../model.ts'
+import { inTurn } from './records.ts'
+
+export const heldRoutes: readonly Route[] = [
+  get('/api/topics/:topic/held', list),
+  change('/api/topics/:topic/held/cancel', { action: 'cancel-held', fields: ['name'] }, cancel),
+]
+
+/** `name`: only records with this x-delay-id. */
+async function list(call: Call): Promise<HeldView> {
+  const { cluster, names, query } = call
+  const topic = names.topic ?? ''
+  // The cached topic may lack partitions that were added since.
+  await cluster.refresh([topic])
+  const name = query.get('name') || null
+  const held = await heldRecords(cluster, topic, { name, limit: heldListedMax })
+  if (held === null) return { count: null, records: [] }
+  const records: HeldRow[] = []
+  for (const record of held.records) {
+    const named = await inTurn(call, async () => await withName(cluster, topic, record))
+    records.push({ ...named, key: named.key?.slice(0, previewBytes) ?? null })
+  }
+  return { count: held.count, records }
+}
+
+async function cancel({ cluster, names, fields }: Call): Promise<{ cancelled: number }> {
+  const [topic, name] = [names.topic ?? '', textField(fields, 'name')]
+  await cluster.refresh([topic])
+  const { found, late } = await cancelNamed(cluster, topic, name)
+  if (found === 0) throw new HttpError(404, `nothing of this name waits in ${topic}`)
+  if (late === 0) return { cancelled: found }
+  const text = `${late} of ${found} fell due before the cancel, and may have been delivered`
+  throw new HttpError(409, text)
+}

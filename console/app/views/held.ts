@@ -1,0 +1,143 @@
+// The messages that a topic has yet to deliver, and the dialog that cancels those of a name.
+
+import { h, type JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import type { HeldRow, HeldView } from '../../model.ts'
+import { pathTo, setQuery } from '../address.ts'
+import { Dialog, useDialog } from '../parts/dialog.ts'
+import { empty, failure, loading, name as nameOf, state } from '../parts/elements.ts'
+import { type Column, Table } from '../parts/table.ts'
+import { send, useAnswer } from '../server.ts'
+import { count, time, visible } from '../text/format.ts'
+
+export interface HeldProps {
+  readonly topic: string
+  readonly query: URLSearchParams
+  readonly mayChange: boolean
+}
+
+export function Held({ topic, query, mayChange }: HeldProps): JSX.Element {
+  const wanted = query.get('name') ?? ''
+  const path = `/api${pathTo('topics', topic)}/held`
+  // Not polled, as the list may take a read of each record.
+  const { data, error, reload } = useAnswer<HeldView>(`${path}?name=${encodeURIComponent(wanted)}`)
+  const { dialog, open } = useDialog()
+  if (data?.count === null) {
+    return empty('This topic holds nothing back.', 'It has no delivery.target or queue.enable.')
+  }
+  const cancel = (name: string) => {
+    open((onClose) => h(CancelHeld, { path, name, onClose, onDone: reload }))
+  }
+  return h(
+    'div',
+    null,
+    h(Filter, { key: wanted, wanted, onSame: reload }),
+    failure(error),
+    data === undefined && error === undefined ? loading() : null,
+    data === undefined ? null : list(data, columnsOf(topic, mayChange ? cancel : null), wanted),
+    dialog,
+  )
+}
+
+interface FilterProps {
+  readonly wanted: string
+  readonly onSame: () => void
+}
+
+function Filter({ wanted, onSame }: FilterProps): JSX.Element {
+  const [typed, setTyped] = useState(wanted)
+  const submit = (event: Event) => {
+    event.preventDefault()
+    if (typed === wanted) onSame()
+    else setQuery({ name: typed })
+  }
+  return h(
+    'form',
+    { class: 'filters', onSubmit: submit },
+    h('input', {
+      type: 'search',
+      value: typed,
+      placeholder: 'Whole name (x-delay-id)',
+      'aria-label': 'Name of the message',
+      onInput: (event: Event) => setTyped((event.target as HTMLInputElement).value),
+    }),
+    h('button', { type: 'submit' }, typed === wanted ? 'Refresh' : 'Find'),
+  )
+}
+
+function list(held: HeldView, columns: readonly Column<HeldRow>[], wanted: string): JSX.Element {
+  const { records } = held
+  if (records.length === 0) {
+    return wanted === ''
+      ? empty('No message waits.', 'All that were sent have been delivered or cancelled.')
+      : empty(`No message named “${visible(wanted)}” waits.`, 'The whole name must match.')
+  }
+  const all = held.count ?? 0
+  const shown = all > records.length ? `; these are the next ${records.length}` : ''
+  return h(
+    'div',
+    null,
+    h(Table<HeldRow>, {
+      label: 'Held messages',
+      rows: records,
+      keyOf: ({ partition, offset }) => `${partition}-${offset}`,
+      columns,
+    }),
+    h('p', { class: 'muted' }, `${count(all)} not delivered yet${shown}.`),
+  )
+}
+
+function columnsOf(topic: string, cancel: ((name: string) => void) | null): Column<HeldRow>[] {
+  const action: Column<HeldRow> = {
+    title: 'Action',
+    cell: ({ name, isOnItsWay, isUndecided }) =>
+      name === null || isOnItsWay || isUndecided
+        ? null
+        : h(
+            'button',
+            { type: 'button', class: 'quiet danger-text', onClick: () => cancel?.(name) },
+            'Cancel delivery',
+          ),
+  }
+  return [
+    { title: 'Due', cell: dueOf },
+    { title: 'Name', class: 'wide', cell: ({ name }) => (name === null ? '–' : nameOf(name)) },
+    { title: 'Key', isExtra: true, cell: ({ key }) => (key === null ? '–' : nameOf(key)) },
+    { title: 'Partition', isNumber: true, isExtra: true, cell: ({ partition }) => partition },
+    {
+      title: 'Offset',
+      isNumber: true,
+      cell: ({ partition, offset }) =>
+        h('a', { href: `${pathTo('topics', topic)}?record=${partition}-${offset}` }, count(offset)),
+    },
+    ...(cancel === null ? [] : [action]),
+  ]
+}
+
+function dueOf({ dueMs, isOnItsWay, isUndecided }: HeldRow): JSX.Element | string {
+  if (isUndecided) return state('warn', 'undecided')
+  if (isOnItsWay) return state('good', 'on its way')
+  return dueMs === 0 ? 'at once' : time(dueMs, 0)
+}
+
+interface CancelHeldProps {
+  readonly path: string
+  readonly name: string
+  readonly onClose: () => void
+  readonly onDone: () => void
+}
+
+function CancelHeld({ path, name, onClose, onDone }: CancelHeldProps): JSX.Element {
+  return h(
+    Dialog,
+    {
+      title: `Cancel the delivery of ${visible(name)}`,
+      action: 'Do not deliver',
+      isDanger: true,
+      onClose,
+      // The list changes even if the cancel came too late for some.
+      onAction: async () => await send(`${path}/cancel`, { name }).finally(onDone),
+    },
+    h('p', null, 'No waiting message of this name will be delivered. This cannot be undone.'),
+  )
+}

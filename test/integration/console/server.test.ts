@@ -1,0 +1,153 @@
+// The console's routes against a real node, without a browser: streams groups, held messages,
+// quotas of addresses, and the audit log of the changes.
+
+import { listen, type RunningConsole } from '@samsa/console/listen'
+import type { Access, GroupView, HeldView, Session, WholeRecord } from '@samsa/console/model'
+import { Console } from '@samsa/console/server'
+import { noSecurity } from '@samsa/kafka-client/security'
+import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
+import { startTestNode, type TestNode } from '../../support/node.ts'
+import { streamsJoin } from '../../support/rights/world.ts'
+
+const host = '127.0.0.1'
+const onError = vi.fn()
+const audit: Record<string, unknown>[] = []
+const patience = { timeout: 20_000 }
+let node: TestNode
+let running: RunningConsole
+
+async function start(isReadOnly: boolean): Promise<RunningConsole> {
+  const options = {
+    bootstrap: [{ host, port: node.port }],
+    requestTimeoutMs: 30_000,
+    signal: new AbortController().signal,
+    security: noSecurity,
+    mechanism: null,
+    isReadOnly,
+    registry: null,
+    names: new Set<string>(),
+    isSecure: false,
+    onError,
+    onAudit: (line: string) => audit.push(JSON.parse(line)),
+  }
+  return await listen({ host, port: 0 }, async () => new Console(options))
+}
+
+beforeAll(async () => {
+  node = await startTestNode()
+  running = await start(false)
+})
+afterEach(() => expect(onError).not.toHaveBeenCalled())
+afterAll(async () => {
+  await running.close()
+  await node.close()
+})
+
+async function read<T>(path: string, { port } = running): Promise<T> {
+  return (await (await fetch(`http://${host}:${port}/api${path}`)).json()) as T
+}
+
+/** Returns the status. */
+async function post(path: string, body: object, to = running): Promise<number> {
+  const { token } = await read<Session>('/session', to)
+  const response = await fetch(`http://${host}:${to.port}/api${path}`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', 'x-samsa-token': token },
+    body: JSON.stringify(body),
+  })
+  await response.arrayBuffer()
+  return response.status
+}
+
+async function create(name: string, partitions = 1, configs: object[] = []): Promise<void> {
+  expect(await post('/topics', { name, partitions, replicationFactor: 1, configs })).toBe(200)
+}
+
+const record = { key: null, value: 'a', headers: [], partition: 0 }
+
+it('shows who reads what in a streams group, and moves its offsets once it is empty', async () => {
+  await create('wide', 2)
+  await create('narrow')
+  await post('/topics/wide/records', record)
+  const client = await node.connect()
+  const join = streamsJoin('counting', 'wide')
+  join.topology.subtopologies[0]?.sourceTopics.push('narrow')
+  await client.send('findCoordinator', 4, { keyType: 0, coordinatorKeys: ['counting'] })
+  const readers = async () => {
+    await client.send('streamsGroupHeartbeat', 0, join)
+    const { partitions = [] } = await read<Partial<GroupView>>('/groups/counting')
+    return partitions.map(({ topic, partition, memberId }) => `${topic}-${partition} ${memberId}`)
+  }
+  await expect
+    .poll(readers, patience)
+    .toEqual(['narrow-0 member', 'wide-0 member', 'wide-1 member'])
+  const moves = [{ topic: 'wide', partition: 0, to: 1 }]
+  expect(await post('/groups/counting/offsets', { moves })).toBe(409)
+
+  const leave = { groupId: 'counting', memberId: 'member', memberEpoch: -1 }
+  await client.send('streamsGroupHeartbeat', 0, { ...leave, endpointInformationEpoch: 0 })
+  expect(await post('/groups/counting/offsets', { moves })).toBe(200)
+  expect(await read('/groups/counting')).toMatchObject({
+    type: 'streams',
+    members: [],
+    partitions: [{ topic: 'wide', partition: 0, committed: 1, lag: 0 }],
+  })
+})
+
+it('lists held messages, and cancels those of a name', async () => {
+  await create('due')
+  await create('later', 2, [{ name: 'delivery.target', value: 'due' }])
+  for (const [index, name] of ['stays', 'goes', 'goes'].entries()) {
+    const headers = [
+      { key: 'x-delay-id', value: name },
+      { key: 'x-delay-ms', value: String((index + 1) * 3_600_000) },
+    ]
+    const sent = { ...record, key: `key-${index}`, headers, partition: index % 2 }
+    expect(await post('/topics/later/records', sent)).toBe(200)
+  }
+  const held = async (query = '') => {
+    const { records } = await read<HeldView>(`/topics/later/held${query}`)
+    return records.map(({ name, key }) => `${name} ${key}`)
+  }
+  await expect.poll(() => held(), patience).toEqual(['stays key-0', 'goes key-1', 'goes key-2'])
+  expect(await held('?name=stays')).toEqual(['stays key-0'])
+  expect(await post('/topics/later/held/cancel', { name: 'goes' })).toBe(200)
+  expect(await held()).toEqual(['stays key-0'])
+  expect(await post('/topics/later/held/cancel', { name: 'goes' })).toBe(404)
+  expect(await read('/topics/due/held')).toEqual({ count: null, records: [] })
+})
+
+it('sets and lists the quota of an address', async () => {
+  const entity = [{ type: 'ip', name: '192.0.2.7' }]
+  const values = [{ name: 'connection_creation_rate', value: 5 }]
+  expect(await post('/quotas', { entity, values })).toBe(200)
+  const quotas = async () => (await read<Access>('/access')).quotas
+  await expect.poll(quotas, patience).toEqual([{ entity, values: { connection_creation_rate: 5 } }])
+})
+
+it('sends bytes, an empty key and a header without a value as they are given', async () => {
+  await create('copies')
+  const headers = [{ key: 'none', value: null }]
+  await post('/topics/copies/records', { ...record, key: '', value: { base64: 'AP8=' }, headers })
+  expect(await read<WholeRecord>('/topics/copies/record?partition=0&offset=0')).toMatchObject({
+    key: { bytes: 0 },
+    value: { base64: 'AP8=' },
+    headers,
+  })
+})
+
+it('writes one line to the audit log for each change, made or not, and none for a check', async () => {
+  audit.length = 0
+  const topic = { name: 'logged', partitions: 1, replicationFactor: 1, configs: [] }
+  await post('/topics', topic)
+  await post('/topics', topic)
+  await post('/configs/topic/logged/check', { changes: [{ name: 'retention.ms', value: '1' }] })
+  const readOnly = await start(true)
+  await post('/topics/logged/records', record, readOnly)
+  await readOnly.close()
+  expect(audit).toMatchObject([
+    { host, action: 'create-topic', details: topic, outcome: 'done' },
+    { action: 'create-topic', outcome: 'failed', status: 409, error: 'TOPIC_ALREADY_EXISTS' },
+    { action: 'send-record', details: { topic: 'logged' }, outcome: 'failed', status: 403 },
+  ])
+})
