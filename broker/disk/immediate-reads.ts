@@ -1,38 +1,38 @@
-// Decides whether a read is made on the event loop or by the thread pool. A start needs some 25
-// small reads for each log, and waking a thread costs several times as much as a cached read. Only
-// for a node that does not serve yet: a read that misses the cache blocks the event loop.
+// Decides whether a read is made on the event loop or by the thread pool. Waking a thread costs
+// several times as much as a small read from the page cache.
 
-/** Then the event loop gets an iteration, for leases, probes and signals. */
-const sliceMs = 10
-/** A read that takes this long came from the device, which is faster with several at a time. */
-const slowMs = 0.3
-/** After a slow read, the pool is used for this many times as long. */
-const restFactor = 4
+export interface ReadLimits {
+  /** After reading for this long, the event loop gets an iteration. */
+  readonly sliceMs: number
+  /** After a read that took this long, the pool is used for `restFactor` times as long. */
+  readonly slowMs: number
+  readonly restFactor: number
+}
+
+/**
+ * For a node that does not serve yet, which makes some 25 small reads for each log. They may block.
+ * A slow one came from the device, which is faster with several at a time.
+ */
+const startLimits: ReadLimits = { sliceMs: 10, slowMs: 0.3, restFactor: 4 }
+
+/** For reads that only copy from the page cache, while clients wait for the event loop. */
+export const cachedLimits: ReadLimits = { sliceMs: 0.5, slowMs: 10, restFactor: 100 }
 
 export class ImmediateReads {
   readonly #monotonicMs: () => number
-  #users = 0
+  readonly #limits: ReadLimits
   /** Null before the first read of an event-loop iteration. */
   #sliceEndMs: number | null = null
   #restsUntilMs = Number.NEGATIVE_INFINITY
 
-  constructor(monotonicMs: () => number) {
+  constructor(monotonicMs: () => number, limits: ReadLimits) {
     this.#monotonicMs = monotonicMs
-  }
-
-  /** Allows them until `work` has settled. */
-  async during<T>(work: () => Promise<T>): Promise<T> {
-    this.#users++
-    try {
-      return await work()
-    } finally {
-      this.#users--
-    }
+    this.#limits = limits
   }
 
   /** The outcome of `read`; null if it was not called, and is left to the pool. */
   run<T>(read: () => T): Promise<T> | null {
-    if (this.#users === 0) return null
+    const { sliceMs, slowMs, restFactor } = this.#limits
     const beganMs = this.#monotonicMs()
     if (beganMs < this.#restsUntilMs) return null
     if (this.#sliceEndMs === null) {
@@ -47,5 +47,28 @@ export class ImmediateReads {
     const tookMs = endedMs - beganMs
     if (tookMs >= slowMs) this.#restsUntilMs = endedMs + tookMs * restFactor
     return outcome
+  }
+}
+
+/** Allows reads that may block only while logs are opened at a start. */
+export class StartReads extends ImmediateReads {
+  #users = 0
+
+  constructor(monotonicMs: () => number) {
+    super(monotonicMs, startLimits)
+  }
+
+  /** Allows them until `work` has settled. */
+  async during<T>(work: () => Promise<T>): Promise<T> {
+    this.#users++
+    try {
+      return await work()
+    } finally {
+      this.#users--
+    }
+  }
+
+  override run<T>(read: () => T): Promise<T> | null {
+    return this.#users === 0 ? null : super.run(read)
   }
 }

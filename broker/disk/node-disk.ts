@@ -1,6 +1,6 @@
-// The real disk, through Node's thread pool but for small writes of logs and the reads of a start.
-// Uses plain descriptors and callbacks on the paths that every append and read takes: a FileHandle
-// costs more per call.
+// The real disk. Uses Node's thread pool, except for small writes of logs, small reads from the
+// page cache, and the reads of a start. Appends and reads use plain descriptors and callbacks,
+// because a FileHandle costs more per call.
 
 import * as fs from 'node:fs'
 import { mkdir, readdir, rename, rm, stat, statfs } from 'node:fs/promises'
@@ -10,7 +10,7 @@ import { lockDirectory } from './directory-lock.ts'
 import { DirtyPages } from './dirty-pages.ts'
 import type { DirectoryLock, Disk, DiskFile, DiskSpace, FileStatus, OpenMode } from './disk.ts'
 import { isNotFound } from './disk-errors.ts'
-import { ImmediateReads } from './immediate-reads.ts'
+import { cachedLimits, ImmediateReads, StartReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
 import { LimitedTasks } from './limited-tasks.ts'
 import { hasZeroPage } from './missing-page.ts'
@@ -32,12 +32,13 @@ const writeBuffersMax = 1024
 const largeReadBytes = 256 * 1024
 const largeReads = new LimitedTasks(2)
 
-export const immediateReads = new ImmediateReads(() => performance.now())
+export const startReads = new StartReads(() => performance.now())
+const cachedReads = new ImmediateReads(() => performance.now(), cachedLimits)
 
 export const nodeDisk: Disk = {
   open,
   readFile,
-  list: (path) => immediateReads.run(() => fs.readdirSync(path)) ?? readdir(path),
+  list: (path) => startReads.run(() => fs.readdirSync(path)) ?? readdir(path),
   status,
   makeDirectory: async (path) => {
     await mkdir(path, { recursive: true })
@@ -58,7 +59,7 @@ const immediateWrites = new ImmediateWrites({
 
 async function open(path: string, mode: OpenMode): Promise<DiskFile> {
   const flags = openFlags[mode]
-  const opened = mode === 'create' ? null : immediateReads.run(() => fs.openSync(path, flags))
+  const opened = mode === 'create' ? null : startReads.run(() => fs.openSync(path, flags))
   return new NodeFile(await (opened ?? openDescriptor(path, flags)))
 }
 
@@ -73,7 +74,7 @@ function openDescriptor(path: string, flags: number): Promise<number> {
 
 /** A start reads three small files for each log. */
 function readFile(path: string): Promise<Buffer> {
-  const read = immediateReads.run(() => fs.readFileSync(path))
+  const read = startReads.run(() => fs.readFileSync(path))
   if (read !== null) return read
   return new Promise((resolve, reject) => {
     fs.readFile(path, (error, content) => {
@@ -85,7 +86,7 @@ function readFile(path: string): Promise<Buffer> {
 
 async function status(path: string): Promise<FileStatus | null> {
   try {
-    const found = await (immediateReads.run(() => fs.statSync(path)) ?? stat(path))
+    const found = await (startReads.run(() => fs.statSync(path)) ?? stat(path))
     const kind = found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other'
     return { kind, sizeBytes: found.size, modifiedMs: found.mtimeMs }
   } catch (error) {
@@ -116,6 +117,8 @@ async function lock(path: string): Promise<DirectoryLock> {
 
 class NodeFile implements DiskFile {
   readonly #descriptor: number
+  /** Null until the first small read. */
+  #omitsAccessTime: boolean | null = null
 
   constructor(descriptor: number) {
     this.#descriptor = descriptor
@@ -127,7 +130,7 @@ class NodeFile implements DiskFile {
   }
 
   async #readAll(buffer: Buffer, start: number, length: number, position: number): Promise<number> {
-    let done = 0
+    let done = (await this.#readCached(buffer, start, length, position)) ?? 0
     while (done < length) {
       const count = await this.#readOnce(buffer, start + done, length - done, position + done)
       if (count === 0) break
@@ -136,9 +139,19 @@ class NodeFile implements DiskFile {
     return done
   }
 
+  /** The pool reads what this leaves, and reports errors. */
+  #readCached(buffer: Buffer, start: number, length: number, position: number) {
+    const { readCached, omitAccessTime } = native
+    if (readCached === undefined || length >= largeReadBytes) return null
+    // Updating the access time may wait for the journal of the file system.
+    this.#omitsAccessTime ??= omitAccessTime?.(this.#descriptor) ?? false
+    if (!this.#omitsAccessTime) return null
+    return cachedReads.run(() => readCached(this.#descriptor, buffer, start, length, position))
+  }
+
   #readOnce(buffer: Buffer, start: number, length: number, position: number): Promise<number> {
     const readNow = () => fs.readSync(this.#descriptor, buffer, start, length, position)
-    const read = length < largeReadBytes ? immediateReads.run(readNow) : null
+    const read = length < largeReadBytes ? startReads.run(readNow) : null
     if (read !== null) return read
     return new Promise((resolve, reject) => {
       fs.read(this.#descriptor, buffer, start, length, position, (error, count) => {
@@ -209,7 +222,7 @@ class NodeFile implements DiskFile {
   }
 
   close(): Promise<void> {
-    const closed = immediateReads.run(() => fs.closeSync(this.#descriptor))
+    const closed = startReads.run(() => fs.closeSync(this.#descriptor))
     return closed ?? settled((done) => fs.close(this.#descriptor, done))
   }
 }

@@ -8,7 +8,7 @@ import type { CurrentConfig } from '../config/current-config.ts'
 import { EncryptedDisk, type Encryption } from '../disk/encryption/encrypted-disk.ts'
 import { MasterKeys } from '../disk/encryption/master-keys.ts'
 import { LeasedDisk, waitingForLease } from '../disk/lease/leased-disk.ts'
-import { immediateReads, nodeDisk } from '../disk/node-disk.ts'
+import { nodeDisk, startReads } from '../disk/node-disk.ts'
 import type { CleanerConfig } from '../log/cleaner/log-cleaner.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import { openLogManager } from '../log/open-log-manager.ts'
@@ -59,7 +59,7 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
       cleanWorker: thread,
       movesAtOnce: file.numReplicaAlterLogDirsThreads ?? file.logDirs.length,
     })
-  return immediateReads.during(open)
+  return startReads.during(open)
 }
 
 async function openEncryption(file: BrokerConfig, events: Logger): Promise<Encryption> {

@@ -1,16 +1,17 @@
-// What node loads: CRC-32C, the check of a batch's records and the thread's time as functions of
-// Node-API, for proto/record/native.ts. Where the processor has no instruction for it there is no
-// `crc32c`.
+// The Node-API functions for proto/record/native.ts: CRC-32C (if the processor has an instruction
+// for it), the check of a batch's records, the thread's time, and reads from the page cache.
 
 #define _GNU_SOURCE
 #include "crc32c.h"
 #include "node-api.h"
 #include "records.h"
 #include "unpack.h"
+#include <fcntl.h>
 #include <malloc.h>
 #include <math.h>
 #include <stdlib.h>
 #include <sys/resource.h>
+#include <sys/uio.h>
 #include <time.h>
 
 // crc32c(buffer, start, end, before)
@@ -92,6 +93,42 @@ static napi_value call_held_ms(napi_env env, napi_callback_info info) {
   return result;
 }
 
+#ifdef RWF_NOWAIT
+// omitAccessTime(descriptor): see native.ts.
+static napi_value call_omit_access_time(napi_env env, napi_callback_info info) {
+  size_t count = 1;
+  napi_value given, result = NULL;
+  uint32_t descriptor = 0;
+  napi_get_cb_info(env, info, &count, &given, NULL, NULL);
+  const int flags = napi_get_value_uint32(env, given, &descriptor) == 0 ? fcntl((int)descriptor, F_GETFL) : -1;
+  napi_get_boolean(env, flags >= 0 && fcntl((int)descriptor, F_SETFL, flags | O_NOATIME) == 0, &result);
+  return result;
+}
+
+// readCached(descriptor, buffer, start, length, position): see native.ts.
+static napi_value call_read_cached(napi_env env, napi_callback_info info) {
+  size_t count = 5, size = 0;
+  napi_value given[5], result = NULL;
+  void *bytes = NULL;
+  uint32_t descriptor = 0, start = 0, length = 0;
+  int64_t position = 0;
+  napi_get_cb_info(env, info, &count, given, NULL, NULL);
+  const bool is_sound = napi_get_value_uint32(env, given[0], &descriptor) == 0 &&
+                        napi_get_buffer_info(env, given[1], &bytes, &size) == 0 &&
+                        napi_get_value_uint32(env, given[2], &start) == 0 &&
+                        napi_get_value_uint32(env, given[3], &length) == 0 &&
+                        napi_get_value_int64(env, given[4], &position) == 0 &&
+                        (uint64_t)start + length <= size && position >= 0;
+  ssize_t read = 0;
+  if (is_sound) {
+    const struct iovec into = {(uint8_t *)bytes + start, length};
+    read = preadv2((int)descriptor, &into, 1, position, RWF_NOWAIT);
+  }
+  napi_create_uint32(env, read < 0 ? 0 : (uint32_t)read, &result);
+  return result;
+}
+#endif
+
 #ifdef __GLIBC__
 // trimMemory(): see native.ts.
 static napi_value call_trim_memory(napi_env env, napi_callback_info info) {
@@ -126,6 +163,10 @@ __attribute__((visibility("default"))) int32_t node_api_module_get_api_version_v
 __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_env env, napi_value exports) {
   if (has_crc32c()) add_function(env, exports, "crc32c", call_crc32c, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
+#ifdef RWF_NOWAIT
+  add_function(env, exports, "omitAccessTime", call_omit_access_time, NULL);
+  add_function(env, exports, "readCached", call_read_cached, NULL);
+#endif
 #ifdef __GLIBC__
   add_function(env, exports, "trimMemory", call_trim_memory, NULL);
 #endif

@@ -1,6 +1,5 @@
-// What proto/native is built into, where there was a compiler and the processor is known: functions
-// in C for what every batch goes through. The only importer of it. Whoever uses one
-// has another way to the same answer.
+// The functions of proto/native, if a C compiler has built it. The only file that loads it. Each
+// function may be absent, so every caller has a fallback.
 
 import { createRequire } from 'node:module'
 
@@ -9,10 +8,20 @@ interface Native {
   readonly crc32c?: (buffer: Buffer, start: number, end: number, before: number) => number
   readonly checkRecords?: CheckRecords
   /**
-   * How long this thread has worked, and a million for each time that it waited for something: all
-   * but the time that others had the processor for.
+   * CPU time of this thread, plus a million for each time that it blocked. Unlike the clock, it
+   * does not advance while the thread is preempted.
    */
   readonly heldMs?: () => number
+  /** Sets O_NOATIME; false if that is refused, as it is for files of other users. */
+  readonly omitAccessTime?: (descriptor: number) => boolean
+  /** Reads only what is in the page cache. Returns the bytes read; 0 also on any error. */
+  readonly readCached?: (
+    descriptor: number,
+    buffer: Buffer,
+    start: number,
+    length: number,
+    position: number,
+  ) => number
   /** Returns freed memory of all threads to the system. Only with glibc, which would keep it. */
   readonly trimMemory?: () => void
 }

@@ -1,5 +1,7 @@
 // The real disk against what the interface promises, in a folder of its own.
 
+import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { mkdtemp, readFile, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -33,6 +35,26 @@ describe('a file', () => {
     expect(await file.read(buffer, 0, 10, 21)).toBe(0)
     await file.sync()
     await file.close()
+  })
+
+  it.each([0, 64 * 1024])('is read whole where the page cache ends at %i', async (cachedBytes) => {
+    const content = randomBytes(200_000)
+    const file = await nodeDisk.open(at('f'), 'create')
+    await file.write([content.subarray(0, cachedBytes)], 0)
+    await file.write([content.subarray(cachedBytes)], cachedBytes)
+    await file.sync()
+    const drop = ['iflag=nocache,skip_bytes', `skip=${cachedBytes}`, 'count=0', 'status=none']
+    execFileSync('dd', [`if=${at('f')}`, ...drop])
+    const buffer = Buffer.alloc(content.length)
+    expect(await file.read(buffer, 7, content.length - 7, 7)).toBe(content.length - 7)
+    expect(buffer.subarray(7).equals(content.subarray(7))).toBe(true)
+    await file.close()
+  })
+
+  it('reports the error of a read', async () => {
+    const directory = await nodeDisk.open(folder, 'read')
+    await expect(directory.read(Buffer.alloc(1), 0, 1, 0)).rejects.toThrow('EISDIR')
+    await directory.close()
   })
 
   it('takes more buffers at once than the kernel does', async () => {

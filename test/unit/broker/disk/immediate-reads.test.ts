@@ -1,12 +1,12 @@
 // When reads are made on the event loop, by a clock that only the reads advance.
 
 import { setImmediate as nextIteration } from 'node:timers/promises'
-import { ImmediateReads } from '@samsa/broker/disk/immediate-reads'
+import { StartReads } from '@samsa/broker/disk/immediate-reads'
 import { describe, expect, it } from 'vitest'
 
 function setUp() {
   const clock = { nowMs: 0 }
-  const reads = new ImmediateReads(() => clock.nowMs)
+  const reads = new StartReads(() => clock.nowMs)
   const isRead = (takesMs: number) => reads.run(() => (clock.nowMs += takesMs)) !== null
   return { clock, reads, isRead }
 }

@@ -1,7 +1,7 @@
 // What proto/native takes without help, where it is built: all that clients write. That it takes
 // nothing else is held by the fuzz target packed-batches.
 
-import { readFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync } from 'node:fs'
 import { crc32, gzipSync } from 'node:zlib'
 import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -143,5 +143,19 @@ describe.runIf(native.heldMs !== undefined)('the time for which a thread was hel
       return native.heldMs?.() ?? 0
     })
     expect(new Set(times).size).toBe(times.length)
+  })
+})
+
+describe.runIf(native.readCached !== undefined)('a read from the page cache', () => {
+  it('writes nothing beyond its buffer', () => {
+    const descriptor = openSync(file, 'r')
+    const memory = Buffer.alloc(32)
+    const read = (start: number, length: number, position = 0) =>
+      native.readCached?.(descriptor, memory.subarray(8, 16), start, length, position)
+    expect([read(0, 9), read(1, 8), read(-1, 2), read(0, -1), read(0, 8, -1)]).toEqual([
+      0, 0, 0, 0, 0,
+    ])
+    expect(memory).toEqual(Buffer.alloc(32))
+    closeSync(descriptor)
   })
 })
