@@ -1,14 +1,20 @@
 // Share groups at this broker, under Kafka's names in the help texts (the MBeans ShareGroupMetrics,
-// SharePartitionMetrics and ShareSessionCache of kafka.server). Owns nothing; reads it off when
-// asked.
+// SharePartitionMetrics and ShareSessionCache of kafka.server, and the coordinators' metrics).
+// Reads them when asked.
 
+import type { Group } from '../coordinator/group/shard-state.ts'
+import type { LedShareState } from '../coordinator/share/led-share-state.ts'
+import type { GroupCounts } from '../share-partition/share-metrics.ts'
 import type { SharePartition } from '../share-partition/share-partition.ts'
 import type { SharePartitions } from '../share-partition/share-partitions.ts'
 import { Counter, Gauge, type MetricsRegistry } from './prometheus.ts'
 
+const minuteMs = 60_000
+
 export function registerShareGroupMetrics(
   registry: MetricsRegistry,
   shared: SharePartitions,
+  monotonicMs: () => number,
 ): void {
   const { metrics, sessions } = shared
   const registers = [registry]
@@ -43,20 +49,13 @@ export function registerShareGroupMetrics(
     'ShareSessionEvictionsPerSec: sessions that ended with their connections.',
     () => metrics.evictedSessions,
   )
+  gauge('waiting_fetches', 'Fetches that wait for records.', () => {
+    return new Set([...shared.all()].flatMap(({ waiting }) => [...waiting.all])).size
+  })
   counter(
-    'lock_timeouts',
-    'AcquisitionLockTimeoutPerSec: records that were held for too long.',
-    () => metrics.expiredLocks,
-  )
-  counter(
-    'dead_letters',
-    'DeadLetterQueueRecordCount: dead letters that are committed.',
-    () => metrics.deadLetters,
-  )
-  counter(
-    'dead_letter_failures',
-    'DeadLetterQueueFailedProduceRequestsPerSec: batches of them that have to wait.',
-    () => metrics.failedDeadLetterWrites,
+    'empty_fetches',
+    'DelayedShareFetchMetrics ExpiresPerSec: fetches that ended without records.',
+    () => metrics.emptyFetches,
   )
   counter('acquired_records', 'Records given to members.', () => metrics.acquiredRecords)
   counter('partition_loads', 'Share partitions taken over.', () => metrics.loads)
@@ -68,8 +67,101 @@ export function registerShareGroupMetrics(
   counter('state_writes', 'write-total: writes of share state.', () => metrics.writes)
   counter('state_write_seconds', 'write-latency: their time.', () => metrics.writeMs / 1000)
   counter('state_write_failures', 'Failed writes of share state.', () => metrics.failedWrites)
+  gauge(
+    'state_write_seconds_max',
+    'write-latency-max: the longest recent write.',
+    longestWrite(shared, monotonicMs),
+  )
   registerAcknowledgements(registry, shared)
+  registerGroupCounts(registry, shared)
   registerInFlight(registry, shared)
+}
+
+/** A write counts for at least a minute, so that every scraper sees it. */
+function longestWrite({ metrics }: SharePartitions, monotonicMs: () => number): () => number {
+  let [beforeMs, sinceMs] = [0, monotonicMs()]
+  return () => {
+    if (monotonicMs() - sinceMs >= minuteMs) {
+      beforeMs = metrics.writeMsMax
+      metrics.writeMsMax = 0
+      sinceMs = monotonicMs()
+    }
+    return Math.max(beforeMs, metrics.writeMsMax) / 1000
+  }
+}
+
+function registerGroupCounts(registry: MetricsRegistry, shared: SharePartitions): void {
+  const counter = (name: string, field: keyof GroupCounts, help: string) => {
+    const made: InstanceType<typeof Counter<'group'>> = new Counter({
+      name: `samsa_share_${name}_total`,
+      help,
+      labelNames: ['group'] as const,
+      registers: [registry],
+      collect: () => {
+        made.reset()
+        // A series begins at 0, or a rate would miss its first events.
+        for (const { key } of shared.all()) made.inc({ group: key.groupId }, 0)
+        for (const [group, counts] of shared.metrics.groups) made.inc({ group }, counts[field])
+      },
+    })
+  }
+  counter(
+    'lock_timeouts',
+    'expiredLocks',
+    'AcquisitionLockTimeoutPerSec: records that were held for too long.',
+  )
+  counter(
+    'dead_letters',
+    'deadLetters',
+    'DeadLetterQueueRecordCount: dead letters that are committed.',
+  )
+  counter(
+    'dead_letter_writes',
+    'deadLetterWrites',
+    'DeadLetterQueueTotalProduceRequestsPerSec: attempts to write a batch of them.',
+  )
+  counter(
+    'dead_letter_failures',
+    'failedDeadLetterWrites',
+    'DeadLetterQueueFailedProduceRequestsPerSec: batches of them that have to wait.',
+  )
+}
+
+/** The partitions of the group and share coordinators that this broker leads. */
+export interface LedCoordinators {
+  readonly groups: { all(): Iterable<{ groups(): Iterable<Group> }> }
+  readonly states: { all(): Iterable<Pick<LedShareState, 'pruned'>> }
+}
+
+export function registerShareCoordinatorMetrics(
+  registry: MetricsRegistry,
+  { groups, states }: LedCoordinators,
+): void {
+  const rebalances: InstanceType<typeof Counter<'group'>> = new Counter({
+    name: 'samsa_share_rebalances_total',
+    help: 'share-group-rebalance-count: changes of the members or topics of a group.',
+    labelNames: ['group'] as const,
+    registers: [registry],
+    collect: () => {
+      rebalances.reset()
+      for (const group of [...groups.all()].flatMap((led) => [...led.groups()])) {
+        if (group.type === 'share') rebalances.inc({ group: group.groupId }, group.groupEpoch)
+      }
+    },
+  })
+  const pruned: InstanceType<typeof Gauge<'partition'>> = new Gauge({
+    name: 'samsa_share_state_pruned_offset',
+    help: 'last-pruned-offset: the offset before which __share_group_state was last deleted.',
+    labelNames: ['partition'] as const,
+    registers: [registry],
+    collect: () => {
+      pruned.reset()
+      for (const led of states.all()) {
+        const { partition, offset } = led.pruned
+        if (offset > 0) pruned.set({ partition }, offset)
+      }
+    },
+  })
 }
 
 function registerAcknowledgements(registry: MetricsRegistry, { metrics }: SharePartitions): void {

@@ -172,6 +172,7 @@ class ShareFetchWork {
       },
       { clock, timers },
     )
+    if (this.#fetched.size === 0) sharePartitions.metrics.emptyFetches++
   }
 
   #maxBytes(): number {

@@ -71,3 +71,6 @@ export const deadLetterRetryMsMax = 60_000
 
 /** Longest chain of dead letters from one record: a dead letter can be given up, too. */
 export const deadLetterHopsMax = 16
+
+/** Groups with counters of their own; beyond that, those of the group idle longest are dropped. */
+export const countedGroupsMax = 1_000

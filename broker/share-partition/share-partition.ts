@@ -496,7 +496,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     const { clock, settings, metrics } = this.#options
     this.#lockTimerMs = Number.POSITIVE_INFINITY
     const count = this.#deliveries?.expireLocks(clock.monotonicMs(), settings()) ?? 0
-    if (count > 0) metrics.onLocksExpired(count)
+    if (count > 0) metrics.of(this.key.groupId).expiredLocks += count
     this.#afterChange()
   }
 

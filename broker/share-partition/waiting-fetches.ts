@@ -14,6 +14,10 @@ export class WaitingFetches {
     this.#isReady = isReady
   }
 
+  get all(): ReadonlySet<WaitingFetch> {
+    return this.#fetches
+  }
+
   add(fetch: WaitingFetch): void {
     this.#fetches.add(fetch)
   }

@@ -12,7 +12,10 @@ import { registerGroupMetrics } from '../admin/group-metrics.ts'
 import { registerNodeMetrics } from '../admin/node-metrics.ts'
 import type { MetricsRegistry } from '../admin/prometheus.ts'
 import { registerQuotaMetrics } from '../admin/quota-metrics.ts'
-import { registerShareGroupMetrics } from '../admin/share-group-metrics.ts'
+import {
+  registerShareCoordinatorMetrics,
+  registerShareGroupMetrics,
+} from '../admin/share-group-metrics.ts'
 import { TrafficMetrics } from '../admin/traffic-metrics.ts'
 import type { Audit } from '../audit/audit.ts'
 import type { Authorizer } from '../authorization/authorizer.ts'
@@ -178,6 +181,10 @@ export class BrokerRole {
     })
     registerFetchSessionMetrics(registry, this.#fetchSessions)
     registerGroupMetrics(registry, this.#coordinators.groups)
+    registerShareCoordinatorMetrics(registry, {
+      groups: this.#coordinators.groups.led,
+      states: this.#coordinators.shareState.coordinator.led,
+    })
     registerQuotaMetrics(registry, this.#quotas, systemClock.monotonicMs)
     this.#session = new BrokerSession({
       addresses: cluster.addresses,
@@ -234,7 +241,11 @@ export class BrokerRole {
     this.#server = server
     await this.#own(() => server.close(drainGraceMs))
     registerNodeMetrics(this.#options.registry, { server: () => server, replicas })
-    registerShareGroupMetrics(this.#options.registry, services.sharePartitions)
+    registerShareGroupMetrics(
+      this.#options.registry,
+      services.sharePartitions,
+      systemClock.monotonicMs,
+    )
     registerGroupLag(this.#options.registry, {
       committed: () => this.#coordinators.groups.committed(),
       image: () => this.#client.image(),

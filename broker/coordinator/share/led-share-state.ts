@@ -37,6 +37,10 @@ export class LedShareState extends LedShard<
     this.#options = options
   }
 
+  get pruned(): { readonly partition: number; readonly offset: number } {
+    return { partition: this.#options.partition, offset: this.#prunedBefore }
+  }
+
   /** Deletes the records that no share partition needs any more. */
   async prune(): Promise<void> {
     const { writer, partition, onFault } = this.#options

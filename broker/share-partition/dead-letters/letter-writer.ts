@@ -12,7 +12,6 @@ import type { Persister, SharePartitionKey } from '../../coordinator/share/persi
 import { BrokerError } from '../../errors.ts'
 import type { PartitionLog, UnpackBatch } from '../../log/partition-log.ts'
 import type { AppendedOnce, AppendOnceRequest } from '../../partition-io/append-once.ts'
-import type { Partition } from '../../replica/partition.ts'
 import {
   deadLetterAttemptsMax,
   deadLetterBytesMax,
@@ -50,7 +49,7 @@ export interface DeadLetterWriterOptions {
   /** Distinguishes the state from a reinitialized one: both may give up the same offsets. */
   readonly stateEpoch: number
   readonly topic: string
-  readonly partition: Pick<Partition, 'leaderEpoch'>
+  readonly partition: { readonly leaderEpoch: number }
   readonly persister: Pick<Persister, 'read'>
   readonly log: PartitionLog
   readonly unpack: UnpackBatch
@@ -98,11 +97,12 @@ export class DeadLetterWriter {
     for (let failures = 0; !this.#isClosed; ) {
       const { deadLetters } = settings()
       if (deadLetters === null || deadLetters.topic === this.#origin.topic) return due
+      metrics.of(this.#origin.group).deadLetterWrites++
       const result = await this.#attempt(due, deadLetters)
       if (typeof result !== 'string') return result
       if (this.#isClosed) break
       failures++
-      metrics.failedDeadLetterWrites++
+      metrics.of(this.#origin.group).failedDeadLetterWrites++
       topics.onProblem(this.#origin.group, deadLetters.topic, result)
       if (deadLetters.mayBeLost && failures >= deadLetterAttemptsMax) return due
       await this.#pause(Math.min(retryMs * 2 ** (failures - 1), deadLetterRetryMsMax))
@@ -148,7 +148,7 @@ export class DeadLetterWriter {
         const refusal = done.length === 0 ? await this.#refusal() : null
         if (refusal !== null) return refusal
         this.#last = { ...place, offset: lastOffset }
-        if (other === null) metrics.deadLetters += letters.records.length
+        if (other === null) metrics.of(this.#origin.group).deadLetters += letters.records.length
         if (done.length > 0) return done
       }
       return 'another node writes them, too'

@@ -1,7 +1,13 @@
 // The metrics of share groups follow what members do.
 
 import { Registry } from '@samsa/broker/admin/prometheus'
-import { registerShareGroupMetrics } from '@samsa/broker/admin/share-group-metrics'
+import {
+  registerShareCoordinatorMetrics,
+  registerShareGroupMetrics,
+} from '@samsa/broker/admin/share-group-metrics'
+import { ShareGroup } from '@samsa/broker/coordinator/group/share/share-group'
+import { countedGroupsMax } from '@samsa/broker/share-partition/limits'
+import { ShareMetrics } from '@samsa/broker/share-partition/share-metrics'
 import { expect, it } from 'vitest'
 import { loaded, openSharePartitions, settled, takeFrom } from '../../../support/share-partition.ts'
 
@@ -11,7 +17,7 @@ it('counts records by what became of them, and the writes of their state', async
     deadLetters: { topic: 'dlq.a', copiesRecords: false, takesExpired: false, mayBeLost: false },
   })
   const registry = new Registry()
-  registerShareGroupMetrics(registry, sharePartitions)
+  registerShareGroupMetrics(registry, sharePartitions, () => time.now)
   const shared = await loaded(sharePartitions)
   deadLetters.fault = 'refused'
   await partition.produce(7)
@@ -32,10 +38,62 @@ it('counts records by what became of them, and the writes of their state', async
       'samsa_share_in_flight_records{group="group",topic="events"} 6',
       'samsa_share_delayed_records{group="group",topic="events"} 2',
       'samsa_share_archiving_records{group="group",topic="events"} 3',
-      'samsa_share_dead_letter_failures_total 1',
+      'samsa_share_dead_letters_total{group="group"} 0',
+      'samsa_share_dead_letter_writes_total{group="group"} 1',
+      'samsa_share_dead_letter_failures_total{group="group"} 1',
       'samsa_share_state_writes_total 2',
       'samsa_share_state_write_failures_total 1',
       'samsa_share_state_write_seconds_total 0.25',
+      'samsa_share_state_write_seconds_max 0.25',
     ]),
   )
+})
+
+it('counts waiting fetches once and expired locks by group, and forgets a slow write', async () => {
+  const { partition, sharePartitions, time } = await openSharePartitions()
+  const registry = new Registry()
+  registerShareGroupMetrics(registry, sharePartitions, () => time.now)
+  const [a, b] = [await loaded(sharePartitions, 'a'), await loaded(sharePartitions, 'b')]
+  const fetch = { wake: () => undefined }
+  for (const { waiting } of [a, b]) waiting.add(fetch)
+  expect(await registry.metrics()).toContain('samsa_share_waiting_fetches 1\n')
+  await partition.produce(3)
+  await takeFrom(a)
+  sharePartitions.metrics.onWritten(2_000, true)
+  time.advance(30_000)
+  await settled()
+  time.advance(30_000)
+  expect((await registry.metrics()).split('\n')).toEqual(
+    expect.arrayContaining([
+      'samsa_share_waiting_fetches 0',
+      'samsa_share_lock_timeouts_total{group="a"} 3',
+      'samsa_share_lock_timeouts_total{group="b"} 0',
+      'samsa_share_state_write_seconds_max 2',
+    ]),
+  )
+  time.advance(60_000)
+  expect(await registry.metrics()).toContain('samsa_share_state_write_seconds_max 0\n')
+})
+
+it('keeps the counters of the groups that were active last', () => {
+  const metrics = new ShareMetrics()
+  for (let group = 0; group < countedGroupsMax; group++) {
+    metrics.of(`${group}`).deadLetters++
+    metrics.of('busy').deadLetters++
+  }
+  expect(metrics.groups.size).toBe(countedGroupsMax)
+  expect(metrics.groups.has('0')).toBe(false)
+  expect(metrics.of('busy').deadLetters).toBe(countedGroupsMax)
+})
+
+it('tells the rebalances of groups, and how far the state is pruned', async () => {
+  const registry = new Registry()
+  const group = Object.assign(new ShareGroup('mailers'), { groupEpoch: 4 })
+  registerShareCoordinatorMetrics(registry, {
+    groups: { all: () => [{ groups: () => [group] }] },
+    states: { all: () => [{ pruned: { partition: 7, offset: 120 } }] },
+  })
+  const text = await registry.metrics()
+  expect(text).toContain('samsa_share_rebalances_total{group="mailers"} 4\n')
+  expect(text).toContain('samsa_share_state_pruned_offset{partition="7"} 120\n')
 })
