@@ -170,9 +170,10 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
 function queueConfig(value: (name: string) => ConfigValue): QueueConfig {
   const ttlMs = toNumber(value('message.ttl.ms')) ?? -1
   const isEnabled = value('queue.enable') === true
+  const isTraced = isEnabled || value('delivery.target') !== ''
   return {
     isEnabled,
-    traceShare: isEnabled ? Number(value('queue.trace.sample')) : 0,
+    traceShare: isTraced ? Number(value('queue.trace.sample')) : 0,
     ttlMs: ttlMs < 0 ? Number.POSITIVE_INFINITY : ttlMs,
   }
 }

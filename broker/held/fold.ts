@@ -38,6 +38,7 @@ export function fold(index: HoldIndex, batches: Buffer, options: FoldOptions): v
   }
   index.change(position, () => {
     for (const at of batchPositions(batches)) {
+      index.watcher?.onBatch(Number(maxTimestamp(batches, at)))
       if (isControl(batches, at)) foldControl(index, batches, at, options)
       else if (!isOwn || isHolding(batches, at)) foldRecords(index, batches, at, options)
     }

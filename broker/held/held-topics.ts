@@ -11,17 +11,19 @@ import {
 import type { TopicConfig } from '../config/topic-configs.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
+import type { TraceEvent } from '../trace/event.ts'
 import type { Destination } from './hold-leader.ts'
 import { HoldReplica, type HoldReplicaOptions } from './hold-replica.ts'
 
 export interface HeldTopicsOptions
   extends Omit<
     HoldReplicaOptions,
-    'partition' | 'isOwn' | 'destinations' | 'questions' | 'closed'
+    'partition' | 'isOwn' | 'destinations' | 'questions' | 'closed' | 'tracing'
   > {
   readonly image: () => MetadataImage
   readonly replicas: Pick<ReplicaManager, 'find'>
   readonly topicConfig: (topic: string) => TopicConfig
+  readonly tellTrace: (event: TraceEvent) => void
 }
 
 const targetConfig = 'delivery.target'
@@ -87,7 +89,7 @@ export class HeldTopics {
   }
 
   #replicaOf(partition: Partition, isOwn: boolean, closed: Promise<void>): HoldReplica {
-    const { image, topicConfig } = this.#options
+    const { image, topicConfig, tellTrace } = this.#options
     const destination = (name: string, isQuestion: boolean): Destination[] => {
       const topic = image().topicsByName.get(name)
       const only = isOwn && !isQuestion ? partition.index : null
@@ -105,6 +107,11 @@ export class HeldTopics {
       const { firstMs, intervalMs, max } = topicConfig(partition.topic).deliveryQuestions
       return { firstMs, intervalMs, max }
     }
+    const traced = () => {
+      const { topic, index, leading } = partition
+      const share = topicConfig(topic).queue.traceShare
+      return share > 0 && leading !== null ? { topic, partition: index, share } : null
+    }
     return new HoldReplica({
       ...this.#options,
       partition,
@@ -112,6 +119,7 @@ export class HeldTopics {
       destinations,
       questions,
       closed,
+      tracing: { traced, tell: tellTrace },
     })
   }
 

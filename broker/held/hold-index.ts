@@ -32,6 +32,14 @@ export interface HeldEntry extends DueRecord {
   readonly kind: 'record' | 'cancel' | 'half' | 'commit' | 'rollback'
 }
 
+/** Learns of the records that begin to wait, and of those that another one removes. */
+export interface HoldWatcher {
+  /** The following changes come from a batch with this timestamp. */
+  onBatch(appendedMs: number): void
+  onAdded(entry: HeldEntry): void
+  onRemoved(offset: number, by: HeldEntry): void
+}
+
 /** The records that have been, or will be, sent to one target partition as one batch. */
 export interface SentPart {
   readonly topicId: string
@@ -118,6 +126,7 @@ type DueRow = [offset: number, due: number, size: number, keyHash: number | null
 type LocationRow = [offset: number, batch: number, start: number, stop: number, checksum: number]
 
 export class HoldIndex {
+  watcher: HoldWatcher | null = null
   readonly #db: DatabaseSync
   readonly #statements = new Map<string, StatementSync>()
   readonly #boot: string
@@ -225,12 +234,17 @@ export class HoldIndex {
    * Adds a record, or applies a cancel, commit or rollback. An earlier record with the same name is
    * replaced or cancelled, unless it is being delivered.
    */
-  add({ offset, dueMs, sizeBytes, keyHash, name, kind, location }: HeldEntry): void {
+  add(entry: HeldEntry): void {
+    const { offset, dueMs, sizeBytes, keyHash, name, kind, location } = entry
     if (kind === 'commit') return this.#commit(name)
     const isHalf = kind === 'half' || kind === 'rollback'
     if (name !== null) {
       // A half message can always be removed: only its question can be in flight.
       const which = isHalf ? 'asked is not null' : 'due >= 0'
+      if (this.watcher !== null) {
+        const rows = this.#all(`select offset from held where name = ? and ${which}`, name)
+        for (const row of rows) this.watcher.onRemoved(Number(row['offset']), entry)
+      }
       const gone = this.#run(`delete from held where name = ? and ${which}`, name)
       this.#pending -= gone
       this.#cancelled += gone
@@ -248,6 +262,7 @@ export class HoldIndex {
       ...valuesOf(location),
     )
     this.#pending++
+    this.watcher?.onAdded(entry)
   }
 
   /** Turns a half message into a due record, and clears its name so that nothing can undo that. */

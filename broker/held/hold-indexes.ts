@@ -3,6 +3,7 @@
 
 import { rmSync } from 'node:fs'
 import { assertNever } from '../assert.ts'
+import type { TraceEvent } from '../trace/event.ts'
 import { type FoldOptions, fold, nameDigest } from './fold.ts'
 import {
   type DueQuery,
@@ -11,6 +12,7 @@ import {
   type ListedRecord,
   type SentPart,
 } from './hold-index.ts'
+import { HoldTrace, type Traced } from './hold-trace.ts'
 import { type Location, planReads, type Read } from './locations.ts'
 import { Outgoing } from './outgoing.ts'
 import { type PlannedPart, planParts, type Room } from './plan-parts.ts'
@@ -35,7 +37,7 @@ type BatchPlace = { readonly path: string } & Pick<SentPart, 'topicId' | 'partit
 
 interface Answers {
   open: IndexStatus
-  fold: IndexStatus
+  fold: IndexStatus & { readonly events: readonly TraceEvent[] }
   plan: { readonly parts: readonly PlannedPart[]; readonly nextDueMs: number | null }
   parts: readonly SentPart[]
   begin: readonly Read[]
@@ -58,6 +60,8 @@ export type IndexRequest =
       /** A position to skip to: no batch before it changes the index. */
       readonly passed: HoldPosition | null
       readonly logStartOffset: number
+      /** Asks for the trace events of these batches. */
+      readonly traced?: Traced | null
     } & FoldOptions)
   | ({ readonly type: 'plan'; readonly path: string } & Pick<DueQuery, 'nowMs' | 'isQuestion'> &
       Room)
@@ -111,11 +115,13 @@ export class HoldIndexes {
         return statusOf(this.#reopen(request))
       case 'fold': {
         const index = this.#of(request.path)
-        const { batches, passed } = request
+        const { batches, passed, traced = null } = request
+        const trace = traced === null ? null : new HoldTrace(traced)
+        index.watcher = trace
         if (passed !== null) index.change(passed, () => {})
         if (batches !== null) fold(index, bufferOf(batches), request)
         index.forgetBefore(request.logStartOffset)
-        return statusOf(index)
+        return { ...statusOf(index), events: trace?.events ?? [] }
       }
       case 'plan': {
         const { nowMs, isQuestion, partitionCount, only } = request

@@ -2,13 +2,15 @@
 // deliveries.ts. Ends with the leadership; the next leader sends the parts in flight again.
 
 import type { TopicImage } from '@samsa/controller/image'
+import { recordCount } from '@samsa/proto/record/batch'
 import type { Timers } from '../clock.ts'
 import { BrokerError } from '../errors.ts'
 import { appendTo } from '../partition-io/append.ts'
 import type { Leading } from '../replica/leading.ts'
 import { Deliveries, type DeliveryEffect, type Place, type Plan } from './deliveries.ts'
 import type { SentPart } from './hold-index.ts'
-import type { IndexFeed } from './index-feed.ts'
+import { sentEvents } from './hold-trace.ts'
+import type { IndexFeed, Tracing } from './index-feed.ts'
 import { journalBatch, type Part } from './journal.ts'
 import type { Room } from './plan-parts.ts'
 import { readPart } from './read-part.ts'
@@ -24,6 +26,7 @@ export interface HoldLeaderOptions {
   /** The time that all clocks have reached. The node's own clock alone is never used. */
   readonly reachedMs: () => number
   readonly timers: Timers
+  readonly tracing?: Tracing
   readonly onFault: (error: unknown) => void
   /** Called when the target refuses a single record, which is retried later. */
   readonly onRefused: (error: string) => void
@@ -220,10 +223,21 @@ export class HoldLeader {
               this.#end.signal,
               refused,
             )
+      if (records !== null && result !== 'refused') this.#trace(part, records, result.lastOffset)
       this.#carryOut(this.#deliveries?.sent(part, result, reachedMs()) ?? [])
     } catch (error) {
       if (!this.#isOver) throw error
     }
+  }
+
+  #trace(part: SentPart, batch: Buffer, lastOffset: number): void {
+    const { tracing, destinations } = this.#options
+    const traced = tracing?.traced() ?? null
+    // If users have deleted some of the records, the offsets of the others are not known.
+    if (traced === null || recordCount(batch, 0) !== part.offsets.length) return
+    const topic = destinations().find((one) => one.topic.id === part.topicId)?.topic.name
+    if (topic === undefined) return
+    for (const event of sentEvents(traced, part, { topic, lastOffset })) tracing?.tell(event)
   }
 
   #batchOf(part: SentPart): Promise<Buffer | null> {

@@ -5,8 +5,10 @@ import { batchSize, isControl, isHolding, leaderEpoch, nextOffset } from '@samsa
 import { BrokerError } from '../errors.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { Partition } from '../replica/partition.ts'
+import type { TraceEvent } from '../trace/event.ts'
 import type { HoldPosition, QuestionTimes } from './hold-index.ts'
 import type { IndexAnswer, IndexRequest, IndexStatus } from './hold-indexes.ts'
+import type { Traced } from './hold-trace.ts'
 
 export interface Indexes {
   /** Rejects if the index is not open or the request fails. */
@@ -22,7 +24,14 @@ const readBytes = 1024 * 1024
 /** Skipped bytes after which the position is saved; a restart may read this much again. */
 const passedBytesMax = 64 * 1024 * 1024
 
+export interface Tracing {
+  /** Null unless the topic is traced and this node leads the partition. */
+  traced(): Traced | null
+  tell(event: TraceEvent): void
+}
+
 export interface IndexFeedOptions {
+  readonly tracing?: Tracing
   readonly partition: Pick<Partition, 'log'>
   readonly indexes: Indexes
   /** Whether the topic delivers to itself. */
@@ -42,10 +51,12 @@ export class IndexFeed implements Indexes {
   #last: Promise<unknown>
   readonly #isOwn: boolean
   readonly #questions: () => QuestionTimes
+  readonly #tracing: Tracing | undefined
   /** Bytes skipped since the position was last sent to the index. */
   #passedBytes = 0
 
-  constructor({ partition, indexes, isOwn, questions, closed }: IndexFeedOptions) {
+  constructor({ partition, indexes, isOwn, questions, closed, tracing }: IndexFeedOptions) {
+    this.#tracing = tracing
     this.#partition = partition
     this.#indexes = indexes
     this.#isOwn = isOwn
@@ -142,7 +153,11 @@ export class IndexFeed implements Indexes {
     const passed = batches === null ? (this.#status?.position ?? null) : null
     const questions = this.#questions()
     const facts = { path: this.path, isOwn: this.#isOwn, questions, logStartOffset }
-    this.#status = await this.#indexes.ask({ type: 'fold', ...facts, batches, passed })
+    const traced = this.#tracing?.traced() ?? null
+    const request = { type: 'fold', ...facts, batches, passed, traced } as const
+    const { events, ...status } = await this.#indexes.ask(request)
+    for (const event of events) this.#tracing?.tell(event)
+    this.#status = status
     this.#passedBytes = 0
     this.#startOffset = logStartOffset
     return this.#status

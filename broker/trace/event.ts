@@ -2,6 +2,16 @@
 // __message_trace has an event as JSON; its key is the traced record's topic, partition and offset.
 
 export type TraceStage =
+  /** The record waits for its time or, as a half message, for a decision. */
+  | 'held'
+  /** A later record of the same name has cancelled, replaced or rolled back the held one. */
+  | 'cancelled'
+  | 'replaced'
+  | 'rolled-back'
+  /** The producer of a half message was asked for its decision. */
+  | 'asked'
+  /** The held record was appended to its target. */
+  | 'due'
   | 'delivered'
   /** Acknowledgements are traced when they arrive, before they are stored. */
   | 'accepted'
@@ -23,7 +33,13 @@ export interface TraceEvent {
   readonly topic: string
   readonly partition: number
   readonly offset: number
-  readonly group: string
+  /** ISO 8601; set if the event is derived from the log, which may be read much later. */
+  readonly time?: string
+  /** ISO 8601: when a held record is due. */
+  readonly until?: string
+  /** TOPIC:PARTITION:OFFSET of the delivered record or question, or of the one that cancelled. */
+  readonly record?: string
+  readonly group?: string
   readonly member?: string
   /** The record's delivery count in the group at the time of the event. */
   readonly deliveries?: number

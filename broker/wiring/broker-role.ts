@@ -72,7 +72,7 @@ import {
   makeSharePartitions,
   serveShareLeaders,
 } from './share-partitions.ts'
-import { writeTraces } from './traces.ts'
+import { type Traces, writeTraces } from './traces.ts'
 
 /** Time for requests in progress to be answered when the node stops. */
 const drainGraceMs = 2_000
@@ -218,8 +218,9 @@ export class BrokerRole {
     await this.#own(() => this.#largeBatches.close())
     const services = this.#services(replicas)
     await this.#own(followShareVersion(this.#client, services.sharePartitions))
-    await this.#own(this.#holdRecords(services))
-    await this.#own(this.#writeTraces(services))
+    const traces = this.#writeTraces(services)
+    await this.#own(traces.close)
+    await this.#own(this.#holdRecords(services, traces))
     const tls = await openListenerTls(this.#security())
     await this.#own(async () => {
       for (const listener of tls.values()) listener.close()
@@ -452,19 +453,19 @@ export class BrokerRole {
   }
 
   /** Returns the function that stops it. */
-  #holdRecords(services: Services): () => Promise<void> {
+  #holdRecords(services: Services, traces: Traces): () => Promise<void> {
     const { held, close } = holdRecords(services, {
       client: this.#client,
       time: this.#time,
       registry: this.#options.registry,
       events: this.#events,
+      tellTrace: traces.tell,
     })
     this.#held = held
     return close
   }
 
-  /** Returns what ends it. */
-  #writeTraces(services: Services): () => Promise<void> {
+  #writeTraces(services: Services): Traces {
     return writeTraces(services, {
       file: this.#file,
       client: this.#client,

@@ -10,18 +10,20 @@ import { HeldThread } from '../held-thread/held-thread.ts'
 import type { ClusterTime } from '../peer/cluster-time.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
 import type { Services } from '../services.ts'
+import type { TraceEvent } from '../trace/event.ts'
 
 export interface HeldWiring {
   readonly client: Pick<ControllerClient, 'subscribe'>
   readonly time: Pick<ClusterTime, 'reachedMs'>
   readonly registry: MetricsRegistry
   readonly events: Logger
+  readonly tellTrace: (event: TraceEvent) => void
 }
 
 /** Ends by `close`. */
 export function holdRecords(
   services: Services,
-  { client, time, registry, events }: HeldWiring,
+  { client, time, registry, events, tellTrace }: HeldWiring,
 ): { readonly held: HeldTopics; readonly close: () => Promise<void> } {
   const { timers, replicas, ownAppends, producerIds } = services
   const image = () => services.metadata()
@@ -39,6 +41,7 @@ export function holdRecords(
     replicas,
     indexes: thread,
     targets,
+    tellTrace,
     topicConfig: (topic) => services.topicConfig(topic),
     nextProducerId: () => producerIds.next(),
     reachedMs: () => time.reachedMs(),

@@ -22,11 +22,15 @@ export interface TracesWiring {
 
 const retentionBytes = 1024 * 1024 * 1024
 
-/** Returns what ends it. */
+export interface Traces {
+  readonly tell: (event: TraceEvent) => void
+  readonly close: () => Promise<void>
+}
+
 export function writeTraces(
   services: Services,
   { file, client, registry, events }: TracesWiring,
-): () => Promise<void> {
+): Traces {
   const { clock, timers, sharePartitions, ownAppends, producerIds } = services
   const dropped = new Counter({
     name: 'samsa_trace_dropped_events_total',
@@ -54,11 +58,12 @@ export function writeTraces(
       events.warn({ topic: traceTopic, error }, 'traces of records cannot be written yet')
     },
   })
-  sharePartitions.tellTraces((event: TraceEvent) => {
+  const tell = (event: TraceEvent) => {
     const told = { time: new Date(clock.nowMs()), node: file.nodeId, ...event }
     queue.push({ key: Buffer.from(traceKey(event)), value: Buffer.from(JSON.stringify(told)) })
-  })
-  return () => queue.close()
+  }
+  sharePartitions.tellTraces(tell)
+  return { tell, close: () => queue.close() }
 }
 
 interface TraceWriterOptions extends Pick<Services['ownAppends'], 'append'> {

@@ -1,5 +1,5 @@
-// `samsa message trace`: tells what became of a record: when it was written, and what share groups
-// have done with it, as far as its topic is traced.
+// `samsa message trace`: tells what became of a record: when it was written, held, cancelled or
+// delivered, and what share groups have done with it, as far as its topic is traced.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
@@ -23,14 +23,19 @@ export interface TracedEvent {
   readonly group?: string
   readonly member?: string
   readonly deliveries?: number
+  /** When a held record is due. */
+  readonly until?: string
+  /** The record that it was delivered as, or the one that cancelled it. */
+  readonly record?: string
 }
 
 export const messageTrace = defineClientCommand({
   positionals: '<topic:partition:offset>',
   positionalsMin: 1,
   options: {},
-  notes: `Share groups are traced on topics with queue.enable, for the share of records that
-queue.trace.sample says: 1 for all.
+  notes: `Delays and share groups are traced on topics with queue.enable or delivery.target, for the
+share of records that queue.trace.sample says: 1 for all. A delayed record is delivered as a new
+one, which has a trace of its own.
 
 Example:
   samsa message trace orders:0:1234`,
@@ -55,12 +60,20 @@ Example:
         { title: 'GROUP', value: ({ group }) => group ?? '-' },
         { title: 'MEMBER', value: ({ member }) => member ?? '-' },
         { title: 'DELIVERIES', value: ({ deliveries }) => deliveries ?? '-' },
+        { title: 'DETAIL', value: detailOf },
       ],
       all,
     )
-    if (events.length === 0) await note(io, 'no share group has had it, or it is not traced')
+    if (events.length === 0)
+      await note(io, 'it was neither held nor given to a share group, or it is not traced')
   },
 })
+
+function detailOf({ event, until, record }: TracedEvent): string {
+  if (until !== undefined) return `until ${until}`
+  if (record === undefined) return '-'
+  return event === 'due' || event === 'asked' ? `as ${record}` : `by ${record}`
+}
 
 function parsePlace(given: string) {
   const [, topic = '', partition = '', offset = ''] =
@@ -69,7 +82,7 @@ function parsePlace(given: string) {
   throw new UsageError(`'${given}' is not of the form TOPIC:PARTITION:OFFSET`)
 }
 
-/** What a broker has told twice, because an answer was lost, is taken once. */
+/** What was told twice, after a lost answer or by the next leader, is taken once. */
 async function eventsOf(cluster: Cluster, key: string, fromMs: number): Promise<TracedEvent[]> {
   await cluster.refresh(null)
   if (cluster.knownTopic(traceTopic) === undefined) return []
@@ -96,7 +109,14 @@ async function eventsOf(cluster: Cluster, key: string, fromMs: number): Promise<
     isDone = page.isDone
     at = page.next.get(0) ?? range.end
   }
-  return Array.from(events, (event) => JSON.parse(event) as TracedEvent)
+  const distinct = new Map<string, TracedEvent>()
+  for (const text of events) {
+    const event = JSON.parse(text) as TracedEvent
+    // Only the events of share groups can happen more than once.
+    const name = event.group === undefined ? `${event.event} ${event.record}` : text
+    if (!distinct.has(name)) distinct.set(name, event)
+  }
+  return [...distinct.values()]
 }
 
 const isolation = 'read_uncommitted'

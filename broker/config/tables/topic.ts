@@ -40,7 +40,7 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   long('delivery.delay.max.ms', 2_592_000_000, 'medium', {
     check: between(0, 3_155_760_000_000),
-    effective: 'Longest delay that a record may ask for in a topic with delivery.target.',
+    effective: 'Longest delay that a record may ask for, with delivery.target or queue.enable.',
   }),
   long('delivery.questions.first.ms', 6_000, 'low', {
     check: atLeast(0),
@@ -141,11 +141,12 @@ export const topicConfigs: readonly ConfigDefinition[] = [
     effective: "Whether a new segment's file gets its full size at once.",
   }),
   flag('queue.enable', false, 'medium', {
-    effective: 'Whether share groups follow the headers of records: expiry, priorities, filters.',
+    effective:
+      'Whether headers can delay records and, for share groups, expire, prioritize and filter them.',
   }),
   double('queue.trace.sample', 0, 'medium', {
     check: between(0, 1),
-    effective: 'Share of records of which share groups leave a trace, with queue.enable.',
+    effective: 'Share of records that leave a trace, with queue.enable or delivery.target.',
   }),
   flag('remote.log.copy.disable', false, 'medium', {
     accepted: 'Whether a tiered topic stops copying segments to the store.',

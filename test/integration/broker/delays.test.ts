@@ -80,6 +80,12 @@ async function read(topic: string, partition = 0) {
 }
 
 const values = async (topic: string) => (await read(topic)).map(({ value }) => value)
+
+async function trace(...args: string[]): Promise<string> {
+  const env = { SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${node.port}` }
+  return (await runSamsa(['message', 'trace', ...args], { env })).stdout
+}
+
 const until = { timeout: 10_000, interval: 20 }
 
 describe('a topic with delivery.target', () => {
@@ -158,6 +164,43 @@ describe('a topic with delivery.target', () => {
     expect(metrics).toContain(`samsa_held_late_seconds{topic="${later}"} 0`)
   })
 
+  it('tells by `samsa message trace` what became of records', async () => {
+    await create('questions')
+    const { target, later } = await createPair({
+      'queue.trace.sample': '1',
+      'delivery.questions.topic': 'questions',
+      'delivery.questions.first.ms': '0',
+      'delivery.questions.max': '1',
+    })
+    const dueMs = Date.now() + 3_600_000
+    const waiting = (id: string) => record(id, { 'x-deliver-at': dueMs, 'x-delay-id': id })
+    await produce(later, [
+      waiting('a'),
+      waiting('b'),
+      record('half', { 'x-half-id': 'c' }),
+      record('', { 'x-delay-cancel': '', 'x-delay-id': 'a' }),
+      record('now'),
+      record('new', { 'x-delay-ms': 1, 'x-delay-id': 'b' }),
+    ])
+    const expectStory = async (offset: number, ...events: object[]) => {
+      const story = [{ event: 'written' }, ...events]
+      const check = async () => {
+        expect(JSON.parse(await trace(`${later}:0:${offset}`, '--json'))).toMatchObject(story)
+      }
+      await vi.waitFor(check, { ...until, timeout: 30_000 })
+    }
+    const held = { event: 'held', until: new Date(dueMs).toISOString() }
+    await expectStory(0, held, { event: 'cancelled', record: `${later}:0:3` })
+    await expectStory(1, held, { event: 'replaced', record: `${later}:0:5` })
+    await expectStory(4, { event: 'due', record: `${target}:0:0` })
+    await expectStory(5, { event: 'held' }, { event: 'due', record: `${target}:0:1` })
+    const asked = [{ event: 'held' }, { event: 'asked', record: 'questions:0:0' }]
+    await expectStory(2, ...asked)
+    await produce(later, [record('', { 'x-half-rollback': 'c' })])
+    await expectStory(2, ...asked, { event: 'rolled-back' })
+    expect(await trace(`${later}:0:5`)).toMatch(/held .* until 20.*\n.*due .* as orders-\d+:0:1\n$/)
+  })
+
   it('refuses delays that it cannot follow', async () => {
     const { later } = await createPair({ 'delivery.delay.max.ms': '60000' })
     const refused = { errorCode: errorCodes.INVALID_RECORD }
@@ -227,6 +270,18 @@ describe('a topic with delivery.target', () => {
 })
 
 describe('a topic with queue.enable', () => {
+  it('traces a record that consumers cannot read to the one that they get', async () => {
+    const topic = `queue-${topicCount++}`
+    await create(topic, { 'queue.enable': 'true', 'queue.trace.sample': '1' })
+    await produce(topic, [record('later', { 'x-delay-ms': 1 })])
+    // Offset 1 is the journal's entry.
+    const story = [{ event: 'held' }, { event: 'due', record: `${topic}:0:2` }]
+    await vi.waitFor(
+      async () => expect(JSON.parse(await trace(`${topic}:0:0`, '--json'))).toMatchObject(story),
+      { ...until, timeout: 30_000 },
+    )
+  })
+
   it('replaces what waits by a record of the same name that is due at once', async () => {
     const topic = `queue-${topicCount++}`
     expect(await create(topic, { 'queue.enable': 'true' })).toMatchObject({ errorCode: 0 })

@@ -142,6 +142,7 @@ export const broker: readonly Layer[] = [
     path: 'broker/held',
     values: [
       'broker/partition-io',
+      'broker/trace',
       'controller/image.ts',
       'proto/kafka',
       'proto/record',

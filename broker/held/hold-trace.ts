@@ -1,0 +1,73 @@
+// Derives trace events for the sampled records of a hold log: from the changes of its index, and
+// from the parts that a target has appended. Pure.
+
+import { isSampled, type TraceEvent, traceKey } from '../trace/event.ts'
+import type { HeldEntry, HoldWatcher, SentPart } from './hold-index.ts'
+
+/** The hold log, and its queue.trace.sample. */
+export interface Traced extends Pick<TraceEvent, 'topic' | 'partition'> {
+  readonly share: number
+}
+
+/** Events for one read of the log; the others are left out. */
+const foldedEventsMax = 2_000
+
+export class HoldTrace implements HoldWatcher {
+  readonly events: TraceEvent[] = []
+  readonly #traced: Traced
+  #appendedMs = 0
+
+  constructor(traced: Traced) {
+    this.#traced = traced
+  }
+
+  onBatch(appendedMs: number): void {
+    this.#appendedMs = appendedMs
+  }
+
+  onAdded({ offset, kind, dueMs }: HeldEntry): void {
+    if (dueMs === 0 || !this.#isWanted(offset)) return
+    this.#tell({ event: 'held', offset, ...(kind === 'record' && { until: timeOf(dueMs) }) })
+  }
+
+  onRemoved(offset: number, by: HeldEntry): void {
+    if (!this.#isWanted(offset)) return
+    const record = traceKey({ ...this.#traced, offset: by.offset })
+    this.#tell({ event: removals[by.kind] ?? 'replaced', offset, record })
+  }
+
+  #isWanted(offset: number): boolean {
+    return this.events.length < foldedEventsMax && isSampled(offset, this.#traced.share)
+  }
+
+  #tell(event: Omit<TraceEvent, 'topic' | 'partition'>): void {
+    const { topic, partition } = this.#traced
+    this.events.push({ ...event, topic, partition, time: timeOf(this.#appendedMs) })
+  }
+}
+
+const removals: Partial<Record<HeldEntry['kind'], TraceEvent['event']>> = {
+  cancel: 'cancelled',
+  rollback: 'rolled-back',
+}
+
+/** Records from before the topic had a target may have timestamps that no Date can hold. */
+function timeOf(ms: number): string {
+  const dateMsMax = 8.64e15
+  return new Date(Math.min(Math.max(ms, 0), dateMsMax)).toISOString()
+}
+
+/** `target` is where the part's batch ends; the batch must have all records of the part. */
+export function sentEvents(
+  { topic, partition, share }: Traced,
+  part: SentPart,
+  target: { readonly topic: string; readonly lastOffset: number },
+): TraceEvent[] {
+  const event = part.isQuestion ? 'asked' : 'due'
+  const firstOffset = target.lastOffset - part.offsets.length + 1
+  return part.offsets.flatMap((offset, index) => {
+    if (!isSampled(offset, share)) return []
+    const place = { topic: target.topic, partition: part.partition, offset: firstOffset + index }
+    return { event, topic, partition, offset, record: traceKey(place) }
+  })
+}
