@@ -2,8 +2,10 @@
 // awaits, so that appends keep the order of the calls.
 
 import { isInternalTopic } from '@samsa/controller/topic-names'
-import { Acks, type AppendResponseInit } from '@samsa/proto/grpc/gen/storage'
+import { Acks, type AppendResponseInit, type CancelRequest } from '@samsa/proto/grpc/gen/storage'
 import { batchHeaderBytes, isTransactional } from '@samsa/proto/record/batch'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import { delayHeaders } from '@samsa/proto/record/delay'
 import { BrokerError } from '../errors.ts'
 import { acked } from '../partition-io/append.ts'
 import type { Partition } from '../replica/partition.ts'
@@ -45,6 +47,27 @@ export class Appender {
     await acked(leading, append, { acks, timeoutMs })
     const { baseOffset, logAppendTimeMs, logStartOffset } = append
     return { baseOffset, logAppendTimeMs, logStartOffset }
+  }
+
+  /** Appends the record that cancels a delayed one. */
+  async cancel(request: CancelRequest): Promise<void> {
+    const { topicId, partition, delayId, timeoutMs } = request
+    const { topic } = ledPartition(this.#services, request)
+    if (delayId === '') throw new StorageError('INVALID_REQUEST', 'delay_id is empty')
+    const { deliveryTarget, queue } = this.#services.topicConfig(topic)
+    // Consumers would get it as an ordinary record.
+    if (deliveryTarget === '' && !queue.isEnabled) {
+      const text = `${topic} has neither delivery.target nor queue.enable=true`
+      throw new StorageError('INVALID_REQUEST', text)
+    }
+    const headers = [
+      { key: delayHeaders.id, value: Buffer.from(delayId) },
+      { key: delayHeaders.cancel, value: Buffer.from('1') },
+    ]
+    const timestampMs = this.#services.clock.nowMs()
+    const batch = encodeBatch([{ key: null, value: null, headers, timestampMs }])
+    const place = { topic, topicId, partition }
+    await this.append({ ...place, acks: Acks.ACKS_ALL, timeoutMs, batch, records: null })
   }
 
   #batchOf({ batch, records }: AppendMessage, partition: Partition): Buffer {

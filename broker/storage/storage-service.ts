@@ -10,6 +10,9 @@ import type {
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import {
   type AppendResponseInit,
+  type CancelRequest,
+  type CancelResponseInit,
+  CancelRequest as cancelCodec,
   type DescribeTopicsRequest,
   type DescribeTopicsResponseInit,
   DescribeTopicsRequest as describeTopicsCodec,
@@ -65,6 +68,7 @@ export const storageDefinition = {
     ...Storage.appendStream,
     requestDeserialize: (bytes: Buffer) => decodeSafely(() => decodeStreamAppends(bytes)),
   },
+  cancel: { ...Storage.cancel, requestDeserialize: plainDecoder(cancelCodec) },
   read: {
     ...Storage.read,
     requestDeserialize: plainDecoder(readCodec),
@@ -125,6 +129,11 @@ export class StorageService {
   handlers(): UntypedServiceImplementation {
     const append: Unary<AppendMessage, AppendResponseInit> = (call, callback) =>
       this.#answer(callback, () => this.#append(wellFormed(call.request)))
+    const cancel: Unary<CancelRequest, CancelResponseInit> = (call, callback) =>
+      this.#answer(callback, async () => {
+        await this.#appender.cancel(wellFormed(call.request))
+        return {}
+      })
     const initProducer: Unary<unknown, InitProducerResponseInit> = (_, callback) =>
       this.#answer(callback, () => this.#initProducer())
     const list: Unary<ListOffsetsRequest, ListOffsetsResponseInit> = (call, callback) =>
@@ -139,6 +148,7 @@ export class StorageService {
     ) => this.#answer(callback, () => this.#committed(call))
     return {
       append,
+      cancel,
       initProducer,
       listOffsets: list,
       describeTopics: describe,

@@ -195,6 +195,28 @@ export interface AppendResultInit {
 }
 export const AppendResult: Codec<AppendResultInit, AppendResult>
 
+export type CancelRequest = {
+  topic: string
+  topicId: string
+  partition: number
+  delayId: string
+  timeoutMs: number
+}
+export interface CancelRequestInit {
+  readonly topic?: string | null
+  readonly topicId?: string | null
+  readonly partition?: number | null
+  readonly delayId?: string | null
+  readonly timeoutMs?: number | null
+}
+export const CancelRequest: Codec<CancelRequestInit, CancelRequest>
+
+export type CancelResponse = {
+}
+export interface CancelResponseInit {
+}
+export const CancelResponse: Codec<CancelResponseInit, CancelResponse>
+
 export type InitProducerRequest = {
 }
 export interface InitProducerRequestInit {
@@ -582,6 +604,7 @@ export const RefusedPartition: Codec<RefusedPartitionInit, RefusedPartition>
 export const Storage: {
   readonly append: Method<AppendRequestInit, AppendRequest, AppendResponseInit, AppendResponse>
   readonly appendStream: Method<AppendStreamRequestInit, AppendStreamRequest, AppendStreamResponseInit, AppendStreamResponse>
+  readonly cancel: Method<CancelRequestInit, CancelRequest, CancelResponseInit, CancelResponse>
   readonly initProducer: Method<InitProducerRequestInit, InitProducerRequest, InitProducerResponseInit, InitProducerResponse>
   readonly read: Method<ReadRequestInit, ReadRequest, ReadResponseInit, ReadResponse>
   readonly listOffsets: Method<ListOffsetsRequestInit, ListOffsetsRequest, ListOffsetsResponseInit, ListOffsetsResponse>
@@ -593,6 +616,7 @@ export const Storage: {
 export type StorageHandlers = {
   append: grpc.handleUnaryCall<AppendRequest, AppendResponseInit>
   appendStream: grpc.handleBidiStreamingCall<AppendStreamRequest, AppendStreamResponseInit>
+  cancel: grpc.handleUnaryCall<CancelRequest, CancelResponseInit>
   initProducer: grpc.handleUnaryCall<InitProducerRequest, InitProducerResponseInit>
   read: grpc.handleServerStreamingCall<ReadRequest, ReadResponseInit>
   listOffsets: grpc.handleUnaryCall<ListOffsetsRequest, ListOffsetsResponseInit>

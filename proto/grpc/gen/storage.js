@@ -1447,6 +1447,202 @@ const samsa = $root.samsa = (() => {
                 return AppendResult;
             })();
 
+            v1.CancelRequest = (function() {
+
+                const CancelRequest = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                CancelRequest.prototype.topic = "";
+                CancelRequest.prototype.topicId = "";
+                CancelRequest.prototype.partition = 0;
+                CancelRequest.prototype.delayId = "";
+                CancelRequest.prototype.timeoutMs = 0;
+
+                CancelRequest.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.topic != null && $Object.hasOwnProperty.call(message, "topic") && message.topic !== "")
+                        writer.uint32(10).string(message.topic);
+                    if (message.topicId != null && $Object.hasOwnProperty.call(message, "topicId") && message.topicId !== "")
+                        writer.uint32(18).string(message.topicId);
+                    if (message.partition != null && $Object.hasOwnProperty.call(message, "partition") && message.partition !== 0)
+                        writer.uint32(24).int32(message.partition);
+                    if (message.delayId != null && $Object.hasOwnProperty.call(message, "delayId") && message.delayId !== "")
+                        writer.uint32(34).string(message.delayId);
+                    if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs") && message.timeoutMs !== 0)
+                        writer.uint32(40).int32(message.timeoutMs);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                CancelRequest.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.storage.v1.CancelRequest();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.topic = value;
+                                else
+                                    delete message.topic;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.topicId = value;
+                                else
+                                    delete message.topicId;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.partition = value;
+                                else
+                                    delete message.partition;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.delayId = value;
+                                else
+                                    delete message.delayId;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.timeoutMs = value;
+                                else
+                                    delete message.timeoutMs;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return CancelRequest;
+            })();
+
+            v1.CancelResponse = (function() {
+
+                const CancelResponse = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                CancelResponse.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                CancelResponse.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.storage.v1.CancelResponse();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        reader.skipType(tag & 7, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return CancelResponse;
+            })();
+
             v1.InitProducerRequest = (function() {
 
                 const InitProducerRequest = function (properties) {
@@ -4784,6 +4980,8 @@ export const AppendStreamRequest = $root.samsa.storage.v1.AppendStreamRequest
 export const StreamAppend = $root.samsa.storage.v1.StreamAppend
 export const AppendStreamResponse = $root.samsa.storage.v1.AppendStreamResponse
 export const AppendResult = $root.samsa.storage.v1.AppendResult
+export const CancelRequest = $root.samsa.storage.v1.CancelRequest
+export const CancelResponse = $root.samsa.storage.v1.CancelResponse
 export const InitProducerRequest = $root.samsa.storage.v1.InitProducerRequest
 export const InitProducerResponse = $root.samsa.storage.v1.InitProducerResponse
 export const ReadRequest = $root.samsa.storage.v1.ReadRequest
@@ -4821,6 +5019,7 @@ export const AcknowledgeType = $root.samsa.storage.v1.AcknowledgeType
 export const Storage = {
   append: defineMethod({ path: '/samsa.storage.v1.Storage/Append', request: AppendRequest, response: AppendResponse, requestStream: false, responseStream: false }),
   appendStream: defineMethod({ path: '/samsa.storage.v1.Storage/AppendStream', request: AppendStreamRequest, response: AppendStreamResponse, requestStream: true, responseStream: true }),
+  cancel: defineMethod({ path: '/samsa.storage.v1.Storage/Cancel', request: CancelRequest, response: CancelResponse, requestStream: false, responseStream: false }),
   initProducer: defineMethod({ path: '/samsa.storage.v1.Storage/InitProducer', request: InitProducerRequest, response: InitProducerResponse, requestStream: false, responseStream: false }),
   read: defineMethod({ path: '/samsa.storage.v1.Storage/Read', request: ReadRequest, response: ReadResponse, requestStream: false, responseStream: true }),
   listOffsets: defineMethod({ path: '/samsa.storage.v1.Storage/ListOffsets', request: ListOffsetsRequest, response: ListOffsetsResponse, requestStream: false, responseStream: false }),

@@ -14,6 +14,7 @@ import { Acks, Form, Isolation, Position, Storage } from '@samsa/proto/grpc/gen/
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { runSamsa } from '../../../support/cli/run-cli.ts'
 import type { KafkaClient } from '../../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../../support/node.ts'
 import { failureOf, StorageClient } from '../../../support/storage/storage-client.ts'
@@ -200,6 +201,32 @@ describe('a stream of appends', () => {
     stream.on('data', () => undefined)
     stream.write({})
     expect((await failureOf(failed)).failure?.name).toBe('INVALID_REQUEST')
+  })
+})
+
+describe('cancel', () => {
+  it('keeps a delayed record from being delivered', async () => {
+    const topic = await createTopic({ 'queue.enable': 'true' })
+    const delayed = (id: string) => ({
+      value: Buffer.from(id),
+      headers: [
+        { key: 'x-delay-id', value: Buffer.from(id) },
+        { key: 'x-delay-ms', value: Buffer.from('3600000') },
+      ],
+    })
+    await storage.append({ topic, records: { records: [delayed('a'), delayed('b')] } })
+    await storage.call(Storage.cancel, { topic, delayId: 'a' })
+    const held = await runSamsa(['topic', 'held', topic, '--json', '-b', `127.0.0.1:${node.port}`])
+    expect(JSON.parse(held.stdout).records).toMatchObject([{ name: 'b' }])
+  })
+
+  it('is refused without a name, and where consumers would get it as a record', async () => {
+    const [queue, plain] = [await createTopic({ 'queue.enable': 'true' }), await createTopic()]
+    for (const request of [{ topic: queue }, { topic: plain, delayId: 'a' }]) {
+      const refused = await failureOf(storage.call(Storage.cancel, request))
+      expect(refused).toMatchObject({ failure: { name: 'INVALID_REQUEST' } })
+    }
+    expect(await fetchByKafka(plain)).toEqual([])
   })
 })
 
