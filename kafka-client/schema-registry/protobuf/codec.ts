@@ -2,7 +2,8 @@
 // usually 0, the first.
 
 import protobuf from 'protobufjs'
-import { fromJson, toJsonString } from 'protobufjs/ext/protojson.js'
+// Node finds no named exports in this CommonJS file.
+import protojson from 'protobufjs/ext/protojson.js'
 import { parseExactly } from '../exact-json.ts'
 import type { Codec, Schema } from '../schema.ts'
 import { SchemaError } from '../schema-error.ts'
@@ -18,7 +19,7 @@ export function protobufCodec(schema: Schema): Codec {
       try {
         const reader = new ExactReader(bytes)
         const type = messageAt(messages, indexesIn(reader))
-        return toJsonString(type, type.decode(reader))
+        return protojson.toJsonString(type, type.decode(reader))
       } catch (error) {
         throw new SchemaError(`it is no message of its schema: ${(error as Error).message}`)
       }
@@ -27,7 +28,8 @@ export function protobufCodec(schema: Schema): Codec {
       const type = messageAt(messages, [0])
       const fields = withLongsAsText(parseExactly(json))
       try {
-        return Buffer.concat([firstMessage, type.encode(fromJson(type, fields)).finish()])
+        const message = protojson.fromJson(type, fields)
+        return Buffer.concat([firstMessage, type.encode(message).finish()])
       } catch (error) {
         throw new SchemaError(`it is no ${type.name}: ${(error as Error).message}`)
       }
