@@ -2,7 +2,7 @@
 // works. Owns the browser's location; links change it without reloading the page.
 
 import { useEffect, useState } from 'preact/hooks'
-import { partsOf } from './text/path.ts'
+import { partsOf, pathOf } from './text/path.ts'
 
 export interface Place {
   /** Decoded parts of the path: ['topics', 'orders']. */
@@ -17,7 +17,7 @@ export function placeOf(url: { readonly pathname: string; readonly search: strin
 }
 
 export function pathTo(...parts: readonly (string | number)[]): string {
-  return `/${parts.map((part) => encodeURIComponent(part)).join('/')}`
+  return pathOf(parts)
 }
 
 export function usePlace(): Place {

@@ -116,7 +116,7 @@ export function changesBetween(before: Survey, after: Survey): Event[] {
       add('neutral', `Controller ${leaderId} leads the quorum`, null)
     }
   }
-  const link = (name: string) => `/topics/${encodeURIComponent(name)}`
+  const link = (name: string) => `/topics/${pathPart(name)}`
   const [topicsBefore, topics] = [topicsOf(before), topicsOf(after)]
   for (const [name, partitions] of topics) {
     const had = topicsBefore.get(name)
@@ -133,7 +133,7 @@ export function changesBetween(before: Survey, after: Survey): Event[] {
   const statesBefore = statesOf(before)
   for (const [groupId, state] of statesOf(after)) {
     const was = statesBefore.get(groupId)
-    const path = `/groups/${encodeURIComponent(groupId)}`
+    const path = `/groups/${pathPart(groupId)}`
     const subject = { kind: 'group', name: groupId } as const
     if (was === undefined) add('neutral', `Group ${groupId} has begun`, path, subject)
     else if (state === 'Empty' && was !== 'Empty') {
@@ -141,6 +141,11 @@ export function changesBetween(before: Survey, after: Survey): Event[] {
     }
   }
   return events
+}
+
+/** As the page writes it: a name of only dots gets two more. */
+function pathPart(name: string): string {
+  return encodeURIComponent(name).replace(/^\.+$/, '$&..')
 }
 
 /** With their numbers of partitions. */

@@ -104,9 +104,10 @@ function namesIn(pattern: string, path: string): Record<string, string> | undefi
   return names
 }
 
+/** A name of only dots comes with two more, as URLs cannot have the parts '.' and '..'. */
 function decoded(text: string): string | undefined {
   try {
-    return decodeURIComponent(text)
+    return decodeURIComponent(text.replace(/^\.\.(\.+)$/, '$1'))
   } catch {
     return undefined
   }

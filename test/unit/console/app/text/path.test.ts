@@ -1,6 +1,8 @@
 // Names in the path of a URL.
 
-import { partsOf } from '@samsa/console/app/text/path'
+import { partsOf, pathOf } from '@samsa/console/app/text/path'
+import { findRoute } from '@samsa/console/http/routes'
+import { routes } from '@samsa/console/routes'
 import { expect, it } from 'vitest'
 
 it('decodes the names in a path', () => {
@@ -9,4 +11,10 @@ it('decodes the names in a path', () => {
 
 it.each(['%', '100%', '%ff'])("takes '%s' as it is written", (name) => {
   expect(partsOf(`/topics/${name}`)).toEqual(['topics', name])
+})
+
+it.each(['.', '..', '...', '.a', '%2E'])("a group named '%s' has a page and a route", (group) => {
+  const { pathname } = new URL(pathOf(['groups', group]), 'http://console')
+  expect(partsOf(pathname)).toEqual(['groups', group])
+  expect(findRoute(routes, 'DELETE', `/api${pathname}`)?.names).toEqual({ group })
 })
