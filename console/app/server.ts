@@ -68,6 +68,9 @@ export interface Loaded<T> {
   readonly reload: () => void
 }
 
+/** A reload after a change is repeated once: the broker that answers may not have it yet. */
+const settleMs = 1_500
+
 /**
  * Loads `path`, and again every `everyMs` while the page is visible; a null path loads nothing. The
  * previous data stays during a reload, and if the reload fails.
@@ -79,6 +82,7 @@ export function useAnswer<T>(path: string | null, everyMs?: number): Loaded<T> {
     if (path === null) return undefined
     const stop = new AbortController()
     let timer = 0
+    let isEarly = round > 0
     const load = async () => {
       try {
         const data = await read<T>(path, stop.signal)
@@ -93,7 +97,9 @@ export function useAnswer<T>(path: string | null, everyMs?: number): Loaded<T> {
           }
         })
       }
-      if (everyMs !== undefined && !stop.signal.aborted) timer = window.setTimeout(again, everyMs)
+      const pauseMs = isEarly ? settleMs : everyMs
+      isEarly = false
+      if (pauseMs !== undefined && !stop.signal.aborted) timer = window.setTimeout(again, pauseMs)
     }
     // A hidden page sends no requests until it is visible again.
     const again = () => {
