@@ -4,6 +4,11 @@ export function count(value: number): string {
   return Math.round(value).toLocaleString('en-US')
 }
 
+/** '1 offset', '1,200 offsets'. */
+export function counted(value: number, noun: string): string {
+  return `${count(value)} ${noun}${value === 1 ? '' : 's'}`
+}
+
 const scales = ['', 'k', 'M', 'G', 'T', 'P'] as const
 
 /** Three digits at most: '980', '12.4 k', '3.1 M'. */

@@ -7,7 +7,7 @@ import type { OffsetMove } from '../../model.ts'
 import { pathTo } from '../address.ts'
 import { Dialog, field } from '../parts/dialog.ts'
 import { send } from '../server.ts'
-import { count, visible } from '../text/format.ts'
+import { count, counted, visible } from '../text/format.ts'
 
 export interface MoveOffsetsProps {
   readonly group: string
@@ -43,7 +43,7 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
     {
       title: `Move the offsets of ${visible(group)}`,
       action:
-        moves === undefined ? 'Show what would change' : `Move ${count(moves.length)} offsets`,
+        moves === undefined ? 'Show what would change' : `Move ${counted(moves.length, 'offset')}`,
       isReady: wanted !== '' && (moves === undefined || (isIdle && moves.length > 0)),
       onClose,
       onAction: async () => {
@@ -104,7 +104,7 @@ function preview(moves: readonly OffsetMove[]): JSX.Element {
   const again = moves.reduce((sum, one) => sum + Math.max(0, -distance(one)), 0)
   const passed = moves.reduce((sum, one) => sum + Math.max(0, distance(one)), 0)
   const said = [
-    ...(again > 0 ? [`${count(again)} records will be read again`] : []),
+    ...(again > 0 ? [`${counted(again, 'record')} will be read again`] : []),
     ...(passed > 0 ? [`${count(passed)} will be passed over`] : []),
   ].join(', ')
   return h(

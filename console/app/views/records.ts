@@ -138,7 +138,6 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
           'aria-label': 'Time',
           value: place,
           onInput: onPlace,
-          onChange: apply,
         })
       : null,
     shown === 'offset'
