@@ -6,7 +6,7 @@
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { type FileResult, failuresOf, readResults } from './vitest-report.ts'
+import { type FileResult, failuresOf, readResults, reasonsOf } from './vitest-report.ts'
 
 const again = '-again'
 
@@ -38,6 +38,8 @@ function main(): void {
     for (const once of first.flatMap(failuresOf)) {
       if (!failures.includes(once)) console.log(`  failed once, and passed then: ${once}`)
     }
+    // The output of the first run is far above, and often cut off.
+    for (const reason of first.flatMap(reasonsOf)) console.log(`    ${reason}`)
     passed += count('passed')
     failed += failures.length
   }

@@ -40,7 +40,8 @@ conformanceSuite('a rolling upgrade', ['python', 'java', 'go'], () => {
   step('goes back', () => becomes(released))
   step('comes again', () => becomes(thisProgram))
   step('has lost, doubled and mixed up nothing', async () => {
-    expect(await clients.faults()).toEqual([])
+    const faults = await clients.faults()
+    expect(faults, faults.join('; ')).toEqual([])
     await clients.end()
   })
 })

@@ -68,6 +68,17 @@ it('counts what a second run says of the files that failed, and names what passe
   ])
 })
 
+it('gives the reason of a failure, without its stack', () => {
+  const failureMessages = ['Error: 7 is\nmissing\n    at judge (judge.ts:1:1)']
+  const assertionResults = [{ status: 'failed', fullName: 'a test', failureMessages }]
+  const testResults = [{ name: 'a.test.ts', status: 'failed', message: '', assertionResults }]
+  writeFileSync(join(reports, 'month.json'), JSON.stringify({ testResults }))
+  expect(run('total-reports.ts', reports).lines.slice(1, -1)).toEqual([
+    '  failed: a.test.ts: a test',
+    '    Error: 7 is missing',
+  ])
+})
+
 it('counts the second run of a suite that left no report', () => {
   const file = { name: 'a.test.ts', status: 'passed', tests: ['passed'] }
   report('kube-again', [file])
