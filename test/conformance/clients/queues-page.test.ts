@@ -116,7 +116,8 @@ conformanceSuite('docs/QUEUES.md', ['python', 'java', 'go'], () => {
     const cancelled = await sending(sender, 'Cancelled.', 'b', '20000')
     const cancels = await sending(instead('Cancel it'), 'Cancels.', 'b')
     const last = await sending(sender, 'Last.', 'c', '20000')
-    const inTime = await sending(instead('Not too late'), 'In time.', 'd')
+    const headers = snippet('Not too late', language) + snippet('Urgent messages first', language)
+    const inTime = await sending(changed(sender, /x-delay-ms/, headers), 'In time.', 'd')
     const accepts = await made(worker, language)
     const releasing = changed(worker, accepting, snippet('Three times, then keep it', language))
     const releases = await made(releasing, language)
@@ -134,5 +135,14 @@ conformanceSuite('docs/QUEUES.md', ['python', 'java', 'go'], () => {
     await run(inTime.name, inTime.args)
     const done = await work(accepts, (said) => said.includes('Last.') && said.includes('In time.'))
     expect(done.toSorted()).toEqual(['sent In time.', 'sent Last.'])
+    const all = ['consume', '--topic', `${language}-mails`, '--from-beginning', '--until-end']
+    const read = await samsa([...all, '--json', '--quiet', '--bootstrap-server', cluster.bootstrap])
+    const lines = read.stdout.toString().trim().split('\n')
+    expect(JSON.parse(lines.find((line) => line.includes('In time.')) ?? '{}').headers).toEqual(
+      expect.arrayContaining([
+        { key: 'x-ttl-ms', value: '600000' },
+        { key: 'x-priority', value: '9' },
+      ]),
+    )
   })
 })
