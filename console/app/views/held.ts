@@ -73,7 +73,9 @@ function list(held: HeldView, columns: readonly Column<HeldRow>[], wanted: strin
       : empty(`No message named “${visible(wanted)}” waits.`, 'The whole name must match.')
   }
   const all = held.count ?? 0
-  const shown = all > records.length ? `; these are the next ${records.length}` : ''
+  // The count is of the whole topic, whatever the filter.
+  const which = wanted === '' ? `the next ${records.length}` : 'of this name'
+  const shown = all > records.length ? `; these are ${which}` : ''
   return h(
     'div',
     null,
@@ -83,7 +85,7 @@ function list(held: HeldView, columns: readonly Column<HeldRow>[], wanted: strin
       keyOf: ({ partition, offset }) => `${partition}-${offset}`,
       columns,
     }),
-    h('p', { class: 'muted' }, `${count(all)} not delivered yet${shown}.`),
+    h('p', { class: 'hint' }, `${count(all)} not delivered yet${shown}.`),
   )
 }
 

@@ -139,7 +139,7 @@ function charts(history: History | undefined): JSX.Element {
       format: (value) => `${size(value)}/s`,
       lines: [
         { series: 'bytesIn', label: 'written', color: '--in' },
-        { series: 'bytesOut', label: 'read (estimate)', color: '--out' },
+        { series: 'bytesOut', label: 'read (est.)', color: '--out' },
       ],
     }),
     h(Chart, {

@@ -35,8 +35,13 @@ it('has no password, config value or record content of any route, nor an error m
   const secret = 'hunter2'
   const list = [{ name: 'ssl.key.password', key: secret, value: secret }]
   const fields = {
-    ...{ password: secret, key: secret, value: secret, name: { password: secret } },
-    ...{ headers: list, changes: list, configs: list },
+    password: secret,
+    key: secret,
+    value: secret,
+    name: { password: secret },
+    headers: list,
+    changes: list,
+    configs: list,
   }
   const error = new KafkaError(errorCodes.INVALID_CONFIG, secret, secret)
   const lines = routes.flatMap(({ audited }) => {
