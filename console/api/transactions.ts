@@ -31,6 +31,8 @@ export const transactionRoutes: readonly Route[] = [
 const describedMax = 100
 /** Maximum partitions whose producers are requested. */
 const askedMax = 200
+/** Partitions in one request for their ends, which is in memory until it is answered. */
+const comparedAtOnce = 1_000
 const idle = new Set(['Empty', 'CompleteCommit', 'CompleteAbort', 'Dead'])
 /** Kafka's default of transaction.max.timeout.ms: coordinators end all older transactions. */
 const oldMs = 15 * 60_000
@@ -42,8 +44,9 @@ type Open = Omit<OpenRow, 'transactionalId' | 'isHanging'>
  * the partitions, then the coordinators, then the partitions again: a transaction hangs if it was
  * open both times and its coordinator does not have it open.
  */
-async function view({ cluster }: Call): Promise<TransactionsView> {
-  const open = await openIn(cluster, await heldPartitions(cluster))
+async function view({ cluster, seen }: Call): Promise<TransactionsView> {
+  const held = await seen.listings.run(async () => await heldPartitions(cluster))
+  const open = await openIn(cluster, held)
   const transactions = await known(cluster, new Set(open.map(({ producerId }) => producerId)))
   const owners = new Map(transactions.map((one) => [one.producerId, one]))
   const suspects = open.filter((one) => !mayEnd(one, owners.get(one.producerId)))
@@ -104,17 +107,25 @@ async function known(
 
 /** Partitions whose last stable offset is below their end offset. */
 async function heldPartitions(cluster: Cluster): Promise<LedPartition[]> {
-  const topics = await cluster.listTopics()
-  const led = topics.flatMap(({ name, partitions }) =>
+  const all = await allPartitions(cluster)
+  const held: LedPartition[] = []
+  for (let from = 0; from < all.length && held.length < askedMax; from += comparedAtOnce) {
+    const led = all.slice(from, from + comparedAtOnce)
+    const stable = await logEnds(cluster, led, latestTimestamp, 'read_committed')
+    const ends = await logEnds(cluster, led, latestTimestamp)
+    for (const one of led) {
+      const key = `${one.topic}-${one.partition}`
+      if ((stable.offsets.get(key) ?? 0) < (ends.offsets.get(key) ?? 0)) held.push(one)
+    }
+  }
+  return held.slice(0, askedMax)
+}
+
+/** A function of its own, so that the far larger metadata is not kept while the caller waits. */
+async function allPartitions(cluster: Cluster): Promise<LedPartition[]> {
+  return (await cluster.listTopics()).flatMap(({ name, partitions }) =>
     partitions.map(({ index, leader }) => ({ topic: name, partition: index, leader })),
   )
-  const stable = await logEnds(cluster, led, latestTimestamp, 'read_committed')
-  const ends = await logEnds(cluster, led, latestTimestamp)
-  const held = led.filter(({ topic, partition }) => {
-    const key = `${topic}-${partition}`
-    return (stable.offsets.get(key) ?? 0) < (ends.offsets.get(key) ?? 0)
-  })
-  return held.slice(0, askedMax)
 }
 
 async function openIn(

@@ -17,6 +17,7 @@ import {
   questionsAtOnce,
   questionsWaitingMax,
 } from '../limits.ts'
+import { Listings } from './listings.ts'
 import { Seen } from './seen.ts'
 
 export interface Person {
@@ -48,6 +49,7 @@ const secretBytes = 32
 export class People {
   readonly #options: PeopleOptions
   readonly #sessions = new Map<string, SessionEntry>()
+  readonly #listings = new Listings()
   /** The user that all visitors share if the console has no log-in. */
   readonly #everybody: Person | null
   readonly #ending: NodeJS.Timeout
@@ -59,7 +61,12 @@ export class People {
     const name = security.logIn !== null && 'username' in security.logIn
     this.#everybody =
       mechanism === null
-        ? personOf(name ? security.logIn.username : null, this.#open(security), everybodyFactor)
+        ? personOf(
+            name ? security.logIn.username : null,
+            this.#open(security),
+            this.#listings,
+            everybodyFactor,
+          )
         : null
     // Expire sessions even when no requests arrive: each holds a password and connections.
     this.#ending = setInterval(() => this.#endIdle(Date.now()), endIdleMs).unref()
@@ -99,7 +106,7 @@ export class People {
       this.#loggingIn--
     }
     const secret = newSecret()
-    const person = personOf(username, cluster)
+    const person = personOf(username, cluster, this.#listings)
     this.#sessions.set(secret, { person, lastSeenMs: nowMs })
     return secret
   }
@@ -130,11 +137,11 @@ export class People {
 /** Multiplies the request limits of a console without log-in, whose visitors share one user. */
 const everybodyFactor = 10
 
-function personOf(name: string | null, cluster: Cluster, factor = 1): Person {
+function personOf(name: string | null, cluster: Cluster, listings: Listings, factor = 1): Person {
   return {
     name,
     cluster,
-    seen: new Seen(cluster),
+    seen: new Seen(cluster, listings),
     turns: new Turns(questionsAtOnce * factor, questionsWaitingMax * factor),
     token: newSecret(),
   }

@@ -5,14 +5,20 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
 import { setTimeout } from '@samsa/proto/timers'
 import { seenKeptMs } from '../limits.ts'
+import { Listings } from './listings.ts'
 
 export class Seen {
+  /** Shared by all users; also for other requests about all topics. */
+  readonly listings: Listings
   readonly #topics: Kept<ReadonlySet<string>>
   readonly #groups: Kept<readonly ListedGroup[]>
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, listings = new Listings()) {
+    this.listings = listings
     this.#topics = new Kept(async () => {
-      return new Set((await cluster.listTopics()).map(({ name }) => name))
+      return await listings.run(
+        async () => new Set((await cluster.listTopics()).map(({ name }) => name)),
+      )
     })
     this.#groups = new Kept(async () => await listGroups(cluster))
   }

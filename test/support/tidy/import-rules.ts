@@ -208,11 +208,7 @@ const cli: readonly Layer[] = [
     ],
     packages: ['node:child_process', 'node:fs', 'node:net', 'node:path', 'node:readline', 'pino'],
   },
-  {
-    path: 'cli/serve/keep-small.ts',
-    values: ['proto/timers.ts'],
-    packages: ['node:v8', 'node:vm'],
-  },
+  { path: 'cli/serve/keep-small.ts', packages: ['node:perf_hooks', 'node:v8', 'node:vm'] },
   {
     path: 'cli/serve/serve-console.ts',
     values: ['cli/serve', 'cli/command/io.ts', 'cli/errors.ts', 'console'],

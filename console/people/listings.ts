@@ -1,0 +1,23 @@
+// Lets users list the whole cluster one after another. The answer for thousands of topics takes
+// megabytes while it is read, and pages that were opened together ask together.
+
+import { setTimeout } from '@samsa/proto/timers'
+import { Turns } from '../http/turns.ts'
+import { listingTurnMs } from '../limits.ts'
+
+export class Listings {
+  readonly #turns = new Turns(1)
+
+  /** A listing that waits long for a broker goes on, but no longer holds up the next one. */
+  async run<R>(list: () => Promise<R>): Promise<R> {
+    const { listing } = await this.#turns.run(async () => {
+      const started = list()
+      const over = Promise.withResolvers<void>()
+      const timer = setTimeout(over.resolve, listingTurnMs)
+      await Promise.race([Promise.allSettled([started]), over.promise])
+      clearTimeout(timer)
+      return { listing: started }
+    })
+    return await listing
+  }
+}
