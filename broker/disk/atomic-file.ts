@@ -5,13 +5,12 @@ import { dirname } from 'node:path'
 import type { Disk } from './disk.ts'
 import { isNotFound } from './disk-errors.ts'
 
-/** Name of the new content until it takes the place of the old, as Kafka names it. */
+/** Suffix of the new file until it replaces the old one, as in Kafka. */
 export const temporarySuffix = '.tmp'
 
 /**
  * Replaces a file's content. `durable`: survives power loss once this resolves, which costs two
- * syncs. Without it power loss may leave the old content, or a file without content: for what can
- * be rebuilt.
+ * syncs. `rebuildable`: power loss may leave the old content or an empty file.
  */
 export async function replaceFile(
   disk: Disk,

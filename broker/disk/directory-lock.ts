@@ -1,7 +1,7 @@
-// Keeps a second process of this machine off a directory. Node has no flock, so the lock is a
-// socket in Linux's abstract namespace, named by the directory's inode: the kernel frees it with
-// the process, however that ends. Processes in another network namespace (another pod) are not
-// seen; elsewhere than on Linux there is no lock.
+// Locks a directory against other processes on this machine. Node has no flock, so the lock is a
+// socket in Linux's abstract namespace, named by the directory's inode: the kernel frees it when
+// the process ends for any reason. It does not exclude processes in another network namespace
+// (another pod). On systems other than Linux there is no lock.
 
 import { stat } from 'node:fs/promises'
 import { createServer } from 'node:net'
@@ -14,12 +14,12 @@ export class DirectoryLockedError extends Error {
   }
 }
 
-/** Rejects with a DirectoryLockedError where another holds it. Resolves with what frees it. */
+/** Resolves with a function that unlocks. Rejects with a DirectoryLockedError if already locked. */
 export async function lockDirectory(path: string): Promise<() => Promise<void>> {
   if (process.platform !== 'linux') return async () => undefined
   const { dev, ino } = await stat(path)
   const server = createServer()
-  // The lock keeps nothing alive, and nobody has a reason to connect.
+  // The lock must not keep the process alive, and serves no connections.
   server.unref()
   server.on('connection', (socket) => socket.destroy())
   await new Promise<void>((resolve, reject) => {

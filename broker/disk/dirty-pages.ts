@@ -1,17 +1,19 @@
-// How much of what was written has yet to reach a device. From half way between two thresholds on
-// Linux has writers wait, up to 200 ms at a time: the lower one is where it begins to write by
-// itself, the upper one the limit. The machine has such, and so has the group of processes that a
-// container is (cgroup v2).
+// Watches the amount of dirty pages. Linux has two thresholds: at the lower one it starts
+// background writeback, and the upper one is the limit. From halfway between them it throttles
+// writers, for up to 200 ms at a time. Both the machine and a container's cgroup (v2) have such
+// thresholds.
 
 import type { Disk, DiskFile } from './disk.ts'
 
-/** Longer than any of the kernel's lists. */
+/** Larger than /proc/vmstat and memory.stat. */
 const textBytesMax = 32 * 1024
-/** The group's thresholds, as shares of what memory pages can have: the kernel's defaults. */
+/**
+ * The cgroup's thresholds, as fractions of the memory for the page cache: the kernel's defaults.
+ */
 const groupBackground = 0.1
 const groupLimit = 0.2
 
-/** A list of the kernel's that stays open, and whether writers may soon have to wait by it. */
+/** An open file of kernel statistics, and a test of whether they show that throttling is near. */
 interface Gauge {
   readonly file: DiskFile
   readonly isHigh: (text: string) => boolean
@@ -26,7 +28,9 @@ export class DirtyPages {
     this.#disk = disk
   }
 
-  /** Whether writers may soon have to wait. Rejects where nothing tells. One call at a time. */
+  /**
+   * Whether writers may soon be throttled. Rejects without kernel statistics. One call at a time.
+   */
   async areMany(): Promise<boolean> {
     this.#gauges ??= this.#find()
     for (const { file, isHigh } of await this.#gauges) {
@@ -42,7 +46,7 @@ export class DirtyPages {
     return group === null ? [machine] : [machine, group]
   }
 
-  /** Null where it has no limit of its own. */
+  /** Null if the cgroup has no memory limit of its own. */
   async #findGroup(): Promise<Gauge | null> {
     const groups = await this.#disk.readFile('/proc/self/cgroup')
     const [, path = ''] = /^0::(.*)$/m.exec(groups.toString()) ?? []
@@ -66,7 +70,7 @@ function isGroupHigh(text: string, memoryMax: number): boolean {
   return isHigh(dirty, forPages * groupBackground, forPages * groupLimit)
 }
 
-/** Half way to where writers wait; a steady load is held at the lower threshold. */
+/** True from halfway between the lower threshold, where a steady load stays, and throttling. */
 function isHigh(dirty: number, background: number, limit: number): boolean {
   return dirty > background + (limit - background) / 4
 }

@@ -1,6 +1,5 @@
-// The file system as the broker sees it: what logs, checkpoints and the metadata log are stored
-// through. Tests put a fault-injecting one in memory behind the same interface. Nothing here blocks
-// the event loop for long.
+// The broker's interface to the file system, for logs, checkpoints and the metadata log. Tests use
+// an in-memory implementation that injects faults. No operation blocks the event loop for long.
 
 export interface DiskFile {
   /**
@@ -14,22 +13,23 @@ export interface DiskFile {
    */
   write(buffers: readonly Buffer[], position: number): Promise<void>
   /**
-   * The same before it returns, where that takes microseconds: few bytes, and a disk that keeps up.
-   * False: any part may be written, and `write` has to do it. Throws as `write` rejects.
+   * Writes synchronously if that takes microseconds: few bytes, and a disk that keeps up. After
+   * false any part may have been written, and the caller must call `write`. Throws the same errors
+   * as `write`.
    */
   writeNow(buffers: readonly Buffer[], position: number): boolean
   truncate(sizeBytes: number): Promise<void>
   /**
-   * Forces the content to the device. After a rejection nobody knows what the device holds, and a
-   * second call may lie (the kernel has dropped the dirty pages): never call it again.
+   * Flushes the content to the device. After a rejection the content on the device is unknown, and
+   * a second call may falsely succeed (the kernel has dropped the dirty pages): never retry.
    */
   sync(): Promise<void>
-  /** Whether power loss took a page of what is stored between the two positions. */
+  /** Whether a page between the two positions was lost in a power failure. */
   hasMissingPage(from: number, to: number): Promise<boolean>
   close(): Promise<void>
 }
 
-/** `read` and `update` need the file to exist; `create` makes it where it does not. */
+/** `read` and `update` need the file to exist; `create` creates it if it is missing. */
 export type OpenMode = 'read' | 'update' | 'create'
 
 export interface FileStatus {
@@ -40,20 +40,22 @@ export interface FileStatus {
 
 export interface DiskSpace {
   readonly totalBytes: number
-  /** What an unprivileged process may still use. */
+  /** Space available to an unprivileged process. */
   readonly usableBytes: number
 }
 
 export interface DirectoryLock {
   release(): Promise<void>
-  /** Resolves where another process has the directory all the same: nothing is written any more. */
+  /** Resolves if the lock is lost, as when another process takes over; writes fail from then on. */
   readonly lost: Promise<Error>
   /**
-   * The process before it has not given it back, and may wake up with a write under way: to a file
-   * that it had open, behind what was in there.
+   * The previous holder did not release the lock, and may wake up and complete a pending append to
+   * a file that it had open.
    */
   readonly formerMayWrite: boolean
-  /** Call once such a write can do no harm: where that never came, the next process is told, too. */
+  /**
+   * Call once such a write can do no harm. Otherwise the next holder gets `formerMayWrite`, too.
+   */
   settled(): void
 }
 
@@ -64,17 +66,17 @@ export interface Disk {
   list(path: string): Promise<string[]>
   /** Null when there is nothing at the path. */
   status(path: string): Promise<FileStatus | null>
-  /** Parents are made too; an existing directory is fine. */
+  /** Creates missing parents, too. Succeeds if the directory exists. */
   makeDirectory(path: string): Promise<void>
   rename(from: string, to: string): Promise<void>
-  /** Removes a file, or a directory with all it holds; nothing at the path is fine. */
+  /** Removes a file, or a directory recursively. Succeeds if the path does not exist. */
   remove(path: string): Promise<void>
   /** Forces a directory's entries (files made, renamed, removed) to the device. */
   syncDirectory(path: string): Promise<void>
   space(path: string): Promise<DiskSpace>
   /**
-   * Keeps other processes off a directory until the lock is released, or the process ends. Rejects
-   * with a DirectoryLockedError where another holds it.
+   * Locks a directory against other processes until the lock is released or the process ends.
+   * Rejects with a DirectoryLockedError if another process holds it.
    */
   lock(path: string): Promise<DirectoryLock>
 }

@@ -1,33 +1,32 @@
-// Which writes go down at once, on the event loop, and which by the thread pool. To wake a thread
-// costs 25 us, a small write 3. But the kernel may have a writer wait, and here everybody would
-// wait with it: so not while much is dirty or a file is flushed, nor for a while after a write that
-// took long.
+// Decides whether a write is made on the event loop or by the thread pool. Waking a thread costs 25
+// us, a small write 3 us. But the kernel may block a writer, which would stall the event loop. So
+// the pool is used while many pages are dirty, during a flush, and for a while after a slow write.
 
 /**
- * Processor time of a write, at once and by the pool: 23 and 56 us at 16 KiB, 42 and 65 at 32, 44
- * and 72 at 64, 67 and 87 at 128, of six files at a time; 33 and 139 at 32 KiB of one (busy 2-core
- * VM, Node 24).
+ * CPU time of a write, on the event loop and by the pool. With six files at a time: 23 and 56 us at
+ * 16 KiB, 42 and 65 at 32, 44 and 72 at 64, 67 and 87 at 128. With one file: 33 and 139 at 32 KiB
+ * (busy 2-core VM, Node 24).
  */
 export const immediateBytesMax = 64 * 1024
-/** Of larger ones, so many bytes a millisecond that they take no more than a quarter of it. */
+/** Larger writes are limited to `largeBytesPerMs`: at most a quarter of the event loop's time. */
 const smallBytesMax = 16 * 1024
 const largeBytesPerMs = 6 * immediateBytesMax
 const lookIntervalMs = 100
-/** Little beside the room between the kernel's thresholds in a container of 512 MB: 40 MB. */
+/** Small compared with the 40 MB between the kernel's thresholds in a container of 512 MB. */
 const lookIntervalBytes = 4 * 1024 * 1024
-/** Many times what a write takes. */
+/** Many times the duration of a normal write. */
 const slowMs = 4
-/** A slow write is followed by so many times as long without any: at most a thousandth is lost. */
+/** After a slow write the pool is used this many times as long, so stalls take at most 0.1 %. */
 const restFactor = 1000
-/** Where writes take half a millisecond in the mean, as on some network disks, the pool is better. */
+/** If writes take this long on average, as on some network disks, the pool is better. */
 const meanMaxMs = 0.5
 const spentMinMs = 10
 
 export interface ImmediateWritesOptions {
   readonly monotonicMs: () => number
-  /** As `monotonicMs`, if possible without the time that others had the processor for. */
+  /** Like `monotonicMs`, but if possible without the time for which the thread was preempted. */
   readonly heldMs: () => number
-  /** Whether so much is dirty that the kernel may soon have writers wait. */
+  /** Whether so many pages are dirty that the kernel may soon throttle writers. */
   readonly isDiskBehind: () => Promise<boolean>
 }
 
@@ -38,7 +37,7 @@ export class ImmediateWrites {
   #isLooking = false
   #largeSinceMs = Number.NEGATIVE_INFINITY
   #largeBytes = 0
-  /** Since the last look; the bytes are those of all writes, also by the pool. */
+  /** Bytes of all writes, including the pool's, since dirty pages were last checked. */
   #bytes = 0
   #countedSinceMs = Number.NEGATIVE_INFINITY
   #count = 0
@@ -51,16 +50,16 @@ export class ImmediateWrites {
   }
 
   /**
-   * Calls `write`, which returns how many bytes it wrote, if it may do so now. False where not all
-   * is written: then it is to be done by the pool. Throws the error of the write, which may be told
-   * once only.
+   * Calls `write`, which returns the bytes written, if a synchronous write is allowed now. Returns
+   * false unless all bytes were written; the caller then uses the pool. Throws the write's error,
+   * because the kernel may report it only once.
    */
   run(bytes: number, write: () => number): boolean {
     this.#bytes += bytes
     if (bytes > immediateBytesMax) return false
     const beganMs = this.#options.monotonicMs()
     if (beganMs - this.#lookedMs >= lookIntervalMs || this.#bytes >= lookIntervalBytes) {
-      // The look goes by the pool, too: where it takes so long, all threads may hang in a disk.
+      // The check uses the pool, too: if the last one is still pending, the disk may be hanging.
       if (this.#isLooking) return false
       void this.#look(beganMs)
     }
@@ -87,7 +86,7 @@ export class ImmediateWrites {
   #noteTime(beganMs: number, heldBeforeMs: number): void {
     const endedMs = this.#options.monotonicMs()
     let tookMs = endedMs - beganMs
-    // On a busy machine most of these were merely interrupted, which says nothing of the disk.
+    // On a busy machine most slow writes were only preempted, which says nothing about the disk.
     if (tookMs >= meanMaxMs) tookMs = Math.min(tookMs, this.#options.heldMs() - heldBeforeMs)
     this.#spentMs += tookMs
     const isSlow = this.#spentMs >= spentMinMs && this.#spentMs / this.#count >= meanMaxMs
@@ -95,7 +94,9 @@ export class ImmediateWrites {
     if (lostMs > 0) this.#restsUntilMs = endedMs + lostMs * restFactor
   }
 
-  /** Until `flush` has settled nothing is written at once: the file system may have it wait. */
+  /**
+   * Disables synchronous writes until `flush` settles: the file system may block them meanwhile.
+   */
   async flushing(flush: Promise<void>): Promise<void> {
     this.#flushes++
     try {
@@ -108,14 +109,14 @@ export class ImmediateWrites {
   async #look(nowMs: number): Promise<void> {
     this.#lookedMs = nowMs
     this.#bytes = 0
-    // Looks may follow each other so soon that few writes come between them.
+    // Checks may be so frequent that too few writes lie between them for an average.
     if (nowMs - this.#countedSinceMs >= lookIntervalMs) {
       this.#countedSinceMs = nowMs
       this.#count = 0
       this.#spentMs = 0
     }
     this.#isLooking = true
-    // Where the system does not tell, slow writes do.
+    // Without kernel statistics, only slow writes reveal a busy disk.
     this.#isDiskBehind = await this.#options.isDiskBehind().catch(() => false)
     this.#isLooking = false
   }

@@ -1,5 +1,5 @@
-// Runs so many tasks at a time, the others in their order after them: whoever else wants something
-// of the disk waits behind few of them, not behind thousands.
+// Runs a limited number of tasks at a time and queues the rest in order, so that other disk work
+// waits behind a few of them, not behind thousands.
 
 export class LimitedTasks {
   readonly #atOnceMax: number
@@ -16,7 +16,7 @@ export class LimitedTasks {
     try {
       return await task()
     } finally {
-      // Whoever is next takes the place over.
+      // The next task inherits the slot.
       const next = this.#waiting.shift()
       if (next === undefined) this.#running--
       else next()

@@ -1,5 +1,4 @@
-// What power loss leaves of bytes that were on their way: pages that never reached the device, and
-// hold only zeros.
+// Detects pages that did not reach the device before a power failure: they read as zeros.
 
 import type { DiskFile } from './disk.ts'
 

@@ -109,7 +109,7 @@ async function space(path: string): Promise<DiskSpace> {
   return { totalBytes: found.blocks * found.bsize, usableBytes: found.bavail * found.bsize }
 }
 
-/** It goes with the process, and with nothing else. */
+/** Unlike a lease, this lock cannot be lost while the process lives. */
 async function lock(path: string): Promise<DirectoryLock> {
   const release = await lockDirectory(path)
   return { release, lost: new Promise(() => {}), formerMayWrite: false, settled: () => {} }
@@ -139,7 +139,7 @@ class NodeFile implements DiskFile {
     return done
   }
 
-  /** The pool reads what this leaves, and reports errors. */
+  /** Reads from the page cache only. The pool reads the rest, and reports any error. */
   #readCached(buffer: Buffer, start: number, length: number, position: number) {
     const { readCached, omitAccessTime } = native
     if (readCached === undefined || length >= largeReadBytes) return null
@@ -184,7 +184,7 @@ class NodeFile implements DiskFile {
   async #writeAll(buffers: readonly Buffer[], position: number): Promise<number> {
     const size = sizeOf(buffers)
     let done = await this.#writeOnce(buffers, position)
-    // A short count is rare (a signal, a nearly full disk); what follows it tells which.
+    // A short write is rare (a signal, a nearly full disk); the next one continues or fails.
     while (done < size) done += await this.#writeOnce(withoutFirst(buffers, done), position + done)
     return size
   }

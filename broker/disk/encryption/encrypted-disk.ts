@@ -1,7 +1,6 @@
-// A disk on which segments are encrypted, and all else is as it is on the one below. What a segment
-// is tells its beginning: plain ones and encrypted ones lie side by side, and a file stays what it
-// was begun as. Knows an encrypted file also without any key, so that nobody takes it for a damaged
-// one.
+// A disk that encrypts segments and passes all other files through. A segment's first bytes show
+// whether it is encrypted: both kinds can coexist, and a file never changes its kind. Encrypted
+// files are recognized even without keys, so that they are not mistaken for damaged ones.
 
 import type { Disk, DiskFile, FileStatus, OpenMode } from '../disk.ts'
 import { FileDamagedError } from '../disk-errors.ts'
@@ -16,7 +15,7 @@ import {
 import type { MasterKeys } from './master-keys.ts'
 import { ScratchMemory } from './scratch-memory.ts'
 
-/** A file is sound, and cannot be read before its key is there. */
+/** The file is intact, but its key is not available. */
 export class KeyMissingError extends Error {
   override readonly name = 'KeyMissingError'
   readonly keyId: string
@@ -28,13 +27,13 @@ export class KeyMissingError extends Error {
 }
 
 export interface Encryption {
-  /** Null: there are none, and nothing that is encrypted can be read. */
+  /** Null if no keys are configured; encrypted files cannot be read then. */
   readonly keys: MasterKeys | null
-  /** Whether files that begin now are encrypted. */
+  /** Whether new segments are encrypted. */
   readonly isOn: boolean
 }
 
-/** Of a log: also those that the cleaner makes, and those that wait for their removal. */
+/** Segment files, including the cleaner's and those that wait for deletion. */
 const segmentName = /\.log(?:\.(?:cleaned|swap|deleted))?$/
 
 export class EncryptedDisk implements Disk {
@@ -63,7 +62,7 @@ export class EncryptedDisk implements Disk {
     this.lock = disk.lock.bind(disk)
   }
 
-  /** Rejects with a KeyMissingError, or a FileDamagedError, for what cannot be decrypted. */
+  /** Rejects with a KeyMissingError or a FileDamagedError if the file cannot be decrypted. */
   async open(path: string, mode: OpenMode): Promise<DiskFile> {
     const file = await this.#disk.open(path, mode)
     if (!segmentName.test(path)) return file
@@ -80,7 +79,7 @@ export class EncryptedDisk implements Disk {
     const count = await file.read(start, 0, fileHeaderBytes, 0)
     const isWhole = count === fileHeaderBytes
     if (count > 0 && !isEncrypted(start.subarray(0, count))) return file
-    // Where not even the header was written nothing else was.
+    // A file with an incomplete header has no data yet, so it can get a new key.
     const fileKey = isWhole ? await this.#keyOf(start, path) : await this.#newKey(mode)
     if (fileKey === null) return file
     const encrypted = new EncryptedFile(file, fileKey, this.#memory)
@@ -89,7 +88,7 @@ export class EncryptedDisk implements Disk {
     return encrypted
   }
 
-  /** Null where the file will be a plain one. */
+  /** Null if the file is not to be encrypted. */
   async #newKey(mode: OpenMode): Promise<FileKey | null> {
     const { keys, isOn } = this.#encryption
     if (keys === null || !isOn || mode === 'read') return null

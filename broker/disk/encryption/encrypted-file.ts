@@ -1,7 +1,6 @@
-// A file whose bytes are encrypted as they are written and plain again when they are read:
-// positions and sizes are those of the plain bytes. Only ever appended to and cut. Bytes that are
-// not what was written are read as zeros, so that whoever checks what it reads finds them as it
-// finds all damage; what nobody vouches for is never handed out.
+// A file that encrypts on write and decrypts on read; positions and sizes are those of the plain
+// bytes. Supports only appending and truncating. Bytes that fail authentication are never returned:
+// they read as zeros, so that the reader's checksums detect them like any other damage.
 
 import type { KeyObject } from 'node:crypto'
 import { assert } from '../../assert.ts'
@@ -21,12 +20,12 @@ import {
 import { PlainBytes } from './plain-bytes.ts'
 import type { ScratchMemory } from './scratch-memory.ts'
 
-/** Encrypted in one go, and written while others have their turn. */
+/** Bytes encrypted without a break; the event loop runs while they are written. */
 const encryptBytesMax = 1024 * 1024
 
 export interface FileKey {
   readonly key: KeyObject
-  /** Begins the file. */
+  /** The first bytes of the stored file. */
   readonly header: Buffer
 }
 
@@ -35,11 +34,11 @@ export class EncryptedFile implements DiskFile {
   readonly #key: KeyObject
   readonly #header: Buffer
   readonly #reader: FrameReader
-  /** Behind the last frame; at 0 while there is not even a header. */
+  /** End of the last frame; 0 until the header is written. */
   #end: Place = { position: 0, at: 0 }
-  /** Behind the end lies what a write left that was not done. */
+  /** An incomplete write may have left bytes after `#end`. */
   #hasRest = false
-  /** Of the last call of `writeNow`, which left them to `write`. */
+  /** Frames that the last `writeNow` encrypted but did not write; `write` reuses them. */
   #made: { readonly buffers: readonly Buffer[]; readonly frames: Frames } | null = null
 
   constructor(file: DiskFile, { key, header }: FileKey, memory: ScratchMemory) {
@@ -53,7 +52,7 @@ export class EncryptedFile implements DiskFile {
     return this.#end.position
   }
 
-  /** Finds where the plain bytes of a file end that has `storedBytes`. */
+  /** Finds the end of the plain bytes, given the size of the stored file. */
   async load(storedBytes: number): Promise<void> {
     if (storedBytes < fileHeaderBytes) {
       this.#hasRest = storedBytes > 0
@@ -63,11 +62,11 @@ export class EncryptedFile implements DiskFile {
     const end = { position: last?.end ?? 0, at: last?.endAt ?? fileHeaderBytes }
     const restBytes = storedBytes - end.at
     this.#hasRest = restBytes > 0 && (await this.#isTorn(nextFrameAt(end.at), storedBytes))
-    // What no write of ours leaves counts as bytes: so the damage is seen.
+    // Trailing bytes that are not a torn write count as content, so that the damage is detected.
     this.#end = this.#hasRest ? end : { position: end.position + restBytes, at: end.at + restBytes }
   }
 
-  /** Whether a frame begins `at` that ends behind the file. */
+  /** Whether an incomplete frame begins at `at`. */
   async #isTorn(at: number, storedBytes: number): Promise<boolean> {
     if (at + frameHeadBytes > storedBytes) return true
     const head = Buffer.alloc(frameHeadBytes)
@@ -104,7 +103,7 @@ export class EncryptedFile implements DiskFile {
     const frames = encryptFrames(this.#key, this.#end, plain, immediateBytesMax)
     this.#hasRest = true
     const isWritten = this.#file.writeNow(this.#withHeader(frames), this.#end.at)
-    // What is there if not all of it is, `write` goes over with the same.
+    // After a partial write, `write` overwrites it with the same frames.
     this.#hasRest = false
     if (isWritten) this.#end = frames.end
     else this.#made = { buffers, frames }
@@ -127,13 +126,13 @@ export class EncryptedFile implements DiskFile {
     await this.#file.truncate(this.#end.at)
     this.#hasRest = false
     if (sizeBytes === this.#end.position) return
-    // The frame that holds the new end stays whole, in case of a crash; the next one says the rest.
+    // For crash safety the frame with the new end stays whole; a cut frame records the new size.
     this.#hasRest = true
     await this.#append(encryptCut(this.#key, sizeBytes, this.#end.at))
     this.#hasRest = false
   }
 
-  /** Takes the end back to behind the frame that holds the last byte that stays. */
+  /** Moves `#end` back to the end of the frame that holds the last remaining byte. */
   async #findCut(sizeBytes: number): Promise<void> {
     const last =
       sizeBytes > 0 ? await this.#reader.frameBefore(sizeBytes - 1, this.#end) : undefined

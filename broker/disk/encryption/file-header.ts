@@ -1,6 +1,5 @@
-// The beginning of an encrypted file: which of the operator's keys it needs, and the file's own
-// key, encrypted by that one. A segment of records never begins with these bytes: its first ones
-// are an offset.
+// The header of an encrypted file: the id of a master key, and the file's own key, encrypted with
+// that master key. A plain segment never begins with these bytes, because it begins with an offset.
 
 import {
   createCipheriv,
@@ -11,7 +10,9 @@ import {
 } from 'node:crypto'
 import { crc32 } from 'node:zlib'
 
-/** 'SAMSAENC' | version 1 | id's length 1 | id 64 | nonce 12 | encrypted key 32 | tag 16 | CRC-32 4 */
+/**
+ * 'SAMSAENC' | version 1 | id's length 1 | id 64 | nonce 12 | encrypted key 32 | tag 16 | CRC-32 4
+ */
 const magic = Buffer.from('SAMSAENC')
 const version = 1
 const algorithm = 'aes-256-gcm'
@@ -25,7 +26,7 @@ const tagAt = keyAt + keyBytes
 const checksumAt = tagAt + 16
 export const fileHeaderBytes = checksumAt + 4
 
-/** Also for one that was cut short. */
+/** Also recognizes a truncated header. */
 export function isEncrypted(start: Buffer): boolean {
   const known = Math.min(start.length, magic.length)
   return known > 0 && magic.compare(start, 0, known, 0, known) === 0
@@ -48,14 +49,14 @@ export function makeFileKey(id: string, master: KeyObject): { key: KeyObject; he
   return { key: createSecretKey(secret), header }
 }
 
-/** The id of the operator's key; null where the header is damaged, or newer than this code. */
+/** The id of the master key; null if the header is damaged or has an unknown version. */
 export function masterKeyId(header: Buffer): string | null {
   const checksum = crc32(header.subarray(0, checksumAt))
   if (header.readUInt32BE(checksumAt) !== checksum || header[versionAt] !== version) return null
   return header.toString('utf8', idAt, idAt + (header[versionAt + 1] ?? 0))
 }
 
-/** The file's key; null where `master` is not the key that encrypted it. */
+/** The file's key; null if it was not encrypted with `master`. */
 export function openFileKey(header: Buffer, master: KeyObject): KeyObject | null {
   const nonce = header.subarray(nonceAt, keyAt)
   const decipher = createDecipheriv(algorithm, master, nonce, { authTagLength: 16 })

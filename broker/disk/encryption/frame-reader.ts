@@ -1,5 +1,5 @@
-// Finds frames in an encrypted file, and reads plain bytes out of them. Reads whole blocks from
-// where the nearest known frame begins; a position that nobody was near is searched for.
+// Finds frames in an encrypted file and decrypts them. Reads from the nearest known frame to the
+// end of a block, and searches for a position that has no known frame nearby.
 
 import type { KeyObject } from 'node:crypto'
 import type { DiskFile } from '../disk.ts'
@@ -13,7 +13,7 @@ const firstFrame: Place = { position: 0, at: fileHeaderBytes }
 interface Piece {
   readonly at: number
   readonly stored: Buffer
-  /** That `stored` lies in. */
+  /** The scratch buffer that contains `stored`. */
   readonly memory: Buffer
   readonly frames: readonly Frame[]
 }
@@ -31,7 +31,7 @@ export class FrameReader {
     this.#memory = memory
   }
 
-  /** The file is cut: frames that were known may be gone. */
+  /** Call on truncation: known frames may be gone. */
   forget(): void {
     this.#cuts++
     this.#places.clear()
@@ -57,7 +57,7 @@ export class FrameReader {
     if (cuts === this.#cuts && filled > 0) this.#places.add(from)
   }
 
-  /** Returns up to where the target is filled then; what lies before the frame is nowhere. */
+  /** Copies a frame's bytes to the target, with zeros for a gap before it. Returns bytes filled. */
   #take({ stored, at }: Piece, frame: Frame, { target, position, filled }: Filling): number {
     const start = Math.min(Math.max(frame.position - position, filled), target.length)
     const end = Math.min(frame.end - position, target.length)
@@ -70,7 +70,7 @@ export class FrameReader {
     return end
   }
 
-  /** The last frame that begins at `position` or before; undefined where the file has none. */
+  /** The last frame that begins at or before `position`; undefined if there is none. */
   async frameBefore(position: number, end: Place): Promise<Frame | undefined> {
     const near = await this.#placeNear(position, end)
     let found: Frame | undefined
@@ -84,7 +84,7 @@ export class FrameReader {
     return found ?? this.lastFrame(near.at)
   }
 
-  /** The last frame that ends `endAt` or before. */
+  /** The last frame that ends at or before `endAt`. */
   async lastFrame(endAt: number): Promise<Frame | undefined> {
     for (let to = endAt; to > fileHeaderBytes; to = blockStart(to - 1)) {
       const at = Math.max(blockStart(to - 1), fileHeaderBytes)
@@ -100,7 +100,7 @@ export class FrameReader {
     for (let round = 0; position - low.position >= blockBytes; round++) {
       const [lowBlock, highBlock] = [blockOf(low), blockOf(high)]
       if (highBlock - lowBlock <= 1) break
-      // Frames are much alike, mostly; where they are not, every other look halves what is left.
+      // Interpolation search; every second round bisects, in case frame sizes are uneven.
       const share = (position - low.position) / (high.position - low.position)
       const guess = lowBlock + Math.floor((round % 2 === 0 ? share : 0.5) * (highBlock - lowBlock))
       const at = Math.min(Math.max(guess, lowBlock + 1), highBlock - 1) * blockBytes
@@ -111,21 +111,23 @@ export class FrameReader {
     return low
   }
 
-  /** Those that begin `at` or behind it. */
+  /** The frames from `at` to the end of its block. */
   async #framesOfBlock(at: number, endAt: number): Promise<readonly Frame[]> {
     const piece = await this.#pieceAt(at, endAt, 1)
     this.#memory.giveBack(piece.memory)
     return piece.frames
   }
 
-  /** The stored bytes that hold so many plain ones, to the end of a block or of the file. */
+  /**
+   * Reads about `plainBytes` from `at`, up to a block's end or `endAt`: one scratch buffer at most.
+   */
   async #pieceAt(at: number, endAt: number, plainBytes: number): Promise<Piece> {
     const wanted = Math.min(at + plainBytes, blockStart(at) + scratchBytes - 1)
     const to = Math.min(blockStart(wanted) + blockBytes, endAt)
     const memory = this.#memory.take()
     const stored = memory.subarray(0, to - at)
     const count = await this.#file.read(stored, 0, stored.length, at)
-    // What a cut took meanwhile; whoever cut the log knows what to think of it.
+    // The file was truncated meanwhile; the log handles reads that overlap a truncation.
     stored.fill(0, count)
     return { at, stored, memory, frames: framesIn(stored, at) }
   }
@@ -133,7 +135,7 @@ export class FrameReader {
 
 interface Filling {
   readonly target: Buffer
-  /** Of the target's first byte in the plain file. */
+  /** Position of the target's first byte in the plain file. */
   readonly position: number
   readonly filled: number
 }

@@ -1,6 +1,6 @@
-// How the bytes of an encrypted file lie in it: in frames, each encrypted and authenticated by
-// itself with a nonce of its own, never written twice. Frames do not cross blocks, so that any
-// position is found by looking at the beginnings of a few blocks. Pure, but for the nonces.
+// The format of an encrypted file: frames, each encrypted and authenticated separately with its own
+// nonce, and never rewritten. Frames do not cross block boundaries, so any position can be found by
+// reading the beginnings of a few blocks. Pure, except for the random nonces.
 
 import { createCipheriv, createDecipheriv, type KeyObject, randomBytes } from 'node:crypto'
 import { crc32 } from 'node:zlib'
@@ -26,10 +26,10 @@ const nonceAt = 8
 const checksumAt = 20
 export const frameHeadBytes = 24
 const tagBytes = 16
-/** What a frame takes beside its bytes. */
+/** Size of a frame without its data. */
 const overheadBytes = frameHeadBytes + tagBytes
 
-/** A position of the plain file, and where in the stored one it is. */
+/** A position in the plain file, and the corresponding one (`at`) in the stored file. */
 export interface Place {
   readonly position: number
   readonly at: number
@@ -37,13 +37,13 @@ export interface Place {
 
 export interface Frame extends Place {
   readonly sizeBytes: number
-  /** Where its bytes end in the plain file; earlier than they do in the frame after a cut. */
+  /** End of its bytes in the plain file; reduced if a cut follows the frame. */
   end: number
   /** Where it ends in the stored file. */
   readonly endAt: number
 }
 
-/** To be written behind a place, and the place behind them. */
+/** Encrypted bytes to append, and the end of the file after them. */
 export interface Frames {
   readonly pieces: Buffer[]
   readonly end: Place
@@ -63,7 +63,7 @@ export function nextFrameAt(at: number): number {
   return blockEnd(from) - from > 2 * overheadBytes ? from : blockEnd(from)
 }
 
-/** Encrypts up to `bytesMax` for behind `from`; returns what to write there, and its end. */
+/** Encrypts up to `bytesMax` bytes into frames to be appended at `from`. */
 export function encryptFrames(
   key: KeyObject,
   from: Place,
@@ -90,11 +90,11 @@ export function encryptFrames(
   return { pieces, end: { position, at } }
 }
 
-/** The frame that says that the file, which is stored up to `at`, ends at `position`. */
+/** A cut: an empty frame, to be stored at `at`, that truncates the plain file to `position`. */
 export function encryptCut(key: KeyObject, position: number, at: number): Frames {
   const pieces: Buffer[] = []
   const start = Math.max(at, fileHeaderBytes)
-  // Only behind another cut, where there is damage too.
+  // Happens only after another cut, in a damaged file.
   const isFull = blockEnd(start) - start < overheadBytes
   if (isFull) pieces.push(Buffer.alloc(blockEnd(start) - start))
   encryptFrame(key, { head: randomBytes(frameHeadBytes), position, plain: [] }, pieces)
@@ -102,9 +102,9 @@ export function encryptCut(key: KeyObject, position: number, at: number): Frames
 }
 
 /**
- * `head` comes filled with random bytes, of which the nonce stays: by chance alone whatever is
- * written again, after a cut or a crash, gets another one. A file has a key of its own, and no more
- * than 2^32 frames.
+ * `head` is passed in filled with random bytes, which provide the nonce. So data that is written
+ * again after a truncation or crash gets a new nonce without any stored state. This is safe because
+ * each file has its own key and at most 2^32 frames.
  */
 function encryptFrame(
   key: KeyObject,
@@ -129,8 +129,8 @@ function sizeOf(buffers: readonly Buffer[]): number {
 }
 
 /**
- * The frames in stored bytes that begin `at` and end with a block, or the file. What is none is
- * passed over byte by byte: behind damage nothing tells where the next one begins.
+ * Parses the frames in `stored`, which begins at `at` and ends with a block or the file. Invalid
+ * bytes are skipped one by one, because after damage the start of the next frame is unknown.
  */
 export function framesIn(stored: Buffer, at: number): Frame[] {
   const frames: Frame[] = []
@@ -159,9 +159,9 @@ function frameIn(
   const endAt = at + from + overheadBytes + sizeBytes
   if (endAt > Math.min(at + stored.length, blockEnd(at + from))) return undefined
   const position = stored.readUIntBE(from, sizeAt)
-  // Cheap and before the checksum: most of what is looked at behind damage ends here.
+  // A cheap test before the checksum; it rejects most candidates after damage.
   if (position > at + from || position + sizeBytes === 0) return undefined
-  // Only a cut takes something back.
+  // Only a cut may have a position before the end of the previous frame.
   if (last !== undefined && position < (sizeBytes === 0 ? last.position : last.end))
     return undefined
   if (!isFrameHead(stored, from)) return undefined
@@ -173,7 +173,7 @@ export function isFrameHead(stored: Buffer, from: number): boolean {
   return stored.readUInt32BE(from + checksumAt) === checksum
 }
 
-/** The plain bytes of a frame that begins at `from`; null where it is not what was written. */
+/** Decrypts the frame that begins at `from`; null if it fails authentication. */
 export function decryptFrame(key: KeyObject, stored: Buffer, from: number): Buffer | null {
   const bytesAt = from + frameHeadBytes
   const tagAt = bytesAt + stored.readUInt16BE(from + sizeAt)
@@ -186,7 +186,7 @@ export function decryptFrame(key: KeyObject, stored: Buffer, from: number): Buff
     decipher.final()
     return plain
   } catch {
-    // Node has one error for it, without a code.
+    // Node's error for a failed authentication has no code to test for.
     return null
   }
 }

@@ -1,9 +1,9 @@
-// Where frames of a file are known to begin, so that readers who go on need not search. Few are
-// kept, the latest.
+// Caches the most recently used frame positions of a file, so that sequential readers need not
+// search.
 
 import type { Place } from './frames.ts'
 
-/** As many readers of one file, each at a place of its own, cost no search. */
+/** Number of readers at different positions of one file that need no search. */
 const placesMax = 16
 
 export class KnownPlaces {

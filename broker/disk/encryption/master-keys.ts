@@ -1,6 +1,6 @@
-// The operator's keys, by which each file's own key is encrypted. They come from a file with one
-// key a line, `id = 32 bytes in base64`: the first is used for new segments, the others open old
-// ones. It is read again when a segment begins, and when a key is asked for that was not there.
+// The master keys, which encrypt each file's own key. They come from a file with one key per line,
+// `id = 32 bytes in base64`: the first is used for new segments, the others decrypt old ones. The
+// file is read again for each new segment, and when an unknown key is requested.
 
 import { createSecretKey, type KeyObject } from 'node:crypto'
 import type { Disk } from '../disk.ts'
@@ -11,12 +11,12 @@ export interface MasterKey {
   readonly key: KeyObject
 }
 
-/** The file of keys cannot be used. Says what to do, and nothing of the keys. */
+/** The key file is invalid. The message never contains key material. */
 export class KeyFileError extends Error {
   override readonly name = 'KeyFileError'
 }
 
-/** All that another thread needs to go on with the same keys. */
+/** The state that another thread needs to use the same keys. */
 export interface KnownKeys {
   readonly path: string
   readonly keys: readonly MasterKey[]
@@ -26,10 +26,10 @@ export class MasterKeys {
   readonly path: string
   readonly #disk: Pick<Disk, 'readFile'>
   readonly #onUnusable: (error: Error) => void
-  /** All that were ever read; a file that is in use stays readable when its key is taken away. */
+  /** Every key read so far, so that segments in use stay readable if their key is removed. */
   readonly #keys = new Map<string, KeyObject>()
   #newest: MasterKey
-  /** The last trouble with the file, so that it is told once. */
+  /** The last error message about the key file, so that it is reported only once. */
   #trouble = ''
 
   /** Rejects with a KeyFileError, or the disk's error. */
@@ -62,7 +62,7 @@ export class MasterKeys {
     return { path: this.path, keys }
   }
 
-  /** What a new file is encrypted by. */
+  /** Returns the key for new files. */
   async newest(): Promise<MasterKey> {
     await this.#refresh()
     return this.#newest
@@ -73,7 +73,7 @@ export class MasterKeys {
     return this.#keys.get(id)
   }
 
-  /** Goes on with what there was where the file cannot be used. */
+  /** Reads the key file again; keeps the current keys if it is unreadable or invalid. */
   async #refresh(): Promise<void> {
     try {
       const keys = parseKeys(this.path, await this.#disk.readFile(this.path))

@@ -1,4 +1,4 @@
-// The buffers of one write, taken off piece by piece without copying them.
+// The buffers of one write, consumed piece by piece without copying.
 
 import { assert } from '../../assert.ts'
 
@@ -14,7 +14,7 @@ export class PlainBytes {
     for (const buffer of buffers) this.leftBytes += buffer.length
   }
 
-  /** The next `size` bytes, of those that are left. */
+  /** Consumes the next `size` bytes. */
   take(size: number): Buffer[] {
     assert(size <= this.leftBytes, `${size} bytes of ${this.leftBytes} are taken`)
     const pieces: Buffer[] = []

@@ -1,7 +1,7 @@
-// Memory for stored bytes while they are decrypted, shared by all files of a disk and used again
-// and again: reads with memory of their own took 0.25 CPU-s more per GB (2-core VM).
+// A pool of buffers for stored bytes while they are decrypted, shared by all files of a disk.
+// Allocating for each read costs 0.25 CPU-s more per GB (2-core VM).
 
-/** What one read takes at most. */
+/** Maximum size of one read. */
 export const scratchBytes = 512 * 1024
 const keptMax = 4
 
@@ -12,7 +12,7 @@ export class ScratchMemory {
     return this.#free.pop() ?? Buffer.allocUnsafeSlow(scratchBytes)
   }
 
-  /** Whoever took it may also keep it. */
+  /** Optional: a buffer that is not returned is garbage-collected. */
   giveBack(memory: Buffer): void {
     if (this.#free.length < keptMax) this.#free.push(memory)
   }

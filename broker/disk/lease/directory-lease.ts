@@ -1,6 +1,6 @@
-// Holds the lease of one directory: renews it for as long as it is wanted, and tells every write
-// whether its time counts. A renewal that is late stops writes until the lease is ours again, which
-// it is unless another process took it; then nothing is written here any more.
+// Holds the lease of one directory: renews it until it is released, and checks that writes happen
+// within it. A late renewal pauses writes until the lease is acquired again. If another process has
+// taken it meanwhile, all further writes fail.
 
 import { setTimeout } from '@samsa/proto/timers'
 import { assertNever } from '../../assert.ts'
@@ -15,21 +15,21 @@ export class LeaseLostError extends Error {
 }
 
 /**
- * A disk that lets nothing through for seven seconds stops writes, which it did anyway. To take
- * over from a machine that does not answer takes twelve and a half.
+ * The lease expires if the disk stalls for 7 s, when writes are blocked anyway. Taking over from an
+ * unresponsive machine takes 12.5 s.
  */
 export const leaseTimes: LeaseTimes = { leaseMs: 10_000, renewMs: 3_000, watchMs: 12_500 }
 
 export interface LeaseOptions {
   /**
-   * Of this process for this directory: another with the same one cannot run at the same time.
-   * Null where that is not known.
+   * Identifies this process for this directory: two processes with the same identity cannot run at
+   * the same time. Null if unknown.
    */
   readonly identity: string | null
   readonly times: LeaseTimes
-  /** Told once when another process has to be waited for. */
+  /** Called once if another process's lease has to be waited for. */
   readonly onWait: (holder: string) => void
-  /** Those of the file system where absent. */
+  /** Defaults to the real file system. */
   readonly operations?: LeaseOperations
 }
 
@@ -43,9 +43,9 @@ export class DirectoryLease {
   readonly #options: LeaseOptions
   readonly #core: LeaseCore
   readonly #files: LeaseFiles
-  /** From the beginning of the first taking on. */
+  /** Reset when the first acquisition begins. */
   #clock = new HolderClock()
-  /** As the core has it; read before and after each write. */
+  /** Copy of the core's expiry time; read before and after each write. */
   #untilMs = Number.NEGATIVE_INFINITY
   #waiters: Waiter[] = []
   #end: Error | null = null
@@ -54,7 +54,7 @@ export class DirectoryLease {
   #stopWaiting = () => {}
   #running: Promise<void> = Promise.resolve()
   #hasWaited = false
-  /** Since when the disk refuses; null while it does not. */
+  /** When lease operations began to fail; null while they succeed. */
   #refusedSinceMs: number | null = null
   #lose: (error: Error) => void = () => {}
   /** Resolves when this process may not write here any more. */
@@ -69,13 +69,13 @@ export class DirectoryLease {
     this.#files = new LeaseFiles(path, options.operations)
   }
 
-  /** Rejects with a DirectoryLockedError where a process that lives has it. */
+  /** Rejects with a DirectoryLockedError if a live process holds the lease. */
   static async take(path: string, options: LeaseOptions): Promise<DirectoryLease> {
     const lease = new DirectoryLease(path, options)
     let step = lease.#core.next({ kind: 'begin' }, performance.now())
     while (!lease.#core.wasHeld) {
       if (step.do === 'take') lease.#clock = new HolderClock()
-      // Nothing is lost by a start that fails: the disk's errors are the caller's.
+      // A failed start loses nothing, so disk errors go to the caller.
       const outcome = await lease.#carryOut(step)
       step = lease.#core.next(outcome, performance.now())
     }
@@ -93,23 +93,26 @@ export class DirectoryLease {
     this.#isSettled = true
   }
 
-  /** For writes: asked before them, and again when they are done. */
+  /** Checked before and after each write. */
   isHeld(): boolean {
     return this.#clock.nowMs() < this.#untilMs
   }
 
-  /** Resolves when the lease is ours, again if need be; rejects when it never will be. */
+  /** Resolves once the lease is held, reacquired if necessary; rejects if it has ended for good. */
   held(): Promise<void> {
     if (this.#end !== null) return Promise.reject(this.#end)
     if (this.isHeld()) return Promise.resolve()
-    // The next renewal may be seconds away. A disk that refused gets its time.
+    // Do not wait seconds for the next renewal, except as a back-off after a disk error.
     if (this.#refusedSinceMs === null) this.#stopWaiting()
     return new Promise((resolve, reject) => {
       this.#waiters.push({ resolve, reject })
     })
   }
 
-  /** What it does counts if it ends in our time, or in time that follows without a gap. */
+  /**
+   * Runs `work` under the lease. If the lease expires meanwhile, resolves only once it is
+   * reacquired with no other holder in between.
+   */
   async during<T>(work: () => Promise<T>): Promise<T> {
     if (!this.isHeld()) await this.held()
     const result = await work()
@@ -117,7 +120,7 @@ export class DirectoryLease {
     return result
   }
 
-  /** Lets others have it at once. Nothing may be written after that. */
+  /** Frees the lease for other processes at once. Nothing may be written afterwards. */
   async release(): Promise<void> {
     if (this.#isReleased) return this.#running
     this.#isReleased = true
@@ -125,7 +128,7 @@ export class DirectoryLease {
     await this.#running
     const isOurs = this.#end === null
     this.#finish(new LeaseLostError(`${this.#path} was given back`))
-    // Without it the next process waits until the lease has run out.
+    // If the release is not recorded, the next process waits until the lease has expired.
     const formerMayWrite = this.formerMayWrite && !this.#isSettled
     const { generation } = this.#core
     if (isOurs) await this.#files.release(generation, formerMayWrite).catch(() => undefined)
@@ -145,15 +148,15 @@ export class DirectoryLease {
     }
   }
 
-  /** Null where the disk does not let anything be written any more. */
+  /** Null if the disk has failed permanently. */
   async #attempt(step: LeaseStep): Promise<LeaseOutcome | null> {
     try {
       const outcome = await this.#carryOut(step)
       if (step.do !== 'wait') this.#refusedSinceMs = null
       return outcome
     } catch (error) {
-      // A network disk may need some seconds when the machine wakes up. A full one has room again,
-      // sooner or later.
+      // A network disk may need some seconds after the machine wakes up. A full disk is retried
+      // indefinitely.
       this.#refusedSinceMs ??= performance.now()
       const refusedMs = performance.now() - this.#refusedSinceMs
       const hasHadTime = refusedMs >= this.#options.times.leaseMs
@@ -206,7 +209,7 @@ export class DirectoryLease {
   #wait(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, ms)
-      // A lease keeps no process alive that has nothing else to do.
+      // Renewals must not keep an otherwise idle process alive.
       if (this.#core.wasHeld) timer.unref()
       this.#stopWaiting = () => {
         clearTimeout(timer)

@@ -1,16 +1,16 @@
-// Time as the holder of a lease counts it. It also passes while the machine sleeps, which the
-// monotonic clock of Linux leaves out: the system clock tells, which is set right when the machine
-// wakes up. Where that is set forward for another reason, the lease ends early and is taken again.
-// Never for those who wait for a lease: they would take it too early.
+// The clock of a lease's holder. Unlike Linux's monotonic clock it includes time spent in suspend,
+// detected as a forward jump of the system clock. If the system clock is set forward for another
+// reason, the lease expires early and is reacquired. A process that waits for a lease must not use
+// this clock: it would take over too early.
 
-/** Less is how the clocks drift apart, and what leases allow for. */
+/** Smaller differences are clock drift, which the lease times allow for. */
 const jumpMinMs = 1_000
 
 export class HolderClock {
   readonly #monotonicMs: () => number
   readonly #systemMs: () => number
   #sleptMs = 0
-  /** Of the system clock before the monotonic one, when they were last compared. */
+  /** System clock minus monotonic clock, at the start or the last jump. */
   #aheadMs: number
 
   /** Shows the monotonic time until the machine sleeps. */

@@ -1,35 +1,37 @@
-// Who may write to a directory that several machines can reach: a lease that lies in the directory
-// itself. Pure: says what to do next, is told what came of it, and knows no clock but its caller's.
-// Each taking is a generation of its own, made exclusively, so that no two get the same one. Times
-// of two processes are never compared: whoever wants the lease has to see it unchanged for longer
-// than it lasts, by its own clock.
+// State machine of the lease on a directory that several machines can reach; the lease is stored in
+// that directory. Pure: takes the outcome of the last step and the time, and returns the next step.
+// Each acquisition exclusively creates a new generation, so no two holders share one. Clocks of
+// different processes are never compared: a claimant must see the lease unchanged for longer than
+// it lasts, by its own clock.
 
 import { assert, assertNever } from '../../assert.ts'
 
 export interface LeaseTimes {
-  /** How long a holder may write, counted from before the renewal that gave it the time. */
+  /** How long a holder may write, counted from the start of its last renewal. */
   readonly leaseMs: number
   readonly renewMs: number
-  /** How long others see no renewal before they take it: longer, for clocks run unevenly. */
+  /** Time without a renewal before a takeover; longer than `leaseMs` to allow for clock drift. */
   readonly watchMs: number
 }
 
-/** The newest lease in the directory, as somebody else sees it. */
+/** The newest lease in the directory, as read from its file. */
 export interface SeenLease {
   readonly generation: number
-  /** Another one after each renewal. */
+  /** Changes with each renewal. */
   readonly beat: number
-  /** Given back, or its holder is certainly gone. */
+  /** Released, or its holder has certainly ended. */
   readonly isFree: boolean
-  /** Its holder took it from one that may still write, and may not have seen to that yet. */
+  /**
+   * Its holder took over from a process that may still write, and may not have handled that yet.
+   */
   readonly formerMayWrite: boolean
 }
 
 export type LeaseStep =
   | { readonly do: 'look' }
   /**
-   * Make this generation, which must not exist. It counts only if there is no later one then: it
-   * may have been there, and removed by the holder of that.
+   * Create this generation, which must not exist. It is valid only if no later one exists
+   * afterwards: the holder of a later one may have removed an earlier file of this generation.
    */
   | { readonly do: 'take'; readonly generation: number }
   | { readonly do: 'renew'; readonly generation: number }
@@ -37,21 +39,21 @@ export type LeaseStep =
   /** Another process has it: `refused` before it was ever held here, `lost` after. */
   | { readonly do: 'end'; readonly why: 'refused' | 'lost' }
 
-/** What came of the step before. */
+/** Result of the previous step. */
 export type LeaseOutcome =
   | { readonly kind: 'begin' | 'waited' | 'taken' | 'taken by another' | 'renewed' | 'gone' }
   | { readonly kind: 'seen'; readonly lease: SeenLease | null }
-  /** The disk refused. `hasMade`: the generation that was to be taken, but not what follows that. */
+  /** A disk error. `hasMade`: the generation's file was created, but the rest of `take` failed. */
   | { readonly kind: 'failed'; readonly hasMade: boolean }
 
 export class LeaseCore {
   readonly #times: LeaseTimes
-  /** Of the holder; 0 before it is one. */
+  /** This process's generation; 0 before the first acquisition. */
   #generation = 0
   #untilMs = Number.NEGATIVE_INFINITY
-  /** When the step that is under way began. */
+  /** When the current step began. */
   #beganMs = 0
-  /** What is looked at for as long as it does not change. */
+  /** Another process's lease, and since when it has been seen unchanged. */
   #watched: { readonly lease: SeenLease; readonly sinceMs: number } | null = null
   #taking: Extract<LeaseStep, { do: 'take' }> | null = null
   #formerMayWrite = false
@@ -60,7 +62,7 @@ export class LeaseCore {
     this.#times = times
   }
 
-  /** Writes that begin and end before this time count. */
+  /** Expiry time: writes that begin and end before it are valid. */
   get untilMs(): number {
     return this.#untilMs
   }
@@ -73,7 +75,7 @@ export class LeaseCore {
     return this.#generation
   }
 
-  /** Its time ran out and nobody gave it back: that process may wake up with a write under way. */
+  /** The previous lease expired unreleased: its holder may wake up and complete a pending write. */
   get formerMayWrite(): boolean {
     return this.#formerMayWrite
   }
@@ -109,7 +111,7 @@ export class LeaseCore {
     }
   }
 
-  /** Nobody may take what is renewed. */
+  /** Takes a lease that is free or has expired, and never one that is being renewed. */
   #judge(lease: SeenLease | null, nowMs: number): LeaseStep {
     if (lease === null) return { do: 'take', generation: 1 }
     const { generation } = lease
@@ -126,7 +128,7 @@ export class LeaseCore {
     }
     const isSame = before.lease.generation === generation && before.lease.beat === lease.beat
     if (!isSame) return { do: 'end', why: 'refused' }
-    // The look itself may have taken long: what counts is when it began.
+    // Reading the lease may have taken long, so count only up to the start of the read.
     const leftMs = before.sinceMs + watchMs - this.#beganMs
     if (leftMs > 0) return { do: 'wait', ms: Math.min(leftMs, renewMs / 2) }
     this.#formerMayWrite = true
@@ -141,8 +143,8 @@ export class LeaseCore {
   }
 
   /**
-   * Whether somebody has a later one was not seen: so it gives no time, and the next is taken. The
-   * same again would be found there, and held to be another's.
+   * The check for a later generation did not finish, so this one grants no time and the next one is
+   * taken. A retry of the same one would find its file and mistake it for another process's.
    */
   #halfTaken(): void {
     assert(this.#taking !== null, 'what was made was asked for')
@@ -150,7 +152,7 @@ export class LeaseCore {
     this.#untilMs = Number.NEGATIVE_INFINITY
   }
 
-  /** A renewal that came too late gives no time: somebody may have taken the lease before it. */
+  /** A late renewal grants no time: another process may have taken the lease before it. */
   #renewed(nowMs: number): LeaseStep {
     if (nowMs >= this.#untilMs) return this.#takeAgain()
     this.#untilMs = this.#beganMs + this.#times.leaseMs
@@ -166,12 +168,14 @@ export class LeaseCore {
     return { do: 'renew', generation: this.#generation }
   }
 
-  /** Where that succeeds nobody had it in between: all that was written meanwhile counts. */
+  /**
+   * If this succeeds there was no other holder in between, so all writes since expiry are valid.
+   */
   #takeAgain(): LeaseStep {
     return { do: 'take', generation: this.#generation + 1 }
   }
 
-  /** No claimant removes the newest: where there is none, somebody else tidied up. */
+  /** Our file is gone. Claimants never remove the newest one: without a later one, retake it. */
   #judgeGone(lease: SeenLease | null): LeaseStep {
     const isLost = lease !== null && lease.generation > this.#generation
     return isLost ? { do: 'end', why: 'lost' } : this.#takeAgain()

@@ -1,13 +1,13 @@
-// The files of a directory's lease: one a generation, of which the last counts. A renewal changes
-// the time of the file and, where it may, nothing else, so that a full disk takes no lease; network
-// file systems pass that on at once, and files that are opened are looked up anew.
+// The files of a directory's lease: one per generation, and the newest is valid. A renewal changes
+// only the file's modification time if possible, so that a full disk does not cost the lease.
+// Network file systems propagate that at once, and revalidate a file when it is opened.
 
 import { type FileHandle, link, open, readdir, rm, utimes } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { isDiskFull, isNotFound } from '../disk-errors.ts'
 
-/** No name that a partition's folder could have. */
+/** Cannot collide with the name of a partition's folder. */
 const namePattern = /^\.samsa-lease\.(\d{1,15})$/
 
 export interface StoredLease {
@@ -15,21 +15,21 @@ export interface StoredLease {
   readonly beat: number
   readonly isReleased: boolean
   readonly formerMayWrite: boolean
-  /** What its process said of itself; empty where it had no time or no room to. */
+  /** The holder's identity; empty if it crashed or ran out of space before writing it. */
   readonly identity: string
-  /** For people: which process has it. */
+  /** Human-readable description of the holding process. */
   readonly holder: string
 }
 
 /**
- * Of the same length: one takes the other's place. `left`: given back by a process that had not
- * seen to what the one before it may still write.
+ * States of equal length, overwritten in place. `left`: released by a process that had not yet
+ * handled possible late writes of its predecessor.
  */
 const [held, free, left] = ['held', 'free', 'left']
 const unsettled = 'after one that may still write'
 const contentBytesMax = 1024
 
-/** What disks may refuse. */
+/** File operations that a disk may refuse; tests replace them. */
 export interface LeaseOperations {
   readonly open: typeof open
   readonly utimes: typeof utimes
@@ -46,7 +46,7 @@ export class LeaseFiles {
     this.#operations = operations
   }
 
-  /** The last generation whose file was made here, whatever became of the rest of its taking. */
+  /** The last generation whose file this process created, even if the rest of `take` failed. */
   get newestMade(): number {
     return this.#newestMade
   }
@@ -69,7 +69,7 @@ export class LeaseFiles {
       const generation = (await this.#generations()).at(-1)
       if (generation === undefined) return null
       const lease = await this.#read(generation)
-      // Else it was followed by another just now.
+      // Otherwise a newer generation has just replaced it.
       if (lease !== null) return lease
     }
   }
@@ -94,7 +94,7 @@ export class LeaseFiles {
     }
   }
 
-  /** False where somebody else made it, or has gone on from there. */
+  /** False if another process has created this generation or a later one. */
   async take(
     generation: number,
     { identity, formerMayWrite }: { readonly identity: string; readonly formerMayWrite: boolean },
@@ -118,7 +118,7 @@ export class LeaseFiles {
     return true
   }
 
-  /** Rejects where it is there already, or there is no room for it. */
+  /** Rejects if the file exists, or there is no space for it. */
   async #make(generation: number, content: string): Promise<void> {
     const path = this.#path(generation)
     let file: FileHandle
@@ -136,14 +136,14 @@ export class LeaseFiles {
         await file.close()
       }
     } catch (error) {
-      // Whoever comes after a crash has to wait then.
+      // Without the identity in the file, a restart after a crash must wait for the lease.
       if (!isDiskFull(error)) throw error
     }
   }
 
   /**
-   * Another name for our last file says the same and takes no room, of which there may be none
-   * until old records are deleted: for that the lease is needed. False where that cannot be.
+   * Creates the generation as a hard link to our last file, which needs no space. A full disk may
+   * stay full until old records are deleted, and that needs the lease. Returns false on failure.
    */
   async #linked(generation: number): Promise<boolean> {
     if (this.#newestMade === 0) return false
@@ -156,9 +156,9 @@ export class LeaseFiles {
     return true
   }
 
-  /** False where the file is gone. */
+  /** False if the file is gone. */
   async renew(generation: number): Promise<boolean> {
-    // Whole seconds, and two of them: some file systems keep no more.
+    // Steps of at least two whole seconds: some file systems have no finer timestamps.
     this.#beat = Math.max(this.#beat + 2, Math.floor(Date.now() / 1000))
     try {
       await this.#operations.utimes(this.#path(generation), this.#beat, this.#beat)
@@ -169,8 +169,8 @@ export class LeaseFiles {
   }
 
   /**
-   * Only a file's owner may choose its time, which on SMB shares and the like is one user for all
-   * files, whoever made them. To write sets it, too.
+   * Updates the modification time by a write. Only a file's owner may call utimes, and on SMB
+   * shares and the like one user owns all files, regardless of who created them.
    */
   async #touch(generation: number): Promise<boolean> {
     try {

@@ -1,6 +1,6 @@
-// A disk that changes a locked directory only while its lease is ours. What is written is known to
-// have been written in our time once it has settled: nothing before that is acknowledged. Reads
-// go on whatever becomes of the lease.
+// A disk that changes a locked directory only while this process holds its lease. A write resolves
+// only once it is known to have happened under the lease, so it is not acknowledged earlier. Reads
+// do not depend on the lease.
 
 import { readFile, readlink, stat } from 'node:fs/promises'
 import { join, resolve, sep } from 'node:path'
@@ -8,11 +8,11 @@ import type { DirectoryLock, Disk, DiskFile, OpenMode } from '../disk.ts'
 import { DirectoryLease, leaseTimes } from './directory-lease.ts'
 import type { LeaseTimes } from './lease-core.ts'
 
-/** For the log: that one is mostly on a machine, or in a pod, that does not answer any more. */
+/** Log message. The other process is usually on an unresponsive machine or pod. */
 export const waitingForLease = 'another process had this directory: waiting until its lease is over'
 
 export interface LeasingOptions {
-  /** Told which directory waits, and for which process. */
+  /** Called with the directory whose lease is waited for, and its holder. */
   readonly onWait: (path: string, holder: string) => void
   readonly times?: LeaseTimes
   /** See `LeaseOptions.identity`. */
@@ -22,7 +22,7 @@ export interface LeasingOptions {
 export class LeasedDisk implements Disk {
   readonly #disk: Disk
   readonly #options: LeasingOptions
-  /** By the path of their directory, as `whole` has it. */
+  /** By directory path, normalized by `whole`. */
   readonly #leases = new Map<string, DirectoryLease>()
   readonly readFile: Disk['readFile']
   readonly list: Disk['list']
@@ -63,8 +63,8 @@ export class LeasedDisk implements Disk {
   }
 
   /**
-   * Other processes of this machine are kept off by the lock of the disk below; those that it does
-   * not see, in other containers and on other machines, by the lease.
+   * The underlying disk's lock excludes other processes on this machine. The lease excludes those
+   * in other containers and on other machines.
    */
   async lock(path: string): Promise<DirectoryLock> {
     const { lock, lease } = await lockAndLease(this.#disk, path, this.#options)
@@ -84,12 +84,12 @@ export class LeasedDisk implements Disk {
   }
 }
 
-/** With a separator at its end. A config may say `./data` where its logs say `data/orders-0`. */
+/** Absolute path with a trailing separator: a config may say `./data`, a log `data/orders-0`. */
 function whole(path: string): string {
   return join(resolve(path), sep)
 }
 
-/** No lease where there is no lock either: elsewhere than on Linux. */
+/** On systems other than Linux there is no lock, and so no lease. */
 export async function lockAndLease(
   disk: Disk,
   path: string,
@@ -116,9 +116,8 @@ export async function lockAndLease(
 }
 
 /**
- * What two processes that live at the same time cannot share: of one machine since its start, of
- * one network namespace, and with the lock of this directory, which is a socket in there. Null
- * where the system does not tell.
+ * An identity that two live processes cannot share: the boot id, the network namespace and the
+ * directory, whose lock is a socket in that namespace. Null if any of them is unavailable.
  */
 async function identityFor(path: string): Promise<string | null> {
   try {
@@ -147,7 +146,7 @@ class LeasedFile implements DiskFile {
   }
 
   writeNow(buffers: readonly Buffer[], position: number): boolean {
-    // Else `write` waits for the lease, and does it once more.
+    // After false, `write` waits for the lease and repeats the write.
     return this.#lease.isHeld() && this.#file.writeNow(buffers, position) && this.#lease.isHeld()
   }
 
