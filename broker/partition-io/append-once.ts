@@ -1,7 +1,8 @@
-// Appends batches that the cluster writes itself, each once, whoever sends it again. Their producer
-// has one id for good and writes one batch at a time: it says after which of its batches the next
-// one comes. Where another is the last, that one is the answer, and nothing is appended. So a
-// producer that begins anew, or has had no answer, finds out what was written.
+// Appends batches that the cluster itself writes exactly once, even if another node resends them.
+// Their producer has a permanent id and writes one batch at a time; each request names the
+// producer's previous batch. If the log's last batch of that producer is a different one, it is
+// returned and nothing is appended. So a producer learns what was written after a restart or a lost
+// response.
 
 import type { TopicImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -19,16 +20,16 @@ export interface AppendOnceRequest {
   readonly partition: number
   /** One batch with a producer id; its sequence is set here. */
   readonly records: Buffer
-  /** The last offset of the producer's batch before; -1: there is none. */
+  /** Last offset of the producer's previous batch; -1 if there is none. */
   readonly afterOffset: number
 }
 
 export interface AppendedOnce {
-  /** Of the producer's last batch; -1 where none is known. */
+  /** Last offset of the producer's last batch; -1 if none is known. */
   readonly lastOffset: number
   /**
-   * Null: the batch was appended. Else the producer's last batch, which is committed; empty where
-   * it is not there any more.
+   * Null if the batch was appended. Otherwise the producer's last batch, which is committed; empty
+   * if it is not in the log.
    */
   readonly other: Buffer | null
 }
@@ -40,10 +41,10 @@ export interface AppendOnceOptions {
   readonly appends: Pick<ClientAppends, 'append'>
 }
 
-/** As long as producers wait by default. */
+/** The default request.timeout.ms of producers. */
 const timeoutMs = 30_000
 
-/** Rejects with the BrokerError that refuses the batch, or leaves open what became of it. */
+/** Rejects with a BrokerError if the batch is refused or the outcome is unknown. */
 export async function appendOnce(
   { topicId, partition: index, records, afterOffset }: AppendOnceRequest,
   options: AppendOnceOptions,
@@ -63,7 +64,7 @@ export async function appendOnce(
   return { lastOffset: append.lastOffset, other: null }
 }
 
-/** Null where another has come in between, while this one was being checked. */
+/** Null if another batch of the producer was appended while this one was being checked. */
 async function appendAfter(
   last: ProducedBatch | null,
   leading: Leading,

@@ -1,6 +1,6 @@
-// Appends to a partition that this node leads, for whoever asks and by whatever protocol: what the
-// topic asks of replicas, the batch's place in the log, and the wait for as many replicas to have
-// it as `acks` asks for. What batches of clients go through before is client-appends.ts.
+// Appends to a partition that this node leads, for all writers and protocols: enforces
+// min.insync.replicas, appends the batch, and waits for the replicas that `acks` requires. Batches
+// of clients pass through client-appends.ts first.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../errors.ts'
@@ -9,11 +9,13 @@ import type { WriteWaiter } from '../log/pending-write.ts'
 import type { CommitWaiter } from '../replica/commit-waits.ts'
 import type { Leading } from '../replica/leading.ts'
 
-/** Who has to have a batch: its leader, or all that are in sync and no fewer than the topic asks for. */
+/**
+ * Replicas that must have a batch: the leader, or the whole ISR of at least min.insync.replicas.
+ */
 export type Acks = 'leader' | 'all'
 
 export interface AppendRequest {
-  /** Of at least a header. */
+  /** At least as long as a batch header. */
   readonly batch: Buffer
   readonly origin: AppendOrigin
   readonly acks: Acks
@@ -22,16 +24,16 @@ export interface AppendRequest {
 
 export interface AckTerms {
   readonly acks: Acks
-  /** How long the replicas may take, once the leader has it. */
+  /** Timeout for replication, counted from the leader's write. */
   readonly timeoutMs: number
 }
 
 export interface AckWaiter {
-  /** `failure`: null where as many have it as was asked for. */
+  /** `failure` is null if the required replicas have the batch. */
   onAck(failure: Error | null): void
 }
 
-/** Gives a batch its place in the log, at once. Throws the BrokerError that refuses it. */
+/** Appends synchronously, which assigns the offsets. Throws a BrokerError if it is refused. */
 export function appendTo(leading: Leading, request: AppendRequest): Append {
   const { batch, origin, acks, checks } = request
   if (acks === 'all') requireIsr(leading)
@@ -45,7 +47,7 @@ function requireIsr(leading: Leading): void {
   throw new BrokerError('NOT_ENOUGH_REPLICAS', text)
 }
 
-/** Calls back once it is acknowledged, or known not to be; at once where it is. */
+/** Calls `waiter` when the append is acknowledged or has failed, possibly synchronously. */
 export function whenAcked(
   leading: Leading,
   append: Append,
@@ -55,7 +57,7 @@ export function whenAcked(
   append.write.wait(new Acknowledgement(leading, append, terms, waiter))
 }
 
-/** Resolves once it is acknowledged; rejects with the BrokerError that tells why it is not. */
+/** Resolves when the append is acknowledged; otherwise rejects with a BrokerError. */
 export function acked(leading: Leading, append: Append, terms: AckTerms): Promise<void> {
   return new Promise((resolve, reject) =>
     whenAcked(leading, append, terms, {

@@ -1,6 +1,6 @@
-// What batches of clients go through before they are appended, by Kafka's requests and the storage
-// API alike: a leader that may have been replaced takes none, and another thread checks those with
-// much inside. A partition takes its batches in the order of the calls, whatever their checks take.
+// Appends batches of clients, for Kafka's requests and the storage API. A leader that may have been
+// replaced refuses them, and those that are large when decompressed are checked in another thread.
+// A partition's batches are appended in call order, however long their checks take.
 
 import { batchField } from '@samsa/proto/record/batch'
 import { BrokerError } from '../errors.ts'
@@ -12,7 +12,7 @@ import { type AppendRequest, appendTo } from './append.ts'
 
 export interface ClientAppendsOptions {
   readonly largeBatches: Pick<LargeBatches, 'check'>
-  /** False where another may lead by now. */
+  /** False if another node may have become the leader. */
   readonly mayWrite: (leading: Leading) => boolean
   readonly onProduced: (topic: string, bytes: number, records: number) => void
 }
@@ -23,7 +23,7 @@ export interface ClientAppend extends Pick<AppendRequest, 'batch' | 'acks'> {
 
 export class ClientAppends {
   readonly #options: ClientAppendsOptions
-  /** Logs that wait for a batch that is being checked elsewhere: nothing overtakes it. */
+  /** Partitions with a batch in the unpacking thread; later batches wait for it. */
   readonly #waiting = new WeakMap<Leading, Promise<unknown>>()
 
   constructor(options: ClientAppendsOptions) {
@@ -31,8 +31,8 @@ export class ClientAppends {
   }
 
   /**
-   * Appends at once where it can, else as soon as its turn has come. Throws, or rejects with, the
-   * BrokerError that refuses the batch.
+   * Appends synchronously if possible, otherwise after the pending checks. Throws or rejects with a
+   * BrokerError if the batch is refused.
    */
   append(leading: Leading, request: ClientAppend): Append | Promise<Append> {
     const before = this.#waiting.get(leading)
@@ -45,14 +45,14 @@ export class ClientAppends {
     }
   }
 
-  /** `sound` is what the check has made of the batch, if it is done. */
+  /** `sound` is the batch to append: the result of the check if that is done, else the original. */
   #append(
     leading: Leading,
     { batch, acks, checks }: ClientAppend,
     sound: Buffer,
     check: 'small' | 'done',
   ): Append {
-    // Also of those who asked before: the batch may have waited for its check or its transaction.
+    // Checked here even if the caller did: the batch may have waited for its check or transaction.
     if (!this.#options.mayWrite(leading)) {
       throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'this broker has lost the controllers')
     }

@@ -1,6 +1,6 @@
 // Writes and reads the partitions of an internal topic for the coordinator that keeps its state
-// there. Knows nothing of what the records say. What it answers as written is committed, and what
-// it reads is all that was committed before.
+// there. Does not interpret the records. An append resolves once it is committed, and a read
+// returns all records that were committed before it.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { isControl, isTransactional, producerId } from '@samsa/proto/record/batch'
@@ -27,7 +27,7 @@ import { committedBatches } from './read.ts'
 
 /** offsets.commit.timeout.ms by default: how long a write waits for the replicas. */
 const commitTimeoutMsDefault = 5000
-/** It ends with the leadership. */
+/** The wait still ends when the leadership does. */
 const noTimeoutMs = 2 ** 31
 
 export class InternalTopic implements PartitionWriter {
@@ -37,8 +37,8 @@ export class InternalTopic implements PartitionWriter {
   readonly #commitTimeoutMs: number
 
   /**
-   * `commitTimeoutMs`: how long a write may wait for the replicas; one that was given up may be
-   * committed all the same.
+   * `commitTimeoutMs`: how long a write may wait for the replicas. A write that timed out may still
+   * be committed.
    */
   constructor(
     topic: () => TopicImage | undefined,
@@ -73,14 +73,14 @@ export class InternalTopic implements PartitionWriter {
     return append.lastOffset
   }
 
-  /** What lies before the offset goes; all of it must be committed. */
+  /** Deletes the records before `offset`, which must all be committed. */
   async deleteBefore(index: number, offset: number): Promise<void> {
     const leading = await this.#lead(index)
     await leading.log.deleteRecords(offset)
     leading.logStartMoved()
   }
 
-  /** What this leadership wrote and gave up waiting for is in the log, and will be committed. */
+  /** Waits for this leader's timed-out writes, too: they are in the log and will be committed. */
   async #allCommitted(leading: Leading): Promise<void> {
     const lastOffset = leading.log.logEndOffset - 1
     const error = await leading.committed({ lastOffset }, noTimeoutMs)
@@ -89,7 +89,7 @@ export class InternalTopic implements PartitionWriter {
 
   async readAll(index: number, visitor: RecordVisitor, signal: AbortSignal): Promise<void> {
     const leading = await this.#lead(index)
-    // What former leaders answered as written may not be known to be committed yet.
+    // Writes that former leaders acknowledged may still be above the high watermark.
     const error = await leading.whenCaughtUp()
     if (error !== null) throw new BrokerError(error, 'the partition is not led here any more')
     await this.#allCommitted(leading)
@@ -102,7 +102,7 @@ export class InternalTopic implements PartitionWriter {
   }
 }
 
-/** What ends the producer's transaction in the partition that it is appended to. */
+/** Builds the append of a marker, which ends the producer's transaction in a partition. */
 export function markerAppend(marker: MarkerBatch, timestampMs: number) {
   const { producerId: id, producerEpoch, coordinatorEpoch, isCommit, transactionVersion } = marker
   const batch = encodeEndTransactionMarker(

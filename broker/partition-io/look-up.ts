@@ -1,5 +1,5 @@
-// Offsets of a led partition by where they are: at an end of the log, or at a time. For Kafka's
-// ListOffsets and the storage API alike.
+// Looks up offsets of a led partition: the start or end of the log, or by timestamp. Used by
+// ListOffsets and the storage API.
 
 import { decompressedBytesMaxDefault } from '@samsa/proto/record/limits'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
@@ -12,12 +12,12 @@ import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
 import { visibleEnd } from './read.ts'
 
 /**
- * A time stands for the first record that has it, or a later one. `tiered`: what only tiered
- * storage has, of which there is none.
+ * A timestamp selects the first record at or after that time. `tiered` stands for the offsets of
+ * tiered storage, which is not supported.
  */
 export type Sought = 'earliest' | 'latest' | 'largest-timestamp' | 'tiered' | Timestamp
 
-/** What a stored batch is unpacked by: nothing else of it changes, whatever its topic asks for. */
+/** Overrides of the topic's config that make the check only decompress a stored batch. */
 const unpacking = {
   compressionType: 'uncompressed',
   messageTimestampType: 'CreateTime',
@@ -27,7 +27,7 @@ const unpacking = {
 
 export class LookUps {
   readonly #largeBatches: Pick<LargeBatches, 'check'>
-  /** One batch at a time: what producers send is checked by the same thread. */
+  /** One batch at a time, because the same thread checks the batches of producers. */
   readonly #unpacked = new SerialTasks()
 
   constructor(largeBatches: Pick<LargeBatches, 'check'>) {
@@ -35,9 +35,9 @@ export class LookUps {
   }
 
   /**
-   * Null where no record is found that the reader may see. Throws OFFSET_NOT_AVAILABLE where that
-   * depends on what is committed, and a new leader does not know it yet (KIP-207): its end would
-   * lie before records that readers have seen.
+   * Null if no record visible to the reader matches. Throws OFFSET_NOT_AVAILABLE if the result
+   * depends on the high watermark and a new leader has not caught up yet (KIP-207): it would report
+   * an end before records that readers have already seen.
    */
   async find(
     partition: Pick<Partition, 'lead'>,

@@ -1,5 +1,5 @@
-// Reads of a partition, for whoever asks and by whatever protocol: how far a reader may see, from
-// where it can read, and the records. Waiting for more is wait.ts, finding an offset look-up.ts.
+// Reads from a partition, for all readers and protocols: the visible end, checks of the position,
+// and the records. wait.ts waits for more records; look-up.ts finds offsets.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { batchSize, recordCount } from '@samsa/proto/record/batch'
@@ -8,14 +8,14 @@ import type { Partition } from '../replica/partition.ts'
 
 export interface ReadPosition {
   readonly offset: number
-  /** The leader epoch of the record before it, as the reader knows it (KIP-320); -1: not said. */
+  /** Leader epoch of the previous record, as the reader knows it (KIP-320); -1 if not given. */
   readonly lastEpoch: number
 }
 
 export interface ConsumerRead {
   readonly offset: number
   readonly maxBytes: number
-  /** Give the first batch whole even where it is larger than maxBytes (KIP-74). */
+  /** Return the first batch whole even if it is larger than maxBytes (KIP-74). */
   readonly minOneBatch: boolean
   /** Only committed records: `isolation.level=read_committed`. */
   readonly committed: boolean
@@ -26,14 +26,14 @@ const notLeader = 'NOT_LEADER_OR_FOLLOWER'
 /** Bytes of one read while a log is loaded: few reads, and little memory. */
 const loadReadBytes = 1024 * 1024
 
-/** Exclusive: what a reader may see, of committed records alone or of all. */
+/** The exclusive end of the offsets that a reader may see at its isolation level. */
 export function visibleEnd(log: PartitionLog, committed: boolean): number {
   return committed ? log.lastStableOffset : log.highWatermark
 }
 
 /**
- * Why nothing can be read from there: the error, or where the log diverges from what the reader has
- * read (KIP-320). Null where it can be.
+ * Checks a read position. Returns an error, or the point at which the log diverges from the
+ * reader's (KIP-320), or null if the position is valid.
  */
 export function obstacleAt(
   { log, isLeader }: { readonly log: PartitionLog } & Pick<Partition, 'isLeader'>,
@@ -48,13 +48,13 @@ export function obstacleAt(
   }
   if (offset < log.logStartOffset) return 'OFFSET_OUT_OF_RANGE'
   if (offset <= log.logEndOffset) return null
-  // A follower may just not have it yet. Nor may a leader that is cut off: by now another leads and
-  // has written more, and OFFSET_OUT_OF_RANGE would send the reader back to its beginning.
+  // A follower may not have the offset yet. Nor may an isolated leader, whose successor has written
+  // more; OFFSET_OUT_OF_RANGE would make the reader reset its position.
   if (!isLeader) return 'OFFSET_NOT_AVAILABLE'
   return inContact ? 'OFFSET_OUT_OF_RANGE' : notLeader
 }
 
-/** Whole batches, as far as the reader may see; what compaction has emptied is passed over. */
+/** Reads whole batches up to the visible end, skipping those that compaction has emptied. */
 export function readForConsumer(log: PartitionLog, read: ConsumerRead): Promise<LogRead> {
   const { offset, maxBytes, minOneBatch, committed, allocate } = read
   return log.read({
@@ -68,12 +68,12 @@ export function readForConsumer(log: PartitionLog, read: ConsumerRead): Promise<
   })
 }
 
-/** Whether a read up to `end` found nothing but what compaction has emptied. */
+/** Whether a read up to `end` found only batches that compaction has emptied. */
 export function isEmptyEnd({ records, nextOffset }: LogRead, end: number): boolean {
   return nextOffset >= end && records.length > 0 && recordCount(records, 0) === 0
 }
 
-/** Records in whole batches, those before the offset that was asked for included. */
+/** Counts the records of whole batches, including those before the requested offset. */
 export function recordsIn(batches: Buffer): number {
   let count = 0
   for (let at = 0; at < batches.length; at += batchSize(batches, at)) {
@@ -82,7 +82,7 @@ export function recordsIn(batches: Buffer): number {
   return count
 }
 
-/** All that is committed, from the log's start on, some batches at a time. */
+/** Yields all batches from the log start to the high watermark, several at a time. */
 export async function* committedBatches(
   log: PartitionLog,
   signal: AbortSignal,
@@ -98,7 +98,7 @@ export async function* committedBatches(
       abortedTransactions: false,
     })
     yield records
-    // Nothing is left below the high watermark: a log that was cut within a gap.
+    // No batch is left below the high watermark: the log was truncated within an offset gap.
     if (nextOffset === offset) return
     offset = nextOffset
   }

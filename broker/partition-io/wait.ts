@@ -1,5 +1,5 @@
-// Waiting for records (`fetch.min.bytes`, `fetch.max.wait.ms`). Woken by the high watermark, never
-// by the log end, so that nobody is woken for records that may not be read yet.
+// Waits for records (`fetch.min.bytes`, `fetch.max.wait.ms`). Woken by the high watermark, not by
+// the log end, so that no fetch wakes up for records that it may not read yet.
 
 import type { Timers } from '../clock.ts'
 import type { AdvanceListener, Partition } from '../replica/partition.ts'
@@ -13,7 +13,7 @@ export interface WaitOptions {
   readonly timers: Timers
 }
 
-/** Counts what becomes visible in each partition from the moment that it is watched. */
+/** Counts the bytes that become readable in each partition after `watch` is called for it. */
 export class RecordsWait implements AdvanceListener {
   readonly #partitions: Watched[] = []
   #newBytes = 0
@@ -25,7 +25,7 @@ export class RecordsWait implements AdvanceListener {
     return this.#partitions.length === 0
   }
 
-  /** Whether anything has happened since. */
+  /** Whether a watched partition has advanced or become unavailable. */
   get hasHeard(): boolean {
     return this.#newBytes > 0
   }
@@ -53,8 +53,8 @@ export class RecordsWait implements AdvanceListener {
   }
 
   /**
-   * Whoever waits goes on after what has woken it, an append for one; and may then listen to the
-   * partition again, which is about to call its other listeners.
+   * Calls `onEnd` in a microtask, after the operation that ended the wait (such as an append). The
+   * callback may listen to the partition again, which is still calling its other listeners.
    */
   #finish(): void {
     const onEnd = this.#onEnd
@@ -62,7 +62,7 @@ export class RecordsWait implements AdvanceListener {
     if (onEnd !== null) queueMicrotask(onEnd)
   }
 
-  /** Listens no more, and calls nobody. */
+  /** Cancels the wait without calling `onEnd`. */
   end(): void {
     this.#onEnd = null
     this.#timer?.cancel()
@@ -71,7 +71,7 @@ export class RecordsWait implements AdvanceListener {
   }
 }
 
-/** Resolves when the wait has ended, or whoever waits has left. */
+/** Begins the wait, and resolves when it ends or `signal` aborts. */
 export function ended(wait: RecordsWait, signal: AbortSignal, options: WaitOptions): Promise<void> {
   return new Promise((resolve) => {
     const finish = () => {
