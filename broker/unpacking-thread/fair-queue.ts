@@ -1,9 +1,9 @@
-// One piece of work at a time, and whose turn it is: whoever brings much waits behind what others
-// bring meanwhile, as if each had a worker of a smaller size (start-time fair queueing).
+// Runs one task at a time and shares the worker fairly between clients (start-time fair queueing):
+// a client with much work queued does not hold up the tasks that others add meanwhile.
 
 interface Turn {
   readonly client: number
-  /** In units of cost, on a clock that goes with the work. */
+  /** Virtual time, in units of cost. */
   readonly start: number
   readonly end: number
   readonly begin: () => void
@@ -11,12 +11,12 @@ interface Turn {
 
 export class FairQueue {
   #current: Turn | null = null
-  /** By their starts. */
+  /** Sorted by `start`. */
   readonly #waiting: Turn[] = []
-  /** Where the last turn of each client ends; of those alone that the clock has not passed. */
+  /** Virtual end time of each client's last task; removed once the virtual time reaches it. */
   readonly #ends = new Map<number, number>()
 
-  /** Calls `work` when its turn has come, and passes on what becomes of it. */
+  /** Calls `work` when its turn has come, and returns its result. */
   async run<Result>(
     { client, cost }: { client: number; cost: number },
     work: () => Promise<Result>,
@@ -35,8 +35,8 @@ export class FairQueue {
   }
 
   /**
-   * Behind all that the client had here, also what is done: clients that come back after each turn
-   * would otherwise go before those that wait, again and again.
+   * A task starts after the client's earlier ones, including finished ones. Otherwise a client that
+   * returns after each task would keep overtaking those that wait.
    */
   #startOf(client: number): number {
     return Math.max(this.#current?.start ?? 0, this.#ends.get(client) ?? 0)

@@ -1,6 +1,6 @@
-// Batches with much inside are checked in a thread of their own: the event loop would stand still
-// for as long as unpacking takes, up to a tenth of a second each. Producers take turns there, by
-// their ids; those without one share theirs.
+// Checks batches that are large when decompressed in a separate thread, because each would block
+// the event loop for up to 100 ms. The thread is shared fairly by producer id; all producers
+// without an id count as one.
 
 import { producerId } from '@samsa/proto/record/batch'
 import { BadRecordsError } from '@samsa/proto/record/record-error'
@@ -26,11 +26,11 @@ export class LargeBatches {
     this.#thread = new OnDemandThread({ entry, name: 'unpacking', timers, moved })
   }
 
-  /** The batch as it goes to the log. Rejects with the BrokerError that refuses it. */
+  /** Returns the batch to append. Rejects with a BrokerError if it is refused. */
   async check(batch: Buffer, check: BatchCheck): Promise<Buffer> {
     let answer: FromUnpackingThread
     try {
-      // A copy, of one at a time: the batch lies in memory that other requests share.
+      // Copied, one batch at a time, because it is in memory shared with other requests.
       const turn = { client: producerId(batch, 0), cost: batch.length }
       answer = await this.#turns.run(turn, () =>
         this.#thread.ask(async () => ({ batch: await copyOf(batch), check })),
@@ -46,13 +46,13 @@ export class LargeBatches {
     })
   }
 
-  /** Checks that are under way fail, and those to come. */
+  /** Pending and later checks fail. */
   close(): Promise<void> {
     return this.#thread.close()
   }
 }
 
-/** In turns: 12 MB took 5 ms. */
+/** Copies in time slices, because 12 MB take 5 ms. */
 async function copyOf(batch: Buffer): Promise<Uint8Array<ArrayBuffer>> {
   const copy = new Uint8Array(batch.length)
   await inTimeSlices(copyParts(batch, copy))
@@ -66,7 +66,7 @@ function* copyParts(from: Buffer, to: Uint8Array): Generator<void, void, void> {
 }
 
 function refusal({ wasClosed }: ThreadEndedError): BrokerError {
-  // A producer tries again, with whoever leads then.
+  // The producer retries with the next leader.
   if (wasClosed) return new BrokerError('NOT_LEADER_OR_FOLLOWER', 'this broker is stopping')
   return new BrokerError('UNKNOWN_SERVER_ERROR', 'the check of the batch was broken off')
 }

@@ -1,5 +1,5 @@
-// What the main thread and the one that unpacks say to each other: a batch with what it is checked
-// against, and what came of it. Plain data.
+// Messages between the main thread and the unpacking thread: a batch with the parameters of its
+// check, and the result. Plain data.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { BadRecord, RecordErrorCode } from '@samsa/proto/record/record-error'
@@ -11,7 +11,7 @@ export interface ToUnpackingThread {
 }
 
 export type FromUnpackingThread =
-  /** As it goes to the log. */
+  /** The batch to append. */
   | { readonly type: 'sound'; readonly batch: Uint8Array<ArrayBuffer> }
   | { readonly type: 'refused'; readonly error: KafkaErrorName; readonly message: string }
   | {

@@ -11,7 +11,7 @@ function checked({ batch, check }: ToUnpackingThread): FromUnpackingThread {
   try {
     const bytes = Buffer.from(batch.buffer, batch.byteOffset, batch.length)
     const sound = checkBatch(bytes, check)
-    // Mostly as it came: then it goes back in the memory that it came in.
+    // Usually the batch is unchanged, and its memory is transferred back without a copy.
     return { type: 'sound', batch: sound === bytes ? batch : new Uint8Array(sound) }
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error)
