@@ -40,7 +40,7 @@ const logInApis: ReadonlySet<number> = new Set([
 
 /** Sent by other nodes. Not throttled if the sender has the rights of a node. */
 const exemptApi = apis.writeTxnMarkers.key
-/** What the quota of bytes that clients read is about. */
+/** The APIs that count against the quota of fetched bytes. */
 const fetchApis: ReadonlySet<number> = new Set([apis.fetch.key, apis.shareFetch.key])
 /** The throttle time has 32 bits on the wire. */
 const throttleTimeMaxMs = 2 ** 31 - 1

@@ -62,7 +62,7 @@ export class PlainFetches {
     this.#options = options
   }
 
-  /** Null for a request that needs the general path; nothing was done with it then. */
+  /** Returns null, without side effects, if the request needs the general path. */
   serve(incoming: IncomingRequest): Promise<OutgoingResponse> | null {
     const asked = plainRequest(incoming, this.#options.services)
     if (asked === null) return null
