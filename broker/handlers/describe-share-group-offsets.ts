@@ -15,7 +15,7 @@ type Topic = Described['topics'][number]
 type Row = Topic['partitions'][number]
 
 const notKnown = { startOffset: -1, leaderEpoch: 0, lag: -1, errorCode: errorCodes.NONE }
-/** Nothing is held against the epoch of the partition's leader. */
+/** Skips the check of the partition's leader epoch. */
 const anyLeader = -1
 
 export const describeShareGroupOffsets: Handler<'describeShareGroupOffsets'> = async (
@@ -50,7 +50,7 @@ async function describeGroup(
 
 type NamedTopic = NonNullable<Asked['topics']>[number]
 
-/** Those of a group that is not there are none. */
+/** Returns no topics for an unknown group. */
 async function topicsWithState(
   groupId: string,
   services: Services,
@@ -86,7 +86,7 @@ async function describeTopic(
   let states = await read()
   const measured = partitions.filter((_, index) => hasLag(states[index]))
   if (measured.length > 0 && services.topicConfig(topicName).queue.isEnabled) {
-    // What has expired is no lag, also where no member has found that out yet.
+    // Expired records do not count as lag, even if no fetch has noticed their expiry yet.
     await services.settleShares(groupId, topic, measured)
     states = await read()
   }
@@ -107,7 +107,7 @@ async function describeTopic(
 
 type Summary = Awaited<ReturnType<Services['sharePersister']['readSummary']>>
 
-/** It is not known before a leader has decided where the group begins. */
+/** The lag is unknown until a leader has set the group's start offset. */
 function hasLag(state: Summary | undefined): boolean {
   if (state === undefined || typeof state === 'string') return false
   return state.startOffset !== -1 && state.deliveryCompleteCount !== -1

@@ -22,7 +22,7 @@ export const shareAcknowledge: Handler<'shareAcknowledge'> = async (request, ser
   const member = memberOf(request, services)
   if (typeof member === 'string') return refused(member)
   const { shareSessionEpoch: epoch } = request
-  // A session begins with a fetch.
+  // Only a ShareFetch can open a session.
   if (epoch === 0) return refused('INVALID_SHARE_SESSION_EPOCH')
   const session = sharePartitions.sessions.resume(member.groupId, member.memberId, epoch)
   if (typeof session === 'string') return refused(session)

@@ -42,8 +42,8 @@ export const shareFetch: Handler<'shareFetch'> = async (request, services, conte
   if (typeof session === 'string') return refused(session)
   const work = new ShareFetchWork(request, session, services, context)
   const acknowledges = hasAcknowledgements(request)
-  // Before anything is acquired: while the store cannot be reached no answer goes out, and records
-  // would run out of deliveries that nobody ever got.
+  // Acknowledge before acquiring: while the state store is unreachable no response is sent, and
+  // acquired records would use up their delivery attempts without reaching a consumer.
   const acknowledgements = acknowledges ? await work.acknowledge() : []
   await work.fetch(acknowledges ? 0 : request.maxWaitMs)
   if (request.shareSessionEpoch === lastEpoch) services.sharePartitions.closeSession(session)
@@ -80,7 +80,7 @@ async function sessionFor(
   if (hasAcknowledgements(request)) return 'INVALID_REQUEST'
   const session = sharePartitions.openSession(groupId, memberId, context.connection)
   if (session !== null) return named(request, session, services)
-  // A client would ask again at once.
+  // Delay the error, because the client would retry at once.
   await new Promise<void>((resolve) => {
     const end = () => {
       timer.cancel()
@@ -93,7 +93,7 @@ async function sessionFor(
   return 'SHARE_SESSION_LIMIT_REACHED'
 }
 
-/** The session with what the request adds to it and takes from it. */
+/** Adds the request's partitions to the session, and removes its forgotten ones. */
 function named(
   { topics, forgottenTopicsData, shareSessionEpoch }: Request,
   session: ShareSession,
@@ -146,7 +146,7 @@ class ShareFetchWork {
     const { shareSessionEpoch, maxRecords, minBytes } = this.#request
     if (shareSessionEpoch === lastEpoch || this.#request.isRenewAck) return
     const { clock, timers, sharePartitions } = this.#services
-    // Its share partitions would be made anew, and nobody would end them.
+    // For a closed session, share partitions would be created again and never closed.
     if (!sharePartitions.sessions.isOpen(this.#session)) return
     this.#findAll()
     const maxBytes = this.#maxBytes()
@@ -197,7 +197,7 @@ class ShareFetchWork {
     }
   }
 
-  /** Each comes first in its turn, however much the others have. */
+  /** Rotates the partitions by session epoch, so that busy ones cannot starve the others. */
   #inTurn(): SharePartition[] {
     const served = [...this.#found.values()].filter((found) => typeof found !== 'string')
     const first = this.#session.epoch % Math.max(1, served.length)
@@ -236,7 +236,7 @@ class ShareFetchWork {
     }
   }
 
-  /** Null where there is nothing to say. */
+  /** Null if the response can omit the partition. */
   #row(
     partition: SessionPartition,
     found: SharePartition | KafkaErrorName,

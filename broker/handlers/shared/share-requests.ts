@@ -1,5 +1,5 @@
-// What ShareFetch and ShareAcknowledge have in common: who may ask, and the records that a request
-// acknowledges, on their way from the request to the store and back to a row of the response.
+// Shared by ShareFetch and ShareAcknowledge: validates the member, applies the request's
+// acknowledgements, and returns a result for each partition.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Services } from '../../services.ts'
@@ -28,10 +28,10 @@ export interface Member {
   readonly memberId: string
 }
 
-/** Partitions that are acknowledged between two looks at the clock. */
+/** Partitions acknowledged between two checks of the time slice. */
 const partitionsPerStep = 16
 
-/** The member of a group that asks, or the error of the whole request. */
+/** Returns the requesting member, or an error for the whole request. */
 export function memberOf(
   { groupId, memberId }: { readonly groupId: string | null; readonly memberId: string | null },
   services: Pick<Services, 'metadata'>,
@@ -48,7 +48,7 @@ export interface AcknowledgeTerms {
   readonly refused?: ReadonlySet<string>
 }
 
-/** Begins all of them, in the order of the request, and resolves once each is stored or refused. */
+/** Starts all acknowledgements in request order; resolves once each is stored or refused. */
 export async function acknowledge(
   topics: readonly AcknowledgedTopic[],
   session: ShareSession,
@@ -84,7 +84,7 @@ async function acknowledgeOne(
   if (typeof found === 'string') return found
   if (batches.length === 0) return null
   const partition = services.sharePartitions.existing(groupId, topicId, partitionIndex)
-  // Whatever the member has was acquired from another leader, or too long ago.
+  // Without a share partition, the records were acquired from another leader or too long ago.
   return partition === undefined ? 'INVALID_RECORD_STATE' : partition.acknowledge(owner, batches)
 }
 

@@ -45,7 +45,7 @@ export function tokenRequestError(
     : errorCodes.DELEGATION_TOKEN_AUTH_DISABLED
 }
 
-/** What a request asks for, where it asks, and no more than is configured. */
+/** The requested duration, capped at the configured maximum, which is also the default. */
 export function boundedMs(asked: number, configuredMs: number): number {
   const maxMs = Math.min(configuredMs, lifetimeMaxMs)
   return asked > 0 ? Math.min(asked, maxMs) : maxMs

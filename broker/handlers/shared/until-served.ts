@@ -7,8 +7,8 @@ const servedWithinMs = 3_000
 const lookAgainMsMin = 10
 
 /**
- * Whoever asks this node for a coordinator that it is just becoming, as it does after the first
- * request of all, is spared a refusal and another try.
+ * Spares the client an error and a retry while this node is becoming the coordinator, as it is
+ * after a cluster's first request for one.
  */
 export async function untilServed(
   name: string,
@@ -24,7 +24,7 @@ export async function untilServed(
     return (leader === undefined || leader === nodeId) && !led.isServing(index)
   }
   const endMs = clock.monotonicMs() + servedWithinMs
-  // Less and less often: all clients of a node that starts wait here while it is busy reading.
+  // Exponential back-off: all clients of a starting node wait here while it loads its state.
   for (let waitMs = lookAgainMsMin; keys.some(isAwaited); waitMs *= 2) {
     const leftMs = endMs - clock.monotonicMs()
     if (leftMs <= 0) return

@@ -1,10 +1,10 @@
-// A ShareFetch with all topics of its session, for its guard: the request itself names only what
-// has changed, and the rights to all of them are looked at each time.
+// Completes a ShareFetch with all topics of its session, for its guard: the request names only
+// changes, but every topic is authorized on each request.
 
 import type { Completion, RequestOf } from '../handler.ts'
 
 export interface WholeShareFetch extends RequestOf<'shareFetch'> {
-  /** Ids of topics that the member may not read; said by the guard. */
+  /** Ids of topics that the member may not read; set by the guard. */
   readonly refusedTopics?: readonly string[]
 }
 
