@@ -1,5 +1,5 @@
-// Batches that the cluster writes itself, by gRPC to the broker that leads their partition: both
-// ends. Knows nothing of what they are.
+// Sends batches that the cluster itself writes by gRPC to their partition's leader: client and
+// server side. Does not interpret the batches.
 
 import type { BrokerId } from '@samsa/controller/image'
 import { callUnary } from '@samsa/proto/grpc/calls'
@@ -35,7 +35,7 @@ export function serveAppends(
   server.add(Appends, handlers)
 }
 
-/** Rejects where the batch is refused, or its fate is not known. */
+/** Rejects if the batch is refused or the outcome is unknown. */
 export async function appendAtPeer(
   clients: BrokerClients,
   broker: BrokerId,

@@ -1,18 +1,21 @@
-// What time it is for delays, which a wrong clock of one node must not shorten: the time that the
-// active controller tells (controller/sessions/node-clocks.ts) counts beside the own clock. Each
-// answer gives a lower and an upper bound of it. Pure.
+// The time by which delays are measured. So that one node's wrong clock cannot shorten a delay, it
+// combines this node's clock with the time that the active controller reports
+// (controller/sessions/node-clocks.ts). Each response gives a lower and an upper bound of that
+// time. Pure.
 
 import type { Clock } from '../clock.ts'
 
-/** All but wallMs on the monotonic clock of this node. */
+/** `askedAtMs` and `answeredAtMs` are on this node's monotonic clock. */
 export interface TimeSample {
-  /** The controller's time as it answered. */
+  /** The controller's time when it answered. */
   readonly wallMs: number
   readonly askedAtMs: number
   readonly answeredAtMs: number
 }
 
-/** The quickest answers of so many tell best; a clock that was put right counts soon. */
+/**
+ * The fastest responses give the tightest bounds. Few are kept, so a corrected clock counts soon.
+ */
 const samplesMax = 8
 
 export class ClusterTime {
@@ -31,14 +34,14 @@ export class ClusterTime {
   }
 
   /**
-   * Another controller has another clock. The one before counts until that has told its time: the
-   * own clock alone may be wrong.
+   * Call when the controller changes. The old samples stay in use until the new one reports its
+   * time, because this node's clock alone may be wrong.
    */
   forget(): void {
     this.#isForgetting = true
   }
 
-  /** Both clocks have reached it. */
+  /** The latest time that both clocks have certainly reached. */
   reachedMs(): number {
     const nowMs = this.#clock.nowMs()
     const least = this.#samples.map(({ wallMs, answeredAtMs }) => wallMs - answeredAtMs)
@@ -46,7 +49,7 @@ export class ClusterTime {
     return least.length === 0 ? nowMs : Math.floor(Math.min(nowMs, controllerMs))
   }
 
-  /** Neither clock is beyond it. */
+  /** The earliest time that neither clock can have passed. */
   latestMs(): number {
     const nowMs = this.#clock.nowMs()
     const most = this.#samples.map(({ wallMs, askedAtMs }) => wallMs - askedAtMs)

@@ -1,4 +1,4 @@
-// Where partitions end, asked of whoever leads them: this broker or, by the storage API, another.
+// Gets the end offsets of partitions from their leaders: locally, or by the storage API.
 
 import type { BrokerId, TopicImage } from '@samsa/controller/image'
 import { callUnary } from '@samsa/proto/grpc/calls'
@@ -12,7 +12,7 @@ const timeoutMs = 5_000
 export interface EndOffsetsOptions {
   readonly nodeId: BrokerId
   readonly brokers: BrokerClients
-  /** Of a partition that this broker leads. Throws a BrokerError where it does not. */
+  /** End offset of a local partition. Throws a BrokerError if this broker is not its leader. */
   readonly here: (topic: TopicImage, partition: number) => Promise<number>
 }
 

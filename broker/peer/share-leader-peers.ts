@@ -1,5 +1,5 @@
-// Has the leaders of a share group's partitions finish what has expired at their starts, before
-// somebody is told the group's lag: this broker, or others by gRPC. Both ends.
+// Asks the leaders of a share group's partitions, locally or by gRPC, to process the expired
+// records at their start offsets before the group's lag is reported. Client and server side.
 
 import type { BrokerId, TopicImage } from '@samsa/controller/image'
 import { callUnary } from '@samsa/proto/grpc/calls'
@@ -14,14 +14,14 @@ export interface Shares {
   readonly partitions: readonly number[]
 }
 
-/** Resolves also if a leader cannot be asked: the lag is what is known then. */
+/** Resolves even if a call fails; the lag is then computed from the stored state. */
 export type SettleShares = (
   groupId: string,
   topic: TopicImage,
   partitions: readonly number[],
 ) => Promise<void>
 
-/** More than a leader takes for it: see settleMsMax. */
+/** Longer than a leader may take: see settleMsMax. */
 const timeoutMs = 5_000
 
 export interface SettleOptions {

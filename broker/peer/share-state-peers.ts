@@ -1,5 +1,5 @@
-// Questions to the share coordinator of another broker, by gRPC: both ends. Knows nothing of what
-// becomes of them.
+// Requests to the share coordinator of another broker, by gRPC: client and server side. Only
+// encodes and transports them.
 
 import type { BrokerId } from '@samsa/controller/image'
 import { callUnary } from '@samsa/proto/grpc/calls'
@@ -22,7 +22,7 @@ import type { StateBatch, StoredDeliveryState } from '../coordinator/share/persi
 import type { BrokerClients } from './broker-clients.ts'
 import type { GrpcServer } from './grpc-server.ts'
 
-/** Whoever waits tries again; what was asked for is done all the same. */
+/** After a timeout the caller retries; the first request may still be carried out. */
 const timeoutMs = 10_000
 
 export function serveShareStatePeers(
@@ -45,7 +45,7 @@ export function serveShareStatePeers(
   server.add(ShareState, handlers)
 }
 
-/** Rejects where the answers are not known: what was asked for may have been done. */
+/** Rejects if the outcome is unknown: the requests may have been carried out. */
 export async function askShareStatePeer(
   clients: BrokerClients,
   broker: BrokerId,
@@ -98,7 +98,7 @@ function questionOf(question: Question): StateQuestion | null {
   }
 }
 
-/** The state has up to 100 KB: only who reads it needs it, and a summary is without its batches. */
+/** The state has up to 100 KB, so only a read returns it; a summary omits its batches. */
 function answerInit({ type }: StateQuestion, { error, state }: StateAnswer): AnswerInit {
   const errorCode = errorCodes[error ?? 'NONE']
   if (state === null) return { errorCode }
@@ -114,7 +114,7 @@ function answerOf({ errorCode, state }: Answer): StateAnswer {
   }
 }
 
-/** Field by field: what is at its default is no property of a decoded message itself. */
+/** Copies field by field: a decoded message has no own properties for default values. */
 function stateOf(state: State | Write): StoredState {
   const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches } = state
   return {
@@ -126,7 +126,7 @@ function stateOf(state: State | Write): StoredState {
   }
 }
 
-/** Other states are never sent: nodes of a cluster know the same features. */
+/** The cast is safe: all nodes of a cluster support the same features, and so the same states. */
 function batchOf(batch: Batch): StateBatch {
   const { firstOffset, lastOffset, deliveryCount, reason } = batch
   const deliveryState = batch.deliveryState as StoredDeliveryState
