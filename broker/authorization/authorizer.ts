@@ -30,7 +30,7 @@ export interface AuthorizerOptions {
   readonly allowIfNoneFound: boolean
 }
 
-/** An operation is allowed by any of these: whoever may read a topic may also describe it. */
+/** Operations that imply another: a principal that may read a topic may also describe it. */
 const implied: Readonly<Partial<Record<Operation, readonly Operation[]>>> = {
   DESCRIBE: ['DESCRIBE', 'READ', 'WRITE', 'DELETE', 'ALTER'],
   DESCRIBE_CONFIGS: ['DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],

@@ -1,5 +1,4 @@
-// Whoever has a topic deliver its records to another one writes to that other one, and needs the
-// right to.
+// Configuring a topic to deliver records to another topic requires WRITE on that other topic.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Rights } from '../authorizer.ts'

@@ -1,5 +1,4 @@
-// Guards of share groups (KIP-932): their members, the records that these share, and where the
-// groups start.
+// Guards of share groups (KIP-932): membership, fetches, acknowledgements and start offsets.
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
 import type { ResponseOf } from '../../handlers/handler.ts'
@@ -12,7 +11,7 @@ const topicDenied = {
   errorMessage: errorByName('TOPIC_AUTHORIZATION_FAILED').text,
 }
 
-/** Then its topics have nothing to say. */
+/** Whether the whole response or group has an error; no errors of topics are added then. */
 function isRefused({ errorCode }: { readonly errorCode?: number }): boolean {
   return (errorCode ?? errorCodes.NONE) !== errorCodes.NONE
 }
@@ -38,7 +37,7 @@ const nothingOfGroup = {
   members: [],
 }
 
-/** A group is not shown to those who may not see all the topics that its members read. */
+/** A group is hidden from callers who may not describe all topics that its members read. */
 export const shareGroupDescribe: Guard<'shareGroupDescribe'> = (request, rights) => {
   const [groupIds, hidden] = split(request.groupIds, (groupId) =>
     rights.can('DESCRIBE', 'GROUP', groupId),
@@ -62,7 +61,7 @@ export const shareGroupDescribe: Guard<'shareGroupDescribe'> = (request, rights)
   }
 }
 
-/** Topics that may not be read stay in the member's session, which is told of them each time. */
+/** Unauthorized topics stay in the member's session, with an error in each response. */
 export const shareFetch: Guard<'shareFetch'> = (request, rights, context) => {
   const { groupId } = request
   if (groupId !== null && !rights.can('READ', 'GROUP', groupId)) {
@@ -127,7 +126,7 @@ export const describeShareGroupOffsets: Guard<'describeShareGroupOffsets'> = (re
         ...response.groups.map((group) => {
           if (isRefused(group)) return group
           const named = refusedTopics.get(group.groupId)
-          // Of all its offsets, a group shows those of topics that may be seen.
+          // If all offsets of a group were requested, only those of visible topics are returned.
           if (named === undefined) return { ...group, topics: group.topics.filter(mayDescribe) }
           return { ...group, topics: [...group.topics, ...named.map(withoutOffsets)] }
         }),

@@ -92,7 +92,9 @@ export const txnOffsetCommit: Guard<'txnOffsetCommit'> = (request, rights) => {
   }
 }
 
-/** Markers end other people's transactions: for nodes, and for those who may alter the cluster. */
+/**
+ * Markers end other clients' transactions: only for nodes and callers with ALTER on the cluster.
+ */
 export const writeTxnMarkers: Guard<'writeTxnMarkers'> = (request, rights) => {
   if (rights.quietly.canOnCluster('CLUSTER_ACTION') || rights.canOnCluster('ALTER'))
     return { request }
