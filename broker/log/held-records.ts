@@ -1,6 +1,5 @@
-// Records on a topic with queue.enable that are to be delivered later stay where they were written,
-// and consumers do not see them there. They get them when they are due, appended anew: held/ does
-// that.
+// Hides delayed records from consumers. On a topic with queue.enable they stay where they were
+// written, and held/ appends them again when they are due.
 
 import {
   batchField,
@@ -17,7 +16,7 @@ import {
 import { delayOf, isHeldBack } from '@samsa/proto/record/delay'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 
-/** The batches without what is held back, changed in place; a batch may be left without records. */
+/** Removes the delayed records from the batches, in place; a batch may be left empty. */
 export function withoutHeld(records: Buffer): Buffer {
   let to = 0
   for (let at = 0; at < records.length; ) {
@@ -29,9 +28,9 @@ export function withoutHeld(records: Buffer): Buffer {
   return records.subarray(0, to)
 }
 
-/** Returns the size that is left. */
+/** Returns the batch's new size. */
 function reduced(batch: Buffer): number {
-  // Damage is for the client to notice: a new checksum would hide it.
+  // Leave a damaged batch for the client to detect: a new checksum would hide the damage.
   if (computedCrc(batch, 0) !== storedCrc(batch, 0)) return batch.length
   const appendedMs = Number(maxTimestamp(batch, 0))
   const cursor = new RecordCursor(batch.subarray(batchHeaderBytes))

@@ -33,7 +33,7 @@ export interface LoadOptions {
   readonly logStartOffset: number
   /** The log was compacted up to here: the cleaner's checkpoint. */
   readonly cleanedTo: number
-  /** Where segments begin that another process may yet write to; absent: none. */
+  /** Base offsets of the segments that another process may still write to, if any. */
   readonly shared?: ReadonlySet<number> | undefined
   readonly producerIdExpirationMs: number
   readonly nowMs: number

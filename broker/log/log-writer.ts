@@ -154,7 +154,7 @@ export class LogWriter {
     }
   }
 
-  /** Undefined where it is done at once, as it is for most small ones. */
+  /** Returns undefined if the write completed synchronously, as most small ones do. */
   #write(cycle: Cycle): Promise<void> | undefined {
     const { segment, buffers, position } = cycle
     const prepared = this.#host.beforeWrite(cycle)

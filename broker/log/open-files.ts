@@ -78,7 +78,7 @@ export class LogFile {
     return this.#use('create', action)
   }
 
-  /** As `writeNow` of the disk; false also where the file is not open. */
+  /** Like `DiskFile.writeNow`; also false if the file is not open. */
   writeNow(buffers: readonly Buffer[], position: number): boolean {
     if (this.#removed || this.#descriptor === null) return false
     this.#files.touch(this)

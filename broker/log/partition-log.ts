@@ -77,7 +77,7 @@ export interface ReadOptions {
 
 /** A range of bytes within a batch, counted from the end of its header. */
 export interface Excerpt {
-  /** Of the batch. */
+  /** Last offset of the batch. */
   readonly lastOffset: number
   readonly start: number
   readonly end: number
@@ -187,7 +187,7 @@ export interface PartitionLog {
    * sends these bytes on without reading them again. Null if unused.
    */
   onPublished?: ((batches: PublishedBatches) => void) | null
-  /** Of a topic with delivery.target: what has this offset or a higher one is kept. */
+  /** For a topic with delivery.target: records from this offset on are kept. */
   keepFrom?: number
 
   /**

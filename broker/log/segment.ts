@@ -53,7 +53,7 @@ export class Segment {
   writtenBytes = 0
   /** Bytes known to be on the device. */
   syncedBytes = 0
-  /** Another process may yet write behind its end (shared-segments.ts): it gets no more batches. */
+  /** Another process may still append to it (shared-segments.ts), so it gets no more batches. */
   isShared = false
   #createdMs: number
   readonly #jitterMs: number
@@ -331,7 +331,7 @@ export class Segment {
     this.#maxTimestamp = largest
   }
 
-  /** Of a closed segment: takes away what is behind its last batch. */
+  /** Truncates a closed segment after its last batch. */
   async cutTail(position: number): Promise<void> {
     await this.file.truncate(position)
     this.sizeBytes = position

@@ -1,6 +1,6 @@
-// Segments that a process of another machine had open when this one took the directory from it. It
-// may wake up with a write under way, behind what was in the file. So nothing is appended to them
-// any more, and each start cuts them where the next segment begins.
+// Tracks segments that a process on another machine had open when this one took over the directory.
+// That process may wake up and complete a pending append. So nothing more is appended to these
+// segments, and each start truncates them at the base offset of the next segment.
 
 import { join } from 'node:path'
 import { baseOffset } from '@samsa/proto/record/batch'
@@ -16,12 +16,12 @@ import { fileSuffix, parseOffsetFileName, parsePartitionDirectory } from './file
 import type { Segment } from './segment.ts'
 import { scanBatches } from './segment-scan.ts'
 
-/** By the name of the partition's folder: the offsets at which they begin. */
+/** Base offsets of the shared segments, by the name of the partition's folder. */
 export type SharedSegments = ReadonlyMap<string, ReadonlySet<number>>
 
 const fileName = 'shared-segments-checkpoint'
 
-/** `formerMayWrite`: the last segment of each log is one from now on. */
+/** With `formerMayWrite`, the last segment of each log is added to the shared ones. */
 export async function findSharedSegments(
   disk: Disk,
   directory: string,
@@ -45,7 +45,7 @@ export async function findSharedSegments(
   return found
 }
 
-/** Nothing of a damaged file, which keeps no node from starting: a write that late is rare. */
+/** Ignores damage to the file rather than failing the start: such late writes are rare. */
 function parse(content: Buffer, path: string): Map<string, Set<number>> {
   const known = new Map<string, Set<number>>()
   try {
@@ -76,7 +76,7 @@ async function write(disk: Disk, path: string, shared: SharedSegments): Promise<
   await replaceFile(disk, path, formatCheckpoint(lines), 'durable')
 }
 
-/** Cuts off what was written behind the segment's end after the next one had begun. */
+/** Truncates bytes that were appended to the segment after the next one had begun. */
 export async function cutLateWrites(segment: Segment, next: Segment): Promise<void> {
   const { position: indexed } = await segment.offsetIndex.lookup(next.baseOffset - 1)
   for (const from of new Set([indexed, 0])) {
@@ -88,7 +88,7 @@ export async function cutLateWrites(segment: Segment, next: Segment): Promise<vo
       checkCrc: false,
       onBatch: (buffer, at) => baseOffset(buffer, at) < next.baseOffset,
     })
-    // Any other end is not for us to judge.
+    // Truncate only if the batches end exactly where the next segment begins.
     if (scan.nextOffset !== next.baseOffset) continue
     if (scan.position < segment.sizeBytes) await segment.cutTail(scan.position)
     return

@@ -57,7 +57,7 @@ export function writeMetaProperties(
   return replaceFile(disk, join(directory, metaPropertiesFile), content, 'durable')
 }
 
-/** Throws where the properties are another node's. */
+/** Throws if the properties belong to another node. */
 export function requireOwner(
   found: Partial<MetaProperties> | null,
   directory: string,
