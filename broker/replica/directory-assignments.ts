@@ -37,7 +37,7 @@ export class DirectoryAssignments {
   readonly #options: DirectoryAssignmentsOptions
   #timer: { cancel(): void } | null = null
   #isDue = false
-  /** What the last comparison was made of, if it found no difference. */
+  /** The inputs of the last comparison, if it found no difference. */
   #agreed: { readonly image: MetadataImage; readonly logChangeCount: number } | null = null
   #closed = false
 
