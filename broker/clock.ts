@@ -8,7 +8,7 @@ export interface Clock {
   /** Monotonic milliseconds: for timeouts and durations; a clock jump does not move it. */
   readonly monotonicMs: () => number
   /**
-   * Wall time that no clock is beyond that others measure delays by; without it, nowMs. See
+   * Upper bound of all the wall clocks by which delays are measured; defaults to nowMs. See
    * peer/cluster-time.ts.
    */
   readonly latestMs?: () => number

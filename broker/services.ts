@@ -55,13 +55,13 @@ export interface Services {
   readonly replicas: ReplicaManager
   /** Appends records of clients to the partitions that this node leads. */
   readonly appends: ClientAppends
-  /** Appends what the node writes itself, whoever leads the partition. */
+  /** Appends the node's own batches to any partition, through its leader. */
   readonly ownAppends: OwnAppends
   /** Finds offsets by timestamp and log position. */
   readonly lookUps: LookUps
-  /** Of a topic's partitions, whoever leads them. */
+  /** Gets the end offsets of a topic's partitions from their leaders. */
   readonly endOffsets: EndOffsets
-  /** Before a group's lag in a queue topic is told. */
+  /** Processes expired records of a queue topic before a group's lag is reported. */
   readonly settleShares: SettleShares
   readonly matchPattern: MatchPattern
   readonly groups: GroupCoordinator
@@ -82,7 +82,7 @@ export interface Services {
   readonly fetchSessions: FetchSessions
   /** The share partitions led by this broker. */
   readonly sharePartitions: SharePartitions
-  /** What waits for its delivery; null until the replicas are there. */
+  /** Delayed records that wait for delivery; null until the replicas exist. */
   held(): Pick<HeldTopics, 'find'> | null
   /** Enforces client quotas. */
   readonly quotas: ClientQuotas
