@@ -37,9 +37,9 @@ export interface BatchOptions {
   leaderEpoch?: number
   compression?: CompressionType
   compressionLevel?: number
-  /** Given: all records carry this time, as of the append, whatever their own timestamps. */
+  /** If set, all records get this LogAppendTime instead of their own timestamps. */
   logAppendTimeMs?: number
-  /** Given: compaction may drop the batch's tombstones or markers after this time (KIP-534). */
+  /** If set, compaction may drop the batch's tombstones or markers after this time (KIP-534). */
   deleteHorizonMs?: number
   producerId?: number
   producerEpoch?: number

@@ -1,7 +1,7 @@
-// The header of a record batch (format v2, magic 2): where its 61 bytes lie, and how to read and
-// change them in place. Owns the layout. Every function takes a buffer and the position of a batch
-// in it and allocates nothing; whoever calls one has made sure that the header lies within the
-// buffer (batchSizeAt of batches.ts).
+// The header of a record batch (format v2, magic 2): the layout of its 61 bytes, and functions to
+// read and change them in place. Each takes a buffer and the position of a batch in it, and
+// allocates nothing. The caller must have checked that the header lies within the buffer
+// (batchSizeAt of batches.ts).
 
 import { crc32c } from './crc32c.ts'
 import { exactTimestamp, type Timestamp } from './timestamp.ts'
@@ -11,7 +11,7 @@ export const batchHeaderBytes = 61
 export const batchLengthOverheadBytes = 12
 export const batchMagic = 2
 
-/** Positions of the fields in the header, for who writes one whole or looks at parts of it. */
+/** Positions of the fields in the header. */
 export const batchField = {
   baseOffset: 0, // int64
   batchLength: 8, // int32
@@ -196,7 +196,7 @@ export function setLogAppendTime(buffer: Buffer, position: number, timestampMs: 
   updateCrc(buffer, position)
 }
 
-/** The checksum that the batch's bytes have, whatever its header says. */
+/** Computes the checksum of the batch's bytes, ignoring the stored one. */
 export function computedCrc(buffer: Buffer, position: number): number {
   const size = batchSize(buffer, position)
   return crc32c(buffer, position + batchField.attributes, position + size)

@@ -30,11 +30,11 @@ export interface Delay {
   readonly id: Buffer | null
   readonly isCancel: boolean
   readonly half: HalfMessage | null
-  /** It has waited already. */
+  /** The record is the delivered copy of a delayed one. */
   readonly isDelivered: boolean
 }
 
-/** One that waits for its decision, or the decision. */
+/** A half message, or the record that commits it or rolls it back. */
 export interface HalfMessage {
   readonly kind: 'half' | 'commit' | 'rollback'
   readonly id: Buffer
@@ -54,7 +54,7 @@ const undelayed: Delay = {
   isDelivered: false,
 }
 
-/** Throws INVALID_RECORD for a header that cannot be followed. */
+/** Throws INVALID_RECORD for an invalid header. */
 export function delayOf(headers: readonly Header[]): Delay {
   let delay = undelayed
   for (const { key, value } of headers) {

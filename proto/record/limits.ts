@@ -1,4 +1,4 @@
-// Bounds on what record bytes may make us allocate, whatever they claim.
+// Limits on the memory allocated for record bytes, regardless of the sizes that they claim.
 
 /**
  * Bytes that one batch may decompress to where the caller names no limit of its own. Text reaches a
@@ -10,7 +10,7 @@ export const decompressedBytesMaxDefault = 128 * 1024 * 1024
 /** Headers of one record. Each costs an object, and an empty one takes two bytes of input. */
 export const recordHeadersMax = 100_000
 
-/** Records that are named of those that a batch is refused for. */
+/** Most invalid records listed when a batch is refused. */
 export const badRecordsMax = 1000
 
 /** A varint of 32 bits takes at most five bytes, one of 64 bits at most ten. */

@@ -4,7 +4,7 @@
 import { createRequire } from 'node:module'
 
 interface Native {
-  /** As crc32c.ts has it; absent where the processor has no instruction for it. */
+  /** See crc32c.ts; absent if the processor has no instruction for it. */
   readonly crc32c?: (buffer: Buffer, start: number, end: number, before: number) => number
   readonly checkRecords?: CheckRecords
   /**
@@ -27,10 +27,10 @@ interface Native {
 }
 
 /**
- * Unpacks the records of a batch, whose header is sound, into memory of its own and looks at each.
- * Returns the greatest of their times, which are relative to the batch's, as the bounds are. It is
- * Infinity where more than `unpackedBytesMax` is inside, and NaN where anything is wrong or only
- * unusual: to be looked at by other means.
+ * Decompresses the records of a batch with a valid header into native memory, and checks each.
+ * Returns their largest timestamp, which like the bounds is relative to the batch's base timestamp.
+ * Returns Infinity if they exceed `unpackedBytesMax`, and NaN if anything is invalid or merely
+ * unusual: the caller must then check them itself.
  */
 export type CheckRecords = (
   batch: Buffer,

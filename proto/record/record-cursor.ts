@@ -205,7 +205,7 @@ export class RecordCursor {
     return this.#fail(`has a varint of more than ${varlongBytesMax} bytes`)
   }
 
-  /** The one that ends at the position. */
+  /** Decodes the varlong between `start` and the current position. */
   #bigVarlong(start: number): Timestamp {
     let raw = 0n
     for (let at = this.#position - 1; at >= start; at--) {

@@ -21,13 +21,13 @@ export class RecordError extends Error {
 
 /** A record that a batch is refused for (KIP-467). */
 export interface BadRecord {
-  /** Its place in the batch. */
+  /** Index of the record in the batch. */
   readonly index: number
   readonly message: string
 }
 
 export class BadRecordsError extends RecordError {
-  /** The first of them. */
+  /** The first few invalid records. */
   readonly records: readonly BadRecord[]
 
   constructor(kafkaError: RecordErrorCode, message: string, records: readonly BadRecord[]) {

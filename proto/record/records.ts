@@ -1,7 +1,7 @@
-// The records of a batch, decompressed where needed: as a cursor without an object per record, or
-// as plain objects. For what needs single records (compaction, timestamp look-up, coordinators,
-// tools); bytes that only pass through the broker never come here. Keys, values and headers are
-// views: whoever keeps one longer must copy it.
+// The records of a batch, decompressed if necessary: as a cursor without an object per record, or
+// as plain objects. For code that needs single records (compaction, timestamp look-up,
+// coordinators, tools); bytes that only pass through the broker never come here. Keys, values and
+// headers are views: a caller that keeps one must copy it.
 
 import {
   baseOffset,
@@ -50,15 +50,16 @@ export function recordTimestamp(cursor: RecordCursor, buffer: Buffer, position =
 }
 
 /**
- * The greatest time of a stored batch's records. The header has it, but for batches that were taken
- * without a look inside: theirs is the producer's, and some write none, or the last record's.
+ * The largest timestamp of a stored batch's records. The header has it, unless the batch was
+ * appended without a check of its records: then it has the producer's value, and some producers
+ * write none, or the last record's.
  */
 export function latestTimestamp(buffer: Buffer, position = 0): Timestamp {
   const found = latestTimestampWithin(buffer, position, decompressedBytesMaxDefault)
   return found ?? maxTimestamp(buffer, position)
 }
 
-/** The same; null where more than that would have to be unpacked for it. */
+/** Like `latestTimestamp`; null if more than `outputBytesMax` would have to be decompressed. */
 export function latestTimestampWithin(
   buffer: Buffer,
   position: number,
@@ -77,7 +78,7 @@ export function latestTimestampWithin(
     }
   } catch (error) {
     if (error instanceof UnpackLimitError) return null
-    // Nobody can read its records; it is kept as it is.
+    // A batch with unreadable records is kept as it is.
     if (!(error instanceof RecordError)) throw error
   }
   return latest

@@ -16,7 +16,7 @@ export interface Packing {
   readonly level: number | undefined
 }
 
-/** The batch with its records, given unpacked, packed anew; all else is as it was. */
+/** Returns the batch with its decompressed records compressed again, and otherwise unchanged. */
 export function repacked(batch: Buffer, unpacked: Buffer, packing: Packing): Buffer {
   const { compression, level } = packing
   const content = compress(compression, unpacked, level)

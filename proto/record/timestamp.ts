@@ -1,6 +1,6 @@
-// The times of records. Producers choose them, so they may be any integer of 64 bits, nanoseconds
-// too: a number where one holds it exactly, else a bigint. The two compare as they are (<, >=), and
-// equal ones are of one kind; sums need the functions here.
+// Timestamps of records. Producers may choose any 64-bit integer, even nanoseconds, so a timestamp
+// is a number if that is exact, and otherwise a bigint. The two compare directly (<, >=), and equal
+// values have the same type; sums need the functions here.
 
 import { EncodeError } from '../wire/errors.ts'
 
@@ -16,7 +16,7 @@ export function addToTimestamp(timestamp: Timestamp, delta: Timestamp): Timestam
   return exactTimestamp(BigInt(timestamp) + BigInt(delta))
 }
 
-/** What has to be added to `from` for `to`. */
+/** The delta from `from` to `to`: the inverse of `addToTimestamp`. */
 export function timestampDelta(from: Timestamp, to: Timestamp): Timestamp {
   if (typeof from === 'number' && typeof to === 'number') {
     const delta = to - from
@@ -32,7 +32,7 @@ export function exactTimestamp(value: bigint): Timestamp {
   return Number.isSafeInteger(number) ? number : wrapped
 }
 
-/** A time that somebody chose; throws an EncodeError where it is no integer of 64 bits. */
+/** Validates a caller's timestamp; throws an EncodeError unless it is a 64-bit integer. */
 export function checkedTimestamp(value: Timestamp): Timestamp {
   if (Number.isSafeInteger(value)) return value
   const big = typeof value === 'bigint' || Number.isInteger(value) ? BigInt(value) : null

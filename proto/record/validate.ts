@@ -56,7 +56,7 @@ export function validateProduced(records: Buffer, rules: ProduceRules = {}): Buf
   return checkNatively(records, rules) ? null : checkRecords(records, rules)
 }
 
-/** The same, for who needs the records unpacked. */
+/** Validates a produced batch, and always returns its decompressed records. */
 export function unpackProduced(records: Buffer, rules: ProduceRules = {}): Buffer {
   checkEnvelope(records)
   return checkRecords(records, rules)
@@ -121,8 +121,8 @@ function checkProducer(records: Buffer, isTransactional: boolean): void {
 }
 
 /**
- * Whether the records were found sound by proto/native, as nearly all are, at a third of the time
- * of what follows: that says what is wrong with the others.
+ * Whether proto/native found the records valid, as it does for nearly all, in a third of the time
+ * of `checkRecords`. That function checks the others and reports their errors.
  */
 function checkNatively(records: Buffer, rules: ProduceRules): boolean {
   const base = baseTimestamp(records, 0)
@@ -174,7 +174,7 @@ function checkRecords(records: Buffer, rules: ProduceRules): Buffer {
   const base = baseTimestamp(records, 0)
   const earliest = addToTimestamp(base, deltaMin)
   const latest = addToTimestamp(base, deltaMax)
-  // Else somebody's time has wrapped around at 64 bits.
+  // Otherwise a record's timestamp has wrapped around at 64 bits.
   const isSpan = !hasFarDelta && earliest <= latest
   const isClear =
     isSpan &&
@@ -186,7 +186,9 @@ function checkRecords(records: Buffer, rules: ProduceRules): Buffer {
   return cursor.payload
 }
 
-/** Record by record, for what the extremes do not clear; returns the largest timestamp. */
+/**
+ * Checks each record, if the check of the extremes was not enough. Returns the largest timestamp.
+ */
 function checkEach(records: Buffer, unpacked: Buffer, rules: ProduceRules): Timestamp {
   const cursor = new RecordCursor(unpacked)
   const bad: BadRecord[] = []

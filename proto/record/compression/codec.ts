@@ -1,9 +1,9 @@
-// What a compression codec does; see codecs.ts for those that there are.
+// The interface of a compression codec; codecs.ts lists the implementations.
 
 export interface Codec {
-  /** Whole content of `bytes`, at most `outputBytesMax`; throws what it likes on damage. */
+  /** Decompresses `bytes` to at most `outputBytesMax`; may throw any error on damage. */
   decompress(bytes: Buffer, outputBytesMax: number): Buffer
-  /** Throws where other readers refuse what `decompress` takes. */
+  /** Throws for input that `decompress` accepts but other readers refuse. */
   checkForReaders?(bytes: Buffer): void
   compress(bytes: Buffer, level?: number): Buffer
 }

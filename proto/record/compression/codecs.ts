@@ -24,8 +24,8 @@ export function compressionType(id: number): CompressionType | undefined {
 }
 
 /**
- * Throws RecordError, whatever the bytes are: damaged, of no codec, or larger than `outputBytesMax`
- * inside.
+ * Throws only RecordError: for damaged bytes, an unknown codec, or more than `outputBytesMax` of
+ * output.
  */
 export function decompress(id: number, bytes: Buffer, outputBytesMax: number): Buffer {
   if (id === compressionIds.none) return bytes
@@ -42,7 +42,7 @@ export function decompress(id: number, bytes: Buffer, outputBytesMax: number): B
   }
 }
 
-/** Throws RecordError where consumers may be unable to read what `decompress` takes. */
+/** Throws RecordError for input that `decompress` accepts but consumers may be unable to read. */
 export function checkForReaders(id: number, bytes: Buffer): void {
   try {
     codecs[id]?.checkForReaders?.(bytes)
@@ -58,7 +58,7 @@ export function compress(type: CompressionType, bytes: Buffer, level?: number): 
   return codec === undefined ? bytes : codec.compress(bytes, level)
 }
 
-/** Those of node:zlib have a code. */
+/** Whether the output limit was exceeded; node:zlib reports that by an error code. */
 function isLimit(error: unknown): boolean {
   if (error instanceof MuchInsideError) return true
   return error instanceof Error && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE'

@@ -47,11 +47,11 @@ interface Block {
   start: number
   end: number
   isStored: boolean
-  /** The most that it can hold, or what it does hold, as `Frame.outputBytes`. */
+  /** Decompressed size, as an upper bound or exact, like `Frame.outputBytes`. */
   outputBytes: number
 }
 
-/** What becomes of the blocks: their sizes bounded or counted, or their ends checked. */
+/** What a walk does with each block: bound its size, count it exactly, or check its end. */
 type Walk = 'bound' | 'count' | 'check'
 
 interface Frame {
@@ -59,8 +59,7 @@ interface Frame {
   blocks: readonly Block[]
   size: number
   /**
-   * The most that the frame can hold, from the sizes of its blocks; or what it does hold, where
-   * counted.
+   * Decompressed size: an upper bound from the sizes of the blocks, or exact if they were counted.
    */
   outputBytes: number
 }
@@ -133,7 +132,7 @@ function walkFrame(bytes: Buffer, mode: Walk): Frame {
     if (mode === 'check' && !isStored) checkBlockEnd(bytes, start, end, blockBytesMax)
     const blockBytes = Math.min(blockOutput(bytes, start, end, isStored, mode), blockBytesMax)
     outputBytes += blockBytes
-    // One more tells that there are too many.
+    // One block beyond the limit is kept, to show that there are too many.
     if (blocks.length <= singleBlocksMax) {
       blocks.push({ start, end, isStored, outputBytes: blockBytes })
     }
@@ -149,7 +148,7 @@ interface FrameHeader {
   flags: number
   blockBytesMax: number
   headerBytes: number
-  /** What the frame says that it holds; 0 where it does not say. */
+  /** Decompressed size as declared in the header; 0 if absent. */
   contentBytes: number
 }
 

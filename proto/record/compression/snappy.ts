@@ -77,7 +77,7 @@ function uncompressBlock(block: Buffer, outputBytesMax: number): Buffer {
   return native().uncompressSync(block, copied) as Buffer
 }
 
-/** The size that a raw block says it has inside. */
+/** The decompressed size that a raw block declares. */
 function blockOutputSize(block: Buffer): number {
   let size = 0
   for (let index = 0; index < 5; index++) {

@@ -9,7 +9,7 @@ import { outputChunkBytes, zlib } from './zlib-options.ts'
  * little is in it: a MiB of empty ones took a minute.
  */
 const framesMax = 100
-/** Room for what frames behind the first hold is made in pieces: each frame could have a MiB. */
+/** Output chunk size for frames after the first; otherwise each could allocate a MiB. */
 const furtherChunkBytes = 64 * 1024
 
 /** What node:zlib returns with `info: true`; its types do not say so. */
