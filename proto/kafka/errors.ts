@@ -236,7 +236,7 @@ const unknownError: KafkaErrorInfo = {
   text: 'The server failed in a way it did not expect.',
 }
 
-/** What is known of a code. One that is not in the table counts as UNKNOWN_SERVER_ERROR. */
+/** Looks up an error by its code; an unknown code counts as UNKNOWN_SERVER_ERROR. */
 export function errorByCode(code: number): KafkaErrorInfo {
   return byCode.get(code) ?? unknownError
 }

@@ -72,7 +72,7 @@ const offsetCommitValueFields = {
 
 export const offsetCommitValue = message(offsetCommitValueIsIn, offsetCommitValueFields)
 
-/** With a tagged field of our own, far away from Kafka's; whoever does not know it passes it over. */
+/** Has a tagged field of Samsa's, with a tag far from Kafka's; other readers skip it. */
 export const ownOffsetCommitValue = message(offsetCommitValueIsIn, {
   ...offsetCommitValueFields,
   // An offset past 2^53, where `offset` has the nearest that nodes of every version can read.

@@ -37,7 +37,7 @@ const valueFields = {
 
 export const transactionLogValue = message(valueIsIn, valueFields)
 
-/** With a tagged field of our own, far away from Kafka's; whoever does not know it passes it over. */
+/** Has a tagged field of Samsa's, with a tag far from Kafka's; other readers skip it. */
 export const ownTransactionLogValue = message(valueIsIn, {
   ...valueFields,
   // The epoch before, where its producer may ask again for the one it was given (KIP-360).

@@ -17,10 +17,7 @@ export function encodeVersioned<In>(
 }
 
 export interface DecodeVersionedOptions {
-  /**
-   * What a version newer than ours means: bytes we cannot read, or our newest with more behind
-   * it.
-   */
+  /** How to treat a newer version: refuse it, or read it as our newest and ignore the rest. */
   readonly newer?: 'refuse' | 'readAsNewest'
 }
 
