@@ -1,6 +1,6 @@
-// Raw blocks of LZ4 and Snappy: runs of bytes, and copies of what came out before. Input is hostile:
-// every size is held against what is left of the input and of the room before a byte is copied.
-// lz4_Block_format.md of lz4/lz4, format_description.txt of google/snappy.
+// Decompresses raw blocks of LZ4 and Snappy: literals, and copies of earlier output. Input is
+// hostile: every size is checked against the remaining input and output before a byte is copied.
+// See lz4_Block_format.md of lz4/lz4 and format_description.txt of google/snappy.
 
 #include "blocks.h"
 #include <string.h>
@@ -22,7 +22,7 @@ static bool copy_literals(struct output *out, const uint8_t **at, const uint8_t 
   return true;
 }
 
-/** `size` bytes again, from `distance` back: they may go on into what they make. */
+/** Copies `size` bytes from `distance` back; source and destination may overlap. */
 static bool copy_match(struct output *out, size_t distance, size_t size) {
   if (distance == 0 || distance > (size_t)(out->at - out->start)) return false;
   if (size > (size_t)(out->end - out->at)) {
@@ -41,7 +41,7 @@ static bool copy_match(struct output *out, size_t distance, size_t size) {
   return true;
 }
 
-/** What a size of 15 goes on with: bytes that are added up, to the first that is not 255. */
+/** Reads the extension of a size of 15: adds up bytes, through the first that is not 255. */
 static bool add_lz4_size(const uint8_t **at, const uint8_t *end, size_t *size) {
   uint8_t more;
   do {

@@ -3,10 +3,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Bytes that there must be behind the room of an output: copies go over its end. */
+/** Spare bytes required after an output buffer, because copies may overrun its end. */
 enum { copied_over_bytes = 32 };
 
-/** Where a block comes out. */
+/** The output buffer of a block. */
 struct output {
   /** What matches may reach back to. */
   const uint8_t *start;
@@ -17,8 +17,8 @@ struct output {
 };
 
 /**
- * Unpack one raw block each; false where it is damaged, or does not fit. `room` is what readers have for
- * a block: how LZ4's may end depends on it.
+ * Each decompresses one raw block; false if it is damaged or does not fit. `room` is the buffer
+ * size that readers have for a block, which determines how an LZ4 block may end.
  */
 bool unpack_lz4_block(struct output *out, const uint8_t *at, const uint8_t *end, size_t room);
 bool unpack_snappy_block(struct output *out, const uint8_t *at, const uint8_t *end);

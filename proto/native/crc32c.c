@@ -1,6 +1,6 @@
-// CRC-32C by the processor's own instruction. The instruction takes three cycles and one can begin in
-// each, so three parts of the bytes are worked on at once, and joined by tables that say what a
-// checksum becomes as that many zero bytes follow.
+// CRC-32C by the processor's own instruction. It takes three cycles and one can start in each
+// cycle, so three parts of the input are processed at once. Their checksums are combined by tables
+// that advance a checksum over that many zero bytes.
 
 #include "crc32c.h"
 #include <string.h>
@@ -55,7 +55,7 @@ static uint32_t after_long_part(uint32_t crc) {
   return crc;
 }
 
-// `after` is linear: what it makes of each single bit tells the rest.
+// `after` is linear, so its results for single bits determine all others.
 static void fill_table(zeros_table table, uint32_t (*after)(uint32_t)) {
   for (int byte = 0; byte < 4; byte++) {
     for (int bit = 0; bit < 8; bit++) {

@@ -9,5 +9,5 @@ bool has_crc32c(void);
 /** Once a process, before any of its threads calls the next. */
 void prepare_crc32c(void);
 
-/** The checksum of these bytes behind others, whose own is `before`. */
+/** Continues the checksum `before` over these bytes. */
 uint32_t crc32c(uint32_t before, const uint8_t *at, size_t size);

@@ -1,4 +1,4 @@
-// What is used of Node-API, whose binary interface is stable: so no headers of Node are needed.
+// Declares the parts of Node-API in use. Its ABI is stable, so Node's headers are not needed.
 
 #pragma once
 #include <stdbool.h>

@@ -1,5 +1,5 @@
-// The walk over the records of a batch, as proto/record/record-cursor.ts has it and the layout. What
-// is seldom right, such as a size of 2^27 or a time that is years from the others, is refused here.
+// Walks the records of a batch, like proto/record/record-cursor.ts, which describes the layout.
+// Unusual values, such as a size of 2^27 or a time years away from the others, are refused here.
 
 #include "records.h"
 
@@ -12,7 +12,7 @@ struct reader {
   bool is_sound;
 };
 
-/** A zigzag varint; whoever reads several looks at `is_sound` behind the last. */
+/** Reads a zigzag varint. A caller that reads several may check `is_sound` once, after the last. */
 static inline int64_t read_varint(struct reader *in, int bytes_max) {
   uint64_t raw = 0;
   for (int i = 0; i < bytes_max && in->at < in->end; i++) {

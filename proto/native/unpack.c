@@ -145,7 +145,7 @@ static bool unpack_zstd(struct unpacker *own, struct output *out, const uint8_t 
 static bool make_room(struct unpacker *own, size_t size) {
   if (own->room != NULL && own->room_bytes >= size) return true;
   free(own->room);
-  // What is touched of it takes memory, not what is asked for.
+  // Only pages that are touched use memory, not the whole allocation.
   own->room = malloc(size + copied_over_bytes);
   own->room_bytes = own->room == NULL ? 0 : size;
   return own->room != NULL;

@@ -16,12 +16,12 @@ struct unpacked {
 };
 
 /**
- * What is inside, until the next call, where that is usual: there is much that a reader of the whole
- * format would take, and this refuses. `codec` is Kafka's id. No more than `size_max` comes out.
+ * Returns the decompressed bytes, at most `size_max`, valid until the next call. Handles only the
+ * usual forms, and refuses much that a complete decoder accepts. `codec` is Kafka's id.
  */
 struct unpacked unpack(struct unpacker *own, int codec, const uint8_t *at, size_t size, size_t size_max);
 
-/** Gives back the memory of what was much, once it has been looked at: few batches are so large. */
+/** Frees the memory of a large result after it has been checked: few batches are so large. */
 void after_unpacking(struct unpacker *own, struct unpacked last);
 
 void free_unpacker(struct unpacker *own);
