@@ -1,7 +1,7 @@
-// `npm run bench:authorization`: what an authorizer adds to the CPU of produce requests. Two nodes,
-// one with a thousand entries and one without an authorizer, get the same requests in short slices,
-// in turn, so that whatever else the machine does meets both. Two equal nodes can differ by more
-// than the limit for as long as they run: so several pairs of them. Ends with 1 above the limit.
+// `npm run bench:authorization`: the CPU time that an authorizer adds to produce requests. Two
+// nodes, one with a thousand ACLs and one without an authorizer, get the same requests in short
+// alternating slices, so that other load affects both. Even two equal nodes can differ by more than
+// the limit for as long as they run, so several pairs are measured. Exits with 1 above the limit.
 // Options: --rounds N --pairs N --batch-bytes N --port P --data-dir DIR.
 
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
@@ -18,10 +18,10 @@ import { systems } from './systems.ts'
 
 const { values: options } = parseArgs({
   options: {
-    // Of nodes; and of slices that each pair of nodes gets.
+    // `rounds`: pairs of nodes. `pairs`: pairs of slices for each of them.
     rounds: { type: 'string', default: '10' },
     pairs: { type: 'string', default: '50' },
-    // Of a Java producer under load: batch.size.
+    // The batch.size of a Java producer, which it fills under load.
     'batch-bytes': { type: 'string', default: '16384' },
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
@@ -44,7 +44,7 @@ const deadlineMs = 120_000
 
 const authorized = [
   'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  // Until there are entries, which the bench makes as anybody.
+  // Lets the bench create the first ACLs without rights of its own.
   'allow.everyone.if.no.acl.found=true',
 ]
 
@@ -74,7 +74,7 @@ async function measureRound(round: number): Promise<Spent> {
   const nodes: (Node | undefined)[] = []
   const lines = [[], authorized]
   try {
-    // Whoever starts second uses some 2 % more, with an authorizer or without.
+    // The node that starts second uses some 2 % more, with an authorizer or without.
     for (const index of round % 2 === 0 ? [0, 1] : [1, 0]) {
       nodes[index] = await startNode(
         `node-${index}`,
@@ -107,7 +107,9 @@ async function startNode(name: string, port: number, lines: readonly string[]): 
   return { server, client }
 }
 
-/** Made, and led; a node that has just started may refuse at first. */
+/**
+ * Creates the topic; true once it has leaders. A node that has just started may refuse at first.
+ */
 async function hasTopic(client: KafkaClient): Promise<boolean> {
   const sizes = { numPartitions: partitions, replicationFactor: 1 }
   await client.send('createTopics', 7, {
@@ -130,7 +132,7 @@ async function until(problem: string, isDone: () => Promise<boolean>): Promise<v
   }
 }
 
-/** To one user of many, who may write what begins as the topic does. */
+/** Creates ACLs for many users; one of them may write to the topic by a prefix. */
 async function giveRights(client: KafkaClient): Promise<void> {
   const common = { host: '*', resourceType: 2, operation: 4, permissionType: 3 }
   const others = Array.from({ length: entries }, (_, index) => ({
@@ -149,7 +151,7 @@ async function compare(nodes: readonly [Node, Node]): Promise<Spent> {
   const seconds: Spent = [[], []]
   for (let pair = 0; pair < pairs; pair++) {
     const spent: [number, number] = [Number.NaN, Number.NaN]
-    // Whoever is second finds the caches of the first.
+    // Alternate the order: the second node finds the caches as the first left them.
     const order = pair % 2 === 0 ? ([0, 1] as const) : ([1, 0] as const)
     for (const index of order) spent[index] = await produce(nodes[index])
     // Not a number: the machine stood still for so long that the node was given up.

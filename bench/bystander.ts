@@ -1,5 +1,5 @@
-// Somebody who has nothing to do with the load: sends one small record every 2 ms to a topic of its
-// own, whether the last one was answered or not, and tells how long the answers took.
+// A producer that is independent of the load: sends one small record every 2 ms to its own topic,
+// without waiting for the previous response, and reports the latencies.
 
 import { produceFrame, quantile, ReadyConnection } from './ready-requests.ts'
 import type { TopicPlace } from './topics.ts'

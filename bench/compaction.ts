@@ -54,7 +54,7 @@ async function main(): Promise<void> {
 class CompactionBench {
   readonly #client: KafkaClient
   readonly #pid: number
-  /** Of each key the offset of its last record, and whether that is a tombstone. */
+  /** For each key, the offset of its last record and whether that is a tombstone. */
   readonly #last = new Map<string, { offset: number; isTombstone: boolean }>()
 
   constructor(client: KafkaClient, pid: number) {
@@ -154,7 +154,7 @@ class CompactionBench {
       }
       await this.#produce('compacted', encodeBatch(records))
     }
-    // What is in the active segment is not cleaned: it is filled up with one key of its own.
+    // The active segment is never cleaned, so fill it up with records of one extra key.
     await this.#rollOver()
     console.log(`produced in ${((performance.now() - startedMs) / 1000).toFixed(1)} s`)
   }

@@ -11,10 +11,7 @@ const timeoutMs = 60_000
  */
 const apiVersionsRequest = Buffer.from('0000000a0012000000000001ffff', 'hex')
 
-/**
- * Resolves once the node on `port` has answered a request. `check` throws when there is no hope
- * left.
- */
+/** Resolves once the node on `port` has answered a request. `check` throws to end the wait. */
 export async function firstAnswer(port: number, check: () => void): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs
   while (performance.now() < deadlineMs) {

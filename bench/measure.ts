@@ -1,5 +1,5 @@
-// Measures rows on all systems, which are up side by side while only one has work to do: warm-ups
-// first, then runs in turn, so that whatever changes on the machine meets all of them.
+// Measures rows on all systems, which run side by side while only one has load: warm-ups first,
+// then alternating runs, so that changes on the machine affect all of them.
 
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -24,7 +24,7 @@ import {
 import { systems } from './systems.ts'
 import { createTopic, deleteTopic } from './topics.ts'
 
-/** A node that nobody talks to has settled by then. */
+/** An idle node has settled by then. */
 const settleMs = 5_000
 const idleMs = 10_000
 /** Files of a deleted topic are gone by then. */
@@ -32,7 +32,7 @@ const deletionMs = 2_000
 /** Between the first ports of two systems. */
 const portStep = 10
 
-/** With less, half of what Java uses is the making of its machine code. */
+/** With less, Java spends half of its CPU time on JIT compilation. */
 const warmUpScaleMin = 0.5
 
 interface RunningSystem {
@@ -61,7 +61,7 @@ async function* measureGroup(
     for (const [index, name] of options.systems.entries()) {
       running.push(await startSystem(name, options.port + index * portStep, nodes, options))
     }
-    // Before anybody has worked: that is what idle is.
+    // Idle figures are taken before any load.
     if (names.includes('idle')) yield* measureIdle(running, options)
     for (const name of names) {
       if (name !== 'idle' && name !== 'cluster-kill') yield* measureRow(name, running, options)
@@ -79,7 +79,7 @@ async function* measureGroup(
     }
   } finally {
     for (const { servers, dir } of running) {
-      // Nodes that all stop at once have nobody to hand over to, and wait.
+      // Nodes that all stop at once would wait, with no node left to hand over to.
       for (const server of servers) await (nodes === 1 ? server.stop() : server.kill())
       rmSync(dir, { recursive: true, force: true })
     }

@@ -75,7 +75,7 @@ function wrapped(names: readonly string[]): string {
     .replaceAll(' \n', '\n')
 }
 
-/** Undefined when help was asked for. Throws on what cannot be. */
+/** Undefined if help was requested. Throws on invalid options. */
 export function parseOptions(args: readonly string[]): BenchOptions | undefined {
   const { values } = parseArgs({
     args: [...args],

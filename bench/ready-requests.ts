@@ -1,6 +1,6 @@
-// Requests that are made once and sent again and again, so that whoever measures a broker costs
-// next to nothing beside it: Produce with one record, and the connection that sends it and takes
-// the answers apart no further than to see that they are good.
+// Requests that are encoded once and sent repeatedly, so that the client costs almost nothing
+// beside the broker: Produce with one record, and a connection that sends it and decodes only the
+// error code of each response.
 
 import { connect, type Socket } from 'node:net'
 import { errorByCode } from '@samsa/proto/kafka/errors'

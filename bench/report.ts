@@ -54,8 +54,8 @@ export function printRun({ system, round, workload, figures }: Run): void {
 }
 
 /**
- * The best figures of each system side by side, with the ratio of the first one's to the second's
- * and what is asked of it.
+ * The best figures of each system side by side, with the ratio of the first to the second and the
+ * limits for that ratio.
  */
 export function printComparison(runs: readonly Run[], names: readonly SystemName[]): void {
   const titles = names.map((name) => systems[name].title.padStart(20)).join('')
@@ -91,7 +91,7 @@ function titleOf(workload: Run['workload']): string {
   return rows[workload].title
 }
 
-/** What is required and what is aimed at, where anything is. */
+/** The required and the target value of a figure, if it has any. */
 function limitsOf(workload: Run['workload'], figure: FigureName): readonly [string, string] {
   if (workload === 'idle') {
     const name = figure === 'residentIdleMb' ? 'residentMb' : 'cpuMsPerSecond'

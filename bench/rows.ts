@@ -1,4 +1,4 @@
-// What the systems are made to do, a row each, and how Samsa should stand beside Kafka there.
+// The workloads, one per row, and Samsa's targets relative to Kafka in each.
 
 import {
   consume,
@@ -11,7 +11,7 @@ import {
 } from './perf-tools.ts'
 import { consumeShared } from './share-consumer.ts'
 
-/** What `npm run bench` measures if it is not told otherwise. */
+/** The rows that `npm run bench` measures by default. */
 export const mainRowNames = [
   'produce-1k',
   'produce-1k-lz4',
@@ -199,7 +199,7 @@ export const rows: Record<LoadRowName, Row> = {
   },
 }
 
-/** Of a built node that nobody talks to: absolute, whatever Kafka needs. */
+/** Limits for an idle built node: absolute, not relative to Kafka. */
 export const idleLimits = {
   required: { residentMb: 90, cpuMsPerSecond: 10 },
   aim: { residentMb: 80, cpuMsPerSecond: 5 },

@@ -22,7 +22,7 @@ async function main(): Promise<void> {
   if (options.writesPage) console.log(`\nwritten: ${writePage(results)}`)
 }
 
-/** Kept after every run: whatever ends a long bench, its figures are there. */
+/** Saved after every run, so that an interrupted bench keeps its figures. */
 async function measured(options: BenchOptions, args: readonly string[]): Promise<Results> {
   requireJars()
   const machine = machineLines()
@@ -40,7 +40,7 @@ async function measured(options: BenchOptions, args: readonly string[]): Promise
   return results
 }
 
-/** Those of the first file tell the machine and the options. */
+/** The machine and the options are taken from the first file. */
 function kept({ from }: BenchOptions): Results {
   const all = from.map(readResults)
   const [first] = all

@@ -32,7 +32,7 @@ export const node = join(root, 'node_modules/.bin/node')
 const clusterId = 'c2Ftc2EtYmVuY2gtMDAwMA'
 const host = '127.0.0.1'
 
-/** Files of deleted topics go at once: later they would cost whoever is measured then. */
+/** Deletes the files of deleted topics at once; a later deletion would disturb another run. */
 const sharedSettings = ['log.segment.delete.delay.ms=1000']
 
 /** What the nodes listen at besides the port for clients, far enough for all nodes of a bench. */
