@@ -24,7 +24,7 @@ const entries = {
   'pattern-thread': 'broker/pattern-thread/worker.ts',
   'unpacking-thread': 'broker/unpacking-thread/worker.ts',
 }
-/** Of a hundred files, which would be loaded one by one. */
+/** Packages that are bundled, because their many files would be loaded one by one. */
 const inlined: readonly string[] = [
   'protobufjs',
   'avsc',
@@ -41,11 +41,11 @@ const inlined: readonly string[] = [
 /** A file of its own, for proto/grpc/grpc-js.ts to load when it is needed. */
 const loadedLate = '@grpc/grpc-js'
 /**
- * Of this only the configuration is used, of 3,000 modules. Loaded whole it costs 90 MB and 0.5
- * CPU-s; what is left when only the used parts are kept costs 30 MB and 0.2.
+ * Of this package's 3,000 modules only the configuration is used. Loaded whole it costs 90 MB and
+ * 0.5 CPU-s; the used parts alone cost 30 MB and 0.2.
  */
 const withoutSideEffects = /node_modules\/@kubernetes\/client-node\//
-/** What only the parts of those need that nobody here uses. */
+/** Dependencies needed only by unused parts of the bundled packages. */
 const neverLoaded: readonly string[] = ['@grpc/proto-loader']
 
 interface PackageJson {
@@ -101,7 +101,7 @@ async function main(): Promise<void> {
   console.log(`build: dist/cli/main.js in ${seconds} s`)
 }
 
-/** What dist/ holds already, and nobody need install. */
+/** Whether a package is bundled in dist/, and so need not be installed. */
 function isInside(name: string): boolean {
   return inlined.includes(name) || name === loadedLate
 }

@@ -1,5 +1,5 @@
-// Makes proto/grpc/gen/descriptors.js: what server reflection tells of the services that anybody
-// may call, as descriptors of their .proto files. In a module, so that it is in the bundle.
+// Makes proto/grpc/gen/descriptors.js: descriptors of the .proto files of the public services, for
+// server reflection. It is a module, so that it is part of the bundle.
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'

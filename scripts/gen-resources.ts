@@ -1,5 +1,5 @@
-// Makes what is told of the custom resources: their definitions in the chart, and
-// docs/RESOURCES.md. `npm run gen` writes them; a test holds them to operator/resources.
+// Makes the definitions of the custom resources in the chart, and docs/RESOURCES.md. `npm run gen`
+// writes them; a test checks them against operator/resources.
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'

@@ -1,6 +1,5 @@
-// Writes test/vectors/rights-4.3.1.jsonl.br: who is told what by Apache Kafka, for every API,
-// version and principal of test/support/rights. Starts a broker from the jars of `npm run
-// setup:java`.
+// Writes test/vectors/rights-4.3.1.jsonl.br: Apache Kafka's responses for every API, version and
+// principal of test/support/rights. Starts a broker from the jars of `npm run setup:java`.
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

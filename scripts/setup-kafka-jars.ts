@@ -55,7 +55,7 @@ function setUpBroker(): void {
   console.log(`setup:java: copied the jars into ${kafkaDir}`)
 }
 
-/** Beside the present jars first: whoever runs them just now keeps them to the last moment. */
+/** Copies into a new folder first, so that the current jars stay usable until they are replaced. */
 function copyJars(directory: string, goal: readonly string[]): void {
   const made = `${directory}.new`
   rmSync(made, { recursive: true, force: true })

@@ -1,5 +1,5 @@
-// What is to be installed beside dist/: the packages that are not inside its files, at the versions
-// that the repository's lockfile has, with all that they need.
+// Lists the packages to install beside dist/: those that are not bundled, with their dependencies,
+// at the versions in the repository's lockfile.
 
 export interface LockedPackage {
   readonly version?: string
