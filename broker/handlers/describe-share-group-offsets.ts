@@ -84,13 +84,13 @@ async function describeTopic(
       ),
     )
   let states = await read()
-  const measured = partitions.filter((_, index) => hasLag(states[index]))
-  if (measured.length > 0 && services.topicConfig(topicName).queue.isEnabled) {
+  const measured = () => partitions.filter((_, index) => hasLag(states[index]))
+  if (measured().length > 0 && services.topicConfig(topicName).queue.isEnabled) {
     // Expired records do not count as lag, even if no fetch has noticed their expiry yet.
-    await services.settleShares(groupId, topic, measured)
+    await services.settleShares(groupId, topic, measured())
     states = await read()
   }
-  const ends = await services.endOffsets(topic, measured)
+  const ends = await services.endOffsets(topic, measured())
   const rows = partitions.map((partitionIndex, index): Row => {
     const state = states[index]
     if (state === undefined || typeof state === 'string') return { partitionIndex, ...notKnown }
