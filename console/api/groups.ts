@@ -62,7 +62,7 @@ async function list(call: Call): Promise<GroupRow[]> {
       protocol: protocolType,
       state,
       coordinator,
-      lag: read?.reduce((sum, { lag }) => sum + lag, 0) ?? null,
+      lag: read?.length ? read.reduce((sum, { lag }) => sum + lag, 0) : null,
       lagPerSecond: watch?.lagPerSecond(groupId) ?? null,
       topics: read?.map(({ topic }) => topic) ?? null,
     }

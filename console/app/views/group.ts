@@ -78,19 +78,23 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
 
 function summary(group: GroupView, history: History | undefined, series: string): JSX.Element {
   const lag = group.partitions.reduce((sum, one) => sum + (one.lag ?? 0), 0)
+  // Without a committed offset it is not known how much the group has read.
+  const isKnown = group.partitions.some((one) => one.lag !== null)
   const topics = new Set(group.partitions.map(({ topic }) => topic))
   return h(
     'div',
     null,
     figures([
-      { label: 'Lag', value: count(lag), tone: lag === 0 ? 'good' : 'quiet' },
+      {
+        label: 'Lag',
+        value: isKnown ? count(lag) : '–',
+        tone: isKnown && lag === 0 ? 'good' : 'quiet',
+      },
       {
         label: 'Caught up',
-        value: caughtUp({
-          lag,
-          perSecond: group.lagPerSecond,
-          hasMembers: group.members.length > 0,
-        }),
+        value: isKnown
+          ? caughtUp({ lag, perSecond: group.lagPerSecond, hasMembers: group.members.length > 0 })
+          : '–',
       },
       { label: 'Members', value: count(group.members.length) },
       { label: 'Topics', value: count(topics.size) },

@@ -57,6 +57,12 @@ describe('a person who has logged in', () => {
     expect(rows).toMatchObject([{ groupId: 'billing', topics: ['orders'], lag: 90 }])
   })
 
+  it('is told no lag of a group that has committed nothing', async () => {
+    const survey = async () => surveyOf(['orders'], { billing: [] })
+    const rows = await answer({ path: '/api/groups', topics, answers, survey })
+    expect(rows).toMatchObject([{ groupId: 'billing', lag: null }])
+  })
+
   it('works on while the brokers refuse the user of the console', async () => {
     const survey = () => Promise.reject(new AuthenticationError('the password is wrong'))
     expect(await answer({ path: '/api/topics', topics, answers, survey })).toHaveLength(2)
