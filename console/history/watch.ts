@@ -27,6 +27,9 @@ import { Timeline } from './timeline.ts'
 /** Configs of topics are asked for again after this many looks. */
 const freshConfigsEvery = 60
 
+/** A chart begins with two rates. Until then a slow survey does not lengthen the pause. */
+const looksForChart = 3
+
 export interface WatchOptions {
   /** Takes a look; `minInsync`: of topics as they were known. */
   readonly survey: (timeMs: number, minInsync: Survey['minInsync']) => Promise<Survey>
@@ -118,7 +121,8 @@ export class Watch {
       // Rates need two looks, and somebody waits for them.
       const wantedMs =
         this.#measured === null ? secondLookMs : this.#isQuiet() ? quietSurveyMs : surveyMs
-      const pauseMs = Math.max(wantedMs, tookMs / surveyShare)
+      const pauseMs =
+        this.#looks < looksForChart ? wantedMs : Math.max(wantedMs, tookMs / surveyShare)
       this.#timer = setTimeout(() => this.start(), pauseMs)
     })
   }
