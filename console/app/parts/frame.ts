@@ -58,11 +58,13 @@ function mark(): JSX.Element {
 
 function Who({ session, onSession }: Pick<FrameProps, 'session' | 'onSession'>): JSX.Element {
   const { user, isReadOnly, needsLogIn, bootstrap } = session
+  const [first = '', ...others] = bootstrap.split(',')
+  const cluster = others.length === 0 ? first : `${first} +${others.length}`
   return h(
     'div',
     { class: 'who' },
     isReadOnly ? h('span', { class: 'state quiet' }, 'Read-only') : null,
-    h('span', { title: bootstrap }, user === null ? bootstrap : visible(user)),
+    h('span', { title: bootstrap }, user === null ? cluster : visible(user)),
     needsLogIn
       ? h(
           'button',

@@ -228,6 +228,7 @@ function rights(
         },
         {
           title: 'Action',
+          class: 'action',
           cell: (acl) =>
             open === null
               ? null
@@ -279,6 +280,7 @@ function users({ users: all }: View, open: Open | null, onDone: () => void): JSX
         { title: 'Logs in by', cell: ({ mechanisms }) => mechanisms.join(', ') },
         {
           title: 'Action',
+          class: 'action',
           cell: (user) =>
             open === null
               ? null

@@ -92,6 +92,7 @@ function list(held: HeldView, columns: readonly Column<HeldRow>[], wanted: strin
 function columnsOf(topic: string, cancel: ((name: string) => void) | null): Column<HeldRow>[] {
   const action: Column<HeldRow> = {
     title: 'Action',
+    class: 'action',
     cell: ({ name, isOnItsWay, isUndecided }) =>
       name === null || isOnItsWay || isUndecided
         ? null

@@ -120,7 +120,8 @@ function preview(moves: readonly OffsetMove[]): JSX.Element {
         h(
           'tr',
           null,
-          ['Partition', 'From', 'To'].map((one) => h('th', { key: one, scope: 'col' }, one)),
+          h('th', { scope: 'col' }, 'Partition'),
+          ['From', 'To'].map((one) => h('th', { key: one, scope: 'col', class: 'number' }, one)),
         ),
       ),
       h(

@@ -269,8 +269,8 @@ function rowOf(row: RecordRow, chosen: string | null): JSX.Element {
     h(
       'td',
       { class: 'value' },
-      previewOf(row.value),
       row.value !== null && row.value.bytes > 600 ? h('small', null, size(row.value.bytes)) : null,
+      previewOf(row.value),
     ),
   )
 }

@@ -34,7 +34,9 @@ export function Transactions({ mayChange }: { readonly mayChange: boolean }): JS
           h(
             'p',
             { class: 'facts' },
-            'No coordinator will end them, and readers of committed records wait behind them. Abort them once their producers are gone for good.',
+            hanging.length === 1
+              ? 'No coordinator will end it, and readers of committed records wait behind it. Abort it once its producer is gone for good.'
+              : 'No coordinator will end them, and readers of committed records wait behind them. Abort them once their producers are gone for good.',
           ),
         )
       : null,
@@ -82,12 +84,14 @@ function openTable(rows: readonly OpenRow[], abort: ((row: OpenRow) => void) | n
         },
         {
           title: 'Last record',
+          isExtra: true,
           isNumber: true,
           cell: ({ lastMs }) => (lastMs < 0 ? '–' : `${duration(Date.now() - lastMs)} ago`),
           sort: ({ lastMs }) => lastMs,
         },
         {
           title: 'Action',
+          class: 'action',
           cell: (row) =>
             row.isHanging && abort !== null
               ? h(
