@@ -3,7 +3,7 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Timers } from '../clock.ts'
-import type { CommittedTopic } from '../coordinator/group/led-partition.ts'
+import type { CommittedTopic } from '../coordinator/group/led-groups.ts'
 import type { EndOffsets } from '../peer/end-offsets.ts'
 import { Gauge, type MetricsRegistry } from './prometheus.ts'
 

@@ -117,8 +117,8 @@ export class LedPartitions<Request, P extends LedPartition<Request>> {
   }
 
   /**
-   * Runs the task for one partition per turn of the event loop, so that requests are handled in
-   * between.
+   * Runs the task for one partition per iteration of the event loop, so that requests are handled
+   * in between.
    */
   #actOn(partitions: P[], task: Upkeep<P>): void {
     if (this.#isClosed) return

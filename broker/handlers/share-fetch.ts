@@ -157,7 +157,7 @@ class ShareFetchWork {
       {
         owner,
         memberId,
-        partitions: this.#inTurn(),
+        partitions: this.#rotated(),
         recordsMax: maxRecords,
         batchSize: Math.max(1, this.#request.batchSize),
         isRecordLimited: this.#request.shareAcquireMode === recordLimit,
@@ -198,7 +198,7 @@ class ShareFetchWork {
   }
 
   /** Rotates the partitions by session epoch, so that busy ones cannot starve the others. */
-  #inTurn(): SharePartition[] {
+  #rotated(): SharePartition[] {
     const served = [...this.#found.values()].filter((found) => typeof found !== 'string')
     const first = this.#session.epoch % Math.max(1, served.length)
     return [...served.slice(first), ...served.slice(0, first)]

@@ -77,7 +77,7 @@ export class IndexFeed implements Indexes {
 
   /** Resolves once the index has reached the current high watermark. */
   catchUp(): Promise<void> {
-    return this.#inTurn(() => this.#catchUp())
+    return this.#inOrder(() => this.#catchUp())
   }
 
   /** Sends a request. After a failure, such as the thread ending, catchUp reopens the index. */
@@ -94,14 +94,14 @@ export class IndexFeed implements Indexes {
 
   /** Frees the batches that a leader has left unfinished, before the next one has caught up. */
   dropBatches(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#inOrder(async () => {
       if (this.#path !== null) await this.ask({ type: 'drop', path: this.#path })
     })
   }
 
   /** The file stays, for the next start. */
   close(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#inOrder(async () => {
       if (this.#path === null) return
       const path = this.#path
       this.#path = null
@@ -110,7 +110,7 @@ export class IndexFeed implements Indexes {
     })
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
+  #inOrder(work: () => Promise<void>): Promise<void> {
     const done = this.#last.then(work)
     this.#last = done.catch(() => undefined)
     return done

@@ -4,12 +4,12 @@
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { BrokerError } from '../errors.ts'
 import { LogCleaning } from './cleaner/log-cleaning.ts'
-import { CurrentHome } from './current-home.ts'
+import { CurrentEnvironment } from './current-environment.ts'
 import { LogAppender } from './log-appender.ts'
 import { DiskLogCheck } from './log-check.ts'
 import type { LogConfig } from './log-config.ts'
+import type { LogEnvironment } from './log-environment.ts'
 import { storageError } from './log-errors.ts'
-import type { LogHome } from './log-home.ts'
 import type { LoadedLog } from './log-loader.ts'
 import { LogReader } from './log-reader.ts'
 import { type LogIdentity, LogState } from './log-state.ts'
@@ -36,23 +36,28 @@ import type { FoundRecord } from './time-lookup.ts'
 
 export class DiskPartitionLog implements PartitionLog {
   readonly #state: LogState
-  readonly #home: CurrentHome
+  readonly #environment: CurrentEnvironment
   readonly #reader: LogReader
   readonly #appender: LogAppender
   readonly #upkeep: LogUpkeep
   readonly cleaning: LogCleaning
   readonly moving: LogMoving
 
-  constructor(identity: LogIdentity, config: LogConfig, loaded: LoadedLog, directory: LogHome) {
-    const home = new CurrentHome(directory)
+  constructor(
+    identity: LogIdentity,
+    config: LogConfig,
+    loaded: LoadedLog,
+    directory: LogEnvironment,
+  ) {
+    const environment = new CurrentEnvironment(directory)
     this.#state = new LogState(identity, config, loaded)
-    this.#home = home
+    this.#environment = environment
     this.#reader = new LogReader(this.#state.segments)
-    this.#upkeep = new LogUpkeep(this.#state, home, this.#reader)
-    this.#appender = new LogAppender(this.#state, home, this.#upkeep)
+    this.#upkeep = new LogUpkeep(this.#state, environment, this.#reader)
+    this.#appender = new LogAppender(this.#state, environment, this.#upkeep)
     this.#upkeep.attach(this.#appender.writer)
-    this.cleaning = new LogCleaning(this.#state, home, this.#upkeep)
-    this.moving = new LogMoving(this.#state, home, this.#upkeep, this.#appender.writer)
+    this.cleaning = new LogCleaning(this.#state, environment, this.#upkeep)
+    this.moving = new LogMoving(this.#state, environment, this.#upkeep, this.#appender.writer)
   }
 
   get topic(): string {
@@ -72,7 +77,7 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   get directoryId(): string {
-    return this.#home.directoryId
+    return this.#environment.directoryId
   }
 
   get config(): LogConfig {
@@ -120,7 +125,7 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   get online(): boolean {
-    return this.#home.online
+    return this.#environment.online
   }
 
   set onPublished(listener: ((batches: PublishedBatches) => void) | null) {
@@ -207,7 +212,7 @@ export class DiskPartitionLog implements PartitionLog {
       if (error instanceof BrokerError) throw error
       if (cuts === this.#state.cuts) {
         const fields = { directory: this.directory, error }
-        this.#home.events.error(fields, 'reading a log failed')
+        this.#environment.events.error(fields, 'reading a log failed')
         throw storageError(`reading ${this.directory} failed`, error)
       }
     }
@@ -264,11 +269,14 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   guardFor(batch: GuardedBatch): TransactionGuard | null {
-    return this.#state.producers.guardFor(batch, this.#home.clock.nowMs())
+    return this.#state.producers.guardFor(batch, this.#environment.clock.nowMs())
   }
 
   expireProducers(): void {
-    this.#state.producers.expire(this.#home.clock.nowMs(), this.#home.producerIdExpirationMs)
+    this.#state.producers.expire(
+      this.#environment.clock.nowMs(),
+      this.#environment.producerIdExpirationMs,
+    )
   }
 
   flush(): Promise<void> {

@@ -24,8 +24,8 @@ import { BrokerError } from '../errors.ts'
 import { Appended } from './appended.ts'
 import { type BatchCheck, checkBatch, checkSmallBatch } from './batch-check.ts'
 import { relativeOffsetMax, unpackedHereMax } from './limits.ts'
+import type { LogEnvironment } from './log-environment.ts'
 import { storageError, throwAsBrokerError } from './log-errors.ts'
-import type { LogHome } from './log-home.ts'
 import type { LogState } from './log-state.ts'
 import { LogWriter, type WriteCycle, type WriteHost } from './log-writer.ts'
 import type { Append, AppendOptions, PublishedBatches } from './partition-log.ts'
@@ -50,14 +50,14 @@ export class LogAppender implements WriteHost {
   readonly writer: LogWriter
   onPublished: ((batches: PublishedBatches) => void) | null = null
   readonly #state: LogState
-  readonly #home: LogHome
+  readonly #environment: LogEnvironment
   readonly #upkeep: AppendUpkeep
 
-  constructor(state: LogState, home: LogHome, upkeep: AppendUpkeep) {
+  constructor(state: LogState, environment: LogEnvironment, upkeep: AppendUpkeep) {
     this.#state = state
-    this.#home = home
+    this.#environment = environment
     this.#upkeep = upkeep
-    this.writer = new LogWriter(this, home.writeScheduler)
+    this.writer = new LogWriter(this, environment.writeScheduler)
   }
 
   append(given: Buffer, options: AppendOptions): Append {
@@ -85,7 +85,7 @@ export class LogAppender implements WriteHost {
   }
 
   #appendMs(): number {
-    const { clock } = this.#home
+    const { clock } = this.#environment
     // Delays count from the append, and may end on a node with another clock.
     const { deliveryTarget, queue } = this.#state.config
     const isDelaying = deliveryTarget !== '' || queue.isEnabled
@@ -127,7 +127,7 @@ export class LogAppender implements WriteHost {
     this.#requireWritable()
     const state = this.#state
     this.#checkReplicated(records)
-    const nowMs = this.#home.clock.nowMs()
+    const nowMs = this.#environment.clock.nowMs()
     const firstOffset = state.nextOffset
     let write = alreadyWritten
     for (let at = 0; at < records.length; at += batchSize(records, at)) {
@@ -167,10 +167,10 @@ export class LogAppender implements WriteHost {
 
   #requireWritable(): void {
     const { identity, blocked } = this.#state
-    if (!this.#home.online)
+    if (!this.#environment.online)
       throw storageError(`the log directory of ${identity.directory} is offline`)
     if (blocked !== null) throw storageError(`${identity.directory}: ${blocked}`)
-    const { fullReason } = this.#home
+    const { fullReason } = this.#environment
     if (fullReason !== null) throw storageError(fullReason)
   }
 
@@ -218,7 +218,7 @@ export class LogAppender implements WriteHost {
 
   publish(cycle: WriteCycle): void {
     this.#state.published(cycle.endOffset)
-    this.#home.noteWritten(cycle.bytes)
+    this.#environment.noteWritten(cycle.bytes)
     this.#upkeep.onPublished(cycle)
     const [first] = cycle.buffers
     if (this.onPublished === null || first === undefined) return
@@ -228,12 +228,12 @@ export class LogAppender implements WriteHost {
 
   async fail(cause: unknown): Promise<never> {
     const { identity } = this.#state
-    if (isDiskFull(cause) && this.#home.online) {
-      this.#home.noteFull(cause)
+    if (isDiskFull(cause) && this.#environment.online) {
+      this.#environment.noteFull(cause)
       await this.#upkeep.rollBack()
       throw storageError(`no room on the disk for ${identity.directory}`, cause)
     }
-    this.#home.fail(cause)
+    this.#environment.fail(cause)
     throw storageError(`writing to ${identity.directory} failed`, cause)
   }
 }

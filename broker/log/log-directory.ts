@@ -15,7 +15,7 @@ import {
   recoveryPointFile,
 } from './file-names.ts'
 import { spaceCheckIntervalMs } from './limits.ts'
-import type { LogHome } from './log-home.ts'
+import type { LogEnvironment } from './log-environment.ts'
 import type { LogManagerConfig } from './log-manager.ts'
 import { WriteScheduler } from './log-writer.ts'
 import type { SegmentContext } from './segment.ts'
@@ -34,7 +34,7 @@ export interface DirectoryOptions {
   readonly lock: DirectoryLock
 }
 
-export class LogDirectory implements LogHome {
+export class LogDirectory implements LogEnvironment {
   readonly path: string
   readonly directoryId: string
   /** Keeps other processes off; released last of all. */

@@ -10,8 +10,8 @@ import { Background } from './background.ts'
 import type { CleaningUpkeep } from './cleaner/log-cleaning.ts'
 import { leaderEpochFile } from './file-names.ts'
 import type { AppendUpkeep } from './log-appender.ts'
+import type { LogEnvironment } from './log-environment.ts'
 import { storageError } from './log-errors.ts'
-import type { LogHome } from './log-home.ts'
 import type { LogReader } from './log-reader.ts'
 import type { LogState } from './log-state.ts'
 import { restartLog, truncateLog } from './log-truncation.ts'
@@ -23,7 +23,7 @@ import { SerialTasks } from './serial-tasks.ts'
 
 export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   readonly #state: LogState
-  readonly #home: LogHome
+  readonly #environment: LogEnvironment
   readonly #reader: LogReader
   readonly #tasks = new SerialTasks()
   readonly #epochWrites = new SerialTasks()
@@ -36,14 +36,14 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   /** Files were created since the folder's entries were last forced to the device. */
   #hasNewFiles = false
 
-  constructor(state: LogState, home: LogHome, reader: LogReader) {
+  constructor(state: LogState, environment: LogEnvironment, reader: LogReader) {
     this.#state = state
-    this.#home = home
+    this.#environment = environment
     this.#reader = reader
     this.#savedEpochs = 0
-    this.#background = new Background(home.timers, (what, error) => {
+    this.#background = new Background(environment.timers, (what, error) => {
       const { directory } = state.identity
-      home.events.warn({ directory, error, what }, 'upkeep of a log failed')
+      environment.events.warn({ directory, error, what }, 'upkeep of a log failed')
     })
   }
 
@@ -57,9 +57,9 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     const closed = segments.active
     const snapshot = encodeSnapshot(producers.entries())
     const jitterMs = Math.floor(
-      this.#home.random() * Math.min(config.segmentJitterMs, config.segmentMs),
+      this.#environment.random() * Math.min(config.segmentJitterMs, config.segmentMs),
     )
-    const next = new Segment(this.#home.context, identity.directory, baseOffset, {
+    const next = new Segment(this.#environment.context, identity.directory, baseOffset, {
       createdMs: nowMs,
       jitterMs,
     })
@@ -76,7 +76,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   async #finishSegment(closed: Segment, snapshot: Buffer, endOffset: number): Promise<void> {
     const { segments, snapshots } = this.#state
     const isClosed = segments.all.includes(closed) && closed !== segments.active
-    if (!isClosed || !this.#home.online) return
+    if (!isClosed || !this.#environment.online) return
     await closed.freeze()
     await snapshots.write(endOffset, snapshot, 'rebuildable')
     await this.#flushTo(endOffset)
@@ -93,7 +93,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       const { epochs, identity } = this.#state
       const version = epochs.version
       const path = join(identity.directory, leaderEpochFile)
-      await replaceFile(this.#home.context.files.disk, path, epochs.encode(), durability)
+      await replaceFile(this.#environment.context.files.disk, path, epochs.encode(), durability)
       this.#savedEpochs = version
     })
   }
@@ -131,7 +131,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     if (!this.#hasNewFiles) return
     this.#hasNewFiles = false
     try {
-      await this.#home.context.files.disk.syncDirectory(this.#state.identity.directory)
+      await this.#environment.context.files.disk.syncDirectory(this.#state.identity.directory)
     } catch (error) {
       this.#hasNewFiles = true
       throw error
@@ -197,10 +197,12 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   async rollBack(): Promise<void> {
     await this.#whileBlocked('what the full disk did not take is undone', async () => {
       try {
-        await this.#tasks.run(() => truncateLog(this.#state, this.#home, this.#state.logEndOffset))
+        await this.#tasks.run(() =>
+          truncateLog(this.#state, this.#environment, this.#state.logEndOffset),
+        )
       } catch (error) {
         // The state in memory no longer matches the file.
-        this.#home.fail(error)
+        this.#environment.fail(error)
         throw storageError(`undoing writes to ${this.#state.identity.directory} failed`, error)
       }
     })
@@ -219,7 +221,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       // Nothing remains at the log start, either. It may lie within a batch: then a segment that
       // begins below it would restore a wrong end after a crash.
       if (offset <= logStartOffset) await this.#restart(offset)
-      else await truncateLog(this.#state, this.#home, offset)
+      else await truncateLog(this.#state, this.#environment, offset)
     })
   }
 
@@ -233,9 +235,9 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
 
   async #restart(offset: number): Promise<void> {
     const { logStartOffset } = this.#state
-    await restartLog(this.#state, this.#home, offset)
+    await restartLog(this.#state, this.#environment, offset)
     // Otherwise, after a crash, the log would begin at the old start, behind the new records.
-    if (offset < logStartOffset) await this.#home.checkpointLogStartOffsets()
+    if (offset < logStartOffset) await this.#environment.checkpointLogStartOffsets()
   }
 
   /**
@@ -245,14 +247,14 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   async #lowerRecoveryPoint(offset: number): Promise<void> {
     if (offset >= this.#state.recoveryPoint) return
     this.#state.lowerRecoveryPoint(offset)
-    await this.#home.checkpointRecoveryPoints()
+    await this.#environment.checkpointRecoveryPoints()
   }
 
   /** The batches that will replace the removed ones are not compacted yet. */
   async #lowerCleaned(offset: number): Promise<void> {
     if (offset >= this.#state.cleanedTo) return
     this.#state.cleaned(offset)
-    await this.#home.checkpointCleanerOffsets()
+    await this.#environment.checkpointCleanerOffsets()
   }
 
   async #cut(change: () => Promise<void>): Promise<void> {
@@ -282,7 +284,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     this.#requireOnline()
     // This first pass may read old files to find their timestamps. It runs outside the queue,
     // because it can take long and must not delay other changes. An error will occur again below.
-    const nowMs = this.#home.clock.nowMs()
+    const nowMs = this.#environment.clock.nowMs()
     await decideRetention(this.#state, nowMs, isWanted).catch(() => undefined)
     if (!isWanted()) return 0
     return this.change(() => this.#deleteOld())
@@ -290,7 +292,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
 
   async #deleteOld(): Promise<number> {
     const state = this.#state
-    const nowMs = this.#home.clock.nowMs()
+    const nowMs = this.#environment.clock.nowMs()
     const { nextOffset, segments } = state
     const active = segments.count - 1
     const decision = await decideRetention(state, nowMs)
@@ -316,8 +318,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       logStartOffset: state.logStartOffset,
       reason,
     }
-    this.#home.events.info(fields, 'old segments are deleted')
-    await this.#home.checkpointLogStartOffsets()
+    this.#environment.events.info(fields, 'old segments are deleted')
+    await this.#environment.checkpointLogStartOffsets()
     for (const segment of removed) await segment.markDeleted()
     await state.snapshots.removeBelow(state.segments.first.baseOffset)
     this.removeLater(removed)
@@ -335,7 +337,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   async deleteRecords(beforeOffset: number): Promise<number> {
     this.#requireOnline()
     if (this.#state.advanceStart(beforeOffset)) {
-      await this.#guard(() => this.#home.checkpointLogStartOffsets())
+      await this.#guard(() => this.#environment.checkpointLogStartOffsets())
     }
     return this.#state.logStartOffset
   }
@@ -348,7 +350,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     await this.#tasks.run(async () => {
       const { segments, snapshots, producers, logEndOffset } = this.#state
       try {
-        if (this.#home.online) {
+        if (this.#environment.online) {
           await segments.active.freeze()
           await this.#flushTo(logEndOffset)
           await segments.active.syncIndexes()
@@ -375,7 +377,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   }
 
   #requireOnline(): void {
-    if (!this.#home.online) {
+    if (!this.#environment.online) {
       throw storageError(`the log directory of ${this.#state.identity.directory} is offline`)
     }
   }
@@ -396,8 +398,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       return await work()
     } catch (error) {
       if (error instanceof BrokerError) throw error
-      if (isDiskFull(error)) this.#home.noteFull(error)
-      else this.#home.fail(error)
+      if (isDiskFull(error)) this.#environment.noteFull(error)
+      else this.#environment.fail(error)
       throw storageError(`upkeep of ${this.#state.identity.directory} failed`, error)
     }
   }

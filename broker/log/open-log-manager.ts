@@ -259,25 +259,25 @@ class DiskLogManager implements LogManager {
     config: LogConfig,
   ): Promise<DiskPartitionLog> {
     const name = partitionDirectoryName(identity.topic, identity.partition)
-    const home = this.#moveRequests.homeOf(name) ?? this.#emptiest()
+    const environment = this.#moveRequests.environmentOf(name) ?? this.#emptiest()
     // Counted at once, so that logs created at the same time are spread over the directories.
-    this.#creating.set(home, (this.#creating.get(home) ?? 0) + 1)
+    this.#creating.set(environment, (this.#creating.get(environment) ?? 0) + 1)
     try {
-      return await this.#createIn(home, identity, config)
+      return await this.#createIn(environment, identity, config)
     } finally {
-      this.#creating.set(home, (this.#creating.get(home) ?? 0) - 1)
+      this.#creating.set(environment, (this.#creating.get(environment) ?? 0) - 1)
     }
   }
 
   async #createIn(
-    home: LogDirectory,
+    environment: LogDirectory,
     identity: { topic: string; topicId: TopicId; partition: number },
     config: LogConfig,
   ): Promise<DiskPartitionLog> {
     const name = partitionDirectoryName(identity.topic, identity.partition)
-    const directory = join(home.path, name)
+    const directory = join(environment.path, name)
     try {
-      await home.forget(name)
+      await environment.forget(name)
       // A folder left by a failed deletion does not belong to the new log.
       const isTaken = await this.#fileWork.run(() => this.#disk.status(directory))
       if (isTaken !== null) await this.#discard(directory, identity, 0)
@@ -286,28 +286,28 @@ class DiskLogManager implements LogManager {
         await this.#disk.makeDirectory(directory)
         await writePartitionMetadata(this.#disk, directory, identity.topicId)
       })
-      await home.syncEntries()
+      await environment.syncEntries()
       const fresh = {
-        context: home.context,
+        context: environment.context,
         directory,
         config,
         clean: true,
         recoveryPoint: 0,
         logStartOffset: 0,
         cleanedTo: 0,
-        producerIdExpirationMs: home.producerIdExpirationMs,
+        producerIdExpirationMs: environment.producerIdExpirationMs,
         nowMs: this.#options.clock.nowMs(),
         jitterMs: () => 0,
         events: this.#options.events,
       }
       const loaded = await this.#fileWork.run(() => loadLog(fresh))
-      const log = new DiskPartitionLog({ ...identity, directory }, config, loaded, home)
-      home.logs.set(name, log)
+      const log = new DiskPartitionLog({ ...identity, directory }, config, loaded, environment)
+      environment.logs.set(name, log)
       return log
     } catch (error) {
       this.#refuseWhenClosing()
-      if (isDiskFull(error)) home.noteFull(error)
-      else home.fail(error)
+      if (isDiskFull(error)) environment.noteFull(error)
+      else environment.fail(error)
       throw storageError(`${directory} could not be made`, error)
     }
   }

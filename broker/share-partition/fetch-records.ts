@@ -35,17 +35,17 @@ export async function fetchRecords(
   const taken = new Map<SharePartition, Taken>()
   if (partitions.length === 0) return taken
   const endMs = clock.monotonicMs() + waitMaxMs
-  const turn = new Turn(partitions)
+  const entry = new QueueEntry(partitions)
   let isDue = false
   const finish = () => {
     isDue = true
-    turn.wake()
+    entry.wake()
   }
   const timer = timers.schedule(waitMaxMs, finish)
   signal.addEventListener('abort', finish, { once: true })
   try {
     for (;;) {
-      turn.begin()
+      entry.begin()
       isDue ||= clock.monotonicMs() >= endMs || partitions.some(({ error }) => pressing.has(error))
       // Read before the attempt: if the wait ends during it, one more attempt follows.
       const isLast = isDue
@@ -53,12 +53,12 @@ export async function fetchRecords(
       if (taken.size === 0) request.release()
       // A fetch whose session has ended returns, and passes its wake-up on to the next.
       if (isLast || taken.size > 0 || !request.isWanted()) return taken
-      await turn.woken
+      await entry.woken
     }
   } finally {
     timer.cancel()
     signal.removeEventListener('abort', finish)
-    turn.leave()
+    entry.leave()
   }
 }
 
@@ -97,7 +97,7 @@ async function bytesThere(partitions: readonly SharePartition[], enough: number)
 }
 
 /** A fetch's entry in the wait queues of its share partitions. */
-class Turn implements WaitingFetch {
+class QueueEntry implements WaitingFetch {
   readonly #partitions: readonly SharePartition[]
   #woken = Promise.withResolvers<void>()
 

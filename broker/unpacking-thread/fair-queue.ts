@@ -1,7 +1,7 @@
 // Runs one task at a time and shares the worker fairly between clients (start-time fair queueing):
 // a client with much work queued does not hold up the tasks that others add meanwhile.
 
-interface Turn {
+interface Job {
   readonly client: number
   /** Virtual time, in units of cost. */
   readonly start: number
@@ -10,9 +10,9 @@ interface Turn {
 }
 
 export class FairQueue {
-  #current: Turn | null = null
+  #current: Job | null = null
   /** Sorted by `start`. */
-  readonly #waiting: Turn[] = []
+  readonly #waiting: Job[] = []
   /** Virtual end time of each client's last task; removed once the virtual time reaches it. */
   readonly #ends = new Map<number, number>()
 
@@ -47,14 +47,14 @@ export class FairQueue {
     for (const [client, end] of this.#ends) if (end <= now) this.#ends.delete(client)
   }
 
-  #add(turn: Turn): void {
-    this.#ends.set(turn.client, turn.end)
+  #add(job: Job): void {
+    this.#ends.set(job.client, job.end)
     if (this.#current === null) {
-      this.#current = turn
-      turn.begin()
+      this.#current = job
+      job.begin()
       return
     }
-    const next = this.#waiting.findIndex(({ start }) => start > turn.start)
-    this.#waiting.splice(next < 0 ? this.#waiting.length : next, 0, turn)
+    const next = this.#waiting.findIndex(({ start }) => start > job.start)
+    this.#waiting.splice(next < 0 ? this.#waiting.length : next, 0, job)
   }
 }

@@ -8,13 +8,13 @@ import type {
   TransactionEvent,
   VerifyAnswer,
 } from '../../broker/coordinator/transaction/events.ts'
+import type { Effect, SendMarkersEffect } from '../../broker/coordinator/transaction/step.ts'
 import type {
   TopicPartitions,
   Transaction,
 } from '../../broker/coordinator/transaction/transaction.ts'
 import type { TransactionConfig } from '../../broker/coordinator/transaction/transaction-config.ts'
 import { TransactionShard } from '../../broker/coordinator/transaction/transaction-shard.ts'
-import type { Effect, SendMarkersEffect } from '../../broker/coordinator/transaction/turn.ts'
 
 export interface Producer {
   readonly producerId: number

@@ -9,24 +9,24 @@ import { joinEpoch } from './consumer/consumer-member.ts'
 import { groupsPerPartitionMax, membersPerGroupMax } from './limits.ts'
 import { groupTombstone } from './records.ts'
 import type { Group } from './shard-state.ts'
-import type { Turn } from './turn.ts'
+import type { Step } from './step.ts'
 
 type Kind = 'consumer' | 'streams' | 'share'
 
 /** A new group replaces an empty classic one with the same id, and keeps its committed offsets. */
 export function admitGroup(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { made, replaced }: { readonly made: Group; readonly replaced: ClassicGroup | undefined },
 ): void {
-  const { groups } = turn.state
+  const { groups } = step.state
   if (replaced === undefined && groups.size >= groupsPerPartitionMax) {
     throw new BrokerError('POLICY_VIOLATION', 'This coordinator keeps as many groups as it may.')
   }
   const { groupId } = made
   groups.set(groupId, made)
   changes.add(replaced?.persisted === true ? [groupTombstone(groupId)] : [], () =>
-    restoreGroup(turn.state, groupId, replaced),
+    restoreGroup(step.state, groupId, replaced),
   )
 }
 

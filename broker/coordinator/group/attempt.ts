@@ -4,25 +4,25 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../../errors.ts'
 import { Changes } from './changes.ts'
 import { commitChanges } from './commit-changes.ts'
-import type { Turn } from './turn.ts'
+import type { Step } from './step.ts'
 
 /**
  * Runs `act`, and answers with the error if it refuses the request. If it returns null, the
  * response follows from the changes.
  */
 export function attempt<Response>(
-  turn: Turn,
+  step: Step,
   { groupId, token }: { readonly groupId: string; readonly token: number },
   refused: (error: KafkaErrorName, message?: string) => Response,
   act: (changes: Changes) => Response | null,
 ): void {
-  const changes = new Changes(turn.state, groupId)
+  const changes = new Changes(step.state, groupId)
   try {
     const response = act(changes)
-    commitChanges(turn, changes, response === null ? null : { token, response, refused })
+    commitChanges(step, changes, response === null ? null : { token, response, refused })
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error
     changes.undo()
-    turn.respond(token, refused(error.kafkaError, error.message))
+    step.respond(token, refused(error.kafkaError, error.message))
   }
 }

@@ -7,13 +7,13 @@ import type { AfterWrite, Answer } from './after-write.ts'
 import type { Changes } from './changes.ts'
 import { answerWaiting } from './classic/answers.ts'
 import type { PendingWrite } from './shard-state.ts'
-import type { Turn } from './turn.ts'
+import type { Step } from './step.ts'
 import { responseErrorOf } from './write-errors.ts'
 
 type GroupChanged = AfterWrite & { type: 'groupChanged' }
 
 /** Writes the changes; the response, if any, is sent when they are durable. */
-export function commitChanges(turn: Turn, changes: Changes, answer: Answer | null): void {
+export function commitChanges(step: Step, changes: Changes, answer: Answer | null): void {
   const { groupId, records, undo, convertsGroup, followUps } = changes
   const answers = answer === null ? [] : [answer]
   if (records.length > 0) {
@@ -25,22 +25,22 @@ export function commitChanges(turn: Turn, changes: Changes, answer: Answer | nul
       followUps,
       convertsGroup,
     } as const
-    const writeId = turn.write(records, after)
-    const underWay = turn.state.changes.get(groupId)
-    if (underWay === undefined) turn.state.changes.set(groupId, [writeId])
+    const writeId = step.write(records, after)
+    const underWay = step.state.changes.get(groupId)
+    if (underWay === undefined) step.state.changes.set(groupId, [writeId])
     else underWay.push(writeId)
     changes.settle()
     return
   }
   changes.settle()
-  const earlier = lastChange(turn, groupId)
+  const earlier = lastChange(step, groupId)
   if (earlier !== undefined) {
     earlier.after.answers.push(...answers)
     earlier.after.followUps.push(...followUps)
     return
   }
-  for (const { token, response } of answers) turn.respond(token, response)
-  for (const { effect } of followUps) turn.effects.push(effect)
+  for (const { token, response } of answers) step.respond(token, response)
+  for (const { effect } of followUps) step.effects.push(effect)
 }
 
 interface PendingChange extends PendingWrite {
@@ -51,53 +51,53 @@ function isChange(write: PendingWrite | undefined): write is PendingChange {
   return write?.after.type === 'groupChanged'
 }
 
-function changeBy(turn: Turn, writeId: number): PendingChange {
-  const write = turn.state.writes.get(writeId)
+function changeBy(step: Step, writeId: number): PendingChange {
+  const write = step.state.writes.get(writeId)
   assert(isChange(write), 'a change is listed until its write ends')
   return write
 }
 
 /** The group's latest change that is not durable yet. */
-export function lastChange(turn: Turn, groupId: string): PendingChange | undefined {
-  const writeId = turn.state.changes.get(groupId)?.at(-1)
-  return writeId === undefined ? undefined : changeBy(turn, writeId)
+export function lastChange(step: Step, groupId: string): PendingChange | undefined {
+  const writeId = step.state.changes.get(groupId)?.at(-1)
+  return writeId === undefined ? undefined : changeBy(step, writeId)
 }
 
 /** The unfinished conversion of the group to another kind; other changes wait for it. */
-export function conversionOf(turn: Turn, groupId: string): PendingWrite | undefined {
-  const last = lastChange(turn, groupId)
+export function conversionOf(step: Step, groupId: string): PendingWrite | undefined {
+  const last = lastChange(step, groupId)
   return last?.after.convertsGroup === true ? last : undefined
 }
 
 /** Returns whether the state was restored. */
 export function onGroupChanged(
-  turn: Turn,
+  step: Step,
   { after, doomedBy }: PendingWrite & { readonly after: GroupChanged },
   error: KafkaErrorName | null,
 ): boolean {
   const refusal = doomedBy ?? error
   for (const { token, response, refused } of after.answers) {
-    turn.respond(token, refusal === null ? response : refused(responseErrorOf(refusal)))
+    step.respond(token, refusal === null ? response : refused(responseErrorOf(refusal)))
   }
   for (const { effect, refusal: told } of after.followUps) {
-    if (refusal === null) turn.effects.push(effect)
-    else if (told !== null) turn.respond(told.token, told.refused(responseErrorOf(refusal)))
+    if (refusal === null) step.effects.push(effect)
+    else if (told !== null) step.respond(told.token, told.refused(responseErrorOf(refusal)))
   }
   if (doomedBy !== null) return false
-  const later = turn.state.changes.get(after.groupId) ?? []
+  const later = step.state.changes.get(after.groupId) ?? []
   // Writes end in order, so this was the first one.
   later.shift()
-  if (refusal !== null || later.length === 0) turn.state.changes.delete(after.groupId)
+  if (refusal !== null || later.length === 0) step.state.changes.delete(after.groupId)
   if (refusal === null) return false
-  const group = turn.state.classicGroup(after.groupId)
+  const group = step.state.classicGroup(after.groupId)
   // The restored group replaces this one.
-  if (group !== undefined) answerWaiting(turn, group, 'NOT_COORDINATOR')
+  if (group !== undefined) answerWaiting(step, group, 'NOT_COORDINATOR')
   for (const writeId of later.toReversed()) {
-    const write = changeBy(turn, writeId)
+    const write = changeBy(step, writeId)
     write.after.undo()
     write.doomedBy = refusal
   }
-  if (later.length > 0) turn.effects.push({ type: 'retract', writeIds: later, error: refusal })
+  if (later.length > 0) step.effects.push({ type: 'retract', writeIds: later, error: refusal })
   after.undo()
   return true
 }

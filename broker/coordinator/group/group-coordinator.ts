@@ -1,4 +1,4 @@
-// The group coordinator: has a LedPartition for each partition of `__consumer_offsets` that this
+// The group coordinator: has a LedGroups for each partition of `__consumer_offsets` that this
 // node leads, and routes each request to the partition of its group. Only checks what does not
 // depend on the state of the group.
 
@@ -12,7 +12,7 @@ import { heartbeatError as consumerHeartbeatError } from './consumer/heartbeat.t
 import { heartbeatProblem } from './consumer/request-check.ts'
 import type { GroupCaller, GroupCoordinatorOptions } from './coordinator-options.ts'
 import type { DeletedTopic, RequestEvent } from './events.ts'
-import { type CommittedTopic, LedPartition } from './led-partition.ts'
+import { type CommittedTopic, LedGroups } from './led-groups.ts'
 import { identifierBytesMax } from './limits.ts'
 import type {
   AlterShareOffsetsRequest,
@@ -75,7 +75,7 @@ export type CountedGroup = Pick<Group, 'type' | 'state'>
 
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
-  readonly led: LedPartitions<RequestEvent, LedPartition>
+  readonly led: LedPartitions<RequestEvent, LedGroups>
   /** The static member of the consumer protocol that last used each connection. */
   readonly #staticMembers = new WeakMap<AbortSignal, StaticMember>()
 
@@ -83,7 +83,7 @@ export class GroupCoordinator {
     this.#options = options
     this.led = new LedPartitions({
       partitionFor: (groupId) => keyPartition(groupId, options.partitionCount()),
-      make: (place) => new LedPartition({ ...options, ...place }),
+      make: (place) => new LedGroups({ ...options, ...place }),
       upkeep: [
         {
           intervalMs: () => options.config().offsetsRetentionCheckIntervalMs,

@@ -45,9 +45,9 @@ import { describeShareGroup } from './share/describe.ts'
 import { shareHeartbeat } from './share/heartbeat.ts'
 import { alterShareOffsets, deleteShareOffsets, describeShareState } from './share/offsets.ts'
 import { onStateChanged } from './share/state-done.ts'
+import { Step, type Surroundings } from './step.ts'
 import { describeStreamsGroup } from './streams/describe.ts'
 import { streamsHeartbeat } from './streams/heartbeat.ts'
-import { type Surroundings, Turn } from './turn.ts'
 
 export class GroupShard implements Core {
   readonly state = new ShardState()
@@ -73,173 +73,173 @@ export class GroupShard implements Core {
   }
 
   step(event: ShardEvent, surroundings: Surroundings): Effect[] {
-    const turn = new Turn(this.state, surroundings)
-    this.#dispatch(turn, event)
-    return turn.effects
+    const step = new Step(this.state, surroundings)
+    this.#dispatch(step, event)
+    return step.effects
   }
 
   list(): ListedGroup[] {
     return Array.from(this.state.groups.values(), (group) => kindOf(group).listed(group))
   }
 
-  #dispatch(turn: Turn, event: ShardEvent): void {
+  #dispatch(step: Step, event: ShardEvent): void {
     switch (event.type) {
       case 'written':
-        this.#onWritten(turn, event)
+        this.#onWritten(step, event)
         return
       case 'abandoned':
       case 'timeout':
-        this.#onGroupEvent(turn, event)
-        dropIfVoid(turn, event.groupId)
+        this.#onGroupEvent(step, event)
+        dropIfVoid(step, event.groupId)
         return
       case 'disconnected': {
-        const group = turn.state.groups.get(event.groupId)
+        const group = step.state.groups.get(event.groupId)
         if (group !== undefined) kindOf(group).onDisconnected?.(group, event)
         return
       }
       case 'loaded':
-        onLoaded(turn)
+        onLoaded(step)
         return
       case 'expireOffsets':
-        expireOffsets(turn)
+        expireOffsets(step)
         return
       case 'topicsDeleted':
-        removeTopics(turn, event.topics)
+        removeTopics(step, event.topics)
         return
       case 'stateChanged':
-        onStateChanged(turn, event, (group, token) => writeDeletion(turn, group, token))
+        onStateChanged(step, event, (group, token) => writeDeletion(step, group, token))
         return
       case 'regexesResolved':
-        onRegexesResolved(turn, event)
+        onRegexesResolved(step, event)
         return
       default:
-        if (waitsForWrite(turn, event)) return
-        onRequest(turn, event)
-        dropIfVoid(turn, event.groupId)
+        if (waitsForWrite(step, event)) return
+        onRequest(step, event)
+        dropIfVoid(step, event.groupId)
     }
   }
 
-  #onGroupEvent(turn: Turn, event: ShardEvent & { type: 'abandoned' | 'timeout' }): void {
-    const group = turn.state.groups.get(event.groupId)
+  #onGroupEvent(step: Step, event: ShardEvent & { type: 'abandoned' | 'timeout' }): void {
+    const group = step.state.groups.get(event.groupId)
     // A group that is being deleted needs no timer; if that fails, its timer is set again.
     if (group === undefined || group.deletionWriteId !== null) return
-    if (event.type === 'timeout') kindOf(group).onTimeout(turn, group)
-    else kindOf(group).onAbandoned?.(turn, group, event.token)
+    if (event.type === 'timeout') kindOf(group).onTimeout(step, group)
+    else kindOf(group).onAbandoned?.(step, group, event.token)
   }
 
-  #onWritten(turn: Turn, { writeId, error }: ShardEvent & { type: 'written' }): void {
-    const write = turn.state.writes.get(writeId)
+  #onWritten(step: Step, { writeId, error }: ShardEvent & { type: 'written' }): void {
+    const write = step.state.writes.get(writeId)
     assert(write !== undefined, 'a write ends once')
-    turn.state.writes.delete(writeId)
+    step.state.writes.delete(writeId)
     const { after } = write
-    const classic = turn.state.classicGroup(after.groupId)
+    const classic = step.state.classicGroup(after.groupId)
     switch (after.type) {
       case 'assignmentStored':
-        if (classic !== undefined) onAssignmentStored(turn, classic, after, error)
+        if (classic !== undefined) onAssignmentStored(step, classic, after, error)
         break
       case 'staticMemberStored':
-        if (classic !== undefined) onStaticMemberStored(turn, classic, after, error)
+        if (classic !== undefined) onStaticMemberStored(step, classic, after, error)
         break
       case 'groupStored':
         break
       case 'groupChanged':
-        if (onGroupChanged(turn, { ...write, after }, error)) restore(turn, after.groupId)
+        if (onGroupChanged(step, { ...write, after }, error)) restore(step, after.groupId)
         break
       case 'offsetsCommitted':
-        onOffsetsCommitted(turn, writeId, after, error)
+        onOffsetsCommitted(step, writeId, after, error)
         break
       case 'transactionalCommitted':
-        onTransactionalCommitted(turn, after, error)
+        onTransactionalCommitted(step, after, error)
         break
       case 'transactionEnded':
-        for (const groupId of onTransactionEnded(turn, after, error)) dropIfVoid(turn, groupId)
+        for (const groupId of onTransactionEnded(step, after, error)) dropIfVoid(step, groupId)
         break
       case 'offsetsDeleted':
-        onOffsetsDeleted(turn, after, error)
+        onOffsetsDeleted(step, after, error)
         break
       case 'offsetsRemoved':
-        if (error === null) removeOffsets(turn, after.groupId, after.keys)
+        if (error === null) removeOffsets(step, after.groupId, after.keys)
         break
       case 'groupDeleted':
-        onGroupDeleted(turn, after, error)
+        onGroupDeleted(step, after, error)
         break
       default:
         assertNever(after)
     }
-    for (const waiting of write.next) this.#dispatch(turn, waiting)
-    dropIfVoid(turn, after.groupId)
+    for (const waiting of write.next) this.#dispatch(step, waiting)
+    dropIfVoid(step, after.groupId)
   }
 }
 
 /** After a failed write, members of restored groups get a new session timeout. */
-function restore(turn: Turn, groupId: string): void {
-  const group = turn.state.groups.get(groupId)
-  if (group !== undefined) kindOf(group).onRestored(turn, group)
+function restore(step: Step, groupId: string): void {
+  const group = step.state.groups.get(groupId)
+  if (group !== undefined) kindOf(group).onRestored(step, group)
 }
 
-function onRequest(turn: Turn, event: RequestEvent): void {
-  const group = turn.state.groups.get(event.groupId)
-  if (group !== undefined && kindOf(group).onRequest?.(turn, group, event) === true) return
+function onRequest(step: Step, event: RequestEvent): void {
+  const group = step.state.groups.get(event.groupId)
+  if (group !== undefined && kindOf(group).onRequest?.(step, group, event) === true) return
   switch (event.type) {
     case 'joinGroup':
-      joinGroup(turn, event)
+      joinGroup(step, event)
       return
     case 'syncGroup':
-      syncGroup(turn, event)
+      syncGroup(step, event)
       return
     case 'heartbeat':
-      heartbeat(turn, event)
+      heartbeat(step, event)
       return
     case 'leaveGroup':
-      leaveGroup(turn, event)
+      leaveGroup(step, event)
       return
     case 'consumerHeartbeat':
-      consumerHeartbeat(turn, event)
+      consumerHeartbeat(step, event)
       return
     case 'describeConsumerGroup':
-      turn.respond(event.token, describeConsumerGroup(turn, event.groupId))
+      step.respond(event.token, describeConsumerGroup(step, event.groupId))
       return
     case 'streamsHeartbeat':
-      streamsHeartbeat(turn, event)
+      streamsHeartbeat(step, event)
       return
     case 'describeStreamsGroup':
-      turn.respond(event.token, describeStreamsGroup(turn, event.groupId))
+      step.respond(event.token, describeStreamsGroup(step, event.groupId))
       return
     case 'shareHeartbeat':
-      shareHeartbeat(turn, event)
+      shareHeartbeat(step, event)
       return
     case 'describeShareGroup':
-      turn.respond(event.token, describeShareGroup(turn, event.groupId))
+      step.respond(event.token, describeShareGroup(step, event.groupId))
       return
     case 'describeShareState':
-      describeShareState(turn, event)
+      describeShareState(step, event)
       return
     case 'alterShareOffsets':
-      alterShareOffsets(turn, event)
+      alterShareOffsets(step, event)
       return
     case 'deleteShareOffsets':
-      deleteShareOffsets(turn, event)
+      deleteShareOffsets(step, event)
       return
     case 'commitOffsets':
-      commitOffsets(turn, event)
+      commitOffsets(step, event)
       return
     case 'commitTransactional':
-      commitTransactional(turn, event)
+      commitTransactional(step, event)
       return
     case 'endTransaction':
-      endTransaction(turn, event)
+      endTransaction(step, event)
       return
     case 'fetchOffsets':
-      fetchOffsets(turn, event)
+      fetchOffsets(step, event)
       return
     case 'deleteOffsets':
-      deleteOffsets(turn, event)
+      deleteOffsets(step, event)
       return
     case 'describeGroup':
-      turn.respond(event.token, describeGroup(turn.state, event))
+      step.respond(event.token, describeGroup(step.state, event))
       return
     case 'deleteGroup':
-      deleteGroup(turn, event)
+      deleteGroup(step, event)
       return
     default:
       assertNever(event)
@@ -247,33 +247,33 @@ function onRequest(turn: Turn, event: RequestEvent): void {
 }
 
 /** Requests to a group that is being deleted or converted wait for the result. */
-function waitsForWrite(turn: Turn, event: RequestEvent): boolean {
+function waitsForWrite(step: Step, event: RequestEvent): boolean {
   if (event.type === 'fetchOffsets' || event.type === 'describeGroup') return false
-  const write = exclusiveWrite(turn, event)
+  const write = exclusiveWrite(step, event)
   if (write === undefined) return false
   write.next.push(event)
   return true
 }
 
-function exclusiveWrite(turn: Turn, { type, groupId }: RequestEvent): PendingWrite | undefined {
-  const writeId = turn.state.groups.get(groupId)?.deletionWriteId ?? null
+function exclusiveWrite(step: Step, { type, groupId }: RequestEvent): PendingWrite | undefined {
+  const writeId = step.state.groups.get(groupId)?.deletionWriteId ?? null
   if (writeId !== null) {
-    const write = turn.state.writes.get(writeId)
+    const write = step.state.writes.get(writeId)
     assert(write !== undefined, 'a deletion is under way until its write ends')
     return write
   }
   // A deletion also waits for changes that may still be undone.
-  return type === 'deleteGroup' ? lastChange(turn, groupId) : conversionOf(turn, groupId)
+  return type === 'deleteGroup' ? lastChange(step, groupId) : conversionOf(step, groupId)
 }
 
 /** Drops a group without members and stored records, which a client created and left. */
-function dropIfVoid(turn: Turn, groupId: string): void {
-  const offsets = turn.state.offsets.get(groupId)
-  if (offsets?.isEmpty === true) turn.state.offsets.delete(groupId)
-  const group = turn.state.classicGroup(groupId)
+function dropIfVoid(step: Step, groupId: string): void {
+  const offsets = step.state.offsets.get(groupId)
+  if (offsets?.isEmpty === true) step.state.offsets.delete(groupId)
+  const group = step.state.classicGroup(groupId)
   if (group === undefined || group.persisted || group.deletionWriteId !== null) return
   if (group.state !== 'Empty' || group.pendingMembers.size > 0) return
-  if (turn.state.offsets.has(groupId) || turn.state.pendingOffsets.hasGroup(groupId)) return
-  turn.state.groups.delete(groupId)
-  turn.cancel(groupId)
+  if (step.state.offsets.has(groupId) || step.state.pendingOffsets.hasGroup(groupId)) return
+  step.state.groups.delete(groupId)
+  step.cancel(groupId)
 }

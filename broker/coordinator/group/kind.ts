@@ -14,8 +14,8 @@ import type {
 } from './messages.ts'
 import type { CommittedOffset } from './offsets/offset-store.ts'
 import type { Group, ShardState } from './shard-state.ts'
+import type { Step } from './step.ts'
 import type { Token } from './token.ts'
-import type { Turn } from './turn.ts'
 
 /** A record of a group of a newer protocol, with its effect on the state. */
 export interface GroupChange {
@@ -27,21 +27,21 @@ export interface GroupChange {
 export interface GroupKind<G extends Group> {
   listed(group: G): ListedGroup
   /** Called when the shard has been loaded. */
-  onLoaded(turn: Turn, group: G): void
+  onLoaded(step: Step, group: G): void
   /**
    * Called when the group was restored after a failed write: its members get a new session timeout.
    */
-  onRestored(turn: Turn, group: G): void
+  onRestored(step: Step, group: G): void
   /** The group's timer fired. */
-  onTimeout(turn: Turn, group: G): void
+  onTimeout(step: Step, group: G): void
   /** The connection of a request that waits in the group closed. */
-  onAbandoned?(turn: Turn, group: G, token: number): void
+  onAbandoned?(step: Step, group: G, token: number): void
   onDisconnected?(group: G, event: ShardEvent & { readonly type: 'disconnected' }): void
   /** Handles requests of this kind only. Returns false for all others. */
-  onRequest?(turn: Turn, group: G, event: RequestEvent): boolean
+  onRequest?(step: Step, group: G, event: RequestEvent): boolean
   /** Handles DeleteGroups of an empty group itself if it returns true. */
-  onDelete?(turn: Turn, group: G, token: Token<DeletedGroup>): boolean
-  onTopicsDeleted?(turn: Turn, group: G, topics: readonly DeletedTopic[]): void
+  onDelete?(step: Step, group: G, token: Token<DeletedGroup>): boolean
+  onTopicsDeleted?(step: Step, group: G, topics: readonly DeletedTopic[]): void
   /** Records that remove the group; empty if nothing of it is stored. */
   tombstones(group: G): KeyValueRecord[]
   /** Reads a record of this kind; null for other kinds. Throws DecodeError for a damaged one. */
@@ -52,12 +52,12 @@ export interface GroupKind<G extends Group> {
 }
 
 export interface OffsetRules<G extends Group> {
-  validateCommit(turn: Turn, group: G, event: CommitOffsetsEvent): KafkaErrorName | null
+  validateCommit(step: Step, group: G, event: CommitOffsetsEvent): KafkaErrorName | null
   /** Called after a successful commit, which counts as a sign of life. */
-  onCommit?(turn: Turn, group: G, request: OffsetCommitRequest): void
+  onCommit?(step: Step, group: G, request: OffsetCommitRequest): void
   /** For producers that send a member id. */
   validateTransactional(
-    turn: Turn,
+    step: Step,
     group: G,
     request: TxnOffsetCommitRequest,
   ): KafkaErrorName | null

@@ -7,7 +7,7 @@ import { loadedGroup } from './classic/load.ts'
 import { kindOf } from './kinds.ts'
 import { readGroupRecord } from './read-record.ts'
 import type { ShardState } from './shard-state.ts'
-import type { Turn } from './turn.ts'
+import type { Step } from './step.ts'
 
 /** Throws DecodeError for an unreadable record, because the group must not be served without it. */
 export function replay(
@@ -46,11 +46,11 @@ export function replay(
 }
 
 /** Called after the last record: starts the timers of groups. */
-export function onLoaded(turn: Turn): void {
-  const { groups, offsets } = turn.state
+export function onLoaded(step: Step): void {
+  const { groups, offsets } = step.state
   for (const groupId of offsets.keys()) {
     // Groups that only commit offsets have no record of their own.
     if (!groups.has(groupId)) groups.set(groupId, new ClassicGroup(groupId, null))
   }
-  for (const group of groups.values()) kindOf(group).onLoaded(turn, group)
+  for (const group of groups.values()) kindOf(group).onLoaded(step, group)
 }

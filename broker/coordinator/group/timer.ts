@@ -1,6 +1,6 @@
 // Each group has one timer, set to the earliest of its deadlines.
 
-import type { Turn } from './turn.ts'
+import type { Step } from './step.ts'
 
 export interface Timed {
   readonly groupId: string
@@ -8,8 +8,8 @@ export interface Timed {
 }
 
 /** Sets the group's timer to this deadline, unless it fires earlier anyway. */
-export function arm(turn: Turn, group: Timed, deadlineMs: number): void {
+export function arm(step: Step, group: Timed, deadlineMs: number): void {
   if (deadlineMs >= group.timerAtMs) return
   group.timerAtMs = deadlineMs
-  turn.schedule(group.groupId, deadlineMs)
+  step.schedule(group.groupId, deadlineMs)
 }

@@ -17,11 +17,11 @@ export class OrderedPersister implements Persister {
   }
 
   initialize(key: SharePartitionKey, state: Parameters<Persister['initialize']>[1]): Outcome {
-    return this.#inTurn(key, () => this.#store.initialize(key, state))
+    return this.#inOrder(key, () => this.#store.initialize(key, state))
   }
 
   delete(key: SharePartitionKey): Outcome {
-    return this.#inTurn(key, () => this.#store.delete(key))
+    return this.#inOrder(key, () => this.#store.delete(key))
   }
 
   read(...asked: Parameters<Persister['read']>): ReturnType<Persister['read']> {
@@ -38,7 +38,7 @@ export class OrderedPersister implements Persister {
     return this.#store.readSummary(...asked)
   }
 
-  #inTurn(key: SharePartitionKey, ask: () => Outcome): Outcome {
+  #inOrder(key: SharePartitionKey, ask: () => Outcome): Outcome {
     const text = textOfKey(key)
     const before = this.#last.get(text)
     const outcome = before === undefined ? ask() : before.then(ask, ask)

@@ -119,37 +119,37 @@ export class ShareStateShard implements Core {
     return from
   }
 
-  #dispatch(turn: Turn, event: StateEvent): void {
+  #dispatch(step: Step, event: StateEvent): void {
     switch (event.type) {
       case 'written':
-        return this.#onWritten(turn, event)
+        return this.#onWritten(step, event)
       case 'loaded':
-        this.#reportUnreadable(turn)
-        return this.#tidy(turn)
+        this.#reportUnreadable(step)
+        return this.#tidy(step)
       case 'tidy':
-        return this.#tidy(turn)
+        return this.#tidy(step)
       default:
-        return this.#onRequest(turn, event)
+        return this.#onRequest(step, event)
     }
   }
 
-  #onRequest(turn: Turn, request: StateRequest): void {
+  #onRequest(step: Step, request: StateRequest): void {
     const entry = this.#entryOf(request.key)
     if (entry.write !== null) entry.write.next.push(request)
-    else this.#answer(turn, entry, request)
+    else this.#answer(step, entry, request)
     this.#dropEmpty(entry)
   }
 
-  #answer(turn: Turn, entry: Entry, request: StateRequest): void {
+  #answer(step: Step, entry: Entry, request: StateRequest): void {
     const { token, key } = request
-    const now = turn.now.wallMs
-    const error = refusalOf(turn, entry, request)
-    if (error !== null) return respond(turn, token, refusedState(error))
+    const now = step.now.wallMs
+    const error = refusalOf(step, entry, request)
+    if (error !== null) return respond(step, token, refusedState(error))
     const { known } = entry
     switch (request.type) {
       case 'initialize':
         return this.#write(
-          turn,
+          step,
           entry,
           this.#snapshot(known, initialState(known, request), now),
           token,
@@ -158,13 +158,13 @@ export class ShareStateShard implements Core {
         assert(known !== null, 'only what is there is written to')
         // Only reads raise the leader epoch.
         const change = { ...request.write, leaderEpoch: -1 }
-        return this.#update(turn, entry, { known, change, token })
+        return this.#update(step, entry, { known, change, token })
       }
       case 'read': {
         assert(known !== null, 'only what is there is read')
         const { leaderEpoch } = request
         if (leaderEpoch === -1 || leaderEpoch === known.leaderEpoch) {
-          return respond(turn, token, { error: null, state: stateOf(known) })
+          return respond(step, token, { error: null, state: stateOf(known) })
         }
         // The previous leader is fenced once the new epoch is stored.
         const change = {
@@ -173,15 +173,15 @@ export class ShareStateShard implements Core {
           deliveryCompleteCount: known.deliveryCompleteCount,
           batches: [],
         }
-        return this.#update(turn, entry, { known, change, token })
+        return this.#update(step, entry, { known, change, token })
       }
       case 'readSummary':
-        return respond(turn, token, { error: null, state: known === null ? none : stateOf(known) })
+        return respond(step, token, { error: null, state: known === null ? none : stateOf(known) })
       case 'delete':
         if (known === null && !entry.isUnreadable) {
-          return respond(turn, token, { error: null, state: null })
+          return respond(step, token, { error: null, state: null })
         }
-        return this.#push(turn, entry, {
+        return this.#push(step, entry, {
           record: stateTombstone(key),
           known: null,
           answers: { token, answer: { error: null, state: null } },
@@ -193,16 +193,16 @@ export class ShareStateShard implements Core {
 
   /** Writes an update, or a snapshot after `updatesPerSnapshot` updates. */
   #update(
-    turn: Turn,
+    step: Step,
     entry: Entry,
     { known, change, token }: { known: Known; change: Change; token: number },
   ): void {
     const after = changed(known, change)
-    if (known.updates >= turn.config.updatesPerSnapshot) {
-      return this.#write(turn, entry, this.#snapshot(known, after, turn.now.wallMs), token)
+    if (known.updates >= step.config.updatesPerSnapshot) {
+      return this.#write(step, entry, this.#snapshot(known, after, step.now.wallMs), token)
     }
     const { leaderEpoch, startOffset, deliveryCompleteCount } = after
-    this.#push(turn, entry, {
+    this.#push(step, entry, {
       record: updateRecord(entry.key, {
         snapshotEpoch: known.snapshotEpoch,
         leaderEpoch,
@@ -216,9 +216,9 @@ export class ShareStateShard implements Core {
   }
 
   /** Writes a snapshot. */
-  #write(turn: Turn, entry: Entry, known: Known, token: number | null): void {
+  #write(step: Step, entry: Entry, known: Known, token: number | null): void {
     const answer = { error: null, state: stateOf(known) }
-    this.#push(turn, entry, {
+    this.#push(step, entry, {
       record: snapshotRecord(entry.key, known),
       known,
       answers: token === null ? null : { token, answer },
@@ -237,7 +237,7 @@ export class ShareStateShard implements Core {
   }
 
   #push(
-    turn: Turn,
+    step: Step,
     entry: Entry,
     { record, ...write }: Omit<PendingWrite, 'next'> & { readonly record: KeyValueRecord },
   ): void {
@@ -245,10 +245,10 @@ export class ShareStateShard implements Core {
     const writeId = this.#nextWriteId++
     entry.write = { ...write, next: [] }
     this.#writes.set(writeId, entry)
-    turn.effects.push({ type: 'write', writeId, records: [record], divisible: false })
+    step.effects.push({ type: 'write', writeId, records: [record], divisible: false })
   }
 
-  #onWritten(turn: Turn, event: StateEvent & { type: 'written' }): void {
+  #onWritten(step: Step, event: StateEvent & { type: 'written' }): void {
     const { writeId, error, lastOffset } = event
     const entry = this.#writes.get(writeId)
     assert(entry !== undefined && entry.write !== null, 'a write ends once')
@@ -262,20 +262,20 @@ export class ShareStateShard implements Core {
     }
     if (answers !== null) {
       const { token, answer } = answers
-      respond(turn, token, error === null ? answer : refusedState(responseErrorOf(error)))
+      respond(step, token, error === null ? answer : refusedState(responseErrorOf(error)))
     }
-    for (const request of next) this.#onRequest(turn, request)
+    for (const request of next) this.#onRequest(step, request)
     this.#dropEmpty(entry)
   }
 
-  #tidy(turn: Turn): void {
-    const { now, config, hasPartition } = turn
+  #tidy(step: Step): void {
+    const { now, config, hasPartition } = step
     let snapshots = 0
     for (const entry of this.#entries.values()) {
       const { key, known, write } = entry
       if (write !== null || (known === null && !entry.isUnreadable)) continue
       if (!hasPartition(key.topicId, key.partition)) {
-        this.#push(turn, entry, { record: stateTombstone(key), known: null, answers: null })
+        this.#push(step, entry, { record: stateTombstone(key), known: null, answers: null })
         continue
       }
       if (known === null || entry.isUnreadable || snapshots === coldSnapshotsMax) continue
@@ -285,11 +285,11 @@ export class ShareStateShard implements Core {
       if (!holdsUp || ageMs < config.coldPartitionSnapshotIntervalMs) continue
       snapshots++
       const { createdMs } = known
-      this.#write(turn, entry, { ...this.#snapshot(known, known, now.wallMs), createdMs }, null)
+      this.#write(step, entry, { ...this.#snapshot(known, known, now.wallMs), createdMs }, null)
     }
   }
 
-  #reportUnreadable({ effects }: Turn): void {
+  #reportUnreadable({ effects }: Step): void {
     const keys = [...this.#entries].filter(([, { isUnreadable }]) => isUnreadable)
     const [first] = keys
     if (first === undefined) return
@@ -318,7 +318,7 @@ export class ShareStateShard implements Core {
   }
 }
 
-interface Turn extends Surroundings {
+interface Step extends Surroundings {
   readonly effects: StateEffect[]
 }
 
@@ -333,7 +333,7 @@ const none: StoredState = {
   batches: [],
 }
 
-function respond({ effects }: Turn, token: number, response: StateAnswer): void {
+function respond({ effects }: Step, token: number, response: StateAnswer): void {
   effects.push({ type: 'respond', token, response })
 }
 
@@ -365,7 +365,7 @@ function changed(known: StoredState, change: Change): StoredState {
 }
 
 /** Returns the error that refuses the request, or null. An epoch of -1 is not checked. */
-function refusalOf(turn: Turn, entry: Entry, request: StateRequest): KafkaErrorName | null {
+function refusalOf(step: Step, entry: Entry, request: StateRequest): KafkaErrorName | null {
   const { key, known, isUnreadable } = entry
   if (request.type === 'delete') return null
   if (request.type === 'initialize') {
@@ -384,7 +384,7 @@ function refusalOf(turn: Turn, entry: Entry, request: StateRequest): KafkaErrorN
     const stateEpoch = 'stateEpoch' in epochs ? epochs.stateEpoch : -1
     if (stateEpoch !== -1 && stateEpoch < known.stateEpoch) return 'FENCED_STATE_EPOCH'
   }
-  return turn.hasPartition(key.topicId, key.partition) ? null : 'UNKNOWN_TOPIC_OR_PARTITION'
+  return step.hasPartition(key.topicId, key.partition) ? null : 'UNKNOWN_TOPIC_OR_PARTITION'
 }
 
 /** Throws DecodeError if the value cannot be decoded. */

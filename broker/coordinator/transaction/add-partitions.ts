@@ -6,6 +6,7 @@ import { responseErrorOf } from '../group/write-errors.ts'
 import type { AddPartitionsEvent, ProducerIdAndEpoch, VerifyPartitionsEvent } from './events.ts'
 import { partitionsPerTransactionMax } from './limits.ts'
 import { mayRecover, recoveryError } from './recovery.ts'
+import type { Step } from './step.ts'
 import {
   countOf,
   epochPerTransactionSince,
@@ -14,42 +15,41 @@ import {
   type Transaction,
   union,
 } from './transaction.ts'
-import type { Turn } from './turn.ts'
 
-export function addPartitions(turn: Turn, event: AddPartitionsEvent): void {
+export function addPartitions(step: Step, event: AddPartitionsEvent): void {
   const { token, transactionalId } = event
-  const entry = turn.state.entries.get(transactionalId)
+  const entry = step.state.entries.get(transactionalId)
   const known = entry?.transaction ?? null
   const error = refusalOf(known, event)
   if (error !== null || entry === undefined || known === null) {
-    return turn.respond(token, error ?? 'INVALID_PRODUCER_ID_MAPPING')
+    return step.respond(token, error ?? 'INVALID_PRODUCER_ID_MAPPING')
   }
   const isOngoing = known.state === 'Ongoing'
   if (isOngoing && includesAll(known.partitions, event.partitions)) {
-    return turn.respond(token, 'NONE')
+    return step.respond(token, 'NONE')
   }
   const partitions = union(known.partitions, event.partitions)
   if (countOf(partitions) > partitionsPerTransactionMax) {
-    return turn.respond(token, 'POLICY_VIOLATION')
+    return step.respond(token, 'POLICY_VIOLATION')
   }
-  const lastUpdateMs = turn.now.wallMs
+  const lastUpdateMs = step.now.wallMs
   const startMs = isOngoing ? known.startMs : lastUpdateMs
   const clientVersion = Math.max(event.clientVersion, isOngoing ? known.clientVersion : 0)
   const since = { partitions, startMs, lastUpdateMs, clientVersion }
   const begun: Transaction = { ...known, ...since, state: 'Ongoing' }
-  turn.write(entry, begun, (later, failure) => {
+  step.write(entry, begun, (later, failure) => {
     later.respond(token, failure === null ? 'NONE' : responseErrorOf(failure))
   })
 }
 
-export function verifyPartitions(turn: Turn, event: VerifyPartitionsEvent): void {
-  const known = turn.state.entries.get(event.transactionalId)?.transaction ?? null
+export function verifyPartitions(step: Step, event: VerifyPartitionsEvent): void {
+  const known = step.state.entries.get(event.transactionalId)?.transaction ?? null
   const error = refusalOf(known, event)
   if (error !== null || known === null) {
     const refusal = error ?? 'INVALID_PRODUCER_ID_MAPPING'
-    return turn.respond(event.token, { type: 'refused', error: refusal })
+    return step.respond(event.token, { type: 'refused', error: refusal })
   }
-  turn.respond(event.token, { type: 'known', partitions: known.partitions })
+  step.respond(event.token, { type: 'known', partitions: known.partitions })
 }
 
 function refusalOf(

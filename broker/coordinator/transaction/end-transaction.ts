@@ -7,6 +7,7 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { responseErrorOf } from '../group/write-errors.ts'
 import type { EndTransactionEvent, ProducerIdAndEpoch } from './events.ts'
 import { epochOfMarkers, keepsEpoch, mayRecover, recoveryError, resumed } from './recovery.ts'
+import { type AfterWrite, type Entry, refusedProducer, type Step } from './step.ts'
 import {
   countOf,
   epochAfter,
@@ -19,19 +20,18 @@ import {
   type TopicPartitions,
   type Transaction,
 } from './transaction.ts'
-import { type AfterWrite, type Entry, refusedProducer, type Turn } from './turn.ts'
 
-export function endTransaction(turn: Turn, event: EndTransactionEvent): void {
-  const entry = turn.state.entries.get(event.transactionalId)
+export function endTransaction(step: Step, event: EndTransactionEvent): void {
+  const entry = step.state.entries.get(event.transactionalId)
   const known = entry?.transaction
-  const refuse = (error: KafkaErrorName) => turn.respond(event.token, refusedProducer(error))
+  const refuse = (error: KafkaErrorName) => step.respond(event.token, refusedProducer(error))
   if (entry === undefined || known === undefined || known === null) {
     return refuse('INVALID_PRODUCER_ID_MAPPING')
   }
-  const verdict = verdictOn(known, event, turn.now.wallMs)
+  const verdict = verdictOn(known, event, step.now.wallMs)
   if (verdict.type === 'refused') return refuse(verdict.error)
   if (verdict.type === 'done') {
-    return turn.respond(event.token, { error: 'NONE', ...producerAfter(known) })
+    return step.respond(event.token, { error: 'NONE', ...producerAfter(known) })
   }
   const answer =
     (ended: Transaction): AfterWrite =>
@@ -43,9 +43,9 @@ export function endTransaction(turn: Turn, event: EndTransactionEvent): void {
           : refusedProducer(responseErrorOf(error)),
       )
     }
-  if (verdict.type === 'resume') return turn.write(entry, verdict.as, answer(verdict.as))
-  const ended = prepared(turn, event, known)
-  if (ended !== null) prepare(turn, entry, ended, answer(ended))
+  if (verdict.type === 'resume') return step.write(entry, verdict.as, answer(verdict.as))
+  const ended = prepared(step, event, known)
+  if (ended !== null) prepare(step, entry, ended, answer(ended))
 }
 
 /** The producer id and epoch for the next transaction. */
@@ -117,9 +117,9 @@ function judgeV2(known: Transaction, event: EndTransactionEvent): Verdict {
 }
 
 /** Null while a new producer id is being requested. */
-function prepared(turn: Turn, event: EndTransactionEvent, known: Transaction): Transaction | null {
+function prepared(step: Step, event: EndTransactionEvent, known: Transaction): Transaction | null {
   const { isCommit, clientVersion } = event
-  const lastUpdateMs = turn.now.wallMs
+  const lastUpdateMs = step.now.wallMs
   const isOngoing = known.state === 'Ongoing'
   const ended: Transaction = {
     ...known,
@@ -136,7 +136,7 @@ function prepared(turn: Turn, event: EndTransactionEvent, known: Transaction): T
     lastProducerEpoch: event.producerEpoch,
   }
   if (!isEpochExhausted(known.producerEpoch)) return { ...ended, ...bumped }
-  const nextProducerId = turn.needProducerId(event)
+  const nextProducerId = step.needProducerId(event)
   return nextProducerId === undefined ? null : { ...ended, ...bumped, nextProducerId }
 }
 
@@ -146,27 +146,27 @@ function prepared(turn: Turn, event: EndTransactionEvent, known: Transaction): T
  * end a later transaction.
  */
 export function prepareFence(
-  turn: Turn,
+  step: Step,
   entry: Entry,
   known: Transaction,
   by: ProducerIdAndEpoch | null,
   onWritten: AfterWrite,
 ): void {
   const lastProducerEpoch = by === null ? noEpoch : by.producerEpoch
-  prepare(turn, entry, fenced(turn, known, { lastProducerEpoch, clientVersion: 0 }), onWritten)
+  prepare(step, entry, fenced(step, known, { lastProducerEpoch, clientVersion: 0 }), onWritten)
 }
 
 function fenced(
-  turn: Turn,
+  step: Step,
   known: Transaction,
   how: Pick<Transaction, 'lastProducerEpoch' | 'clientVersion'>,
 ): Transaction {
   const producerEpoch = epochAfter(known.producerEpoch)
-  return { ...known, ...how, state: 'PrepareAbort', producerEpoch, lastUpdateMs: turn.now.wallMs }
+  return { ...known, ...how, state: 'PrepareAbort', producerEpoch, lastUpdateMs: step.now.wallMs }
 }
 
-function prepare(turn: Turn, entry: Entry, ended: Transaction, onWritten: AfterWrite): void {
-  turn.write(entry, ended, (later, error) => {
+function prepare(step: Step, entry: Entry, ended: Transaction, onWritten: AfterWrite): void {
+  step.write(entry, ended, (later, error) => {
     onWritten(later, error)
     if (error === null) sendMarkers(later, entry, ended)
   })
@@ -175,11 +175,11 @@ function prepare(turn: Turn, entry: Entry, ended: Transaction, onWritten: AfterW
 /**
  * Also sends them after a change of the coordinator, when it is unknown which ones were written.
  */
-export function sendMarkers(turn: Turn, entry: Entry, ended: Transaction): void {
+export function sendMarkers(step: Step, entry: Entry, ended: Transaction): void {
   entry.markersDue = new Map(Array.from(ended.partitions, ([topic, ids]) => [topic, new Set(ids)]))
-  if (countOf(ended.partitions) === 0) return complete(turn, entry, ended)
+  if (countOf(ended.partitions) === 0) return complete(step, entry, ended)
   const { transactionalId, producerId, partitions } = ended
-  turn.effects.push({
+  step.effects.push({
     type: 'sendMarkers',
     transactionalId,
     producerId,
@@ -191,7 +191,7 @@ export function sendMarkers(turn: Turn, entry: Entry, ended: Transaction): void 
 }
 
 export function markersWritten(
-  turn: Turn,
+  step: Step,
   event: {
     readonly transactionalId: string
     readonly producerId: number
@@ -199,7 +199,7 @@ export function markersWritten(
     readonly partitions: TopicPartitions
   },
 ): void {
-  const entry = turn.state.entries.get(event.transactionalId)
+  const entry = step.state.entries.get(event.transactionalId)
   const known = entry?.transaction
   if (entry === undefined || known === undefined || known === null || !isPrepared(known)) return
   const { producerId, producerEpoch } = event
@@ -209,17 +209,17 @@ export function markersWritten(
     for (const index of indexes) due?.delete(index)
     if (due?.size === 0) entry.markersDue.delete(topic)
   }
-  if (entry.markersDue.size === 0 && entry.write === null) complete(turn, entry, known)
+  if (entry.markersDue.size === 0 && entry.write === null) complete(step, entry, known)
 }
 
-export function completeAgain(turn: Turn, transactionalId: string): void {
-  const entry = turn.state.entries.get(transactionalId)
+export function completeAgain(step: Step, transactionalId: string): void {
+  const entry = step.state.entries.get(transactionalId)
   const known = entry?.transaction
   if (entry === undefined || known === undefined || known === null || !isPrepared(known)) return
-  if (entry.markersDue.size === 0 && entry.write === null) complete(turn, entry, known)
+  if (entry.markersDue.size === 0 && entry.write === null) complete(step, entry, known)
 }
 
-function complete(turn: Turn, entry: Entry, ended: Transaction): void {
+function complete(step: Step, entry: Entry, ended: Transaction): void {
   const isRotated = ended.nextProducerId !== noProducerId
   const completed: Transaction = {
     ...ended,
@@ -228,9 +228,9 @@ function complete(turn: Turn, entry: Entry, ended: Transaction): void {
     nextProducerId: noProducerId,
     state: ended.state === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort',
     partitions: noPartitions,
-    lastUpdateMs: turn.now.wallMs,
+    lastUpdateMs: step.now.wallMs,
   }
-  turn.write(entry, completed, (later, error) => {
+  step.write(entry, completed, (later, error) => {
     if (error === null) return
     const { transactionalId } = ended
     later.effects.push({ type: 'retryCompletion', transactionalId })
@@ -238,25 +238,25 @@ function complete(turn: Turn, entry: Entry, ended: Transaction): void {
 }
 
 /** Aborts transactions that exceed their producer's timeout. The producer can start new ones. */
-export function abortTimedOut(turn: Turn): void {
-  for (const entry of turn.state.entries.values()) {
+export function abortTimedOut(step: Step): void {
+  for (const entry of step.state.entries.values()) {
     const known = entry.transaction
     if (known === null || known.state !== 'Ongoing' || entry.write !== null) continue
-    if (known.startMs + known.timeoutMs > turn.now.wallMs) continue
+    if (known.startMs + known.timeoutMs > step.now.wallMs) continue
     const isV2 = known.clientVersion >= epochPerTransactionSince
-    const clientVersion = !isV2 && turn.config.verifiesPartitions ? keepsEpoch : 0
+    const clientVersion = !isV2 && step.config.verifiesPartitions ? keepsEpoch : 0
     const how = { lastProducerEpoch: known.producerEpoch, clientVersion }
-    prepare(turn, entry, fenced(turn, known, how), () => undefined)
+    prepare(step, entry, fenced(step, known, how), () => undefined)
   }
 }
 
 /** Removes transactional ids that were unused for the expiration time (KIP-98). */
-export function removeExpired(turn: Turn): void {
-  for (const [transactionalId, entry] of turn.state.entries) {
+export function removeExpired(step: Step): void {
+  for (const [transactionalId, entry] of step.state.entries) {
     const known = entry.transaction
     if (known === null || entry.write !== null) continue
     if (known.state === 'Ongoing' || isPrepared(known)) continue
-    if (known.lastUpdateMs + turn.config.idExpirationMs > turn.now.wallMs) continue
-    turn.remove(entry, transactionalId)
+    if (known.lastUpdateMs + step.config.idExpirationMs > step.now.wallMs) continue
+    step.remove(entry, transactionalId)
   }
 }

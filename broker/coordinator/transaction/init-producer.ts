@@ -6,6 +6,7 @@ import { responseErrorOf } from '../group/write-errors.ts'
 import { prepareFence } from './end-transaction.ts'
 import type { InitProducerEvent, ProducerIdAndEpoch } from './events.ts'
 import { transactionalIdsPerPartitionMax } from './limits.ts'
+import { type Entry, refusedProducer, type Step } from './step.ts'
 import {
   isEpochExhausted,
   noEpoch,
@@ -14,17 +15,16 @@ import {
   noStart,
   type Transaction,
 } from './transaction.ts'
-import { type Entry, refusedProducer, type Turn } from './turn.ts'
 
-export function initProducer(turn: Turn, event: InitProducerEvent): void {
+export function initProducer(step: Step, event: InitProducerEvent): void {
   const { transactionalId, timeoutMs, token } = event
-  const refuse = (error: KafkaErrorName) => turn.respond(token, refusedProducer(error))
-  if (timeoutMs <= 0 || timeoutMs > turn.config.maxTimeoutMs) {
+  const refuse = (error: KafkaErrorName) => step.respond(token, refusedProducer(error))
+  if (timeoutMs <= 0 || timeoutMs > step.config.maxTimeoutMs) {
     return refuse('INVALID_TRANSACTION_TIMEOUT')
   }
-  const entry = turn.state.entries.get(transactionalId)
+  const entry = step.state.entries.get(transactionalId)
   const known = entry?.transaction
-  if (entry === undefined || known === undefined || known === null) return begin(turn, event)
+  if (entry === undefined || known === undefined || known === null) return begin(step, event)
   if (event.expected !== null && !mayBe(known, event.expected)) return refuse('PRODUCER_FENCED')
   switch (known.state) {
     case 'PrepareCommit':
@@ -35,23 +35,23 @@ export function initProducer(turn: Turn, event: InitProducerEvent): void {
         return refuse('PRODUCER_FENCED')
       }
       // The client retries, and gets another epoch when the transaction has ended.
-      return prepareFence(turn, entry, known, event.expected, (later, error) => {
+      return prepareFence(step, entry, known, event.expected, (later, error) => {
         const answer = error === null ? 'CONCURRENT_TRANSACTIONS' : responseErrorOf(error)
         later.respond(token, refusedProducer(answer))
       })
     default:
-      return goOn(turn, event, entry, known)
+      return goOn(step, event, entry, known)
   }
 }
 
 /** Starts with a new or expired transactional id. */
-function begin(turn: Turn, event: InitProducerEvent): void {
+function begin(step: Step, event: InitProducerEvent): void {
   const { transactionalId, timeoutMs, token } = event
-  const { entries } = turn.state
+  const { entries } = step.state
   if (entries.size >= transactionalIdsPerPartitionMax) {
-    return turn.respond(token, refusedProducer('POLICY_VIOLATION'))
+    return step.respond(token, refusedProducer('POLICY_VIOLATION'))
   }
-  const producerId = turn.needProducerId(event)
+  const producerId = step.needProducerId(event)
   if (producerId === undefined) return
   const entry: Entry = { transaction: null, write: null, markersDue: new Map() }
   entries.set(transactionalId, entry)
@@ -66,10 +66,10 @@ function begin(turn: Turn, event: InitProducerEvent): void {
     state: 'Empty',
     partitions: noPartitions,
     startMs: noStart,
-    lastUpdateMs: turn.now.wallMs,
+    lastUpdateMs: step.now.wallMs,
     clientVersion: 0,
   }
-  give(turn, event, entry, first)
+  give(step, event, entry, first)
 }
 
 function isCurrent(known: Transaction, { producerId, producerEpoch }: ProducerIdAndEpoch): boolean {
@@ -84,38 +84,38 @@ function mayBe(known: Transaction, expected: ProducerIdAndEpoch): boolean {
   return hasNewId && expected.producerEpoch === lastProducerEpoch
 }
 
-function goOn(turn: Turn, event: InitProducerEvent, entry: Entry, known: Transaction): void {
+function goOn(step: Step, event: InitProducerEvent, entry: Entry, known: Transaction): void {
   const { expected, timeoutMs } = event
   const reset = {
     timeoutMs,
     state: 'Empty',
     partitions: noPartitions,
     startMs: noStart,
-    lastUpdateMs: turn.now.wallMs,
+    lastUpdateMs: step.now.wallMs,
     nextProducerId: noProducerId,
     clientVersion: 0,
   } as const
   const lastProducerEpoch = expected === null ? noEpoch : expected.producerEpoch
   if (expected !== null && !isCurrent(known, expected)) {
     if (expected.producerEpoch !== known.lastProducerEpoch) {
-      return turn.respond(event.token, refusedProducer('PRODUCER_FENCED'))
+      return step.respond(event.token, refusedProducer('PRODUCER_FENCED'))
     }
     // A retry after a lost response gets the same epoch again, as no other producer came in
     // between. After a transaction the epoch belongs to its markers and is skipped.
-    if (known.state === 'Empty') return give(turn, event, entry, { ...known, ...reset })
+    if (known.state === 'Empty') return give(step, event, entry, { ...known, ...reset })
   }
   if (!isEpochExhausted(known.producerEpoch)) {
     const producerEpoch = known.producerEpoch + 1
-    return give(turn, event, entry, { ...known, ...reset, producerEpoch, lastProducerEpoch })
+    return give(step, event, entry, { ...known, ...reset, producerEpoch, lastProducerEpoch })
   }
-  const producerId = turn.needProducerId(event)
+  const producerId = step.needProducerId(event)
   if (producerId === undefined) return
   const rotated = { producerId, previousProducerId: known.producerId, producerEpoch: 0 }
-  give(turn, event, entry, { ...known, ...reset, ...rotated, lastProducerEpoch })
+  give(step, event, entry, { ...known, ...reset, ...rotated, lastProducerEpoch })
 }
 
-function give(turn: Turn, { token }: InitProducerEvent, entry: Entry, given: Transaction): void {
-  turn.write(entry, given, (later, error) => {
+function give(step: Step, { token }: InitProducerEvent, entry: Entry, given: Transaction): void {
+  step.write(entry, given, (later, error) => {
     if (error !== null && entry.transaction === null) {
       later.state.entries.delete(given.transactionalId)
     }

@@ -4,10 +4,10 @@
 import { LedShard, type LedShardOptions } from '../led-shard.ts'
 import type { Allocated, TransactionEvent, TransactionRequest } from './events.ts'
 import type { MarkerSender } from './marker-sender.ts'
+import type { Effect, SendMarkersEffect } from './step.ts'
 import type { Transaction } from './transaction.ts'
 import type { TransactionConfig } from './transaction-config.ts'
 import { TransactionShard } from './transaction-shard.ts'
-import type { Effect, SendMarkersEffect } from './turn.ts'
 
 export interface LedTransactionsOptions extends LedShardOptions<TransactionConfig> {
   readonly markers: MarkerSender

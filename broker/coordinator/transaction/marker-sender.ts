@@ -109,7 +109,7 @@ export class MarkerSender {
     const ready = this.#ready.get(leader)
     if (ready === undefined) this.#ready.set(leader, [due])
     else ready.push(due)
-    // Wait for the other markers of this turn of the event loop.
+    // Wait for the other markers of this iteration of the event loop.
     if (!this.#busy.has(leader)) {
       this.#busy.add(leader)
       setImmediate(() => void this.#drain(leader))

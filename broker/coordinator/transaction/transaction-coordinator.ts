@@ -18,9 +18,9 @@ import type {
 } from './events.ts'
 import { LedTransactions } from './led-transactions.ts'
 import type { MarkerSender } from './marker-sender.ts'
+import { refusedProducer } from './step.ts'
 import type { Transaction } from './transaction.ts'
 import type { TransactionConfig } from './transaction-config.ts'
-import { refusedProducer } from './turn.ts'
 
 export interface TransactionCoordinatorOptions {
   readonly config: () => TransactionConfig

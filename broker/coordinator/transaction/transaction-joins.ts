@@ -98,7 +98,7 @@ export class TransactionJoins {
       line.waiting.push({ join, resolve })
       if (line.isBusy) return
       line.isBusy = true
-      // Wait for the other requests of this turn of the event loop.
+      // Wait for the other requests of this iteration of the event loop.
       setImmediate(() => void this.#drain(brokerId, line))
     })
   }

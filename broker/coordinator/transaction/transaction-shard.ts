@@ -18,9 +18,9 @@ import {
 import type { TransactionEvent, TransactionRequest } from './events.ts'
 import { initProducer } from './init-producer.ts'
 import { decodeTransactionRecord, transactionOfRecord } from './records.ts'
+import { type Effect, Step, type TransactionShardState } from './step.ts'
 import { isPrepared, type Transaction } from './transaction.ts'
 import type { TransactionConfig } from './transaction-config.ts'
-import { type Effect, type TransactionShardState, Turn } from './turn.ts'
 
 export class TransactionShard implements Core {
   readonly state: TransactionShardState = {
@@ -47,9 +47,9 @@ export class TransactionShard implements Core {
   }
 
   step(event: TransactionEvent, now: Now, config: TransactionConfig): Effect[] {
-    const turn = new Turn(this.state, now, config)
-    this.#dispatch(turn, event)
-    return turn.effects
+    const step = new Step(this.state, now, config)
+    this.#dispatch(step, event)
+    return step.effects
   }
 
   *transactions(): Generator<Transaction> {
@@ -58,28 +58,28 @@ export class TransactionShard implements Core {
     }
   }
 
-  #dispatch(turn: Turn, event: TransactionEvent): void {
+  #dispatch(step: Step, event: TransactionEvent): void {
     switch (event.type) {
       case 'written':
-        return this.#onWritten(turn, event)
+        return this.#onWritten(step, event)
       case 'loaded':
-        return resume(turn)
+        return resume(step)
       case 'markersWritten':
-        return markersWritten(turn, event)
+        return markersWritten(step, event)
       case 'completeAgain':
-        return completeAgain(turn, event.transactionalId)
+        return completeAgain(step, event.transactionalId)
       case 'abortTimedOut':
-        return abortTimedOut(turn)
+        return abortTimedOut(step)
       case 'removeExpired':
-        return removeExpired(turn)
+        return removeExpired(step)
       default:
-        return this.#onRequest(turn, event)
+        return this.#onRequest(step, event)
     }
   }
 
-  #onRequest(turn: Turn, event: TransactionRequest): void {
+  #onRequest(step: Step, event: TransactionRequest): void {
     // Queries are answered from the durable state; other requests wait for the write in progress.
-    const write = turn.state.entries.get(event.transactionalId)?.write ?? null
+    const write = step.state.entries.get(event.transactionalId)?.write ?? null
     const isQuestion = event.type === 'verifyPartitions' || event.type === 'describe'
     if (write !== null && !isQuestion) {
       write.next.push(event)
@@ -87,39 +87,39 @@ export class TransactionShard implements Core {
     }
     switch (event.type) {
       case 'initProducer':
-        return initProducer(turn, event)
+        return initProducer(step, event)
       case 'addPartitions':
-        return addPartitions(turn, event)
+        return addPartitions(step, event)
       case 'verifyPartitions':
-        return verifyPartitions(turn, event)
+        return verifyPartitions(step, event)
       case 'endTransaction':
-        return endTransaction(turn, event)
+        return endTransaction(step, event)
       case 'describe': {
-        const entry = turn.state.entries.get(event.transactionalId)
-        return turn.respond(event.token, entry?.transaction ?? null)
+        const entry = step.state.entries.get(event.transactionalId)
+        return step.respond(event.token, entry?.transaction ?? null)
       }
       default:
         return assertNever(event)
     }
   }
 
-  #onWritten(turn: Turn, { writeId, error }: TransactionEvent & { type: 'written' }): void {
-    const written = turn.state.writes.get(writeId)
+  #onWritten(step: Step, { writeId, error }: TransactionEvent & { type: 'written' }): void {
+    const written = step.state.writes.get(writeId)
     assert(written !== undefined, 'a write ends once')
-    turn.state.writes.delete(writeId)
+    step.state.writes.delete(writeId)
     const { entry } = written
     const { write } = entry
     assert(write !== null, 'a write is under way until it ends')
     entry.write = null
-    write.after(turn, error)
-    for (const waiting of write.next) this.#dispatch(turn, waiting)
+    write.after(step, error)
+    for (const waiting of write.next) this.#dispatch(step, waiting)
   }
 }
 
 /** Continues transactions whose end was decided and not completed. */
-function resume(turn: Turn): void {
-  for (const entry of turn.state.entries.values()) {
+function resume(step: Step): void {
+  for (const entry of step.state.entries.values()) {
     const known = entry.transaction
-    if (known !== null && isPrepared(known)) sendMarkers(turn, entry, known)
+    if (known !== null && isPrepared(known)) sendMarkers(step, entry, known)
   }
 }

@@ -5,7 +5,7 @@
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
 import type { AbortedTxn } from '../index/transaction-index.ts'
 import type { LogConfig } from '../log-config.ts'
-import type { LogHome } from '../log-home.ts'
+import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
 import type { Segment } from '../segment.ts'
 import type {
@@ -31,20 +31,20 @@ export interface CleaningUpkeep {
 
 export class LogCleaning {
   readonly #state: LogState
-  readonly #home: LogHome
+  readonly #environment: LogEnvironment
   readonly #upkeep: CleaningUpkeep
   /** When the first tombstone or marker in the clean part may be removed; null if there is none. */
   #nextHorizonMs: number | null
   /** The error because of which the log is no longer cleaned; else null. */
   uncleanable: Error | null = null
 
-  constructor(state: LogState, home: LogHome, upkeep: CleaningUpkeep) {
+  constructor(state: LogState, environment: LogEnvironment, upkeep: CleaningUpkeep) {
     this.#state = state
-    this.#home = home
+    this.#environment = environment
     this.#upkeep = upkeep
     // The horizons of earlier cleanings are unknown, but none is later than this.
     this.#nextHorizonMs =
-      state.cleanedTo > 0 ? home.clock.nowMs() + state.config.deleteRetentionMs : null
+      state.cleanedTo > 0 ? environment.clock.nowMs() + state.config.deleteRetentionMs : null
   }
 
   get isCompacted(): boolean {
@@ -52,7 +52,7 @@ export class LogCleaning {
   }
 
   get isBlocked(): boolean {
-    return this.#state.blocked !== null || !this.#home.online
+    return this.#state.blocked !== null || !this.#environment.online
   }
 
   get sizeBytes(): number {
@@ -115,20 +115,20 @@ export class LogCleaning {
     const onHalfSwapped = (error: unknown) => {
       this.uncleanable = error instanceof Error ? error : new Error(String(error))
     }
-    return new CleaningUnderWay(this.#state, this.#home, this.#upkeep, plan, onHalfSwapped)
+    return new CleaningUnderWay(this.#state, this.#environment, this.#upkeep, plan, onHalfSwapped)
   }
 
   /** Records how far the log is clean. */
   async finish(result: CleanResult): Promise<void> {
     this.#nextHorizonMs = result.nextHorizonMs
     this.#state.cleaned(result.endOffset)
-    await this.#upkeep.change(() => this.#home.checkpointCleanerOffsets())
+    await this.#upkeep.change(() => this.#environment.checkpointCleanerOffsets())
   }
 }
 
 export class CleaningUnderWay {
   readonly #state: LogState
-  readonly #home: LogHome
+  readonly #environment: LogEnvironment
   readonly #upkeep: CleaningUpkeep
   readonly #cuts: number
   readonly #directory: string
@@ -144,14 +144,14 @@ export class CleaningUnderWay {
 
   constructor(
     state: LogState,
-    home: LogHome,
+    environment: LogEnvironment,
     upkeep: CleaningUpkeep,
     plan: CleanPlan,
     onHalfSwapped: (error: unknown) => void,
   ) {
     this.#onHalfSwapped = onHalfSwapped
     this.#state = state
-    this.#home = home
+    this.#environment = environment
     this.#upkeep = upkeep
     this.#cuts = state.cuts
     this.#directory = state.identity.directory
@@ -160,7 +160,7 @@ export class CleaningUnderWay {
 
   get isVoid(): boolean {
     const { cuts, blocked, segments, identity } = this.#state
-    if (cuts !== this.#cuts || blocked !== null || !this.#home.online) return true
+    if (cuts !== this.#cuts || blocked !== null || !this.#environment.online) return true
     if (identity.directory !== this.#directory) return true
     // Otherwise the next cleaning could start while files are being renamed.
     if (this.#isSwapping) return false
@@ -184,7 +184,7 @@ export class CleaningUnderWay {
   async #swap(group: CleanedGroup): Promise<void> {
     const old = this.#segments.filter(({ baseOffset }) => group.replaced.includes(baseOffset))
     const { segments } = this.#state
-    const swapped = swapSegments(this.#state, this.#home, old, group.sizeBytes)
+    const swapped = swapSegments(this.#state, this.#environment, old, group.sizeBytes)
     const fresh = await swapped.catch((error: unknown) => {
       if (!old.every((segment) => segments.all.includes(segment))) this.#onHalfSwapped(error)
       throw error

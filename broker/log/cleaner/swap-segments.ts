@@ -4,7 +4,7 @@
 
 import { assert } from '../../assert.ts'
 import { cleanedSuffix, deletedSuffix, swapSuffix } from '../file-names.ts'
-import type { LogHome } from '../log-home.ts'
+import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
 import { Segment } from '../segment.ts'
 
@@ -14,17 +14,17 @@ import { Segment } from '../segment.ts'
  */
 export async function swapSegments(
   state: LogState,
-  home: LogHome,
+  environment: LogEnvironment,
   old: readonly Segment[],
   sizeBytes: number,
 ): Promise<Segment> {
   const { segments, identity, snapshots } = state
   const [first] = old
   assert(first !== undefined && !old.includes(segments.active), 'segments that are closed')
-  const { disk } = home.context.files
-  const birth = { createdMs: home.clock.nowMs(), jitterMs: 0 }
+  const { disk } = environment.context.files
+  const birth = { createdMs: environment.clock.nowMs(), jitterMs: 0 }
   const { directory } = identity
-  const fresh = new Segment(home.context, directory, first.baseOffset, birth, cleanedSuffix)
+  const fresh = new Segment(environment.context, directory, first.baseOffset, birth, cleanedSuffix)
   await fresh.load()
   // If the files are not those that were cleaned, the old segments are kept.
   const { path } = fresh.file

@@ -3,9 +3,9 @@
 // acknowledged record is in the copy.
 
 import type { Timers } from '../../clock.ts'
-import type { CurrentHome } from '../current-home.ts'
+import type { CurrentEnvironment } from '../current-environment.ts'
 import { standstillMsMax } from '../limits.ts'
-import type { LogHome } from '../log-home.ts'
+import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
 import type { LogWriter } from '../log-writer.ts'
 import { type CopyPace, LogCopy, onTarget } from './log-copy.ts'
@@ -20,7 +20,7 @@ export interface MovingUpkeep {
 
 /** The log directory that a log moves to. */
 export interface MoveTarget {
-  readonly home: LogHome
+  readonly environment: LogEnvironment
   /** Writes the log's entries to the target's checkpoints. */
   prepare(): Promise<void>
   /** Gives the copy its final name; resolves with its path. */
@@ -34,19 +34,24 @@ export type SwapOutcome = 'moved' | 'not ready' | 'too slow'
 
 export class LogMoving {
   readonly #state: LogState
-  readonly #home: CurrentHome
+  readonly #environment: CurrentEnvironment
   readonly #upkeep: MovingUpkeep
   readonly #writer: LogWriter
 
-  constructor(state: LogState, home: CurrentHome, upkeep: MovingUpkeep, writer: LogWriter) {
+  constructor(
+    state: LogState,
+    environment: CurrentEnvironment,
+    upkeep: MovingUpkeep,
+    writer: LogWriter,
+  ) {
     this.#state = state
-    this.#home = home
+    this.#environment = environment
     this.#upkeep = upkeep
     this.#writer = writer
   }
 
   copyTo(folder: string): LogCopy {
-    return new LogCopy(this.#state, this.#home.context.files, folder)
+    return new LogCopy(this.#state, this.#environment.context.files, folder)
   }
 
   /** One step of the copy; true once little is missing. */
@@ -56,7 +61,7 @@ export class LogMoving {
 
   /** Switches to the copy, if the log is ready and the disks are fast enough. */
   async swap(copy: LogCopy, target: MoveTarget): Promise<SwapOutcome> {
-    this.#home.prepare(target.home)
+    this.#environment.prepare(target.environment)
     let isMoved = false
     let standstill: Standstill | null = null
     try {
@@ -65,12 +70,12 @@ export class LogMoving {
       // only then.
       await this.#upkeep.alone(() => Promise.resolve())
       await this.#writer.hold()
-      const held = new Standstill(this.#home.timers, () => this.#writer.release())
+      const held = new Standstill(this.#environment.timers, () => this.#writer.release())
       standstill = held
       isMoved = await this.#upkeep.alone(() => this.#swap(copy, target, held))
     } finally {
       standstill?.end()
-      if (!isMoved) this.#home.stay()
+      if (!isMoved) this.#environment.stay()
       this.#writer.release()
     }
     if (isMoved) return 'moved'
@@ -78,15 +83,16 @@ export class LogMoving {
   }
 
   async #swap(copy: LogCopy, target: MoveTarget, standstill: Standstill): Promise<boolean> {
-    if (this.#state.blocked !== null || !this.#home.online || standstill.aborted) return false
+    if (this.#state.blocked !== null || !this.#environment.online || standstill.aborted)
+      return false
     const isWhole = await Promise.race([copy.complete(standstill), standstill.tooLong])
-    if (!isWhole || !this.#home.isPreparedFor(target.home)) return false
+    if (!isWhole || !this.#environment.isPreparedFor(target.environment)) return false
     // From here on the switch cannot be undone.
     standstill.end()
     const directory = await onTarget(() => target.install())
     // New segments are created there from now on.
     this.#state.relocated(directory)
-    this.#home.moveTo(target.home)
+    this.#environment.moveTo(target.environment)
     await Promise.all(this.#state.segments.all.map((segment) => segment.relocate(directory)))
     await target.leave()
     return true

@@ -80,7 +80,7 @@ export class MoveRequests {
   }
 
   /** The requested directory for a new log; undefined if there is none, or it is unavailable. */
-  homeOf(name: string): LogDirectory | undefined {
+  environmentOf(name: string): LogDirectory | undefined {
     const wish = this.#wishes.get(name)
     this.#wishes.delete(name)
     return wish?.online === true && !wish.isCordoned ? wish : undefined

@@ -54,7 +54,7 @@ export class ReplicaMove implements MoveTarget {
     this.#name = partitionDirectoryName(log.topic, log.partition)
   }
 
-  get home(): LogDirectory {
+  get environment(): LogDirectory {
     return this.to
   }
 

@@ -3,8 +3,8 @@
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { JoinGroupResponse, SyncGroupResponse } from '../messages.ts'
+import type { Step } from '../step.ts'
 import type { Token } from '../token.ts'
-import type { Turn } from '../turn.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { type ClassicMember, metadataFor, noAssignment } from './classic-member.ts'
 
@@ -62,35 +62,35 @@ export function syncAnswer(group: ClassicGroup, member: ClassicMember): SyncGrou
 
 /** Answers the member's waiting JoinGroup; false if it has none. */
 export function answerJoin(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   member: ClassicMember,
   response: JoinGroupResponse,
 ): boolean {
   const token = group.setAwaitingJoin(member, null)
   if (token === null) return false
-  turn.respond(token, response)
+  step.respond(token, response)
   return true
 }
 
 /** Answers the member's waiting SyncGroup; false if it has none. */
 export function answerSync(
-  turn: Turn,
+  step: Step,
   member: ClassicMember,
   response: SyncGroupResponse,
 ): boolean {
   const token = member.awaitingSync
   if (token === null) return false
   member.awaitingSync = null
-  turn.respond(token, response)
+  step.respond(token, response)
   return true
 }
 
 /** Answers all waiting requests of a group that no longer exists. */
-export function answerWaiting(turn: Turn, group: ClassicGroup, error: KafkaErrorName): void {
+export function answerWaiting(step: Step, group: ClassicGroup, error: KafkaErrorName): void {
   for (const member of group.members.values()) {
-    answerJoin(turn, group, member, joinError(member.memberId, error))
-    answerSync(turn, member, syncError(error))
+    answerJoin(step, group, member, joinError(member.memberId, error))
+    answerSync(step, member, syncError(error))
   }
 }
 
@@ -99,20 +99,20 @@ export function answerWaiting(turn: Turn, group: ClassicGroup, error: KafkaError
  * probably dead; if it is not, its client is told to join again.
  */
 export function awaitJoin(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   member: ClassicMember,
   token: Token<JoinGroupResponse>,
 ): void {
   const before = group.setAwaitingJoin(member, token)
-  if (before !== null) turn.respond(before, joinError(member.memberId, 'REBALANCE_IN_PROGRESS'))
+  if (before !== null) step.respond(before, joinError(member.memberId, 'REBALANCE_IN_PROGRESS'))
 }
 
 export function awaitSync(
-  turn: Turn,
+  step: Step,
   member: ClassicMember,
   token: Token<SyncGroupResponse>,
 ): void {
-  answerSync(turn, member, syncError('REBALANCE_IN_PROGRESS'))
+  answerSync(step, member, syncError('REBALANCE_IN_PROGRESS'))
   member.awaitingSync = token
 }

@@ -13,8 +13,8 @@ import {
   pendingMembersMax,
 } from '../limits.ts'
 import type { JoinGroupRequest } from '../messages.ts'
+import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
-import type { Turn } from '../turn.ts'
 import { joinAnswer, joinError, unknownMemberId } from './answers.ts'
 import { ClassicGroup } from './classic-group.ts'
 import {
@@ -40,44 +40,44 @@ import { replaceStaticMember } from './static-member.ts'
  */
 export const memberIdRequiredSince = 4
 
-export function joinGroup(turn: Turn, event: JoinGroupEvent): void {
+export function joinGroup(step: Step, event: JoinGroupEvent): void {
   const { request, token, groupId } = event
   const { memberId } = request
   if (protocolsBytes(request.protocols) > memberProtocolsBytesMax) {
-    turn.respond(token, joinError(memberId, 'MESSAGE_TOO_LARGE'))
+    step.respond(token, joinError(memberId, 'MESSAGE_TOO_LARGE'))
     return
   }
-  const group = turn.state.classicGroup(groupId) ?? newGroup(turn, event)
+  const group = step.state.classicGroup(groupId) ?? newGroup(step, event)
   if (group === null) return
   const member = group.memberBehind(memberId, request.groupInstanceId)
   const former = memberId === unknownMemberId ? member : undefined
-  if (!accepts(turn, group, member)) {
-    if (member !== undefined) removeMember(turn, group, member)
+  if (!accepts(step, group, member)) {
+    if (member !== undefined) removeMember(step, group, member)
     group.pendingMembers.delete(memberId)
-    turn.respond(token, joinError(unknownMemberId, 'GROUP_MAX_SIZE_REACHED'))
+    step.respond(token, joinError(unknownMemberId, 'GROUP_MAX_SIZE_REACHED'))
     // The refused member may be the last one that the rebalance was waiting for.
-    completeJoinIfReady(turn, group)
+    completeJoinIfReady(step, group)
   } else if (!group.supportsProtocols(request.protocolType, request.protocols, former)) {
-    turn.respond(token, joinError(memberId, 'INCONSISTENT_GROUP_PROTOCOL'))
+    step.respond(token, joinError(memberId, 'INCONSISTENT_GROUP_PROTOCOL'))
   } else if (memberId === unknownMemberId) {
-    joinNewMember(turn, group, event)
+    joinNewMember(step, group, event)
   } else {
-    joinKnownMember(turn, group, event)
+    joinKnownMember(step, group, event)
   }
 }
 
 /** A member id from an earlier group with this name is not valid in a new one. */
-function newGroup(turn: Turn, { request, token, groupId }: JoinGroupEvent): ClassicGroup | null {
+function newGroup(step: Step, { request, token, groupId }: JoinGroupEvent): ClassicGroup | null {
   if (request.memberId !== unknownMemberId) {
-    turn.respond(token, joinError(request.memberId, 'UNKNOWN_MEMBER_ID'))
+    step.respond(token, joinError(request.memberId, 'UNKNOWN_MEMBER_ID'))
     return null
   }
-  if (turn.state.groups.size >= groupsPerPartitionMax) {
-    turn.respond(token, joinError(unknownMemberId, 'POLICY_VIOLATION'))
+  if (step.state.groups.size >= groupsPerPartitionMax) {
+    step.respond(token, joinError(unknownMemberId, 'POLICY_VIOLATION'))
     return null
   }
-  const group = new ClassicGroup(groupId, turn.now.wallMs)
-  turn.state.groups.set(groupId, group)
+  const group = new ClassicGroup(groupId, step.now.wallMs)
+  step.state.groups.set(groupId, group)
   return group
 }
 
@@ -85,8 +85,8 @@ function newGroup(turn: Turn, { request, token, groupId }: JoinGroupEvent): Clas
  * Whether there is room for the member. During a rebalance only members that have joined count: so
  * a group above a lowered group.max.size refuses the last ones to join.
  */
-function accepts(turn: Turn, group: ClassicGroup, member: ClassicMember | undefined): boolean {
-  const sizeMax = Math.min(turn.config.maxSize, membersPerGroupMax)
+function accepts(step: Step, group: ClassicGroup, member: ClassicMember | undefined): boolean {
+  const sizeMax = Math.min(step.config.maxSize, membersPerGroupMax)
   switch (group.state) {
     case 'Empty':
       return true
@@ -102,29 +102,29 @@ function accepts(turn: Turn, group: ClassicGroup, member: ClassicMember | undefi
   }
 }
 
-function joinNewMember(turn: Turn, group: ClassicGroup, event: JoinGroupEvent): void {
+function joinNewMember(step: Step, group: ClassicGroup, event: JoinGroupEvent): void {
   const { request, token, apiVersion, clientId, uuid } = event
   const { groupInstanceId } = request
   const memberId = `${groupInstanceId ?? clientId}-${uuid}`
   if (Buffer.byteLength(memberId) > identifierBytesMax) {
-    turn.respond(token, joinError(unknownMemberId, 'INVALID_REQUEST'))
+    step.respond(token, joinError(unknownMemberId, 'INVALID_REQUEST'))
     return
   }
   if (groupInstanceId !== null) {
     const oldMemberId = group.staticMembers.get(groupInstanceId)
     const old = oldMemberId === undefined ? undefined : group.members.get(oldMemberId)
-    if (old === undefined) addMember(turn, group, event, { memberId, knowsItsId: false })
-    else replaceStaticMember(turn, group, { old, event, memberId })
+    if (old === undefined) addMember(step, group, event, { memberId, knowsItsId: false })
+    else replaceStaticMember(step, group, { old, event, memberId })
   } else if (apiVersion < memberIdRequiredSince) {
-    addMember(turn, group, event, { memberId, knowsItsId: false })
+    addMember(step, group, event, { memberId, knowsItsId: false })
   } else {
-    addPendingMember(turn, group, memberId, request.sessionTimeoutMs)
-    turn.respond(token, joinError(memberId, 'MEMBER_ID_REQUIRED'))
+    addPendingMember(step, group, memberId, request.sessionTimeoutMs)
+    step.respond(token, joinError(memberId, 'MEMBER_ID_REQUIRED'))
   }
 }
 
 function addPendingMember(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   memberId: string,
   timeoutMs: number,
@@ -134,13 +134,13 @@ function addPendingMember(
     assert(oldest !== undefined, 'a full map has a first entry')
     group.pendingMembers.delete(oldest)
   }
-  const deadlineMs = turn.now.monotonicMs + timeoutMs
+  const deadlineMs = step.now.monotonicMs + timeoutMs
   group.pendingMembers.set(memberId, deadlineMs)
-  arm(turn, group, deadlineMs)
+  arm(step, group, deadlineMs)
 }
 
 function addMember(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   event: JoinGroupEvent,
   { memberId, knowsItsId }: { memberId: string; knowsItsId: boolean },
@@ -164,33 +164,33 @@ function addMember(
   if (group.members.size === 0) group.protocolType = request.protocolType
   if (group.joinPhase?.type === 'initial') group.newMemberAdded = true
   group.add(member)
-  extendSession(turn, group, member, newMemberJoinTimeoutMs)
-  rebalance(turn, group)
+  extendSession(step, group, member, newMemberJoinTimeoutMs)
+  rebalance(step, group)
 }
 
-function joinKnownMember(turn: Turn, group: ClassicGroup, event: JoinGroupEvent): void {
+function joinKnownMember(step: Step, group: ClassicGroup, event: JoinGroupEvent): void {
   const { request, token } = event
   const { memberId, groupInstanceId } = request
   if (group.pendingMembers.has(memberId) && groupInstanceId === null) {
-    addMember(turn, group, event, { memberId, knowsItsId: true })
+    addMember(step, group, event, { memberId, knowsItsId: true })
     return
   }
   const error = validateMember(group, memberId, groupInstanceId)
   if (error !== null) {
-    turn.respond(token, joinError(memberId, error))
+    step.respond(token, joinError(memberId, error))
     return
   }
   const member = group.members.get(memberId)
   assert(member !== undefined, 'a validated member is in the group')
   if (needsRebalance(group, member, request)) {
-    updateMember(turn, group, member, event)
-    rebalance(turn, group)
+    updateMember(step, group, member, event)
+    rebalance(step, group)
   } else if (group.state === 'Empty') {
-    turn.respond(token, joinError(memberId, 'UNKNOWN_MEMBER_ID'))
+    step.respond(token, joinError(memberId, 'UNKNOWN_MEMBER_ID'))
   } else {
     // It may have missed the response to its first JoinGroup: send the current generation again.
     const members = group.state === 'Stable' ? { members: [] } : {}
-    turn.respond(token, joinAnswer(group, member, members))
+    step.respond(token, joinAnswer(group, member, members))
   }
 }
 

@@ -13,19 +13,19 @@ import { onAbandoned, onTimeout } from './timeouts.ts'
 export const classicKind: GroupKind<ClassicGroup> = {
   listed: listedGroup,
   onLoaded: onGroupLoaded,
-  onRestored(turn, group) {
+  onRestored(step, group) {
     // Its timer may have fired meanwhile without an effect.
-    group.timerAtMs = turn.now.monotonicMs
-    turn.schedule(group.groupId, turn.now.monotonicMs)
+    group.timerAtMs = step.now.monotonicMs
+    step.schedule(group.groupId, step.now.monotonicMs)
   },
   onTimeout,
   onAbandoned,
   tombstones: ({ persisted, groupId }) => (persisted ? [groupTombstone(groupId)] : []),
   offsets: {
     validateCommit: (_, group, { request }) => validateCommit(group, request),
-    onCommit(turn, group, { memberId }) {
+    onCommit(step, group, { memberId }) {
       const member = group.members.get(memberId)
-      if (member !== undefined) extendSession(turn, group, member)
+      if (member !== undefined) extendSession(step, group, member)
     },
     validateTransactional(_, group, { memberId, groupInstanceId, generationId }) {
       const error = validateMember(group, memberId, groupInstanceId)

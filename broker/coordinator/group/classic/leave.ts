@@ -4,7 +4,7 @@
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { LeaveGroupEvent } from '../events.ts'
 import type { LeaveGroupRequest } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { unknownMemberId } from './answers.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { removeMember, validateMember } from './membership.ts'
@@ -12,24 +12,24 @@ import { completeJoinIfReady, rebalance } from './rebalance.ts'
 
 type LeavingMember = LeaveGroupRequest['members'][number]
 
-export function leaveGroup(turn: Turn, { groupId, request, token }: LeaveGroupEvent): void {
-  const group = turn.state.classicGroup(groupId)
+export function leaveGroup(step: Step, { groupId, request, token }: LeaveGroupEvent): void {
+  const group = step.state.classicGroup(groupId)
   const sizeBefore = group?.members.size
   const members = request.members.map((leaving) => {
-    const error = group === undefined ? 'UNKNOWN_MEMBER_ID' : leave(turn, group, leaving)
+    const error = group === undefined ? 'UNKNOWN_MEMBER_ID' : leave(step, group, leaving)
     const { memberId, groupInstanceId } = leaving
     return { memberId, groupInstanceId, errorCode: errorCodes[error] }
   })
   if (group !== undefined && group.state !== 'Empty') {
     // A pending member has no partitions, but the rebalance may be waiting for it.
-    if (group.members.size !== sizeBefore) rebalance(turn, group)
-    else completeJoinIfReady(turn, group)
+    if (group.members.size !== sizeBefore) rebalance(step, group)
+    else completeJoinIfReady(step, group)
   }
-  turn.respond(token, { errorCode: errorCodes.NONE, members })
+  step.respond(token, { errorCode: errorCodes.NONE, members })
 }
 
 function leave(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   { memberId, groupInstanceId }: LeavingMember,
 ): KafkaErrorName {
@@ -43,6 +43,6 @@ function leave(
   if (error !== null) return error
   const member = group.members.get(leavingId)
   if (member === undefined) return 'UNKNOWN_MEMBER_ID'
-  removeMember(turn, group, member)
+  removeMember(step, group, member)
   return 'NONE'
 }

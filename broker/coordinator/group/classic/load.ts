@@ -2,7 +2,7 @@
 // timeout.
 
 import type { GroupMetadata } from '../records.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { ClassicGroup } from './classic-group.ts'
 import { type ClassicMember, noDeadline } from './classic-member.ts'
 import { extendSession } from './membership.ts'
@@ -52,8 +52,8 @@ function loadedMember(
 }
 
 /** Called when the shard has been loaded. */
-export function onGroupLoaded(turn: Turn, group: ClassicGroup): void {
-  for (const member of group.members.values()) extendSession(turn, group, member)
+export function onGroupLoaded(step: Step, group: ClassicGroup): void {
+  for (const member of group.members.values()) extendSession(step, group, member)
   // The limit may have been lowered. Members can commit their offsets before some are refused.
-  if (group.members.size > turn.config.maxSize) prepareRebalance(turn, group)
+  if (group.members.size > step.config.maxSize) prepareRebalance(step, group)
 }

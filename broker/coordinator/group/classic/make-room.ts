@@ -7,16 +7,16 @@ import { commitChanges } from '../commit-changes.ts'
 import type { JoinGroupEvent } from '../events.ts'
 import type { GroupKind } from '../kind.ts'
 import type { Group } from '../shard-state.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { joinGroup } from './join.ts'
 
 export function joinInPlaceOf<G extends Group>(
-  turn: Turn,
+  step: Step,
   { group, tombstones }: { readonly group: G } & Pick<GroupKind<G>, 'tombstones'>,
   event: JoinGroupEvent,
 ): void {
-  const changes = new Changes(turn.state, group.groupId)
-  changes.add(tombstones(group), removeGroup(turn.state, group))
-  commitChanges(turn, changes, null)
-  joinGroup(turn, event)
+  const changes = new Changes(step.state, group.groupId)
+  changes.add(tombstones(group), removeGroup(step.state, group))
+  commitChanges(step, changes, null)
+  joinGroup(step, event)
 }

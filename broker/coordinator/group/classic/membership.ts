@@ -3,8 +3,8 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { JoinGroupEvent } from '../events.ts'
 import { newMemberJoinTimeoutMs } from '../limits.ts'
+import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
-import type { Turn } from '../turn.ts'
 import {
   answerJoin,
   answerSync,
@@ -35,13 +35,13 @@ export function validateMember(
 
 /** Call this when the member has sent a request or was answered: its session starts again. */
 export function extendSession(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   member: ClassicMember,
   timeoutMs: number = member.sessionTimeoutMs,
 ): void {
-  member.deadlineMs = turn.now.monotonicMs + timeoutMs
-  arm(turn, group, member.deadlineMs)
+  member.deadlineMs = step.now.monotonicMs + timeoutMs
+  arm(step, group, member.deadlineMs)
 }
 
 /**
@@ -57,16 +57,16 @@ export function isExpired(member: ClassicMember, nowMs: number): boolean {
  * Removes the member and answers its waiting requests. The caller handles the effects on the
  * rebalance.
  */
-export function removeMember(turn: Turn, group: ClassicGroup, member: ClassicMember): void {
-  answerJoin(turn, group, member, joinError(unknownMemberId, 'UNKNOWN_MEMBER_ID'))
-  answerSync(turn, member, syncError('UNKNOWN_MEMBER_ID'))
+export function removeMember(step: Step, group: ClassicGroup, member: ClassicMember): void {
+  answerJoin(step, group, member, joinError(unknownMemberId, 'UNKNOWN_MEMBER_ID'))
+  answerSync(step, member, syncError('UNKNOWN_MEMBER_ID'))
   member.deadlineMs = noDeadline
   group.remove(member.memberId)
 }
 
 /** Updates the member from the request and makes it wait for the rebalance. */
 export function updateMember(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   member: ClassicMember,
   event: JoinGroupEvent,
@@ -74,8 +74,8 @@ export function updateMember(
   group.setProtocols(member, keptProtocols(event.request.protocols))
   member.rebalanceTimeoutMs = rebalanceTimeoutMs(event)
   member.sessionTimeoutMs = event.request.sessionTimeoutMs
-  awaitJoin(turn, group, member, event.token)
-  if (member.isNew) extendSession(turn, group, member, newMemberJoinTimeoutMs)
+  awaitJoin(step, group, member, event.token)
+  if (member.isNew) extendSession(step, group, member, newMemberJoinTimeoutMs)
 }
 
 /** Version 0 has no rebalance timeout; the session timeout applies instead. */

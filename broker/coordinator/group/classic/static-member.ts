@@ -7,7 +7,7 @@ import { assert } from '../../../assert.ts'
 import type { AfterWrite } from '../after-write.ts'
 import type { JoinGroupEvent } from '../events.ts'
 import { groupRecord } from '../records.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { responseErrorOf } from '../write-errors.ts'
 import {
   answerJoin,
@@ -27,15 +27,15 @@ import { subscribedTopics } from './subscription.ts'
 const skipAssignmentSince = 9
 
 export function replaceStaticMember(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   { old, event, memberId }: { old: ClassicMember; event: JoinGroupEvent; memberId: string },
 ): void {
   assert(group.state !== 'Empty', 'an empty group has no static member')
   const leaderBefore = group.leaderId
   // Requests that still wait with the old id belong to the previous process.
-  answerJoin(turn, group, old, joinError(old.memberId, 'FENCED_INSTANCE_ID'))
-  answerSync(turn, old, syncError('FENCED_INSTANCE_ID'))
+  answerJoin(step, group, old, joinError(old.memberId, 'FENCED_INSTANCE_ID'))
+  answerSync(step, old, syncError('FENCED_INSTANCE_ID'))
   const before: ClassicMember = { ...old }
   const member: ClassicMember = {
     ...old,
@@ -46,22 +46,22 @@ export function replaceStaticMember(
     knowsItsId: false,
   }
   group.replace(old, member)
-  extendSession(turn, group, member)
-  updateMember(turn, group, member, event)
+  extendSession(step, group, member)
+  updateMember(step, group, member, event)
   switch (group.state) {
     case 'Stable':
       if (group.selectProtocol() === group.protocolName && sameTopics(group, before, member)) {
-        storeMemberId(turn, group, { member, before, leaderBefore, apiVersion: event.apiVersion })
+        storeMemberId(step, group, { member, before, leaderBefore, apiVersion: event.apiVersion })
       } else {
-        prepareRebalance(turn, group)
+        prepareRebalance(step, group)
       }
       return
     case 'CompletingRebalance':
       // The leader may be creating an assignment for the old id, which the new one would not get.
-      prepareRebalance(turn, group)
+      prepareRebalance(step, group)
       return
     case 'PreparingRebalance':
-      completeJoinIfReady(turn, group)
+      completeJoinIfReady(step, group)
       return
   }
 }
@@ -80,7 +80,7 @@ function sameTopics(
 }
 
 function storeMemberId(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   {
     member,
@@ -94,7 +94,7 @@ function storeMemberId(
     apiVersion: number
   },
 ): void {
-  turn.write([groupRecord(group, ({ assignment }) => assignment)], {
+  step.write([groupRecord(group, ({ assignment }) => assignment)], {
     type: 'staticMemberStored',
     groupId: group.groupId,
     memberId: member.memberId,
@@ -105,7 +105,7 @@ function storeMemberId(
 }
 
 export function onStaticMemberStored(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   stored: AfterWrite & { type: 'staticMemberStored' },
   error: KafkaErrorName | null,
@@ -121,23 +121,23 @@ export function onStaticMemberStored(
       ...joinError(unknownMemberId, responseErrorOf(error)),
       leader: stored.leaderBefore ?? '',
     })
-    answerJoin(turn, group, member, refused)
+    answerJoin(step, group, member, refused)
     const restored: ClassicMember = { ...stored.before }
     group.replace(member, restored)
-    extendSession(turn, group, restored)
-    correctLaterRecords(turn, group)
+    extendSession(step, group, restored)
+    correctLaterRecords(step, group)
     return
   }
   // Its subscription may have changed; the record has the new one.
   group.updateSubscribedTopics()
-  answerJoin(turn, group, member, answerAfterReplacement(group, member, stored))
+  answerJoin(step, group, member, answerAfterReplacement(group, member, stored))
 }
 
 /** Later records already contain the id that was undone, so write a corrected one after them. */
-function correctLaterRecords(turn: Turn, group: ClassicGroup): void {
-  for (const { after } of turn.state.writes.values()) {
+function correctLaterRecords(step: Step, group: ClassicGroup): void {
+  for (const { after } of step.state.writes.values()) {
     if (after.type !== 'staticMemberStored' || after.groupId !== group.groupId) continue
-    turn.write([groupRecord(group, ({ assignment }) => assignment)], {
+    step.write([groupRecord(group, ({ assignment }) => assignment)], {
       type: 'groupStored',
       groupId: group.groupId,
     })

@@ -7,7 +7,7 @@ import type { SyncGroupEvent } from '../events.ts'
 import { assignmentsBytesMax } from '../limits.ts'
 import type { SyncGroupRequest } from '../messages.ts'
 import { groupRecord } from '../records.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { responseErrorOf } from '../write-errors.ts'
 import { answerSync, awaitSync, syncAnswer, syncError } from './answers.ts'
 import type { ClassicGroup } from './classic-group.ts'
@@ -15,30 +15,30 @@ import { noAssignment, noDeadline } from './classic-member.ts'
 import { extendSession, validateMember } from './membership.ts'
 import { dropAssignments, prepareRebalance } from './rebalance.ts'
 
-export function syncGroup(turn: Turn, { request, token, groupId }: SyncGroupEvent): void {
-  const group = turn.state.classicGroup(groupId)
+export function syncGroup(step: Step, { request, token, groupId }: SyncGroupEvent): void {
+  const group = step.state.classicGroup(groupId)
   const error = group === undefined ? 'UNKNOWN_MEMBER_ID' : validateSync(group, request)
   if (error !== null || group === undefined) {
-    turn.respond(token, syncError(error ?? 'UNKNOWN_MEMBER_ID'))
+    step.respond(token, syncError(error ?? 'UNKNOWN_MEMBER_ID'))
     return
   }
   const member = group.members.get(request.memberId)
   if (member === undefined || group.state === 'Empty') {
-    turn.respond(token, syncError('UNKNOWN_MEMBER_ID'))
+    step.respond(token, syncError('UNKNOWN_MEMBER_ID'))
     return
   }
   switch (group.state) {
     case 'PreparingRebalance':
-      turn.respond(token, syncError('REBALANCE_IN_PROGRESS'))
+      step.respond(token, syncError('REBALANCE_IN_PROGRESS'))
       return
     case 'CompletingRebalance':
-      awaitSync(turn, member, token)
+      awaitSync(step, member, token)
       notePresence(group, request.memberId)
-      if (group.leaderId === request.memberId) storeAssignments(turn, group, request)
+      if (group.leaderId === request.memberId) storeAssignments(step, group, request)
       return
     case 'Stable':
       notePresence(group, request.memberId)
-      turn.respond(token, syncAnswer(group, member))
+      step.respond(token, syncAnswer(group, member))
       return
   }
 }
@@ -65,11 +65,11 @@ function notePresence(group: ClassicGroup, memberId: string): void {
   if (group.pendingSync.size === 0) group.syncDeadlineMs = noDeadline
 }
 
-function storeAssignments(turn: Turn, group: ClassicGroup, request: SyncGroupRequest): void {
+function storeAssignments(step: Step, group: ClassicGroup, request: SyncGroupRequest): void {
   // The leader repeated its request over another connection; its first assignment is being written.
   if (group.assignmentInFlight === group.generationId) return
   if (assignmentsBytes(request) > assignmentsBytesMax) {
-    refuseAssignments(turn, group, 'MESSAGE_TOO_LARGE')
+    refuseAssignments(step, group, 'MESSAGE_TOO_LARGE')
     return
   }
   const assignments = new Map<string, Buffer>()
@@ -80,7 +80,7 @@ function storeAssignments(turn: Turn, group: ClassicGroup, request: SyncGroupReq
   group.persisted = true
   group.assignmentInFlight = group.generationId
   const record = groupRecord(group, ({ memberId }) => assignments.get(memberId) ?? noAssignment)
-  turn.write([record], {
+  step.write([record], {
     type: 'assignmentStored',
     groupId: group.groupId,
     generationId: group.generationId,
@@ -95,13 +95,13 @@ function assignmentsBytes({ assignments }: SyncGroupRequest): number {
 }
 
 /** The assignments could not be stored: all members get an error and retry. */
-function refuseAssignments(turn: Turn, group: ClassicGroup, error: KafkaErrorName): void {
-  dropAssignments(turn, group, responseErrorOf(error))
-  prepareRebalance(turn, group)
+function refuseAssignments(step: Step, group: ClassicGroup, error: KafkaErrorName): void {
+  dropAssignments(step, group, responseErrorOf(error))
+  prepareRebalance(step, group)
 }
 
 export function onAssignmentStored(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   stored: AfterWrite & { type: 'assignmentStored' },
   error: KafkaErrorName | null,
@@ -110,12 +110,12 @@ export function onAssignmentStored(
   // The assignment is outdated if another rebalance has begun meanwhile.
   if (group.state !== 'CompletingRebalance' || group.generationId !== stored.generationId) return
   if (error !== null) {
-    refuseAssignments(turn, group, error)
+    refuseAssignments(step, group, error)
     return
   }
   for (const member of group.members.values()) {
     member.assignment = stored.assignments.get(member.memberId) ?? noAssignment
-    if (answerSync(turn, member, syncAnswer(group, member))) extendSession(turn, group, member)
+    if (answerSync(step, member, syncAnswer(group, member))) extendSession(step, group, member)
   }
-  group.transitionTo('Stable', turn.now.wallMs)
+  group.transitionTo('Stable', step.now.wallMs)
 }

@@ -3,21 +3,21 @@
 // handled, and it is set again.
 
 import { abandonedJoinGraceMs } from '../limits.ts'
+import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
-import type { Turn } from '../turn.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { noDeadline } from './classic-member.ts'
 import { isExpired, removeMember } from './membership.ts'
 import { completeJoinIfReady, onJoinDeadline, prepareRebalance, rebalance } from './rebalance.ts'
 
-export function onTimeout(turn: Turn, group: ClassicGroup): void {
-  const nowMs = turn.now.monotonicMs
+export function onTimeout(step: Step, group: ClassicGroup): void {
+  const nowMs = step.now.monotonicMs
   group.timerAtMs = noDeadline
-  if (dropPendingMembers(group, nowMs)) completeJoinIfReady(turn, group)
-  if (expireSessions(turn, group, nowMs) && group.state !== 'Empty') rebalance(turn, group)
-  if (group.syncDeadlineMs <= nowMs) onSyncDeadline(turn, group)
-  if (group.joinPhase !== null && group.joinPhase.deadlineMs <= nowMs) onJoinDeadline(turn, group)
-  armForNext(turn, group)
+  if (dropPendingMembers(group, nowMs)) completeJoinIfReady(step, group)
+  if (expireSessions(step, group, nowMs) && group.state !== 'Empty') rebalance(step, group)
+  if (group.syncDeadlineMs <= nowMs) onSyncDeadline(step, group)
+  if (group.joinPhase !== null && group.joinPhase.deadlineMs <= nowMs) onJoinDeadline(step, group)
+  armForNext(step, group)
 }
 
 function dropPendingMembers(group: ClassicGroup, nowMs: number): boolean {
@@ -30,11 +30,11 @@ function dropPendingMembers(group: ClassicGroup, nowMs: number): boolean {
   return dropped
 }
 
-function expireSessions(turn: Turn, group: ClassicGroup, nowMs: number): boolean {
+function expireSessions(step: Step, group: ClassicGroup, nowMs: number): boolean {
   let removed = false
   for (const member of group.members.values()) {
     if (isExpired(member, nowMs)) {
-      removeMember(turn, group, member)
+      removeMember(step, group, member)
       removed = true
     } else if (member.deadlineMs <= nowMs) {
       // The member waits for a response, which will restart its session.
@@ -45,21 +45,21 @@ function expireSessions(turn: Turn, group: ClassicGroup, nowMs: number): boolean
 }
 
 /** Removes members that joined but did not send SyncGroup. */
-function onSyncDeadline(turn: Turn, group: ClassicGroup): void {
+function onSyncDeadline(step: Step, group: ClassicGroup): void {
   group.syncDeadlineMs = noDeadline
   if (group.pendingSync.size === 0) return
   for (const memberId of group.pendingSync) {
     const member = group.members.get(memberId)
-    if (member !== undefined) removeMember(turn, group, member)
+    if (member !== undefined) removeMember(step, group, member)
   }
-  prepareRebalance(turn, group)
+  prepareRebalance(step, group)
 }
 
-function armForNext(turn: Turn, group: ClassicGroup): void {
+function armForNext(step: Step, group: ClassicGroup): void {
   let nextMs = Math.min(group.syncDeadlineMs, group.joinPhase?.deadlineMs ?? noDeadline)
   for (const deadlineMs of group.pendingMembers.values()) nextMs = Math.min(nextMs, deadlineMs)
   for (const member of group.members.values()) nextMs = Math.min(nextMs, member.deadlineMs)
-  if (nextMs !== noDeadline) arm(turn, group, nextMs)
+  if (nextMs !== noDeadline) arm(step, group, nextMs)
 }
 
 /**
@@ -68,18 +68,18 @@ function armForNext(turn: Turn, group: ClassicGroup): void {
  * once; one that can has a short time to reconnect. A static member keeps its place, as for a
  * restart.
  */
-export function onAbandoned(turn: Turn, group: ClassicGroup, token: number): void {
+export function onAbandoned(step: Step, group: ClassicGroup, token: number): void {
   for (const member of group.members.values()) {
     if (member.awaitingJoin !== token) continue
     if (member.groupInstanceId !== null) return
     if (member.isNew && !member.knowsItsId) {
-      removeMember(turn, group, member)
-      if (group.state !== 'Empty') rebalance(turn, group)
+      removeMember(step, group, member)
+      if (group.state !== 'Empty') rebalance(step, group)
       return
     }
     group.setAwaitingJoin(member, null)
-    member.deadlineMs = turn.now.monotonicMs + abandonedJoinGraceMs
-    arm(turn, group, member.deadlineMs)
+    member.deadlineMs = step.now.monotonicMs + abandonedJoinGraceMs
+    arm(step, group, member.deadlineMs)
     return
   }
 }

@@ -13,7 +13,7 @@ import { rebalanceTimeoutMs } from '../classic/membership.ts'
 import type { HeartbeatEvent, JoinGroupEvent, LeaveGroupEvent, SyncGroupEvent } from '../events.ts'
 import { identifierBytesMax, memberProtocolsBytesMax, membersPerGroupMax } from '../limits.ts'
 import type { JoinGroupResponse, LeaveGroupResponse } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, newMember, sameNames, sortedTopics } from './consumer-member.ts'
 import { type ClassicSubscription, readSubscription, writeAssignment } from './consumer-protocol.ts'
@@ -28,18 +28,18 @@ import { refreshEpoch, refreshTarget } from './subscription.ts'
 
 const consumerProtocol = 'consumer'
 
-export function joinClassically(turn: Turn, group: ConsumerGroup, event: JoinGroupEvent): void {
+export function joinClassically(step: Step, group: ConsumerGroup, event: JoinGroupEvent): void {
   const { request } = event
   attempt(
-    turn,
+    step,
     event,
     (error) => joinError(request.memberId, error),
-    (changes) => join(turn, changes, group, event),
+    (changes) => join(step, changes, group, event),
   )
 }
 
 function join(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   group: ConsumerGroup,
   event: JoinGroupEvent,
@@ -47,13 +47,13 @@ function join(
   const { request, apiVersion, clientId, clientHost, uuid } = event
   const isUnknown = request.memberId === unknownMemberId
   const memberId = isUnknown ? `${request.groupInstanceId ?? clientId}-${uuid}` : request.memberId
-  const subscription = checkJoin(turn, group, event, memberId)
+  const subscription = checkJoin(step, group, event, memberId)
   if (isUnknown && request.groupInstanceId === null && apiVersion >= memberIdRequiredSince) {
     return joinError(memberId, 'MEMBER_ID_REQUIRED')
   }
   const replaced =
     request.groupInstanceId === null ? undefined : group.staticMember(request.groupInstanceId)
-  const isDowngrade = replaced !== undefined && downgradesBy(turn, group, replaced)
+  const isDowngrade = replaced !== undefined && downgradesBy(step, group, replaced)
   const before = memberForJoin(changes, group, event, memberId)
   const after: ConsumerMember = {
     ...before,
@@ -72,24 +72,24 @@ function join(
   const regexChange = storeMember(changes, group, { before, after })
   const changed =
     !sameNames(before.subscribedTopics, after.subscribedTopics) || regexChange !== 'none'
-  refreshRegexes(turn, group, event)
-  refreshEpoch(turn, changes, { group, must: changed })
-  if (!isDowngrade) refreshTarget(turn, changes, group)
-  const member = reconcileMember(turn, changes, {
+  refreshRegexes(step, group, event)
+  refreshEpoch(step, changes, { group, must: changed })
+  if (!isDowngrade) refreshTarget(step, changes, group)
+  const member = reconcileMember(step, changes, {
     group,
     member: group.members.get(memberId) ?? after,
     subscriptionChanged: changed,
     owned: subscription.owned,
   })
   if (isDowngrade) {
-    downgradeGroup(turn, changes, {
+    downgradeGroup(step, changes, {
       group,
       leaving: new Set(),
       rebalances: changed,
     })
   } else {
-    extendSession(turn, group, member)
-    limitSync(turn, group, member)
+    extendSession(step, group, member)
+    limitSync(step, group, member)
   }
   return {
     errorCode: errorCodes.NONE,
@@ -103,7 +103,7 @@ function join(
 }
 
 function checkJoin(
-  turn: Turn,
+  step: Step,
   group: ConsumerGroup,
   { request }: JoinGroupEvent,
   memberId: string,
@@ -114,7 +114,7 @@ function checkJoin(
   if (protocolsBytes(request.protocols) > memberProtocolsBytesMax) {
     throw new BrokerError('MESSAGE_TOO_LARGE', 'The protocols are larger than could be stored.')
   }
-  const sizeMax = Math.min(turn.config.consumer.maxSize, membersPerGroupMax)
+  const sizeMax = Math.min(step.config.consumer.maxSize, membersPerGroupMax)
   const place = group.placeOf(memberId, request.groupInstanceId)
   if (group.members.size >= sizeMax && !group.members.has(place)) {
     throw new BrokerError('GROUP_MAX_SIZE_REACHED', 'The consumer group is full.')
@@ -126,7 +126,7 @@ function checkJoin(
       ({ name }) => (group.classicProtocols.get(name) ?? 0) === group.classicCount,
     )
   const subscription =
-    supports && first !== undefined ? readSubscription(first.metadata, turn.topics) : null
+    supports && first !== undefined ? readSubscription(first.metadata, step.topics) : null
   if (subscription === null) {
     const message = `Member ${memberId}'s protocols are not supported.`
     throw new BrokerError('INCONSISTENT_GROUP_PROTOCOL', message)
@@ -135,11 +135,11 @@ function checkJoin(
 }
 
 /** Whether the replaced static member is the last one of the consumer protocol. */
-function downgradesBy(turn: Turn, group: ConsumerGroup, replaced: ConsumerMember): boolean {
+function downgradesBy(step: Step, group: ConsumerGroup, replaced: ConsumerMember): boolean {
   return (
     replaced.classic === null &&
     group.classicCount === group.members.size - 1 &&
-    allowsDowngrade(turn, group.members.size)
+    allowsDowngrade(step, group.members.size)
   )
 }
 
@@ -186,9 +186,9 @@ function classicMember(
   return { ...member, classic }
 }
 
-export function syncClassically(turn: Turn, group: ConsumerGroup, event: SyncGroupEvent): void {
+export function syncClassically(step: Step, group: ConsumerGroup, event: SyncGroupEvent): void {
   const { request } = event
-  attempt(turn, event, syncError, () => {
+  attempt(step, event, syncError, () => {
     const member = classicMember(group, request)
     const [first] = member.classic.protocols
     const { protocolType, protocolName } = request
@@ -202,36 +202,36 @@ export function syncClassically(turn: Turn, group: ConsumerGroup, event: SyncGro
       )
     }
     if (group.groupEpoch > member.memberEpoch && member.state !== 'UnrevokedPartitions') {
-      limitJoin(turn, group, member)
+      limitJoin(step, group, member)
       throw new BrokerError('REBALANCE_IN_PROGRESS', 'The member is to join again.')
     }
     deadlinesOf(group, member.memberId).syncMs = noDeadline
-    extendSession(turn, group, member)
+    extendSession(step, group, member)
     const metadata = first?.metadata ?? Buffer.alloc(0)
     return {
       errorCode: errorCodes.NONE,
       protocolType,
       protocolName,
-      assignment: writeAssignment(member.assigned, metadata, turn.topics),
+      assignment: writeAssignment(member.assigned, metadata, step.topics),
     }
   })
 }
 
 export function heartbeatClassically(
-  turn: Turn,
+  step: Step,
   group: ConsumerGroup,
   event: HeartbeatEvent,
 ): void {
   const refused = (error: KafkaErrorName) => ({ errorCode: errorCodes[error] })
-  attempt(turn, event, refused, () => {
+  attempt(step, event, refused, () => {
     const member = classicMember(group, event.request)
-    extendSession(turn, group, member)
+    extendSession(step, group, member)
     const isBehind =
       member.memberEpoch < group.groupEpoch ||
       member.state === 'UnrevokedPartitions' ||
       (member.state === 'UnreleasedPartitions' && !waitsForOthers(group, member))
     if (!isBehind) return refused('NONE')
-    limitJoin(turn, group, member)
+    limitJoin(step, group, member)
     return refused('REBALANCE_IN_PROGRESS')
   })
 }
@@ -248,12 +248,12 @@ function waitsForOthers(group: ConsumerGroup, member: ConsumerMember): boolean {
   return false
 }
 
-export function leaveClassically(turn: Turn, group: ConsumerGroup, event: LeaveGroupEvent): void {
+export function leaveClassically(step: Step, group: ConsumerGroup, event: LeaveGroupEvent): void {
   const refused = (error: KafkaErrorName): LeaveGroupResponse => ({
     errorCode: errorCodes[error],
     members: [],
   })
-  attempt(turn, event, refused, (changes) => {
+  attempt(step, event, refused, (changes) => {
     const leaving = new Map<string, ConsumerMember>()
     const members = event.request.members.map(({ memberId, groupInstanceId }) => {
       const found = leavingMember(group, { memberId, groupInstanceId })
@@ -261,7 +261,7 @@ export function leaveClassically(turn: Turn, group: ConsumerGroup, event: LeaveG
       const errorCode = errorCodes[typeof found === 'string' ? found : 'NONE']
       return { memberId, groupInstanceId, errorCode }
     })
-    removeMembers(turn, changes, { group, members: [...leaving.values()] })
+    removeMembers(step, changes, { group, members: [...leaving.values()] })
     return { errorCode: errorCodes.NONE, members }
   })
 }

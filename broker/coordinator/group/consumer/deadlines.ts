@@ -2,8 +2,8 @@
 // change of the coordinator every member gets its full time.
 
 import { noDeadline } from '../classic/classic-member.ts'
+import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
-import type { Turn } from '../turn.ts'
 import type { ConsumerGroup, MemberDeadlines } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 
@@ -21,12 +21,12 @@ export function deadlinesOf(group: ConsumerGroup, memberId: string): MemberDeadl
 }
 
 /** Call this when the member has sent a request. */
-export function extendSession(turn: Turn, group: ConsumerGroup, member: ConsumerMember): void {
-  const { sessionTimeoutMs } = turn.config.consumer.settings(group.groupId)
+export function extendSession(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
+  const { sessionTimeoutMs } = step.config.consumer.settings(group.groupId)
   const timeoutMs = member.classic?.sessionTimeoutMs ?? sessionTimeoutMs
   const deadlines = deadlinesOf(group, member.memberId)
-  deadlines.sessionMs = turn.now.monotonicMs + timeoutMs
-  arm(turn, group, deadlines.sessionMs)
+  deadlines.sessionMs = step.now.monotonicMs + timeoutMs
+  arm(step, group, deadlines.sessionMs)
 }
 
 /**
@@ -44,37 +44,37 @@ export function onDisconnected(
 /**
  * Sets the rebalance timeout for a member that must give up partitions, and clears it for others.
  */
-export function limitRevocation(turn: Turn, group: ConsumerGroup, member: ConsumerMember): void {
+export function limitRevocation(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
   const deadlines = deadlinesOf(group, member.memberId)
   if (member.classic !== null || member.state !== 'UnrevokedPartitions') {
     deadlines.rebalanceMs = noDeadline
     return
   }
-  deadlines.rebalanceMs = turn.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
-  arm(turn, group, deadlines.rebalanceMs)
+  deadlines.rebalanceMs = step.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
+  arm(step, group, deadlines.rebalanceMs)
 }
 
 /** A member of the classic protocol must rejoin within its rebalance timeout. */
-export function limitJoin(turn: Turn, group: ConsumerGroup, member: ConsumerMember): void {
+export function limitJoin(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
   const deadlines = deadlinesOf(group, member.memberId)
   if (deadlines.joinMs !== noDeadline) return
-  deadlines.joinMs = turn.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
-  arm(turn, group, deadlines.joinMs)
+  deadlines.joinMs = step.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
+  arm(step, group, deadlines.joinMs)
 }
 
 /** A member of the classic protocol has joined, and must now send SyncGroup. */
-export function limitSync(turn: Turn, group: ConsumerGroup, member: ConsumerMember): void {
+export function limitSync(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
   const deadlines = deadlinesOf(group, member.memberId)
   deadlines.joinMs = noDeadline
-  deadlines.syncMs = turn.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
-  arm(turn, group, deadlines.syncMs)
+  deadlines.syncMs = step.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
+  arm(step, group, deadlines.syncMs)
 }
 
 /** Called when the shard has been loaded, or the group was restored after a failed write. */
-export function onConsumerGroupLoaded(turn: Turn, group: ConsumerGroup): void {
+export function onConsumerGroupLoaded(step: Step, group: ConsumerGroup): void {
   group.timerAtMs = noDeadline
   for (const member of group.members.values()) {
-    extendSession(turn, group, member)
-    limitRevocation(turn, group, member)
+    extendSession(step, group, member)
+    limitRevocation(step, group, member)
   }
 }

@@ -2,7 +2,7 @@
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { DescribedConsumerGroup, ListedGroup } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { noPartitions, toTopicPartitions } from './partitions.ts'
@@ -10,8 +10,8 @@ import { noPartitions, toTopicPartitions } from './partitions.ts'
 /** KIP-1099. */
 const memberTypes = { classic: 0, consumer: 1 } as const
 
-export function describeConsumerGroup(turn: Turn, groupId: string): DescribedConsumerGroup {
-  const group = turn.state.groups.get(groupId)
+export function describeConsumerGroup(step: Step, groupId: string): DescribedConsumerGroup {
+  const group = step.state.groups.get(groupId)
   if (group === undefined) {
     return describeError(groupId, 'GROUP_ID_NOT_FOUND', `Group ${groupId} not found.`)
   }
@@ -24,8 +24,8 @@ export function describeConsumerGroup(turn: Turn, groupId: string): DescribedCon
     groupState: group.state,
     groupEpoch: group.groupEpoch,
     assignmentEpoch: group.assignmentEpoch,
-    assignorName: group.preferredAssignor ?? turn.config.consumer.assignors[0] ?? '',
-    members: Array.from(group.members.values(), (member) => describedMember(turn, group, member)),
+    assignorName: group.preferredAssignor ?? step.config.consumer.assignors[0] ?? '',
+    members: Array.from(group.members.values(), (member) => describedMember(step, group, member)),
   }
 }
 
@@ -47,7 +47,7 @@ export function describeError(
 }
 
 function describedMember(
-  turn: Turn,
+  step: Step,
   group: ConsumerGroup,
   member: ConsumerMember,
 ): DescribedConsumerGroup['members'][number] {
@@ -60,16 +60,16 @@ function describedMember(
     clientHost: member.clientHost,
     subscribedTopicNames: [...member.subscribedTopics],
     subscribedTopicRegex: member.subscribedRegex,
-    assignment: named(turn, member.assigned),
-    targetAssignment: named(turn, group.target(member.memberId) ?? noPartitions),
+    assignment: named(step, member.assigned),
+    targetAssignment: named(step, group.target(member.memberId) ?? noPartitions),
     memberType: member.classic === null ? memberTypes.consumer : memberTypes.classic,
   }
 }
 
 /** Leaves out deleted topics, whose names are unknown. */
-function named(turn: Turn, partitions: Parameters<typeof toTopicPartitions>[0]) {
+function named(step: Step, partitions: Parameters<typeof toTopicPartitions>[0]) {
   const topicPartitions = toTopicPartitions(partitions).flatMap((topic) => {
-    const topicName = turn.topics.byId(topic.topicId)?.name
+    const topicName = step.topics.byId(topic.topicId)?.name
     return topicName === undefined ? [] : [{ ...topic, topicName }]
   })
   return { topicPartitions }

@@ -7,7 +7,7 @@ import { type ClassicMember, metadataFor, noDeadline } from '../classic/classic-
 import { extendSession as extendClassicSession } from '../classic/membership.ts'
 import { prepareRebalance } from '../classic/rebalance.ts'
 import { groupRecord } from '../records.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
@@ -18,14 +18,14 @@ import { noPartitions } from './partitions.ts'
 
 /** Whether the group becomes a classic one when these members leave. */
 export function mayDowngrade(
-  turn: Turn,
+  step: Step,
   group: ConsumerGroup,
   leaving: ReadonlySet<string>,
 ): boolean {
   let classicCount = group.classicCount
   for (const memberId of leaving) if (isClassic(group, memberId)) classicCount--
   const staying = group.members.size - leaving.size
-  return staying > 0 && classicCount === staying && allowsDowngrade(turn, staying)
+  return staying > 0 && classicCount === staying && allowsDowngrade(step, staying)
 }
 
 function isClassic(group: ConsumerGroup, memberId: string): boolean {
@@ -33,10 +33,10 @@ function isClassic(group: ConsumerGroup, memberId: string): boolean {
   return member !== undefined && member.classic !== null
 }
 
-export function allowsDowngrade(turn: Turn, memberCount: number): boolean {
-  const { migrationPolicy } = turn.config.consumer
+export function allowsDowngrade(step: Step, memberCount: number): boolean {
+  const { migrationPolicy } = step.config.consumer
   const isAllowed = migrationPolicy === 'DOWNGRADE' || migrationPolicy === 'BIDIRECTIONAL'
-  return isAllowed && memberCount <= turn.config.maxSize
+  return isAllowed && memberCount <= step.config.maxSize
 }
 
 export interface Downgrade {
@@ -46,24 +46,24 @@ export interface Downgrade {
   readonly rebalances: boolean
 }
 
-export function downgradeGroup(turn: Turn, changes: Changes, downgrade: Downgrade): ClassicGroup {
+export function downgradeGroup(step: Step, changes: Changes, downgrade: Downgrade): ClassicGroup {
   const { group, rebalances } = downgrade
-  const classic = classicGroup(turn, downgrade)
+  const classic = classicGroup(step, downgrade)
   for (const record of groupTombstones(group)) changeConsumer(changes, record)
-  turn.state.groups.set(group.groupId, classic)
+  step.state.groups.set(group.groupId, classic)
   changes.add([groupRecord(classic, ({ assignment }) => assignment)], () => {
-    onConsumerGroupLoaded(turn, group)
+    onConsumerGroupLoaded(step, group)
   })
   changes.convertsGroup = true
   changes.afterwards(() => {
-    for (const member of classic.members.values()) extendClassicSession(turn, classic, member)
-    if (rebalances) prepareRebalance(turn, classic)
+    for (const member of classic.members.values()) extendClassicSession(step, classic, member)
+    if (rebalances) prepareRebalance(step, classic)
   })
   return classic
 }
 
-function classicGroup(turn: Turn, { group, leaving }: Downgrade): ClassicGroup {
-  const classic = new ClassicGroup(group.groupId, turn.now.wallMs)
+function classicGroup(step: Step, { group, leaving }: Downgrade): ClassicGroup {
+  const classic = new ClassicGroup(group.groupId, step.now.wallMs)
   classic.generationId = group.groupEpoch
   classic.protocolType = consumerProtocolType
   for (const member of group.members.values()) {
@@ -73,7 +73,7 @@ function classicGroup(turn: Turn, { group, leaving }: Downgrade): ClassicGroup {
   for (const member of classic.members.values()) {
     const target = group.target(member.memberId) ?? noPartitions
     const metadata = metadataFor(member, classic.protocolName)
-    member.assignment = writeAssignment(target, metadata, turn.topics)
+    member.assignment = writeAssignment(target, metadata, step.topics)
   }
   classic.state = 'Stable'
   classic.previousState = 'Stable'

@@ -8,7 +8,7 @@ import { attempt } from '../attempt.ts'
 import type { Changes } from '../changes.ts'
 import type { ConsumerHeartbeatEvent } from '../events.ts'
 import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import { ConsumerGroup } from './consumer-group.ts'
 import {
@@ -29,11 +29,11 @@ import { onRegexChange, refreshRegexes } from './regex.ts'
 import { assignorOf, refreshEpoch, refreshTarget } from './subscription.ts'
 import { upgradeGroup } from './upgrade.ts'
 
-export function consumerHeartbeat(turn: Turn, event: ConsumerHeartbeatEvent): void {
+export function consumerHeartbeat(step: Step, event: ConsumerHeartbeatEvent): void {
   const { request } = event
   const isLeaving = request.memberEpoch === leaveEpoch || request.memberEpoch === staticLeaveEpoch
-  attempt(turn, event, heartbeatError, (changes) =>
-    isLeaving ? leaveConsumerGroup(turn, changes, request) : beat(turn, changes, event),
+  attempt(step, event, heartbeatError, (changes) =>
+    isLeaving ? leaveConsumerGroup(step, changes, request) : beat(step, changes, event),
   )
 }
 
@@ -45,59 +45,59 @@ export function heartbeatError(
 }
 
 function beat(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   event: ConsumerHeartbeatEvent,
 ): ConsumerHeartbeatResponse {
   const { request, uuid } = event
-  const group = groupForHeartbeat(turn, changes, request)
+  const group = groupForHeartbeat(step, changes, request)
   const memberId = request.memberId === '' ? uuid : request.memberId
   checkSize(group, {
     kind: 'consumer',
     memberId: group.placeOf(memberId, request.instanceId),
-    maxSize: turn.config.consumer.maxSize,
+    maxSize: step.config.consumer.maxSize,
   })
-  const assignorBefore = assignorOf(turn, group)
-  const before = memberForHeartbeat(turn, changes, group, { request, memberId })
+  const assignorBefore = assignorOf(step, group)
+  const before = memberForHeartbeat(step, changes, group, { request, memberId })
   const told = withRequest(before, event)
   const regexChange = storeMember(changes, group, { before, after: told })
   const topicsChanged = !sameNames(before.subscribedTopics, told.subscribedTopics)
-  refreshRegexes(turn, group, event)
+  refreshRegexes(step, group, event)
   const must =
     group.groupEpoch === 0 ||
     topicsChanged ||
     regexChange === 'resolved' ||
-    assignorOf(turn, group) !== assignorBefore
-  refreshEpoch(turn, changes, { group, must })
-  refreshTarget(turn, changes, group)
-  const member = reconcileMember(turn, changes, {
+    assignorOf(step, group) !== assignorBefore
+  refreshEpoch(step, changes, { group, must })
+  refreshTarget(step, changes, group)
+  const member = reconcileMember(step, changes, {
     group,
     member: group.members.get(memberId) ?? told,
     subscriptionChanged: topicsChanged || regexChange !== 'none',
     owned: request.topicPartitions,
   })
-  extendSession(turn, group, member)
+  extendSession(step, group, member)
   deadlinesOf(group, memberId).connection = event.connection
-  return answer(turn, request, { groupId: group.groupId, before, member })
+  return answer(step, request, { groupId: group.groupId, before, member })
 }
 
 function groupForHeartbeat(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { groupId, memberEpoch }: ConsumerHeartbeatRequest,
 ): ConsumerGroup {
-  const group = turn.state.groups.get(groupId)
+  const group = step.state.groups.get(groupId)
   if (group?.type === 'consumer') return group
-  const classic = turn.state.classicGroup(groupId)
+  const classic = step.state.classicGroup(groupId)
   if (memberEpoch !== joinEpoch || group !== classic) {
     const what = group === undefined ? 'not found' : 'is not a consumer group'
     const message =
       group === undefined ? `Consumer group ${groupId} ${what}.` : `Group ${groupId} ${what}.`
     throw new BrokerError('GROUP_ID_NOT_FOUND', message)
   }
-  if (classic !== undefined && classic.members.size > 0) return upgradeGroup(turn, changes, classic)
+  if (classic !== undefined && classic.members.size > 0) return upgradeGroup(step, changes, classic)
   const made = new ConsumerGroup(groupId)
-  admitGroup(turn, changes, { made, replaced: classic })
+  admitGroup(step, changes, { made, replaced: classic })
   return made
 }
 
@@ -137,7 +137,7 @@ export function storeMember(
 }
 
 function answer(
-  turn: Turn,
+  step: Step,
   request: ConsumerHeartbeatRequest,
   { groupId, before, member }: { groupId: string; before: ConsumerMember; member: ConsumerMember },
 ): ConsumerHeartbeatResponse {
@@ -153,7 +153,7 @@ function answer(
     errorCode: errorCodes.NONE,
     memberId: member.memberId,
     memberEpoch: member.memberEpoch,
-    heartbeatIntervalMs: turn.config.consumer.settings(groupId).heartbeatIntervalMs,
+    heartbeatIntervalMs: step.config.consumer.settings(groupId).heartbeatIntervalMs,
     assignment: mustTell ? { topicPartitions: toTopicPartitions(member.assigned) } : null,
   }
 }

@@ -5,7 +5,7 @@ import { BrokerError } from '../../../errors.ts'
 import { checkEpoch } from '../admission.ts'
 import type { Changes } from '../changes.ts'
 import type { ConsumerHeartbeatRequest } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, joinEpoch, newMember, staticLeaveEpoch } from './consumer-member.ts'
@@ -20,7 +20,7 @@ interface Asking {
 
 /** The current member for a heartbeat; a new one if it joins. */
 export function memberForHeartbeat(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   group: ConsumerGroup,
   { request, memberId }: Asking,
@@ -39,7 +39,7 @@ export function memberForHeartbeat(
     const isAway = existing.classic !== null || existing.memberEpoch === staticLeaveEpoch
     // It missed the response to its join.
     if (!isAway && existing.memberId === memberId) return existing
-    if (!isAway) checkReleased(turn, group, { existing, memberId })
+    if (!isAway) checkReleased(step, group, { existing, memberId })
     return replaceStaticMember(changes, group, { existing, memberId })
   }
   const member = staticMember(group, { instanceId, memberId })
@@ -56,7 +56,7 @@ const heartbeatsMissed = 2
  * know the connections yet, so others must wait until a live member would have contacted it.
  */
 function checkReleased(
-  turn: Turn,
+  step: Step,
   group: ConsumerGroup,
   { existing, memberId }: { existing: ConsumerMember; memberId: string },
 ): void {
@@ -68,8 +68,8 @@ function checkReleased(
     const message = `${joining} cannot join the group because ${owner}`
     throw new BrokerError('UNRELEASED_INSTANCE_ID', message)
   }
-  const { heartbeatIntervalMs, sessionTimeoutMs } = turn.config.consumer.settings(group.groupId)
-  const sinceMs = turn.now.monotonicMs - (sessionMs - sessionTimeoutMs)
+  const { heartbeatIntervalMs, sessionTimeoutMs } = step.config.consumer.settings(group.groupId)
+  const sinceMs = step.now.monotonicMs - (sessionMs - sessionTimeoutMs)
   if (sinceMs > heartbeatsMissed * heartbeatIntervalMs) return
   const message = `${joining} has to wait: it is not known yet whether ${owner}`
   throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', message)

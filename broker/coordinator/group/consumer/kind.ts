@@ -3,7 +3,7 @@
 import { joinInPlaceOf } from '../classic/make-room.ts'
 import type { RequestEvent } from '../events.ts'
 import { type GroupKind, sinceCommit } from '../kind.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { applyConsumerRecord } from './apply.ts'
 import {
   heartbeatClassically,
@@ -38,8 +38,8 @@ export const consumerKind: GroupKind<ConsumerGroup> = {
   },
   offsets: {
     validateCommit: validateConsumerCommit,
-    validateTransactional: (turn, group, { memberId, generationId: epoch, topics }) =>
-      validateTransactionalCommit(turn, group, { memberId, epoch, topics }),
+    validateTransactional: (step, group, { memberId, generationId: epoch, topics }) =>
+      validateTransactionalCommit(step, group, { memberId, epoch, topics }),
     validateFetch: validateConsumerFetch,
     validateDelete: () => null,
     retentionStart: () => sinceCommit,
@@ -52,20 +52,20 @@ function tombstones(group: ConsumerGroup) {
 }
 
 /** Handles requests of members of the classic protocol. */
-function onClassicRequest(turn: Turn, group: ConsumerGroup, event: RequestEvent): boolean {
+function onClassicRequest(step: Step, group: ConsumerGroup, event: RequestEvent): boolean {
   switch (event.type) {
     case 'joinGroup':
-      if (group.members.size > 0) joinClassically(turn, group, event)
-      else joinInPlaceOf(turn, { group, tombstones }, event)
+      if (group.members.size > 0) joinClassically(step, group, event)
+      else joinInPlaceOf(step, { group, tombstones }, event)
       return true
     case 'syncGroup':
-      syncClassically(turn, group, event)
+      syncClassically(step, group, event)
       return true
     case 'heartbeat':
-      heartbeatClassically(turn, group, event)
+      heartbeatClassically(step, group, event)
       return true
     case 'leaveGroup':
-      leaveClassically(turn, group, event)
+      leaveClassically(step, group, event)
       return true
     default:
       return false

@@ -5,7 +5,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../../../errors.ts'
 import type { Changes } from '../changes.ts'
 import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, regexOf, staticLeaveEpoch } from './consumer-member.ts'
@@ -16,11 +16,11 @@ import { dropUnused } from './regex.ts'
 import { refreshEpoch } from './subscription.ts'
 
 export function leaveConsumerGroup(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { groupId, memberId, instanceId, memberEpoch }: ConsumerHeartbeatRequest,
 ): ConsumerHeartbeatResponse {
-  const group = turn.state.groups.get(groupId)
+  const group = step.state.groups.get(groupId)
   if (group?.type !== 'consumer') {
     throw new BrokerError('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
   }
@@ -38,7 +38,7 @@ export function leaveConsumerGroup(
     }
     changeConsumer(changes, { type: 'current', groupId, memberId, value })
   } else {
-    removeMembers(turn, changes, { group, members: [member] })
+    removeMembers(step, changes, { group, members: [member] })
   }
   return { errorCode: errorCodes.NONE, memberId, memberEpoch, heartbeatIntervalMs: 0 }
 }
@@ -48,19 +48,19 @@ export function leaveConsumerGroup(
  * partitions.
  */
 export function removeMembers(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { group, members }: { group: ConsumerGroup; members: readonly ConsumerMember[] },
 ): void {
   if (members.length === 0) return
   const leaving = new Set(members.map(({ memberId }) => memberId))
-  if (mayDowngrade(turn, group, leaving)) {
-    downgradeGroup(turn, changes, { group, leaving, rebalances: true })
+  if (mayDowngrade(step, group, leaving)) {
+    downgradeGroup(step, changes, { group, leaving, rebalances: true })
     return
   }
   for (const { memberId } of members) removeMember(changes, group, memberId)
   for (const member of members) dropUnused(changes, group, regexOf(member))
-  refreshEpoch(turn, changes, { group, must: true })
+  refreshEpoch(step, changes, { group, must: true })
   changes.afterwards(() => {
     for (const memberId of leaving) group.deadlines.delete(memberId)
   })

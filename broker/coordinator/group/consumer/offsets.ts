@@ -5,7 +5,7 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { CommitOffsetsEvent } from '../events.ts'
 import type { OffsetFetchGroup } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 
@@ -13,7 +13,7 @@ import type { ConsumerMember } from './consumer-member.ts'
 const memberEpochSince = 9
 
 export function validateConsumerCommit(
-  turn: Turn,
+  step: Step,
   group: ConsumerGroup,
   { request, apiVersion }: CommitOffsetsEvent,
 ): KafkaErrorName | null {
@@ -23,12 +23,12 @@ export function validateConsumerCommit(
   if (member === undefined) return 'UNKNOWN_MEMBER_ID'
   if (member.classic === null && apiVersion < memberEpochSince) return 'UNSUPPORTED_VERSION'
   if (epoch === member.memberEpoch) return null
-  return isCurrent(turn, member, { epoch, topics: request.topics }) ? null : staleError(member)
+  return isCurrent(step, member, { epoch, topics: request.topics }) ? null : staleError(member)
 }
 
 /** The same for offsets in a transaction; producers only know generations. */
 export function validateTransactionalCommit(
-  turn: Turn,
+  step: Step,
   group: ConsumerGroup,
   {
     memberId,
@@ -39,7 +39,7 @@ export function validateTransactionalCommit(
   if (epoch < 0 && group.members.size === 0) return null
   const member = group.members.get(memberId)
   if (member === undefined) return 'UNKNOWN_MEMBER_ID'
-  return isCurrent(turn, member, { epoch, topics }) ? null : 'ILLEGAL_GENERATION'
+  return isCurrent(step, member, { epoch, topics }) ? null : 'ILLEGAL_GENERATION'
 }
 
 interface CommittedTopic {
@@ -53,9 +53,9 @@ interface Commit {
   readonly topics: readonly CommittedTopic[]
 }
 
-function isCurrent(turn: Turn, member: ConsumerMember, commit: Commit): boolean {
+function isCurrent(step: Step, member: ConsumerMember, commit: Commit): boolean {
   if (commit.epoch === member.memberEpoch) return true
-  return commit.epoch < member.memberEpoch && ownsSince(turn, member, commit)
+  return commit.epoch < member.memberEpoch && ownsSince(step, member, commit)
 }
 
 /** Members of the classic protocol expect an error about generations. */
@@ -63,9 +63,9 @@ function staleError({ classic }: ConsumerMember): KafkaErrorName {
   return classic === null ? 'STALE_MEMBER_EPOCH' : 'ILLEGAL_GENERATION'
 }
 
-function ownsSince(turn: Turn, member: ConsumerMember, { epoch, topics }: Commit): boolean {
+function ownsSince(step: Step, member: ConsumerMember, { epoch, topics }: Commit): boolean {
   return topics.every(({ name, topicId = zeroUuid, partitions }) => {
-    const id = topicId === zeroUuid ? turn.topics.byName(name)?.id : topicId
+    const id = topicId === zeroUuid ? step.topics.byName(name)?.id : topicId
     if (id === undefined) return false
     return partitions.every(({ partitionIndex }) => {
       const assignedAt =

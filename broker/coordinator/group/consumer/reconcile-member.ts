@@ -1,7 +1,7 @@
 // Moves a member as close to its target as currently possible, and stores the result.
 
 import type { Changes } from '../changes.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, isReconciled } from './consumer-member.ts'
@@ -11,7 +11,7 @@ import { reconcile } from './reconcile.ts'
 import { subscribedTopicIds } from './subscription.ts'
 
 export function reconcileMember(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   {
     group,
@@ -28,7 +28,7 @@ export function reconcileMember(
   const { groupId, assignmentEpoch } = group
   if (!subscriptionChanged && isReconciled(member, assignmentEpoch)) return member
   const { memberId } = member
-  const subscribed = subscribedTopicIds(turn, group, member)
+  const subscribed = subscribedTopicIds(step, group, member)
   const next = reconcile(member, {
     targetEpoch: assignmentEpoch,
     target: group.target(memberId) ?? noPartitions,
@@ -39,7 +39,7 @@ export function reconcileMember(
   })
   if (sameState(member, next)) return member
   changeConsumer(changes, { type: 'current', groupId, memberId, value: next })
-  limitRevocation(turn, group, next)
+  limitRevocation(step, group, next)
   return next
 }
 

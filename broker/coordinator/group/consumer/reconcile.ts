@@ -70,7 +70,7 @@ function withoutUnsubscribed(member: ConsumerMember, how: Reconciliation): Consu
   return { ...moved, state: 'UnrevokedPartitions', pendingRevocation: pending }
 }
 
-interface Step {
+interface Changes {
   readonly assigned: Map<string, Map<number, number>>
   readonly toRevoke: Map<string, Map<number, number>>
   readonly toAssign: Map<string, number[]>
@@ -78,43 +78,48 @@ interface Step {
 }
 
 function nextAssignment(member: ConsumerMember, how: Reconciliation): ConsumerMember {
-  const step: Step = {
+  const changes: Changes = {
     assigned: new Map(),
     toRevoke: new Map(),
     toAssign: new Map(),
     hasUnreleased: false,
   }
   for (const topicId of new Set([...how.target.keys(), ...member.assigned.keys()])) {
-    addTopic(step, topicId, member, how)
+    addTopic(changes, topicId, member, how)
   }
   const previousMemberEpoch = member.memberEpoch
-  if (step.toRevoke.size > 0 && stillOwns(step.toRevoke, how)) {
+  if (changes.toRevoke.size > 0 && stillOwns(changes.toRevoke, how)) {
     // The member keeps its epoch until it has given them up.
     return {
       ...member,
       state: 'UnrevokedPartitions',
       previousMemberEpoch,
-      assigned: step.assigned,
-      pendingRevocation: step.toRevoke,
+      assigned: changes.assigned,
+      pendingRevocation: changes.toRevoke,
     }
   }
-  for (const [topicId, partitions] of step.toAssign) {
-    const indexes = step.assigned.get(topicId) ?? new Map<number, number>()
+  for (const [topicId, partitions] of changes.toAssign) {
+    const indexes = changes.assigned.get(topicId) ?? new Map<number, number>()
     for (const partition of partitions) indexes.set(partition, how.targetEpoch)
-    step.assigned.set(topicId, indexes)
+    changes.assigned.set(topicId, indexes)
   }
-  const state: MemberState = step.hasUnreleased ? 'UnreleasedPartitions' : 'Stable'
+  const state: MemberState = changes.hasUnreleased ? 'UnreleasedPartitions' : 'Stable'
   return {
     ...member,
     state,
     memberEpoch: how.targetEpoch,
     previousMemberEpoch,
-    assigned: step.assigned,
+    assigned: changes.assigned,
     pendingRevocation: noPartitions,
   }
 }
 
-function addTopic(step: Step, topicId: string, member: ConsumerMember, how: Reconciliation): void {
+function addTopic(
+  changes: Changes,
+  topicId: string,
+  member: ConsumerMember,
+  how: Reconciliation,
+): void {
   const target = how.isSubscribed(topicId) ? how.target.get(topicId) : undefined
   const current = member.assigned.get(topicId)
   const kept = new Map<number, number>()
@@ -128,10 +133,10 @@ function addTopic(step: Step, topicId: string, member: ConsumerMember, how: Reco
     if (kept.has(partition)) continue
     // Partitions that the member itself is giving up are available to it.
     const isOwn = member.pendingRevocation.get(topicId)?.has(partition) === true
-    if (!isOwn && how.isOwned(topicId, partition)) step.hasUnreleased = true
+    if (!isOwn && how.isOwned(topicId, partition)) changes.hasUnreleased = true
     else added.push(partition)
   }
-  if (kept.size > 0) step.assigned.set(topicId, kept)
-  if (revoked.size > 0) step.toRevoke.set(topicId, revoked)
-  if (added.length > 0) step.toAssign.set(topicId, added)
+  if (kept.size > 0) changes.assigned.set(topicId, kept)
+  if (revoked.size > 0) changes.toRevoke.set(topicId, revoked)
+  if (added.length > 0) changes.toAssign.set(topicId, added)
 }

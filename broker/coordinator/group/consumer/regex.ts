@@ -5,7 +5,7 @@
 import { Changes } from '../changes.ts'
 import { commitChanges } from '../commit-changes.ts'
 import type { Asker, RegexesResolvedEvent } from '../events.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, regexOf } from './consumer-member.ts'
@@ -43,7 +43,7 @@ export function dropUnused(changes: Changes, group: ConsumerGroup, regex: string
  * Starts a search if one is due. Topics that this caller may not see are not matched for the whole
  * group, as in Kafka.
  */
-export function refreshRegexes(turn: Turn, group: ConsumerGroup, asker: Asker): void {
+export function refreshRegexes(step: Step, group: ConsumerGroup, asker: Asker): void {
   const { regexMembers, regexes, groupId } = group
   if (regexMembers.size === 0 || group.resolvingRegexes) return
   let lastMs = Number.NEGATIVE_INFINITY
@@ -52,16 +52,16 @@ export function refreshRegexes(turn: Turn, group: ConsumerGroup, asker: Asker): 
     lastMs = Math.max(lastMs, timestampMs)
     lastVersion = Math.max(lastVersion, version)
   }
-  const nowMs = turn.now.wallMs
+  const nowMs = step.now.wallMs
   if (nowMs <= lastMs + refreshIntervalMsMin) return
   const isDue =
     regexMembers.size !== regexes.size ||
-    lastVersion < turn.topics.createdVersion ||
-    nowMs > lastMs + turn.config.consumer.regexRefreshIntervalMs
+    lastVersion < step.topics.createdVersion ||
+    nowMs > lastMs + step.config.consumer.regexRefreshIntervalMs
   if (!isDue) return
   group.resolvingRegexes = true
   const { principal, clientHost } = asker
-  turn.effects.push({
+  step.effects.push({
     type: 'resolveRegexes',
     groupId,
     regexes: [...regexMembers.keys()],
@@ -69,24 +69,24 @@ export function refreshRegexes(turn: Turn, group: ConsumerGroup, asker: Asker): 
   })
 }
 
-export function onRegexesResolved(turn: Turn, event: RegexesResolvedEvent): void {
+export function onRegexesResolved(step: Step, event: RegexesResolvedEvent): void {
   const { groupId, version } = event
-  const group = turn.state.groups.get(groupId)
+  const group = step.state.groups.get(groupId)
   if (group?.type !== 'consumer') return
   group.resolvingRegexes = false
   if (group.deletionWriteId !== null) return
-  const changes = new Changes(turn.state, groupId)
+  const changes = new Changes(step.state, groupId)
   let differs = false
   for (const [regex, topics] of event.matches) {
     if (!group.regexMembers.has(regex)) continue
     const before = group.regexes.get(regex)?.topics ?? new Set<string>()
     if (!sameTopics(before, topics)) differs = true
-    const value = { topics, version, timestampMs: turn.now.wallMs }
+    const value = { topics, version, timestampMs: step.now.wallMs }
     changeConsumer(changes, { type: 'regex', groupId, regex, value })
   }
-  const hash = metadataHash(group.subscribedTopics, turn.topics)
-  refreshEpoch(turn, changes, { group, must: differs || hash !== group.metadataHash })
-  commitChanges(turn, changes, null)
+  const hash = metadataHash(group.subscribedTopics, step.topics)
+  refreshEpoch(step, changes, { group, must: differs || hash !== group.metadataHash })
+  commitChanges(step, changes, null)
 }
 
 function sameTopics(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {

@@ -6,7 +6,7 @@ import { assignors } from '../assignors/assignors.ts'
 import { inJavaOrder, javaStringHash } from '../assignors/java-order.ts'
 import { uniformAssignor } from '../assignors/uniform.ts'
 import type { Changes } from '../changes.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, regexOf } from './consumer-member.ts'
@@ -15,13 +15,13 @@ import { noPartitions, type Partitions, samePartitions } from './partitions.ts'
 
 /** Increases the group's epoch if `must` is set or a subscribed topic has changed. */
 export function refreshEpoch(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { group, must }: { group: ConsumerGroup; must: boolean },
 ): void {
-  if (!must && group.topicsVersion === turn.topics.version) return
-  const hash = metadataHash(group.subscribedTopics, turn.topics)
-  group.topicsVersion = turn.topics.version
+  if (!must && group.topicsVersion === step.topics.version) return
+  const hash = metadataHash(group.subscribedTopics, step.topics)
+  group.topicsVersion = step.topics.version
   if (!must && hash === group.metadataHash) return
   const { groupId } = group
   const value = { epoch: group.groupEpoch + 1, metadataHash: hash }
@@ -36,7 +36,7 @@ export function refreshEpoch(
 
 /** The ids of the existing topics that the member subscribes to. */
 export function subscribedTopicIds(
-  turn: Turn,
+  step: Step,
   group: ConsumerGroup,
   member: ConsumerMember,
 ): ReadonlySet<string> {
@@ -45,7 +45,7 @@ export function subscribedTopicIds(
   const ids = new Set<string>()
   for (const names of [member.subscribedTopics, matching ?? []]) {
     for (const name of names) {
-      const topic = turn.topics.byName(name)
+      const topic = step.topics.byName(name)
       if (topic !== undefined) ids.add(topic.id)
     }
   }
@@ -53,7 +53,7 @@ export function subscribedTopicIds(
 }
 
 /** Name of the assignor for the next target assignment. */
-export function assignorOf({ config }: Turn, { preferredAssignor }: ConsumerGroup): string {
+export function assignorOf({ config }: Step, { preferredAssignor }: ConsumerGroup): string {
   return preferredAssignor ?? config.consumer.assignors[0] ?? 'uniform'
 }
 
@@ -61,19 +61,19 @@ export function assignorOf({ config }: Turn, { preferredAssignor }: ConsumerGrou
  * Creates a target assignment if the group's epoch requires a new one and the minimum interval
  * since the last one has passed (KIP-1263).
  */
-export function refreshTarget(turn: Turn, changes: Changes, group: ConsumerGroup): void {
+export function refreshTarget(step: Step, changes: Changes, group: ConsumerGroup): void {
   const { groupId, groupEpoch } = group
   if (group.assignmentEpoch >= groupEpoch) return
-  const { assignmentIntervalMs } = turn.config.consumer.settings(groupId)
+  const { assignmentIntervalMs } = step.config.consumer.settings(groupId)
   const notBeforeMs = group.assignmentTimestampMs + assignmentIntervalMs
-  const nowMs = turn.now.wallMs
+  const nowMs = step.now.wallMs
   if (group.assignmentTimestampMs !== 0 && assignmentIntervalMs !== 0 && nowMs < notBeforeMs) return
   // The requested assignor may have been removed from the configuration.
-  const assign = assignors.get(assignorOf(turn, group)) ?? uniformAssignor
+  const assign = assignors.get(assignorOf(step, group)) ?? uniformAssignor
   const targets = assign({
-    members: assignmentMembers(turn, group),
+    members: assignmentMembers(step, group),
     homogeneous: group.isHomogeneous,
-    partitionCount: (topicId) => turn.topics.byId(topicId)?.partitionCount ?? 0,
+    partitionCount: (topicId) => step.topics.byId(topicId)?.partitionCount ?? 0,
   })
   for (const memberId of group.members.keys()) {
     const value: Partitions = targets.get(memberId) ?? noPartitions
@@ -88,12 +88,12 @@ export function refreshTarget(turn: Turn, changes: Changes, group: ConsumerGroup
   })
 }
 
-function assignmentMembers(turn: Turn, group: ConsumerGroup): AssignmentMember[] {
+function assignmentMembers(step: Step, group: ConsumerGroup): AssignmentMember[] {
   // Look up the topics once for all members with the same subscription.
   const idsBySubscription = new Map<string, ReadonlySet<string>>()
   const topicIds = (member: ConsumerMember) => {
     const key = `${member.subscribedTopics.join(',')} ${member.subscribedRegex}`
-    const known = idsBySubscription.get(key) ?? subscribedTopicIds(turn, group, member)
+    const known = idsBySubscription.get(key) ?? subscribedTopicIds(step, group, member)
     idsBySubscription.set(key, known)
     return known
   }

@@ -7,7 +7,7 @@ import { answerWaiting } from '../classic/answers.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import { type ClassicMember, metadataFor } from '../classic/classic-member.ts'
 import { groupTombstone } from '../records.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, newMember, sortedTopics } from './consumer-member.ts'
@@ -16,26 +16,26 @@ import { extendSession } from './deadlines.ts'
 import { metadataHash } from './metadata-hash.ts'
 import { assignedAt, type Partitions } from './partitions.ts'
 
-export function upgradeGroup(turn: Turn, changes: Changes, classic: ClassicGroup): ConsumerGroup {
+export function upgradeGroup(step: Step, changes: Changes, classic: ClassicGroup): ConsumerGroup {
   const { groupId } = classic
-  checkUpgrade(turn, classic)
+  checkUpgrade(step, classic)
   const members = Array.from(classic.members.values(), (member) =>
-    upgradedMember(turn, classic, member),
+    upgradedMember(step, classic, member),
   )
   const group = new ConsumerGroup(groupId)
   changes.add([groupTombstone(groupId)], () => {
-    turn.state.groups.set(groupId, classic)
+    step.state.groups.set(groupId, classic)
     // Its timer may have fired meanwhile without an effect.
-    classic.timerAtMs = turn.now.monotonicMs
-    turn.schedule(groupId, turn.now.monotonicMs)
+    classic.timerAtMs = step.now.monotonicMs
+    step.schedule(groupId, step.now.monotonicMs)
   })
-  turn.state.groups.set(groupId, group)
+  step.state.groups.set(groupId, group)
   const epoch = Math.max(classic.generationId, 0)
   for (const { member } of members) {
     changeConsumer(changes, { type: 'member', groupId, memberId: member.memberId, value: member })
   }
-  const hash = metadataHash(group.subscribedTopics, turn.topics)
-  group.topicsVersion = turn.topics.version
+  const hash = metadataHash(group.subscribedTopics, step.topics)
+  group.topicsVersion = step.topics.version
   changeConsumer(changes, { type: 'epoch', groupId, value: { epoch, metadataHash: hash } })
   for (const { member, target } of members) {
     changeConsumer(changes, { type: 'target', groupId, memberId: member.memberId, value: target })
@@ -45,17 +45,17 @@ export function upgradeGroup(turn: Turn, changes: Changes, classic: ClassicGroup
     changeConsumer(changes, { type: 'current', groupId, memberId: member.memberId, value: member })
   }
   changes.afterwards(() => {
-    answerWaiting(turn, classic, 'REBALANCE_IN_PROGRESS')
+    answerWaiting(step, classic, 'REBALANCE_IN_PROGRESS')
     // The result of that write no longer reaches this group; if it is restored, the leader may try
     // again.
     classic.assignmentInFlight = null
-    for (const { member } of members) extendSession(turn, group, member)
+    for (const { member } of members) extendSession(step, group, member)
   })
   return group
 }
 
-function checkUpgrade(turn: Turn, group: ClassicGroup): void {
-  const { migrationPolicy, maxSize } = turn.config.consumer
+function checkUpgrade(step: Step, group: ClassicGroup): void {
+  const { migrationPolicy, maxSize } = step.config.consumer
   const because =
     migrationPolicy !== 'UPGRADE' && migrationPolicy !== 'BIDIRECTIONAL'
       ? 'because online upgrade is disabled'
@@ -75,7 +75,7 @@ function cannotUpgrade({ groupId }: ClassicGroup, because: string): BrokerError 
 }
 
 function upgradedMember(
-  turn: Turn,
+  step: Step,
   group: ClassicGroup,
   classic: ClassicMember,
 ): { member: ConsumerMember; target: Partitions } {
@@ -83,8 +83,8 @@ function upgradedMember(
     group.protocolName === null
       ? (classic.protocols[0]?.metadata ?? Buffer.alloc(0))
       : metadataFor(classic, group.protocolName)
-  const subscription = readSubscription(metadata, turn.topics)
-  const target = readAssignment(classic.assignment, turn.topics)
+  const subscription = readSubscription(metadata, step.topics)
+  const target = readAssignment(classic.assignment, step.topics)
   if (subscription === null || target === null) {
     throw cannotUpgrade(group, 'because the embedded consumer protocol is malformed')
   }

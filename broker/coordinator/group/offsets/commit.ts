@@ -11,7 +11,7 @@ import { groupsPerPartitionMax, identifierBytesMax, partitionsPerCommitMax } fro
 import type { OffsetCommitRequest, OffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
 import type { Group } from '../shard-state.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { responseCodeOf } from '../write-errors.ts'
 import type { OffsetChange } from './offset-store.ts'
 
@@ -22,24 +22,24 @@ import type { OffsetChange } from './offset-store.ts'
 const groupIdNotFoundSince = 9
 const noRetentionTime = -1
 
-export function commitOffsets(turn: Turn, event: CommitOffsetsEvent): void {
+export function commitOffsets(step: Step, event: CommitOffsetsEvent): void {
   const { groupId, request, token } = event
   if (partitionCount(request) > partitionsPerCommitMax) {
-    turn.respond(token, answerAll(request, responseCodeOf('MESSAGE_TOO_LARGE')))
+    step.respond(token, answerAll(request, responseCodeOf('MESSAGE_TOO_LARGE')))
     return
   }
-  const group = turn.state.groups.get(groupId)
-  const error = validate(turn, group, event)
+  const group = step.state.groups.get(groupId)
+  const error = validate(step, group, event)
   if (error !== null) {
-    turn.respond(token, answerAll(request, errorCodes[error]))
+    step.respond(token, answerAll(request, errorCodes[error]))
     return
   }
-  if (group === undefined) makeSimpleGroup(turn, groupId)
-  else kindOf(group).offsets?.onCommit?.(turn, group, request)
+  if (group === undefined) makeSimpleGroup(step, groupId)
+  else kindOf(group).offsets?.onCommit?.(step, group, request)
   const changes: OffsetChange[] = []
   const response = answerEach(request, (topic, partition) => {
     const metadata = partition.committedMetadata ?? ''
-    const metadataMax = Math.min(turn.config.offsetMetadataMaxBytes, identifierBytesMax)
+    const metadataMax = Math.min(step.config.offsetMetadataMaxBytes, identifierBytesMax)
     if (metadata.length > metadataMax) return errorCodes.OFFSET_METADATA_TOO_LARGE
     changes.push({
       topic: topic.name,
@@ -48,23 +48,23 @@ export function commitOffsets(turn: Turn, event: CommitOffsetsEvent): void {
         offset: partition.committedOffset,
         leaderEpoch: partition.committedLeaderEpoch,
         metadata,
-        commitTimestampMs: turn.now.wallMs,
+        commitTimestampMs: step.now.wallMs,
         expireTimestampMs:
           request.retentionTimeMs === noRetentionTime
             ? -1
-            : turn.now.wallMs + request.retentionTimeMs,
+            : step.now.wallMs + request.retentionTimeMs,
         topicId: topic.topicId,
       },
     })
     return errorCodes.NONE
   })
   if (changes.length === 0) {
-    turn.respond(token, response)
+    step.respond(token, response)
     return
   }
   const records = changes.map((change) => offsetRecord(groupId, change, change.value))
-  const writeId = turn.write(records, { type: 'offsetsCommitted', groupId, token, response })
-  turn.state.offsetsOf(groupId).inFlight.set(writeId, changes)
+  const writeId = step.write(records, { type: 'offsetsCommitted', groupId, token, response })
+  step.state.offsetsOf(groupId).inFlight.set(writeId, changes)
 }
 
 function partitionCount({ topics }: OffsetCommitRequest): number {
@@ -78,49 +78,49 @@ function partitionCount({ topics }: OffsetCommitRequest): number {
  * that assigns its partitions itself.
  */
 function validateWithoutGroup(
-  turn: Turn,
+  step: Step,
   { request, apiVersion }: CommitOffsetsEvent,
 ): KafkaErrorName | null {
   if (request.generationIdOrMemberEpoch >= 0) {
     return apiVersion >= groupIdNotFoundSince ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
   }
-  return turn.state.groups.size >= groupsPerPartitionMax ? 'POLICY_VIOLATION' : null
+  return step.state.groups.size >= groupsPerPartitionMax ? 'POLICY_VIOLATION' : null
 }
 
 function validate(
-  turn: Turn,
+  step: Step,
   group: Group | undefined,
   event: CommitOffsetsEvent,
 ): KafkaErrorName | null {
-  if (group === undefined) return validateWithoutGroup(turn, event)
+  if (group === undefined) return validateWithoutGroup(step, event)
   const { offsets } = kindOf(group)
-  return offsets === null ? 'GROUP_ID_NOT_FOUND' : offsets.validateCommit(turn, group, event)
+  return offsets === null ? 'GROUP_ID_NOT_FOUND' : offsets.validateCommit(step, group, event)
 }
 
-function makeSimpleGroup(turn: Turn, groupId: string): void {
-  turn.state.groups.set(groupId, new ClassicGroup(groupId, turn.now.wallMs))
+function makeSimpleGroup(step: Step, groupId: string): void {
+  step.state.groups.set(groupId, new ClassicGroup(groupId, step.now.wallMs))
 }
 
 export function onOffsetsCommitted(
-  turn: Turn,
+  step: Step,
   writeId: number,
   committed: AfterWrite & { type: 'offsetsCommitted' },
   error: KafkaErrorName | null,
 ): void {
   const { groupId, token, response } = committed
-  const offsets = turn.state.offsetsOf(groupId)
+  const offsets = step.state.offsetsOf(groupId)
   const changes = offsets.inFlight.get(writeId)
   assert(changes !== undefined, 'a commit is in flight until its write ends')
   offsets.inFlight.delete(writeId)
   if (error !== null) {
-    turn.respond(token, answerAll(response, responseCodeOf(error)))
+    step.respond(token, answerAll(response, responseCodeOf(error)))
     return
   }
   for (const change of changes) {
     offsets.put(change, change.value)
-    turn.state.pendingOffsets.supersede(groupId, change)
+    step.state.pendingOffsets.supersede(groupId, change)
   }
-  turn.respond(token, response)
+  step.respond(token, response)
 }
 
 type CommittedTopic = OffsetCommitRequest['topics'][number]

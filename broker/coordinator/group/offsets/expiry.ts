@@ -4,13 +4,13 @@
 
 import { kindOf } from '../kinds.ts'
 import type { Group } from '../shard-state.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import type { GroupOffsets, OffsetKey } from './offset-store.ts'
 
-export function expiredKeys(group: Group, offsets: GroupOffsets, turn: Turn): OffsetKey[] {
+export function expiredKeys(group: Group, offsets: GroupOffsets, step: Step): OffsetKey[] {
   const countsFrom = kindOf(group).offsets?.retentionStart(group) ?? null
   if (countsFrom === null) return []
-  const nowMs = turn.now.wallMs
+  const nowMs = step.now.wallMs
   const inFlight = offsets.partitionsInFlight()
   const keys: OffsetKey[] = []
   for (const [topic, partitions] of offsets.topics()) {
@@ -18,10 +18,10 @@ export function expiredKeys(group: Group, offsets: GroupOffsets, turn: Turn): Of
     for (const [partition, committed] of partitions) {
       const expiresMs =
         committed.expireTimestampMs === -1
-          ? countsFrom(committed) + turn.config.offsetsRetentionMs
+          ? countsFrom(committed) + step.config.offsetsRetentionMs
           : committed.expireTimestampMs
       if (nowMs < expiresMs || inFlight.get(topic)?.has(partition) === true) continue
-      if (turn.state.pendingOffsets.has(group.groupId, { topic, partition })) continue
+      if (step.state.pendingOffsets.has(group.groupId, { topic, partition })) continue
       keys.push({ topic, partition })
     }
   }

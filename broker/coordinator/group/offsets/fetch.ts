@@ -7,22 +7,22 @@ import type { FetchOffsetsEvent } from '../events.ts'
 import { kindOf } from '../kinds.ts'
 import type { FetchedOffsetsTopic, OffsetFetchGroup } from '../messages.ts'
 import type { Group } from '../shard-state.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import type { CommittedOffset, GroupOffsets, OffsetKey } from './offset-store.ts'
 
 type FetchedPartition = FetchedOffsetsTopic['partitions'][number]
 
-export function fetchOffsets(turn: Turn, event: FetchOffsetsEvent): void {
+export function fetchOffsets(step: Step, event: FetchOffsetsEvent): void {
   const { groupId, request, token } = event
-  const error = validateFetch(turn.state.groups.get(groupId), request)
+  const error = validateFetch(step.state.groups.get(groupId), request)
   if (error !== null) {
-    turn.respond(token, { groupId, topics: [], errorCode: errorCodes[error] })
+    step.respond(token, { groupId, topics: [], errorCode: errorCodes[error] })
     return
   }
-  const offsets = turn.state.offsets.get(groupId)
+  const offsets = step.state.offsets.get(groupId)
   const mustWait = event.requireStable && event.hasWaited !== true
-  if (mustWait && offsets !== undefined && waitsForCommits(turn, offsets, event)) return
-  const { pendingOffsets } = turn.state
+  if (mustWait && offsets !== undefined && waitsForCommits(step, offsets, event)) return
+  const { pendingOffsets } = step.state
   const fetchedOf = (topic: string, partition: number, committed: CommittedOffset | undefined) => {
     const isUnstable = event.requireStable && pendingOffsets.has(groupId, { topic, partition })
     return isUnstable ? unstable(partition) : fetched(partition, committed)
@@ -37,7 +37,7 @@ export function fetchOffsets(turn: Turn, event: FetchOffsetsEvent): void {
             fetchedOf(name, partitionIndex, current(offsets?.get(name, partitionIndex), topicId)),
           ),
         }))
-  turn.respond(token, { groupId, topics, errorCode: errorCodes.NONE })
+  step.respond(token, { groupId, topics, errorCode: errorCodes.NONE })
 }
 
 function validateFetch(group: Group | undefined, request: OffsetFetchGroup): KafkaErrorName | null {
@@ -49,12 +49,12 @@ function validateFetch(group: Group | undefined, request: OffsetFetchGroup): Kaf
 }
 
 /** Repeats the event when the last commit in progress has ended. */
-function waitsForCommits(turn: Turn, offsets: GroupOffsets, event: FetchOffsetsEvent): boolean {
+function waitsForCommits(step: Step, offsets: GroupOffsets, event: FetchOffsetsEvent): boolean {
   let lastWriteId: number | undefined
   for (const writeId of offsets.inFlight.keys()) lastWriteId = writeId
   if (lastWriteId === undefined) return false
   // Wait only once: later commits came after this request.
-  turn.state.writes.get(lastWriteId)?.next.push({ ...event, hasWaited: true })
+  step.state.writes.get(lastWriteId)?.next.push({ ...event, hasWaited: true })
   return true
 }
 

@@ -12,21 +12,21 @@ import { kindOf } from '../kinds.ts'
 import type { DeletedGroup, OffsetDeleteResponse } from '../messages.ts'
 import { offsetTombstone } from '../records.ts'
 import type { Group } from '../shard-state.ts'
+import type { Step } from '../step.ts'
 import type { Token } from '../token.ts'
-import type { Turn } from '../turn.ts'
 import { responseCodeOf } from '../write-errors.ts'
 import { expiredKeys } from './expiry.ts'
 import type { GroupOffsets, OffsetKey } from './offset-store.ts'
 
-export function deleteOffsets(turn: Turn, { groupId, request, token }: DeleteOffsetsEvent): void {
-  const group = turn.state.groups.get(groupId)
+export function deleteOffsets(step: Step, { groupId, request, token }: DeleteOffsetsEvent): void {
+  const group = step.state.groups.get(groupId)
   const refuse = (error: KafkaErrorName) =>
-    turn.respond(token, { errorCode: errorCodes[error], topics: [] })
+    step.respond(token, { errorCode: errorCodes[error], topics: [] })
   if (group === undefined) return refuse('GROUP_ID_NOT_FOUND')
   const { offsets: rules } = kindOf(group)
   const error = rules === null ? 'GROUP_ID_NOT_FOUND' : rules.validateDelete(group)
   if (error !== null) return refuse(error)
-  const offsets = turn.state.offsetsOf(groupId)
+  const offsets = step.state.offsetsOf(groupId)
   const inFlight = offsets.partitionsInFlight()
   const keys: OffsetKey[] = []
   const topics = request.topics.map(({ name, partitions }) => {
@@ -36,7 +36,7 @@ export function deleteOffsets(turn: Turn, { groupId, request, token }: DeleteOff
       const exists =
         offsets.get(name, partitionIndex) !== undefined ||
         inFlight.get(name)?.has(partitionIndex) === true ||
-        turn.state.pendingOffsets.has(groupId, { topic: name, partition: partitionIndex })
+        step.state.pendingOffsets.has(groupId, { topic: name, partition: partitionIndex })
       if (exists) keys.push({ topic: name, partition: partitionIndex })
     }
     return {
@@ -46,10 +46,10 @@ export function deleteOffsets(turn: Turn, { groupId, request, token }: DeleteOff
   })
   const response: OffsetDeleteResponse = { errorCode: errorCodes.NONE, topics }
   if (keys.length === 0) {
-    turn.respond(token, response)
+    step.respond(token, response)
     return
   }
-  turn.write(
+  step.write(
     keys.map((key) => offsetTombstone(groupId, key)),
     { type: 'offsetsDeleted', groupId, keys, token, response },
     { divisible: true },
@@ -57,84 +57,84 @@ export function deleteOffsets(turn: Turn, { groupId, request, token }: DeleteOff
 }
 
 export function onOffsetsDeleted(
-  turn: Turn,
+  step: Step,
   { groupId, keys, token, response }: AfterWrite & { type: 'offsetsDeleted' },
   error: KafkaErrorName | null,
 ): void {
   if (error !== null) {
-    turn.respond(token, { errorCode: responseCodeOf(error), topics: [] })
+    step.respond(token, { errorCode: responseCodeOf(error), topics: [] })
     return
   }
-  removeOffsets(turn, groupId, keys)
-  turn.respond(token, response)
+  removeOffsets(step, groupId, keys)
+  step.respond(token, response)
 }
 
-export function removeOffsets(turn: Turn, groupId: string, keys: readonly OffsetKey[]): void {
-  const offsets = turn.state.offsets.get(groupId)
+export function removeOffsets(step: Step, groupId: string, keys: readonly OffsetKey[]): void {
+  const offsets = step.state.offsets.get(groupId)
   for (const key of keys) {
     offsets?.remove(key)
-    turn.state.pendingOffsets.supersede(groupId, key)
+    step.state.pendingOffsets.supersede(groupId, key)
   }
-  if (offsets?.isEmpty === true) turn.state.offsets.delete(groupId)
+  if (offsets?.isEmpty === true) step.state.offsets.delete(groupId)
 }
 
-export function deleteGroup(turn: Turn, { groupId, token }: DeleteGroupEvent): void {
-  const group = turn.state.groups.get(groupId)
+export function deleteGroup(step: Step, { groupId, token }: DeleteGroupEvent): void {
+  const group = step.state.groups.get(groupId)
   if (group === undefined) {
-    turn.respond(token, { groupId, errorCode: errorCodes.GROUP_ID_NOT_FOUND })
+    step.respond(token, { groupId, errorCode: errorCodes.GROUP_ID_NOT_FOUND })
   } else if (group.state !== 'Empty') {
-    turn.respond(token, { groupId, errorCode: errorCodes.NON_EMPTY_GROUP })
-  } else if (kindOf(group).onDelete?.(turn, group, token) !== true) {
-    writeDeletion(turn, group, token)
+    step.respond(token, { groupId, errorCode: errorCodes.NON_EMPTY_GROUP })
+  } else if (kindOf(group).onDelete?.(step, group, token) !== true) {
+    writeDeletion(step, group, token)
   }
 }
 
 /** All requests to the group wait until this write has ended. */
-export function writeDeletion(turn: Turn, group: Group, token: Token<DeletedGroup> | null): void {
+export function writeDeletion(step: Step, group: Group, token: Token<DeletedGroup> | null): void {
   const { groupId } = group
-  const { offsets, pendingOffsets } = turn.state
+  const { offsets, pendingOffsets } = step.state
   const keys = [...(offsets.get(groupId)?.keys() ?? []), ...pendingOffsets.keys(groupId)]
   const records: KeyValueRecord[] = keys.map((key) => offsetTombstone(groupId, key))
   records.push(...kindOf(group).tombstones(group))
   const after = { type: 'groupDeleted', groupId, keys, token } as const
-  if (records.length === 0) onGroupDeleted(turn, after, null)
-  else group.deletionWriteId = turn.write(records, after, { divisible: true })
+  if (records.length === 0) onGroupDeleted(step, after, null)
+  else group.deletionWriteId = step.write(records, after, { divisible: true })
 }
 
 export function onGroupDeleted(
-  turn: Turn,
+  step: Step,
   { groupId, keys, token }: AfterWrite & { type: 'groupDeleted' },
   error: KafkaErrorName | null,
 ): void {
-  const group = turn.state.groups.get(groupId)
+  const group = step.state.groups.get(groupId)
   if (error === null) {
-    turn.state.groups.delete(groupId)
-    removeOffsets(turn, groupId, keys)
-    turn.cancel(groupId)
+    step.state.groups.delete(groupId)
+    removeOffsets(step, groupId, keys)
+    step.cancel(groupId)
   } else if (group !== undefined) {
     group.deletionWriteId = null
     // Its timer may have fired meanwhile without an effect.
-    turn.schedule(groupId, turn.now.monotonicMs)
+    step.schedule(groupId, step.now.monotonicMs)
   }
   if (token === null) return
   const errorCode = error === null ? errorCodes.NONE : responseCodeOf(error)
-  turn.respond(token, { groupId, errorCode })
+  step.respond(token, { groupId, errorCode })
 }
 
 /** The periodic cleanup: removes expired offsets, and groups without remaining ones. */
-export function expireOffsets(turn: Turn): void {
-  for (const group of turn.state.groups.values()) {
-    if (group.deletionWriteId !== null || lastChange(turn, group.groupId) !== undefined) continue
+export function expireOffsets(step: Step): void {
+  for (const group of step.state.groups.values()) {
+    if (group.deletionWriteId !== null || lastChange(step, group.groupId) !== undefined) continue
     const { groupId } = group
-    const offsets = turn.state.offsets.get(groupId)
-    const expired = offsets === undefined ? [] : expiredKeys(group, offsets, turn)
+    const offsets = step.state.offsets.get(groupId)
+    const expired = offsets === undefined ? [] : expiredKeys(group, offsets, step)
     const isAll = offsets === undefined || leavesNothing(offsets, expired)
-    const isPending = turn.state.pendingOffsets.hasGroup(groupId)
+    const isPending = step.state.pendingOffsets.hasGroup(groupId)
     const mayGo = !isPending && kindOf(group).offsets?.mayExpire(group) === true
     if (isAll && group.state === 'Empty' && mayGo) {
-      writeDeletion(turn, group, null)
+      writeDeletion(step, group, null)
     } else {
-      writeRemoval(turn, groupId, expired)
+      writeRemoval(step, groupId, expired)
     }
   }
 }
@@ -144,24 +144,24 @@ function leavesNothing(offsets: GroupOffsets, expired: readonly OffsetKey[]): bo
 }
 
 /** Keeps offsets that were committed for a new topic with the same name. */
-export function removeTopics(turn: Turn, topics: readonly DeletedTopic[]): void {
-  for (const group of turn.state.groups.values()) {
-    if (group.deletionWriteId === null) kindOf(group).onTopicsDeleted?.(turn, group, topics)
+export function removeTopics(step: Step, topics: readonly DeletedTopic[]): void {
+  for (const group of step.state.groups.values()) {
+    if (group.deletionWriteId === null) kindOf(group).onTopicsDeleted?.(step, group, topics)
   }
   const names = new Set(topics.map(({ name }) => name))
   const ids = new Set([zeroUuid, ...topics.map(({ id }) => id)])
-  for (const [groupId, offsets] of turn.state.offsets) {
-    const deletionWriteId = turn.state.groups.get(groupId)?.deletionWriteId ?? null
+  for (const [groupId, offsets] of step.state.offsets) {
+    const deletionWriteId = step.state.groups.get(groupId)?.deletionWriteId ?? null
     if (deletionWriteId !== null) continue
     const keys = offsets
       .keys(names)
       .filter(({ topic, partition }) => ids.has(offsets.get(topic, partition)?.topicId ?? zeroUuid))
-    writeRemoval(turn, groupId, keys)
+    writeRemoval(step, groupId, keys)
   }
 }
 
-function writeRemoval(turn: Turn, groupId: string, keys: readonly OffsetKey[]): void {
+function writeRemoval(step: Step, groupId: string, keys: readonly OffsetKey[]): void {
   if (keys.length === 0) return
   const records = keys.map((key) => offsetTombstone(groupId, key))
-  turn.write(records, { type: 'offsetsRemoved', groupId, keys }, { divisible: true })
+  step.write(records, { type: 'offsetsRemoved', groupId, keys }, { divisible: true })
 }

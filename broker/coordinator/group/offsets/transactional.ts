@@ -12,23 +12,23 @@ import { groupsPerPartitionMax, identifierBytesMax, partitionsPerCommitMax } fro
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
 import type { Group, ShardState } from '../shard-state.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { responseCodeOf, responseErrorOf } from '../write-errors.ts'
 import type { OffsetChange } from './offset-store.ts'
 
-export function commitTransactional(turn: Turn, event: CommitTransactionalEvent): void {
+export function commitTransactional(step: Step, event: CommitTransactionalEvent): void {
   const { groupId, request, token } = event
   const refuse = (error: KafkaErrorName) => {
-    turn.respond(token, answerAllTransactional(request, errorCodes[error]))
+    step.respond(token, answerAllTransactional(request, errorCodes[error]))
   }
-  const group = turn.state.groups.get(groupId)
-  const error = validate(turn, group, request)
+  const group = step.state.groups.get(groupId)
+  const error = validate(step, group, request)
   if (error !== null) return refuse(error)
-  if (group === undefined) makeSimpleGroup(turn.state, groupId, turn.now.wallMs)
+  if (group === undefined) makeSimpleGroup(step.state, groupId, step.now.wallMs)
   const changes: OffsetChange[] = []
   const response = answerEach(request, (topic, partition) => {
     const metadata = partition.committedMetadata ?? ''
-    const metadataMax = Math.min(turn.config.offsetMetadataMaxBytes, identifierBytesMax)
+    const metadataMax = Math.min(step.config.offsetMetadataMaxBytes, identifierBytesMax)
     if (metadata.length > metadataMax) return errorCodes.OFFSET_METADATA_TOO_LARGE
     changes.push({
       topic: topic.name,
@@ -37,24 +37,24 @@ export function commitTransactional(turn: Turn, event: CommitTransactionalEvent)
         offset: partition.committedOffset,
         leaderEpoch: partition.committedLeaderEpoch,
         metadata,
-        commitTimestampMs: turn.now.wallMs,
+        commitTimestampMs: step.now.wallMs,
         expireTimestampMs: -1,
         topicId: event.topicIds.get(topic.name) ?? zeroUuid,
       },
     })
     return errorCodes.NONE
   })
-  if (changes.length === 0) return turn.respond(token, response)
+  if (changes.length === 0) return step.respond(token, response)
   const { producerId, producerEpoch } = request
   const records = changes.map((change) => offsetRecord(groupId, change, change.value))
   const kind = { type: 'transactional', producerId, producerEpoch, guard: event.guard } as const
   const after = { groupId, token, response, producerId, changes }
-  turn.state.pendingOffsets.begin(groupId, changes)
-  turn.write(records, { type: 'transactionalCommitted', ...after }, { kind })
+  step.state.pendingOffsets.begin(groupId, changes)
+  step.write(records, { type: 'transactionalCommitted', ...after }, { kind })
 }
 
 function validate(
-  turn: Turn,
+  step: Step,
   group: Group | undefined,
   request: TxnOffsetCommitRequest,
 ): KafkaErrorName | null {
@@ -64,43 +64,43 @@ function validate(
   if (count > partitionsPerCommitMax) return responseErrorOf('MESSAGE_TOO_LARGE')
   if (group === undefined) {
     if (generationId >= 0) return 'ILLEGAL_GENERATION'
-    return turn.state.groups.size >= groupsPerPartitionMax ? 'POLICY_VIOLATION' : null
+    return step.state.groups.size >= groupsPerPartitionMax ? 'POLICY_VIOLATION' : null
   }
   const { offsets } = kindOf(group)
   if (offsets === null) return 'GROUP_ID_NOT_FOUND'
   // Producers from before KIP-447 send no member; they are only fenced by their epoch.
   if (generationId < 0 && memberId === '' && groupInstanceId === null) return null
-  return offsets.validateTransactional(turn, group, request)
+  return offsets.validateTransactional(step, group, request)
 }
 
 export function onTransactionalCommitted(
-  turn: Turn,
+  step: Step,
   committed: AfterWrite & { type: 'transactionalCommitted' },
   error: KafkaErrorName | null,
 ): void {
   const { groupId, token, response, producerId, changes } = committed
-  turn.state.pendingOffsets.end(groupId, changes)
+  step.state.pendingOffsets.end(groupId, changes)
   if (error === null) {
-    turn.state.pendingOffsets.add(producerId, groupId, changes)
-    return turn.respond(token, response)
+    step.state.pendingOffsets.add(producerId, groupId, changes)
+    return step.respond(token, response)
   }
-  turn.respond(token, answerAllTransactional(response, responseCodeOf(error)))
+  step.respond(token, answerAllTransactional(response, responseCodeOf(error)))
 }
 
-export function endTransaction(turn: Turn, { token, marker }: EndTransactionEvent): void {
-  turn.write([], { type: 'transactionEnded', groupId: '', token, marker }, { kind: marker })
+export function endTransaction(step: Step, { token, marker }: EndTransactionEvent): void {
+  step.write([], { type: 'transactionEnded', groupId: '', token, marker }, { kind: marker })
 }
 
 /** Returns the groups with offsets in the transaction. */
 export function onTransactionEnded(
-  turn: Turn,
+  step: Step,
   { token, marker }: AfterWrite & { type: 'transactionEnded' },
   error: KafkaErrorName | null,
 ): readonly string[] {
   // Return the log's error: the transaction coordinator handles each one.
-  turn.respond(token, error ?? 'NONE')
+  step.respond(token, error ?? 'NONE')
   if (error !== null) return []
-  return settleTransaction(turn.state, marker.producerId, marker.isCommit)
+  return settleTransaction(step.state, marker.producerId, marker.isCommit)
 }
 
 /** Also used while loading. Returns the groups with offsets in the transaction. */

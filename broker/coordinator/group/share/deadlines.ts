@@ -4,39 +4,39 @@
 import { Changes } from '../changes.ts'
 import { noDeadline } from '../classic/classic-member.ts'
 import { commitChanges } from '../commit-changes.ts'
+import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
-import type { Turn } from '../turn.ts'
 import { removeShareMembers } from './leave.ts'
 import type { ShareGroup } from './share-group.ts'
 
 /** Call this when the member has sent a request. */
-export function extendSession(turn: Turn, group: ShareGroup, memberId: string): void {
-  const { sessionTimeoutMs } = turn.config.share.settings(group.groupId)
-  const deadlineMs = turn.now.monotonicMs + sessionTimeoutMs
+export function extendSession(step: Step, group: ShareGroup, memberId: string): void {
+  const { sessionTimeoutMs } = step.config.share.settings(group.groupId)
+  const deadlineMs = step.now.monotonicMs + sessionTimeoutMs
   group.sessions.set(memberId, deadlineMs)
-  arm(turn, group, deadlineMs)
+  arm(step, group, deadlineMs)
 }
 
 /** Called when the shard has been loaded, or the group was restored after a failed write. */
-export function onShareGroupLoaded(turn: Turn, group: ShareGroup): void {
+export function onShareGroupLoaded(step: Step, group: ShareGroup): void {
   group.timerAtMs = noDeadline
-  for (const memberId of group.members.keys()) extendSession(turn, group, memberId)
+  for (const memberId of group.members.keys()) extendSession(step, group, memberId)
 }
 
-export function onShareTimeout(turn: Turn, group: ShareGroup): void {
+export function onShareTimeout(step: Step, group: ShareGroup): void {
   group.timerAtMs = noDeadline
-  const nowMs = turn.now.monotonicMs
+  const nowMs = step.now.monotonicMs
   const overdue = [...group.members.keys()].filter(
     (memberId) => (group.sessions.get(memberId) ?? noDeadline) <= nowMs,
   )
-  const changes = new Changes(turn.state, group.groupId)
-  removeShareMembers(turn, changes, { group, memberIds: overdue })
-  commitChanges(turn, changes, null)
+  const changes = new Changes(step.state, group.groupId)
+  removeShareMembers(step, changes, { group, memberIds: overdue })
+  commitChanges(step, changes, null)
   let nextMs = noDeadline
   for (const [memberId, deadlineMs] of group.sessions) {
     // The member was removed by a failed write.
     if (!group.members.has(memberId)) group.sessions.delete(memberId)
     else nextMs = Math.min(nextMs, deadlineMs)
   }
-  if (nextMs !== noDeadline) arm(turn, group, nextMs)
+  if (nextMs !== noDeadline) arm(step, group, nextMs)
 }

@@ -3,15 +3,15 @@
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { toTopicPartitions } from '../consumer/partitions.ts'
 import type { DescribedShareGroup, ListedGroup } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { notAShareGroup } from './leave.ts'
 import type { ShareGroup } from './share-group.ts'
 
 /** There is only one assignor. */
 const assignorName = 'simple'
 
-export function describeShareGroup(turn: Turn, groupId: string): DescribedShareGroup {
-  const group = turn.state.groups.get(groupId)
+export function describeShareGroup(step: Step, groupId: string): DescribedShareGroup {
+  const group = step.state.groups.get(groupId)
   if (group?.type !== 'share') {
     const { message } = notAShareGroup(groupId, group !== undefined)
     return describeShareError(groupId, 'GROUP_ID_NOT_FOUND', message)
@@ -33,7 +33,7 @@ export function describeShareGroup(turn: Turn, groupId: string): DescribedShareG
       assignment: {
         topicPartitions: toTopicPartitions(member.assigned).flatMap((topic) => {
           // Leaves out deleted topics, whose names are unknown.
-          const topicName = turn.topics.byId(topic.topicId)?.name
+          const topicName = step.topics.byId(topic.topicId)?.name
           return topicName === undefined ? [] : [{ ...topic, topicName }]
         }),
       },

@@ -10,7 +10,7 @@ import { joinEpoch, leaveEpoch } from '../consumer/consumer-member.ts'
 import { samePartitions, toTopicPartitions } from '../consumer/partitions.ts'
 import type { ShareHeartbeatEvent } from '../events.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeShare } from './apply.ts'
 import { extendSession } from './deadlines.ts'
 import { leaveShareGroup, notAShareGroup, unknownShareMember } from './leave.ts'
@@ -33,18 +33,18 @@ import { hasUnassigned, reconcileShareMember, refreshEpoch, refreshTarget } from
  */
 const soonMs = 500
 
-export function shareHeartbeat(turn: Turn, event: ShareHeartbeatEvent): void {
+export function shareHeartbeat(step: Step, event: ShareHeartbeatEvent): void {
   const { request } = event
-  attempt(turn, event, shareHeartbeatError, (changes) =>
+  attempt(step, event, shareHeartbeatError, (changes) =>
     request.memberEpoch === leaveEpoch
-      ? leaveShareGroup(turn, changes, request)
-      : beat(turn, changes, event),
+      ? leaveShareGroup(step, changes, request)
+      : beat(step, changes, event),
   )
 }
 
-function beat(turn: Turn, changes: Changes, event: ShareHeartbeatEvent): ShareHeartbeatResponse {
+function beat(step: Step, changes: Changes, event: ShareHeartbeatEvent): ShareHeartbeatResponse {
   const { request } = event
-  const group = groupForHeartbeat(turn, changes, request)
+  const group = groupForHeartbeat(step, changes, request)
   const before = memberForHeartbeat(group, request)
   const told = withRequest(before, event)
   const { groupId } = group
@@ -53,32 +53,32 @@ function beat(turn: Turn, changes: Changes, event: ShareHeartbeatEvent): ShareHe
   if (!isKnown || !sameMetadata(before, told)) {
     changeShare(changes, { type: 'member', groupId, memberId, value: told })
   }
-  const { initializeRetryIntervalMs: retryIntervalMs } = turn.config.share
-  const nowMs = turn.now.monotonicMs
-  const missing = withoutState(group, { topics: turn.topics, nowMs, retryIntervalMs })
+  const { initializeRetryIntervalMs: retryIntervalMs } = step.config.share
+  const nowMs = step.now.monotonicMs
+  const missing = withoutState(group, { topics: step.topics, nowMs, retryIntervalMs })
   // A higher state epoch fences earlier requests that are still in progress.
   const must =
     !isKnown ||
     !sameSubscription(before, told) ||
-    hasUnassigned(turn, group) ||
+    hasUnassigned(step, group) ||
     isAskedAgain(group, missing)
-  refreshEpoch(turn, changes, { group, must })
-  refreshTarget(turn, changes, group)
-  const member = reconcileShareMember(turn, changes, { group, member: told })
-  if (missing.size > 0) askForState(turn, changes, { group, topics: missing })
-  changes.afterwards(() => extendSession(turn, group, memberId))
-  return answer(turn, group, { request, before, member })
+  refreshEpoch(step, changes, { group, must })
+  refreshTarget(step, changes, group)
+  const member = reconcileShareMember(step, changes, { group, member: told })
+  if (missing.size > 0) askForState(step, changes, { group, topics: missing })
+  changes.afterwards(() => extendSession(step, group, memberId))
+  return answer(step, group, { request, before, member })
 }
 
 function groupForHeartbeat(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { groupId, memberId, memberEpoch }: ShareHeartbeatRequest,
 ): ShareGroup {
-  const group = turn.state.groups.get(groupId)
+  const group = step.state.groups.get(groupId)
   if (group === undefined && memberEpoch === joinEpoch) {
     const made = new ShareGroup(groupId)
-    admitGroup(turn, changes, { made, replaced: undefined })
+    admitGroup(step, changes, { made, replaced: undefined })
     return made
   }
   if (group?.type !== 'share') throw notAShareGroup(groupId, group !== undefined)
@@ -86,7 +86,7 @@ function groupForHeartbeat(
     const message = `Share group ${groupId} is being deleted.`
     throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', message)
   }
-  checkSize(group, { kind: 'share', memberId, maxSize: turn.config.share.maxSize })
+  checkSize(group, { kind: 'share', memberId, maxSize: step.config.share.maxSize })
   return group
 }
 
@@ -123,14 +123,14 @@ function withRequest(
 
 /** Creates missing states of share partitions, which can only be assigned if they have one. */
 function askForState(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { group, topics }: { readonly group: ShareGroup; readonly topics: StateTopics },
 ): void {
   const { groupId, groupEpoch: stateEpoch } = group
   const value = beginInitializing(group.statePartitions, topics)
   changeShare(changes, { type: 'statePartitions', groupId, value })
-  rememberAsked(group, topics, { atMs: turn.now.monotonicMs, stateEpoch })
+  rememberAsked(group, topics, { atMs: step.now.monotonicMs, stateEpoch })
   changes.whenWritten({
     type: 'changeState',
     job: {
@@ -156,11 +156,11 @@ interface Answering {
 }
 
 function answer(
-  turn: Turn,
+  step: Step,
   group: ShareGroup,
   { request, before, member }: Answering,
 ): ShareHeartbeatResponse {
-  const { heartbeatIntervalMs } = turn.config.share.settings(group.groupId)
+  const { heartbeatIntervalMs } = step.config.share.settings(group.groupId)
   const isFull = request.memberEpoch === joinEpoch || request.subscribedTopicNames !== null
   const mustTell = isFull || !samePartitions(before.assigned, member.assigned)
   return {

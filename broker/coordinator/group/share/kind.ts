@@ -20,16 +20,16 @@ export const shareKind: GroupKind<ShareGroup> = {
   onLoaded: onShareGroupLoaded,
   onRestored: onShareGroupLoaded,
   onTimeout: onShareTimeout,
-  onRequest(turn, _, event) {
+  onRequest(step, _, event) {
     if (event.type !== 'joinGroup') return false
     const { token, request } = event
-    turn.respond(token, joinError(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'))
+    step.respond(token, joinError(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'))
     return true
   },
   onDelete: deleteStateFirst,
-  onTopicsDeleted: (turn, group, topics) =>
+  onTopicsDeleted: (step, group, topics) =>
     forgetTopics(
-      turn,
+      step,
       group,
       topics.map(({ id }) => id),
     ),

@@ -5,20 +5,20 @@ import { BrokerError } from '../../../errors.ts'
 import type { Changes } from '../changes.ts'
 import { leaveEpoch } from '../consumer/consumer-member.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeShare } from './apply.ts'
 import type { ShareGroup } from './share-group.ts'
 import { refreshEpoch } from './target.ts'
 
 export function leaveShareGroup(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { groupId, memberId }: ShareHeartbeatRequest,
 ): ShareHeartbeatResponse {
-  const group = turn.state.groups.get(groupId)
+  const group = step.state.groups.get(groupId)
   if (group?.type !== 'share') throw notAShareGroup(groupId, group !== undefined)
   if (!group.members.has(memberId)) throw unknownShareMember(groupId, memberId)
-  removeShareMembers(turn, changes, { group, memberIds: [memberId] })
+  removeShareMembers(step, changes, { group, memberIds: [memberId] })
   return { errorCode: errorCodes.NONE, memberId, memberEpoch: leaveEpoch, heartbeatIntervalMs: 0 }
 }
 
@@ -36,7 +36,7 @@ export function unknownShareMember(groupId: string, memberId: string): BrokerErr
 
 /** The group's epoch increases, so that the others take over their partitions. */
 export function removeShareMembers(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { group, memberIds }: { group: ShareGroup; memberIds: readonly string[] },
 ): void {
@@ -47,7 +47,7 @@ export function removeShareMembers(
     changeShare(changes, { type: 'target', groupId, memberId, value: null })
     changeShare(changes, { type: 'member', groupId, memberId, value: null })
   }
-  refreshEpoch(turn, changes, { group, must: true })
+  refreshEpoch(step, changes, { group, must: true })
   changes.afterwards(() => {
     for (const memberId of memberIds) group.sessions.delete(memberId)
   })

@@ -20,8 +20,8 @@ import type {
   DeleteShareOffsetsResponse,
 } from '../messages.ts'
 import type { Group } from '../shard-state.ts'
+import type { Step } from '../step.ts'
 import type { Token } from '../token.ts'
-import type { Turn } from '../turn.ts'
 import { changeShare } from './apply.ts'
 import { ShareGroup, type StateTopic } from './share-group.ts'
 import { alterOffsetsError, deleteOffsetsError, errorFields } from './state-done.ts'
@@ -41,14 +41,14 @@ function problemOf(group: Group | undefined): KafkaErrorName | null {
   return group.members.size > 0 ? 'NON_EMPTY_GROUP' : null
 }
 
-export function alterShareOffsets(turn: Turn, event: AlterShareOffsetsEvent): void {
+export function alterShareOffsets(step: Step, event: AlterShareOffsetsEvent): void {
   const { groupId, token, request } = event
-  const known = turn.state.groups.get(groupId)
+  const known = step.state.groups.get(groupId)
   const error = known === undefined ? null : problemOf(known)
-  if (error !== null) return turn.respond(token, alterOffsetsError(error))
+  if (error !== null) return step.respond(token, alterOffsetsError(error))
   const asked = new Map<string, { name: string; offsets: Map<number, number> }>()
   const responses = request.topics.map(({ topicName, partitions }) => {
-    const topic = turn.topics.byName(topicName)
+    const topic = step.topics.byName(topicName)
     const rows = partitions.map(({ partitionIndex, startOffset }) => {
       const exists = partitionIndex >= 0 && partitionIndex < (topic?.partitionCount ?? 0)
       if (topic === undefined || !exists) {
@@ -62,8 +62,8 @@ export function alterShareOffsets(turn: Turn, event: AlterShareOffsetsEvent): vo
     return { topicName, topicId: topic?.id ?? zeroUuid, partitions: rows }
   })
   const response: AlterShareOffsetsResponse = { errorCode: errorCodes.NONE, responses }
-  if (asked.size === 0) return turn.respond(token, response)
-  beginAltering(turn, event, { known, asked, response })
+  if (asked.size === 0) return step.respond(token, response)
+  beginAltering(step, event, { known, asked, response })
 }
 
 interface Altering {
@@ -73,7 +73,7 @@ interface Altering {
 }
 
 function beginAltering(
-  turn: Turn,
+  step: Step,
   { groupId, token }: AlterShareOffsetsEvent,
   { known, asked, response }: Altering,
 ): void {
@@ -83,13 +83,13 @@ function beginAltering(
       { name, partitions: new Set(offsets.keys()) },
     ]),
   )
-  attempt(turn, { groupId, token }, alterOffsetsError, (changes) => {
+  attempt(step, { groupId, token }, alterOffsetsError, (changes) => {
     const group = known?.type === 'share' ? known : new ShareGroup(groupId)
-    if (group !== known) admitGroup(turn, changes, { made: group, replaced: undefined })
+    if (group !== known) admitGroup(step, changes, { made: group, replaced: undefined })
     const value = beginInitializing(group.statePartitions, topics)
     changeShare(changes, { type: 'statePartitions', groupId, value })
     const stateEpoch = group.groupEpoch
-    rememberAsked(group, topics, { atMs: turn.now.monotonicMs, stateEpoch })
+    rememberAsked(group, topics, { atMs: step.now.monotonicMs, stateEpoch })
     const job: StateJob = {
       what: 'initialize',
       groupId,
@@ -104,17 +104,17 @@ function beginAltering(
 }
 
 /** Deletes the offsets of whole topics. */
-export function deleteShareOffsets(turn: Turn, event: DeleteShareOffsetsEvent): void {
+export function deleteShareOffsets(step: Step, event: DeleteShareOffsetsEvent): void {
   const { groupId, token, request } = event
-  const group = turn.state.groups.get(groupId)
+  const group = step.state.groups.get(groupId)
   const error = problemOf(group)
   if (error !== null || group?.type !== 'share') {
-    return turn.respond(token, deleteOffsetsError(error ?? 'GROUP_ID_NOT_FOUND'))
+    return step.respond(token, deleteOffsetsError(error ?? 'GROUP_ID_NOT_FOUND'))
   }
-  const stored = allTopics(group.statePartitions, turn.topics)
+  const stored = allTopics(group.statePartitions, step.topics)
   const asked = new Map<string, StateTopic>()
   const responses = [...new Set(request.topics.map(({ topicName }) => topicName))].map((name) => {
-    const topicId = turn.topics.byName(name)?.id
+    const topicId = step.topics.byName(name)?.id
     const topic = topicId === undefined ? undefined : stored.get(topicId)
     if (topicId === undefined || topic === undefined) {
       const errorMessage =
@@ -128,9 +128,9 @@ export function deleteShareOffsets(turn: Turn, event: DeleteShareOffsetsEvent): 
     return { topicName: name, topicId, errorCode: errorCodes.NONE }
   })
   const response: DeleteShareOffsetsResponse = { errorCode: errorCodes.NONE, responses }
-  if (asked.size === 0) return turn.respond(token, response)
+  if (asked.size === 0) return step.respond(token, response)
   const refused = { token, refused: deleteOffsetsError }
-  beginDeletion(turn, group, {
+  beginDeletion(step, group, {
     topics: asked,
     reason: { type: 'forgotten', token, response },
     refused,
@@ -143,9 +143,9 @@ interface Deletion {
   readonly refused: Refusal
 }
 
-function beginDeletion(turn: Turn, group: ShareGroup, { topics, reason, refused }: Deletion): void {
+function beginDeletion(step: Step, group: ShareGroup, { topics, reason, refused }: Deletion): void {
   const { groupId } = group
-  const changes = new Changes(turn.state, groupId)
+  const changes = new Changes(step.state, groupId)
   const value = beginDeleting(group.statePartitions, [...topics.keys()])
   changeShare(changes, { type: 'statePartitions', groupId, value })
   const job: StateJob = {
@@ -163,7 +163,7 @@ function beginDeletion(turn: Turn, group: ShareGroup, { topics, reason, refused 
     })
   }
   changes.whenWritten({ type: 'changeState', job }, refused)
-  commitChanges(turn, changes, null)
+  commitChanges(step, changes, null)
 }
 
 /**
@@ -171,39 +171,39 @@ function beginDeletion(turn: Turn, group: ShareGroup, { topics, reason, refused 
  * no state, and the group can be deleted at once.
  */
 export function deleteStateFirst(
-  turn: Turn,
+  step: Step,
   group: ShareGroup,
   token: Token<DeletedGroup>,
 ): boolean {
   const { groupId } = group
-  const topics = allTopics(group.statePartitions, turn.topics)
+  const topics = allTopics(group.statePartitions, step.topics)
   if (topics.size === 0 && !group.isGoing) return false
   const refused = (error: KafkaErrorName) => ({ groupId, errorCode: errorCodes[error] })
-  if (group.isGoing) turn.respond(token, refused('COORDINATOR_LOAD_IN_PROGRESS'))
+  if (group.isGoing) step.respond(token, refused('COORDINATOR_LOAD_IN_PROGRESS'))
   else {
     const reason = { type: 'groupDeleted', token } as const
-    beginDeletion(turn, group, { topics, reason, refused: { token, refused } })
+    beginDeletion(step, group, { topics, reason, refused: { token, refused } })
   }
   return true
 }
 
 /** The state is deleted together with its topic; this only removes the group's reference to it. */
-export function forgetTopics(turn: Turn, group: ShareGroup, topicIds: readonly string[]): void {
+export function forgetTopics(step: Step, group: ShareGroup, topicIds: readonly string[]): void {
   const { groupId, statePartitions } = group
   const { initializing, initialized, deleting } = statePartitions
   const isKnown = (id: string) => initializing.has(id) || initialized.has(id) || deleting.has(id)
   const gone = topicIds.filter(isKnown)
   if (gone.length === 0) return
-  const changes = new Changes(turn.state, groupId)
+  const changes = new Changes(step.state, groupId)
   const value = withoutTopics(statePartitions, gone)
   changeShare(changes, { type: 'statePartitions', groupId, value })
-  commitChanges(turn, changes, null)
+  commitChanges(step, changes, null)
   for (const topicId of gone) group.asked.delete(topicId)
 }
 
 /** Returns the share partitions with stored state, so that the caller can read it. */
-export function describeShareState(turn: Turn, { groupId, token }: DescribeShareStateEvent): void {
-  const group = turn.state.groups.get(groupId)
-  if (group?.type !== 'share') return turn.respond(token, 'GROUP_ID_NOT_FOUND')
-  turn.respond(token, group.statePartitions.initialized)
+export function describeShareState(step: Step, { groupId, token }: DescribeShareStateEvent): void {
+  const group = step.state.groups.get(groupId)
+  if (group?.type !== 'share') return step.respond(token, 'GROUP_ID_NOT_FOUND')
+  step.respond(token, group.statePartitions.initialized)
 }

@@ -12,8 +12,8 @@ import type {
   DeletedGroup,
   DeleteShareOffsetsResponse,
 } from '../messages.ts'
+import type { Step } from '../step.ts'
 import type { Token } from '../token.ts'
-import type { Turn } from '../turn.ts'
 import { changeShare } from './apply.ts'
 import type { ShareGroup, StateTopic } from './share-group.ts'
 import type { StateFailures, StateJob } from './state-job.ts'
@@ -26,42 +26,42 @@ import {
 
 /** `deleteGroup` deletes a group after its state. */
 export function onStateChanged(
-  turn: Turn,
+  step: Step,
   { job, failures }: StateChangedEvent,
   deleteGroup: (group: ShareGroup, token: Token<DeletedGroup>) => void,
 ): void {
-  const known = turn.state.groups.get(job.groupId)
+  const known = step.state.groups.get(job.groupId)
   const group = known?.type === 'share' ? known : undefined
   const { reason } = job
   switch (reason.type) {
     case 'orphaned':
       return
     case 'subscribed':
-      if (group === undefined) return dropOrphans(turn, job)
+      if (group === undefined) return dropOrphans(step, job)
       group.hasFailedState = failures.size > 0
-      commitChanges(turn, initialized(turn, group, { job, failures }), null)
+      commitChanges(step, initialized(step, group, { job, failures }), null)
       return
     case 'altered': {
       const { token } = reason
       if (group === undefined) {
-        dropOrphans(turn, job)
-        return turn.respond(token, alterOffsetsError('GROUP_ID_NOT_FOUND'))
+        dropOrphans(step, job)
+        return step.respond(token, alterOffsetsError('GROUP_ID_NOT_FOUND'))
       }
       const response = withFailures(reason.response, failures)
-      const changes = initialized(turn, group, { job, failures })
-      commitChanges(turn, changes, { token, response, refused: alterOffsetsError })
+      const changes = initialized(step, group, { job, failures })
+      commitChanges(step, changes, { token, response, refused: alterOffsetsError })
       return
     }
     case 'forgotten': {
       const response = withoutFailed(reason.response, failures)
-      const changes = new Changes(turn.state, job.groupId)
+      const changes = new Changes(step.state, job.groupId)
       const gone = [...job.topics.keys()].filter((topicId) => !failures.has(topicId))
       if (group !== undefined && gone.length > 0) {
         const value = withoutTopics(group.statePartitions, gone)
         changeShare(changes, { type: 'statePartitions', groupId: job.groupId, value })
       }
       const { token } = reason
-      commitChanges(turn, changes, { token, response, refused: deleteOffsetsError })
+      commitChanges(step, changes, { token, response, refused: deleteOffsetsError })
       return
     }
     case 'groupDeleted': {
@@ -73,7 +73,7 @@ export function onStateChanged(
       const [first] = [...failures.values()].flatMap((partitions) => [...partitions.values()])
       const error = isGoing ? first : 'COORDINATOR_LOAD_IN_PROGRESS'
       if (isGoing && error === undefined) return deleteGroup(group, token)
-      return turn.respond(token, { groupId, errorCode: errorCodes[error ?? 'NONE'] })
+      return step.respond(token, { groupId, errorCode: errorCodes[error ?? 'NONE'] })
     }
     default:
       return assertNever(reason)
@@ -81,8 +81,8 @@ export function onStateChanged(
 }
 
 /** The group was deleted while its partitions were being initialized: delete their states, too. */
-function dropOrphans(turn: Turn, job: StateJob): void {
-  turn.effects.push(orphaned(job))
+function dropOrphans(step: Step, job: StateJob): void {
+  step.effects.push(orphaned(job))
 }
 
 function orphaned(job: StateJob): Effect {
@@ -90,12 +90,12 @@ function orphaned(job: StateJob): Effect {
 }
 
 function initialized(
-  turn: Turn,
+  step: Step,
   group: ShareGroup,
   { job, failures }: { readonly job: StateJob; readonly failures: StateFailures },
 ): Changes {
   const { groupId } = group
-  const changes = new Changes(turn.state, groupId)
+  const changes = new Changes(step.state, groupId)
   const asked = stillInitializing(group, job)
   if (asked.size === 0) return changes
   const failed = split(asked, (topicId, index) => failures.get(topicId)?.has(index) === true)

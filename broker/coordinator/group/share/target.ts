@@ -4,7 +4,7 @@
 import type { Changes } from '../changes.ts'
 import { metadataHash } from '../consumer/metadata-hash.ts'
 import { noPartitions, type Partitions, samePartitions } from '../consumer/partitions.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeShare } from './apply.ts'
 import type { ShareGroup } from './share-group.ts'
 import type { ShareMember } from './share-member.ts'
@@ -12,13 +12,13 @@ import { assignSimply } from './simple-assignor.ts'
 
 /** Increases the group's epoch if `must` is set or a subscribed topic has changed. */
 export function refreshEpoch(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { group, must }: { group: ShareGroup; must: boolean },
 ): void {
-  if (!must && group.topicsVersion === turn.topics.version) return
-  const hash = metadataHash(group.subscribedTopics, turn.topics)
-  group.topicsVersion = turn.topics.version
+  if (!must && group.topicsVersion === step.topics.version) return
+  const hash = metadataHash(group.subscribedTopics, step.topics)
+  group.topicsVersion = step.topics.version
   if (!must && hash === group.metadataHash) return
   const { groupId } = group
   const value = { epoch: group.groupEpoch + 1, metadataHash: hash }
@@ -30,20 +30,20 @@ export function refreshEpoch(
 }
 
 /** The subscribed share partitions that have a state. */
-function assignable(turn: Turn, group: ShareGroup): Partitions {
+function assignable(step: Step, group: ShareGroup): Partitions {
   const partitions = new Map<string, ReadonlySet<number>>()
   for (const [topicId, topic] of group.statePartitions.initialized) {
-    const exists = turn.topics.byId(topicId) !== undefined
+    const exists = step.topics.byId(topicId) !== undefined
     if (exists && group.isSubscribedTo(topic.name)) partitions.set(topicId, topic.partitions)
   }
   return partitions
 }
 
 /** Whether a share partition was initialized after the last assignment, and so has no member. */
-export function hasUnassigned(turn: Turn, group: ShareGroup): boolean {
+export function hasUnassigned(step: Step, group: ShareGroup): boolean {
   if (group.members.size === 0 || group.assignmentEpoch < group.groupEpoch) return false
   const left = new Map<string, Set<number>>()
-  for (const [topicId, partitions] of assignable(turn, group))
+  for (const [topicId, partitions] of assignable(step, group))
     left.set(topicId, new Set(partitions))
   for (const target of group.targets.values()) {
     if (left.size === 0) return false
@@ -60,14 +60,14 @@ export function hasUnassigned(turn: Turn, group: ShareGroup): boolean {
  * Creates a target assignment if the group's epoch requires a new one and the minimum interval
  * since the last one has passed (KIP-1263). The interval does not apply after an empty assignment.
  */
-export function refreshTarget(turn: Turn, changes: Changes, group: ShareGroup): void {
+export function refreshTarget(step: Step, changes: Changes, group: ShareGroup): void {
   const { groupId, groupEpoch } = group
   if (group.assignmentEpoch >= groupEpoch) return
-  const { assignmentIntervalMs } = turn.config.share.settings(groupId)
-  const nowMs = turn.now.wallMs
+  const { assignmentIntervalMs } = step.config.share.settings(groupId)
+  const nowMs = step.now.wallMs
   const isIdle = [...group.targets.values()].every((target) => target.size === 0)
   if (!isIdle && nowMs < group.assignmentTimestampMs + assignmentIntervalMs) return
-  const targets = assignSimply(sharingMembers(turn, group), assignable(turn, group))
+  const targets = assignSimply(sharingMembers(step, group), assignable(step, group))
   for (const [memberId, value] of targets) {
     const before = group.targets.get(memberId)
     if (before !== undefined && samePartitions(before, value)) continue
@@ -77,18 +77,18 @@ export function refreshTarget(turn: Turn, changes: Changes, group: ShareGroup): 
   changeShare(changes, { type: 'targetEpoch', groupId, value })
 }
 
-function sharingMembers(turn: Turn, group: ShareGroup) {
+function sharingMembers(step: Step, group: ShareGroup) {
   // Look up the topics once for all members with the same subscription.
   const known = new Map<string, ReadonlySet<string>>()
   return Array.from(group.members.values(), ({ memberId, subscribedTopics }) => {
     const key = subscribedTopics.join(',')
-    const topics = known.get(key) ?? topicIds(turn, subscribedTopics)
+    const topics = known.get(key) ?? topicIds(step, subscribedTopics)
     known.set(key, topics)
     return { memberId, topics, target: group.target(memberId) }
   })
 }
 
-function topicIds({ topics }: Turn, names: readonly string[]): ReadonlySet<string> {
+function topicIds({ topics }: Step, names: readonly string[]): ReadonlySet<string> {
   return new Set(names.flatMap((name) => topics.byName(name)?.id ?? []))
 }
 
@@ -97,13 +97,13 @@ function topicIds({ topics }: Turn, names: readonly string[]): ReadonlySet<strin
  * than the target, topics that it has left are removed.
  */
 export function reconcileShareMember(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { group, member }: { group: ShareGroup; member: ShareMember },
 ): ShareMember {
   const { groupId, assignmentEpoch } = group
   const { memberId } = member
-  const asked = topicIds(turn, member.subscribedTopics)
+  const asked = topicIds(step, member.subscribedTopics)
   const target = group.target(memberId)
   const within = [...target].filter(([topicId]) => asked.has(topicId))
   const assigned = within.length === 0 ? noPartitions : new Map(within)

@@ -2,8 +2,8 @@
 // change of the coordinator every member gets its full time.
 
 import { noDeadline } from '../classic/classic-member.ts'
+import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
-import type { Turn } from '../turn.ts'
 import type { StreamsDeadlines, StreamsGroup } from './streams-group.ts'
 import type { StreamsMember } from './streams-member.ts'
 
@@ -16,30 +16,30 @@ function deadlinesOf(group: StreamsGroup, memberId: string): StreamsDeadlines {
 }
 
 /** Call this when the member has sent a request. */
-export function extendSession(turn: Turn, group: StreamsGroup, memberId: string): void {
-  const { sessionTimeoutMs } = turn.config.streams.settings(group.groupId)
+export function extendSession(step: Step, group: StreamsGroup, memberId: string): void {
+  const { sessionTimeoutMs } = step.config.streams.settings(group.groupId)
   const deadlines = deadlinesOf(group, memberId)
-  deadlines.sessionMs = turn.now.monotonicMs + sessionTimeoutMs
-  arm(turn, group, deadlines.sessionMs)
+  deadlines.sessionMs = step.now.monotonicMs + sessionTimeoutMs
+  arm(step, group, deadlines.sessionMs)
 }
 
 /** Sets the rebalance timeout for a member that must give up tasks, and clears it for others. */
-export function limitRevocation(turn: Turn, group: StreamsGroup, member: StreamsMember): void {
+export function limitRevocation(step: Step, group: StreamsGroup, member: StreamsMember): void {
   const deadlines = deadlinesOf(group, member.memberId)
   if (member.state !== 'UnrevokedTasks') {
     deadlines.rebalanceMs = noDeadline
     return
   }
-  deadlines.rebalanceMs = turn.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
-  arm(turn, group, deadlines.rebalanceMs)
+  deadlines.rebalanceMs = step.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
+  arm(step, group, deadlines.rebalanceMs)
 }
 
 /** Called when the shard has been loaded, or the group was restored after a failed write. */
-export function onStreamsGroupLoaded(turn: Turn, group: StreamsGroup): void {
+export function onStreamsGroupLoaded(step: Step, group: StreamsGroup): void {
   group.timerAtMs = noDeadline
   for (const member of group.members.values()) {
-    extendSession(turn, group, member.memberId)
-    limitRevocation(turn, group, member)
+    extendSession(step, group, member.memberId)
+    limitRevocation(step, group, member)
   }
-  if (group.initialDelayUntilMs !== noDeadline) arm(turn, group, group.initialDelayUntilMs)
+  if (group.initialDelayUntilMs !== noDeadline) arm(step, group, group.initialDelayUntilMs)
 }

@@ -2,15 +2,15 @@
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { DescribedStreamsGroup, ListedGroup } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import type { InternalTopic } from './heartbeat-result.ts'
 import type { StreamsGroup } from './streams-group.ts'
 import type { StreamsMember } from './streams-member.ts'
 import { type OwnedTasks, type TargetTasks, toTaskIds } from './tasks.ts'
 import type { Topology } from './topology.ts'
 
-export function describeStreamsGroup(turn: Turn, groupId: string): DescribedStreamsGroup {
-  const group = turn.state.groups.get(groupId)
+export function describeStreamsGroup(step: Step, groupId: string): DescribedStreamsGroup {
+  const group = step.state.groups.get(groupId)
   if (group?.type !== 'streams') {
     const what = group === undefined ? 'not found' : 'is not a streams group'
     return describeStreamsError(groupId, 'GROUP_ID_NOT_FOUND', `Group ${groupId} ${what}.`)

@@ -11,8 +11,8 @@ import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../consumer/consumer-me
 import { metadataHash } from '../consumer/metadata-hash.ts'
 import type { StreamsHeartbeatEvent } from '../events.ts'
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from '../messages.ts'
+import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
-import type { Turn } from '../turn.ts'
 import { changeStreams } from './apply.ts'
 import { checkTasks, configureTopology, isReady } from './configured-topology.ts'
 import { extendSession, limitRevocation } from './deadlines.ts'
@@ -29,18 +29,18 @@ import { assignmentConfigs, delayOf, refreshTarget } from './target.ts'
 import { noTasks, sameTasks, type TargetTasks, toTaskIds, toTasks } from './tasks.ts'
 import { requiredTopics, sameTopology, topologyFrom } from './topology.ts'
 
-export function streamsHeartbeat(turn: Turn, event: StreamsHeartbeatEvent): void {
+export function streamsHeartbeat(step: Step, event: StreamsHeartbeatEvent): void {
   const { request } = event
   const isLeaving = request.memberEpoch === leaveEpoch || request.memberEpoch === staticLeaveEpoch
-  attempt(turn, event, streamsHeartbeatError, (changes) =>
-    isLeaving ? leaveStreamsGroup(turn, changes, request) : beat(turn, changes, event),
+  attempt(step, event, streamsHeartbeatError, (changes) =>
+    isLeaving ? leaveStreamsGroup(step, changes, request) : beat(step, changes, event),
   )
 }
 
-function beat(turn: Turn, changes: Changes, event: StreamsHeartbeatEvent): StreamsHeartbeatResult {
+function beat(step: Step, changes: Changes, event: StreamsHeartbeatEvent): StreamsHeartbeatResult {
   const { request } = event
   const { memberId } = request
-  const group = groupForHeartbeat(turn, changes, request)
+  const group = groupForHeartbeat(step, changes, request)
   const wasEmpty = group.members.size === 0
   const before = memberForHeartbeat(group, request)
   const told = withRequest(before, event)
@@ -48,22 +48,22 @@ function beat(turn: Turn, changes: Changes, event: StreamsHeartbeatEvent): Strea
   const mustBump = storeMember(changes, group, { before, after: told })
   refreshTopology(changes, group, request)
   status.push(...staleness(group, told))
-  refreshEpoch(turn, changes, group, mustBump)
+  refreshEpoch(step, changes, group, mustBump)
   checkTasks(group.configured, request)
-  if (wasEmpty) beginInitialDelay(turn, changes, group)
-  const delay = delayOf(turn, group)
-  if (delay === null) refreshTarget(turn, changes, group)
+  if (wasEmpty) beginInitialDelay(step, changes, group)
+  const delay = delayOf(step, group)
+  if (delay === null) refreshTarget(step, changes, group)
   else status.push(delays[delay])
-  const member = reconcileMember(turn, changes, group, {
+  const member = reconcileMember(step, changes, group, {
     member: group.members.get(memberId) ?? told,
     isDelayed: delay === 'initial',
     owned: ownedOf(request),
   })
   changes.afterwards(() => {
-    extendSession(turn, group, memberId)
+    extendSession(step, group, memberId)
     if (request.shutdownApplication) group.shutdownAskedBy ??= memberId
   })
-  return answer(turn, group, { request, before, member, status })
+  return answer(step, group, { request, before, member, status })
 }
 
 const delays = {
@@ -139,23 +139,23 @@ function staleness({ topology }: StreamsGroup, { topologyEpoch }: StreamsMember)
 /**
  * Increases the group's epoch if `mustBump` is set, or if topics have changed that tasks depend on.
  */
-function refreshEpoch(turn: Turn, changes: Changes, group: StreamsGroup, mustBump: boolean): void {
+function refreshEpoch(step: Step, changes: Changes, group: StreamsGroup, mustBump: boolean): void {
   const { groupId, topology } = group
   if (topology === null) {
     throw new BrokerError('INVALID_REQUEST', 'The group has no topology yet.')
   }
   let hash = group.metadataHash
-  if (group.configured === null || group.topicsVersion !== turn.topics.version) {
-    hash = metadataHash(requiredTopics(topology), turn.topics)
-    group.configured = configureTopology(topology, turn.topics)
-    group.topicsVersion = turn.topics.version
+  if (group.configured === null || group.topicsVersion !== step.topics.version) {
+    hash = metadataHash(requiredTopics(topology), step.topics)
+    group.configured = configureTopology(topology, step.topics)
+    group.topicsVersion = step.topics.version
     // If the write fails, the topics must be checked again.
     changes.add([], () => {
       group.topicsVersion = -1
     })
   }
   const validatedTopologyEpoch = isReady(group.configured) ? topology.epoch : -1
-  const configs = assignmentConfigs(turn, groupId)
+  const configs = assignmentConfigs(step, groupId)
   const isDue =
     mustBump ||
     hash !== group.metadataHash ||
@@ -171,14 +171,14 @@ function sameConfigs(a: ReadonlyMap<string, string>, b: ReadonlyMap<string, stri
   return a.size === b.size && [...a].every(([name, value]) => b.get(name) === value)
 }
 
-function beginInitialDelay(turn: Turn, changes: Changes, group: StreamsGroup): void {
-  const { initialRebalanceDelayMs } = turn.config.streams.settings(group.groupId)
+function beginInitialDelay(step: Step, changes: Changes, group: StreamsGroup): void {
+  const { initialRebalanceDelayMs } = step.config.streams.settings(group.groupId)
   if (initialRebalanceDelayMs <= 0 || group.initialDelayUntilMs !== noDeadline) return
-  group.initialDelayUntilMs = turn.now.monotonicMs + initialRebalanceDelayMs
+  group.initialDelayUntilMs = step.now.monotonicMs + initialRebalanceDelayMs
   changes.add([], () => {
     group.initialDelayUntilMs = noDeadline
   })
-  arm(turn, group, group.initialDelayUntilMs)
+  arm(step, group, group.initialDelayUntilMs)
 }
 
 function ownedOf({ activeTasks, standbyTasks, warmupTasks }: StreamsHeartbeatRequest) {
@@ -192,7 +192,7 @@ function ownedOf({ activeTasks, standbyTasks, warmupTasks }: StreamsHeartbeatReq
 
 /** Moves the member as close to its target as currently possible, and stores the result. */
 function reconcileMember(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   group: StreamsGroup,
   {
@@ -215,7 +215,7 @@ function reconcileMember(
   })
   if (next === member) return member
   changeStreams(changes, { type: 'current', groupId, memberId, value: next })
-  limitRevocation(turn, group, next)
+  limitRevocation(step, group, next)
   return next
 }
 
@@ -227,7 +227,7 @@ interface Answering {
 }
 
 function answer(
-  turn: Turn,
+  step: Step,
   group: StreamsGroup,
   { request, before, member, status }: Answering,
 ): StreamsHeartbeatResult {
@@ -247,7 +247,7 @@ function answer(
     errorCode: errorCodes.NONE,
     memberId: member.memberId,
     memberEpoch: member.memberEpoch,
-    heartbeatIntervalMs: turn.config.streams.settings(group.groupId).heartbeatIntervalMs,
+    heartbeatIntervalMs: step.config.streams.settings(group.groupId).heartbeatIntervalMs,
     acceptableRecoveryLag: 0,
     taskOffsetIntervalMs: 0,
     status,
@@ -258,7 +258,7 @@ function answer(
     partitionsByUserEndpoint:
       group.endpointEpoch === request.endpointInformationEpoch
         ? null
-        : endpointsOf(group, turn.topics),
+        : endpointsOf(group, step.topics),
   }
   return { response, missingTopics }
 }

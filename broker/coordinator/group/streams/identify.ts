@@ -6,33 +6,33 @@ import { admitGroup, checkEpoch, checkSize } from '../admission.ts'
 import type { Changes } from '../changes.ts'
 import { joinEpoch } from '../consumer/consumer-member.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { unknownStreamsMember } from './leave.ts'
 import { StreamsGroup } from './streams-group.ts'
 import { newStreamsMember, type StreamsMember } from './streams-member.ts'
 import { areWithin } from './tasks.ts'
 
 export function groupForHeartbeat(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   { groupId, memberId, memberEpoch }: StreamsHeartbeatRequest,
 ): StreamsGroup {
-  const group = turn.state.groups.get(groupId)
+  const group = step.state.groups.get(groupId)
   if (group?.type === 'streams') {
-    const { maxSize } = turn.config.streams
+    const { maxSize } = step.config.streams
     if (memberEpoch === joinEpoch) checkSize(group, { kind: 'streams', memberId, maxSize })
     return group
   }
   if (memberEpoch !== joinEpoch && group === undefined) {
     throw new BrokerError('GROUP_ID_NOT_FOUND', `Streams group ${groupId} not found.`)
   }
-  const classic = turn.state.classicGroup(groupId)
+  const classic = step.state.classicGroup(groupId)
   const replaced = classic?.state === 'Empty' ? classic : undefined
   if (memberEpoch !== joinEpoch || group !== replaced) {
     throw new BrokerError('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a streams group.`)
   }
   const made = new StreamsGroup(groupId)
-  admitGroup(turn, changes, { made, replaced })
+  admitGroup(step, changes, { made, replaced })
   return made
 }
 

@@ -21,11 +21,11 @@ export const streamsKind: GroupKind<StreamsGroup> = {
   onLoaded: onStreamsGroupLoaded,
   onRestored: onStreamsGroupLoaded,
   onTimeout: onStreamsTimeout,
-  onRequest(turn, group, event) {
+  onRequest(step, group, event) {
     if (event.type !== 'joinGroup') return false
     const { token, request } = event
-    if (group.members.size === 0) joinInPlaceOf(turn, { group, tombstones }, event)
-    else turn.respond(token, joinError(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'))
+    if (group.members.size === 0) joinInPlaceOf(step, { group, tombstones }, event)
+    else step.respond(token, joinError(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'))
     return true
   },
   tombstones,

@@ -4,18 +4,18 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../../../errors.ts'
 import type { Changes } from '../changes.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeStreams } from './apply.ts'
 import type { StreamsHeartbeatResult } from './heartbeat-result.ts'
 import type { StreamsGroup } from './streams-group.ts'
 
 export function leaveStreamsGroup(
-  turn: Turn,
+  step: Step,
   changes: Changes,
   request: StreamsHeartbeatRequest,
 ): StreamsHeartbeatResult {
   const { groupId, memberId, memberEpoch } = request
-  const group = turn.state.groups.get(groupId)
+  const group = step.state.groups.get(groupId)
   if (group?.type !== 'streams') {
     const what = group === undefined ? 'not found' : 'is not a streams group'
     throw new BrokerError('GROUP_ID_NOT_FOUND', `Group ${groupId} ${what}.`)

@@ -5,15 +5,15 @@ import { type AssignedTasks, assignTasks } from '../assignors/sticky-tasks.ts'
 import type { Changes } from '../changes.ts'
 import { noDeadline } from '../classic/classic-member.ts'
 import { noPartitions } from '../consumer/partitions.ts'
-import type { Turn } from '../turn.ts'
+import type { Step } from '../step.ts'
 import { changeStreams } from './apply.ts'
 import { isReady } from './configured-topology.ts'
 import type { StreamsGroup } from './streams-group.ts'
 import { noTasks, sameTasks } from './tasks.ts'
 
 /** The group's settings that assignments depend on, as stored with the group. */
-export function assignmentConfigs(turn: Turn, groupId: string): ReadonlyMap<string, string> {
-  const { standbyReplicas } = turn.config.streams.settings(groupId)
+export function assignmentConfigs(step: Step, groupId: string): ReadonlyMap<string, string> {
+  const { standbyReplicas } = step.config.streams.settings(groupId)
   return new Map([['num.standby.replicas', String(standbyReplicas)]])
 }
 
@@ -24,17 +24,17 @@ export type Delay = 'initial' | 'interval' | null
  * A new group waits for more members; later ones wait for the minimum interval between assignments
  * (KIP-1263).
  */
-export function delayOf(turn: Turn, group: StreamsGroup): Delay {
+export function delayOf(step: Step, group: StreamsGroup): Delay {
   if (group.assignmentEpoch >= group.groupEpoch) return null
   if (group.initialDelayUntilMs !== noDeadline) return 'initial'
-  const { assignmentIntervalMs } = turn.config.streams.settings(group.groupId)
+  const { assignmentIntervalMs } = step.config.streams.settings(group.groupId)
   const { assignmentTimestampMs } = group
   if (assignmentTimestampMs === 0 || assignmentIntervalMs === 0) return null
-  return turn.now.wallMs < assignmentTimestampMs + assignmentIntervalMs ? 'interval' : null
+  return step.now.wallMs < assignmentTimestampMs + assignmentIntervalMs ? 'interval' : null
 }
 
 /** Creates a target assignment if the group's epoch requires a new one. */
-export function refreshTarget(turn: Turn, changes: Changes, group: StreamsGroup): void {
+export function refreshTarget(step: Step, changes: Changes, group: StreamsGroup): void {
   const { groupId, groupEpoch } = group
   if (group.assignmentEpoch >= groupEpoch) return
   const targets = newTargets(group)
@@ -45,7 +45,7 @@ export function refreshTarget(turn: Turn, changes: Changes, group: StreamsGroup)
     if (before !== undefined && sameTasks(before, value)) continue
     changeStreams(changes, { type: 'target', groupId, memberId, value })
   }
-  const value = { epoch: groupEpoch, timestampMs: turn.now.wallMs }
+  const value = { epoch: groupEpoch, timestampMs: step.now.wallMs }
   changeStreams(changes, { type: 'targetEpoch', groupId, value })
 }
 

@@ -28,7 +28,7 @@ async function lags(startOffsets: number[], settleShares: Services['settleShares
   }
   const groups = [{ groupId: 'g', topics: [{ topicName: topic.name, partitions: [0, 1] }] }]
   const answer = await describeShareGroupOffsets({ groups }, services as never, {} as never)
-  return answer.groups[0]?.topics[0]?.partitions.map(({ lag, errorCode }) => ({ lag, errorCode }))
+  return answer?.groups[0]?.topics[0]?.partitions.map(({ lag, errorCode }) => ({ lag, errorCode }))
 }
 
 it('has the lag of a partition that got its start offset meanwhile', async () => {

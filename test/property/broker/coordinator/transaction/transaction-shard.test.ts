@@ -3,7 +3,7 @@
 
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { SendMarkersEffect } from '../../../../../broker/coordinator/transaction/turn.ts'
+import type { SendMarkersEffect } from '../../../../../broker/coordinator/transaction/step.ts'
 import { type Producer, TransactionDriver } from '../../../../support/transaction-driver.ts'
 
 const id = 'tx'

@@ -1,5 +1,5 @@
 // One step of a shard: the current time, the configuration, and the effects collected so far. The
-// functions of the core get a Turn and only change the shard's state and this list; the shell
+// functions of the core get a Step and only change the shard's state and this list; the shell
 // carries out the effects.
 
 import type { Now } from '../led-shard.ts'
@@ -18,7 +18,7 @@ export interface Surroundings {
   readonly topics: TopicsView
 }
 
-export class Turn {
+export class Step {
   readonly state: ShardState
   readonly now: Now
   readonly config: GroupConfig

@@ -2,23 +2,23 @@
 // another directory while it is in use: before a move, checkpoints are written to both directories,
 // so that a crash finds them in either.
 
-import type { LogHome } from './log-home.ts'
+import type { LogEnvironment } from './log-environment.ts'
 
-export class CurrentHome implements LogHome {
-  #home: LogHome
+export class CurrentEnvironment implements LogEnvironment {
+  #environment: LogEnvironment
   /** The target directory of a move that is about to finish. */
-  #next: LogHome | null = null
+  #next: LogEnvironment | null = null
 
-  constructor(home: LogHome) {
-    this.#home = home
+  constructor(environment: LogEnvironment) {
+    this.#environment = environment
   }
 
   /** Writes checkpoints to `next`, too, from now on; ends if one of them fails. */
-  prepare(next: LogHome): void {
+  prepare(next: LogEnvironment): void {
     this.#next = next
   }
 
-  isPreparedFor(next: LogHome): boolean {
+  isPreparedFor(next: LogEnvironment): boolean {
     return this.#next === next && next.online
   }
 
@@ -26,78 +26,78 @@ export class CurrentHome implements LogHome {
     this.#next = null
   }
 
-  moveTo(home: LogHome): void {
-    this.#home = home
+  moveTo(environment: LogEnvironment): void {
+    this.#environment = environment
     this.#next = null
   }
 
   get context() {
-    return this.#home.context
+    return this.#environment.context
   }
 
   get writeScheduler() {
-    return this.#home.writeScheduler
+    return this.#environment.writeScheduler
   }
 
   get clock() {
-    return this.#home.clock
+    return this.#environment.clock
   }
 
   get timers() {
-    return this.#home.timers
+    return this.#environment.timers
   }
 
   get random() {
-    return this.#home.random
+    return this.#environment.random
   }
 
   get events() {
-    return this.#home.events
+    return this.#environment.events
   }
 
   get directoryId(): string {
-    return this.#home.directoryId
+    return this.#environment.directoryId
   }
 
   get online(): boolean {
-    return this.#home.online
+    return this.#environment.online
   }
 
   get fullReason(): string | null {
-    return this.#home.fullReason
+    return this.#environment.fullReason
   }
 
   get producerIdExpirationMs(): number {
-    return this.#home.producerIdExpirationMs
+    return this.#environment.producerIdExpirationMs
   }
 
   noteWritten(bytes: number): void {
-    this.#home.noteWritten(bytes)
+    this.#environment.noteWritten(bytes)
   }
 
   noteFull(error: unknown): void {
-    this.#home.noteFull(error)
+    this.#environment.noteFull(error)
   }
 
   fail(error: unknown): void {
-    this.#home.fail(error)
+    this.#environment.fail(error)
   }
 
   checkpointRecoveryPoints(): Promise<void> {
-    return this.#inBoth((home) => home.checkpointRecoveryPoints())
+    return this.#inBoth((environment) => environment.checkpointRecoveryPoints())
   }
 
   checkpointCleanerOffsets(): Promise<void> {
-    return this.#inBoth((home) => home.checkpointCleanerOffsets())
+    return this.#inBoth((environment) => environment.checkpointCleanerOffsets())
   }
 
   checkpointLogStartOffsets(): Promise<void> {
-    return this.#inBoth((home) => home.checkpointLogStartOffsets())
+    return this.#inBoth((environment) => environment.checkpointLogStartOffsets())
   }
 
-  async #inBoth(write: (home: LogHome) => Promise<void>): Promise<void> {
+  async #inBoth(write: (environment: LogEnvironment) => Promise<void>): Promise<void> {
     const next = this.#next
-    await write(this.#home)
+    await write(this.#environment)
     if (next === null) return
     // An error of the target directory cancels the move; it must not affect the log.
     await write(next).catch(() => {

@@ -20,7 +20,7 @@ import type { TopicsView } from './topics-view.ts'
 const lateMsMin = 1_000
 const graceMsMax = 5_000
 
-export interface LedPartitionOptions extends LedShardOptions<GroupConfig> {
+export interface LedGroupsOptions extends LedShardOptions<GroupConfig> {
   /** The current topics of the cluster. */
   readonly topics: () => TopicsView
   readonly mayDescribe: (asker: Asker, topic: string) => boolean
@@ -34,22 +34,16 @@ export interface CommittedTopic {
   readonly partitions: ReadonlyMap<number, CommittedOffset>
 }
 
-export class LedPartition extends LedShard<
-  RequestEvent,
-  ShardEvent,
-  Effect,
-  GroupConfig,
-  GroupShard
-> {
+export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupConfig, GroupShard> {
   readonly #timers = new Map<string, { cancel(): void }>()
   /** Topics deleted while loading; their offsets are removed afterwards. */
   #deletedTopics: DeletedTopic[] = []
   readonly #topics: () => TopicsView
-  readonly #mayDescribe: LedPartitionOptions['mayDescribe']
+  readonly #mayDescribe: LedGroupsOptions['mayDescribe']
   readonly #matchPattern: MatchPattern
   readonly #persister: Persister
 
-  constructor({ topics, mayDescribe, matchPattern, persister, ...options }: LedPartitionOptions) {
+  constructor({ topics, mayDescribe, matchPattern, persister, ...options }: LedGroupsOptions) {
     super(options)
     this.#topics = topics
     this.#mayDescribe = mayDescribe

@@ -5,7 +5,7 @@ import type { Clock, Timers } from '../clock.ts'
 import type { WriteScheduler } from './log-writer.ts'
 import type { SegmentContext } from './segment.ts'
 
-export interface LogHome {
+export interface LogEnvironment {
   readonly context: SegmentContext
   readonly writeScheduler: WriteScheduler
   readonly clock: Clock

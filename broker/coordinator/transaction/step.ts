@@ -28,7 +28,7 @@ export type Effect =
   | { readonly type: 'retryCompletion'; readonly transactionalId: string }
 
 /** Called when a write is durable or was refused. */
-export type AfterWrite = (turn: Turn, error: KafkaErrorName | null) => void
+export type AfterWrite = (step: Step, error: KafkaErrorName | null) => void
 
 export interface PendingWrite {
   readonly after: AfterWrite
@@ -51,7 +51,7 @@ export interface TransactionShardState {
   nextWriteId: number
 }
 
-export class Turn {
+export class Step {
   readonly state: TransactionShardState
   readonly now: Now
   readonly config: TransactionConfig
@@ -76,16 +76,16 @@ export class Turn {
       entry,
       transaction.transactionalId,
       transactionRecord(transaction),
-      (turn, error) => {
+      (step, error) => {
         if (error === null) entry.transaction = transaction
-        after(turn, error)
+        after(step, error)
       },
     )
   }
 
   remove(entry: Entry, transactionalId: string): void {
-    this.#write(entry, transactionalId, transactionTombstone(transactionalId), (turn, error) => {
-      if (error === null) turn.state.entries.delete(transactionalId)
+    this.#write(entry, transactionalId, transactionTombstone(transactionalId), (step, error) => {
+      if (error === null) step.state.entries.delete(transactionalId)
     })
   }
 
