@@ -10,6 +10,13 @@ import { count, duration, visible } from '../text/format.ts'
 
 const freshMs = 10_000
 
+const oneHangs =
+  'No coordinator will end it, and readers of committed records wait behind it. ' +
+  'Abort it once its producer is gone for good.'
+const manyHang =
+  'No coordinator will end them, and readers of committed records wait behind them. ' +
+  'Abort them once their producers are gone for good.'
+
 export function Transactions({ mayChange }: { readonly mayChange: boolean }): JSX.Element {
   useTitle('Transactions')
   const { data, error, reload } = useAnswer<TransactionsView>('/api/transactions', freshMs)
@@ -31,13 +38,7 @@ export function Transactions({ mayChange }: { readonly mayChange: boolean }): JS
             null,
             hanging.length === 1 ? 'A transaction hangs' : `${hanging.length} transactions hang`,
           ),
-          h(
-            'p',
-            { class: 'facts' },
-            hanging.length === 1
-              ? 'No coordinator will end it, and readers of committed records wait behind it. Abort it once its producer is gone for good.'
-              : 'No coordinator will end them, and readers of committed records wait behind them. Abort them once their producers are gone for good.',
-          ),
+          h('p', { class: 'facts' }, hanging.length === 1 ? oneHangs : manyHang),
         )
       : null,
     data.open.length > 0 ? openTable(data.open, mayChange ? abort : null) : null,
