@@ -19,7 +19,7 @@ export const questionsWaitingMax = 30
 /** How long it is taken for true what a person may see. */
 export const seenKeptMs = 15_000
 /** How long one user's listing of the whole cluster may hold up the next one. */
-export const listingTurnMs = 1_000
+export const listingTurnMs = 3_000
 /** Log-ins under way at once; the cluster delays those that fail. */
 export const logInsAtOnce = 5
 

@@ -7,7 +7,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
 /** Garbage worth a collection, which stops the process for some 50 ms. */
-const garbageBytes = 10 * 1024 * 1024
+const garbageBytes = 8 * 1024 * 1024
 
 /** The returned function ends it. */
 export function keepSmall(): () => void {
