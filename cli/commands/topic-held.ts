@@ -3,13 +3,12 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import {
-  cancelHeld,
+  cancelNamed,
   type Held,
   type HeldRecord,
   heldRecords,
-  nameOf,
+  withName,
 } from '@samsa/kafka-client/held'
-import { readRecord } from '@samsa/kafka-client/record-pages'
 import { defineClientCommand } from '../command/client-command.ts'
 import { integer, text, withDefault } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
@@ -45,7 +44,7 @@ Examples:
     }
     const held = await heldIn(cluster, topic, { name, limit })
     const records: HeldRecord[] = []
-    for (const record of held.records) records.push(await viewOf(cluster, topic, record))
+    for (const record of held.records) records.push(await withName(cluster, topic, record))
     if (json) return await printJson(io, { topic, count: held.count, records })
     await printTable<HeldRecord>(
       io,
@@ -76,23 +75,13 @@ async function heldIn(
 
 /** Returns how many; throws if there was none, or if it was too late for one. */
 async function cancelAll(cluster: Cluster, topic: string, name: string): Promise<number> {
-  const question = { name, limit: limitMax }
-  const { records } = await heldIn(cluster, topic, question)
-  if (records.length === 0) throw new CommandError(`nothing named '${name}' waits in ${topic}`)
-  const partitions = new Set(records.map(({ partition }) => partition))
-  await cancelHeld(cluster, topic, { name, partitions })
-  const { nowMs } = await heldIn(cluster, topic, question)
-  const late = records.filter(({ isOnItsWay, dueMs }) => isOnItsWay || dueMs <= nowMs)
-  if (late.length === 0) return records.length
-  const text = `${late.length} of ${records.length} named '${name}' fell due before the cancel`
+  // For its error, if the topic holds nothing back.
+  await heldIn(cluster, topic, { name, limit: 0 })
+  const { found, late } = await cancelNamed(cluster, topic, name)
+  if (found === 0) throw new CommandError(`nothing named '${name}' waits in ${topic}`)
+  if (late === 0) return found
+  const text = `${late} of ${found} named '${name}' fell due before the cancel`
   throw new CommandError(`${text}, and may have been delivered`)
-}
-
-async function viewOf(cluster: Cluster, topic: string, held: HeldRecord): Promise<HeldRecord> {
-  if (held.name !== null || held.key !== null) return held
-  const record = await readRecord(cluster, topic, held)
-  if (record === undefined) return held
-  return { ...held, name: nameOf(record), key: record.key?.toString() ?? null }
 }
 
 function dueCell({ dueMs, isOnItsWay, isUndecided }: HeldRecord): string {
