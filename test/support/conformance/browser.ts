@@ -1,9 +1,8 @@
-// Uses the console in Debian's Chromium. Errors that a page logs, and violations of its
-// Content-Security-Policy, fail the test.
+// Debian's Chromium with one page. Collects what no page may do: throw, log an error (violations of
+// its Content-Security-Policy are such), open an alert, or ask another site for anything.
 
 import { existsSync } from 'node:fs'
-import { type Browser, chromium, type Page } from 'playwright-core'
-import { SamsaProcess } from '../cli/samsa-process.ts'
+import { type Browser, chromium, type Locator, type Page } from 'playwright-core'
 import { waitFor } from './wait.ts'
 
 export const chromiumPath = '/usr/bin/chromium'
@@ -12,46 +11,165 @@ export function chromiumIsThere(): boolean {
   return existsSync(chromiumPath)
 }
 
-const patienceMs = 30_000
+/** For every condition of a page; the suites also run on machines that are busy with other work. */
+export const patienceMs = 90_000
+export const wide = { width: 1280, height: 800 }
+export const narrow = { width: 390, height: 844 }
 
-export class ConsoleInBrowser {
-  readonly url: string
-  /** Errors of all pages. */
-  readonly errors: string[] = []
+/**
+ * When another suite adds a network to the machine, Chromium drops the requests that still wait for
+ * a connection. Nothing of them was sent, so they are made once more.
+ */
+const repeatDroppedRequests = `{
+  const once = fetch
+  window.fetch = (...args) => once(...args).catch((error) => {
+    if (error instanceof TypeError) return once(...args)
+    throw error
+  })
+}`
+
+export class TestBrowser {
+  readonly page: Page
+  readonly faults: string[] = []
   readonly #browser: Browser
-  readonly #process: SamsaProcess
+  #origin = ''
+  #hasDropped = false
 
-  private constructor(url: string, browser: Browser, server: SamsaProcess) {
-    this.url = url
+  private constructor(browser: Browser, page: Page) {
     this.#browser = browser
-    this.#process = server
-  }
-
-  /** `args`: arguments of `samsa console`. */
-  static async open(...args: readonly string[]): Promise<ConsoleInBrowser> {
-    const server = SamsaProcess.fromSource('console', ...args)
-    const url = await waitFor(() => /^console: (\S+)$/m.exec(server.stdout)?.[1], {
-      what: `the console: ${server.stderr}`,
-      timeoutMs: patienceMs,
-    })
-    const browser = await chromium.launch({ executablePath: chromiumPath, args: ['--no-sandbox'] })
-    return new ConsoleInBrowser(url, browser, server)
-  }
-
-  async page(path: string): Promise<Page> {
-    const page = await this.#browser.newPage()
+    this.page = page
     page.setDefaultTimeout(patienceMs)
-    page.on('pageerror', (error) => this.errors.push(error.message))
-    page.on('console', (message) => {
-      const isOfNetwork = message.text().includes('ERR_NETWORK_CHANGED')
-      if (message.type() === 'error' && !isOfNetwork) this.errors.push(message.text())
+    page.on('pageerror', (error) => this.faults.push(error.message))
+    page.on('dialog', (dialog) => {
+      this.faults.push(`a script has opened "${dialog.message()}"`)
+      // The fault is noted; the page must not stay blocked.
+      void dialog.dismiss()
     })
-    await page.goto(new URL(path, this.url).href)
-    return page
+    page.on('console', (message) => {
+      // The page shows a refused request itself, where the tests look for it.
+      const isOfRequest = message.text().startsWith('Failed to load resource')
+      if (message.type() === 'error' && !isOfRequest) this.faults.push(message.text())
+    })
+    page.on('request', (request) => {
+      const url = request.url()
+      if (new URL(url).origin !== this.#origin) this.faults.push(`a request to ${url}`)
+    })
+    page.on('requestfailed', (request) => {
+      if (request.failure()?.errorText === 'net::ERR_NETWORK_CHANGED') this.#hasDropped = true
+    })
+  }
+
+  static async start(): Promise<TestBrowser> {
+    const args = ['--no-sandbox', '--disable-background-networking', '--disable-gpu']
+    const browser = await chromium.launch({ executablePath: chromiumPath, args })
+    const context = await browser.newContext({
+      viewport: wide,
+      timezoneId: 'UTC',
+      permissions: ['clipboard-read', 'clipboard-write'],
+    })
+    await context.addInitScript(repeatDroppedRequests)
+    return new TestBrowser(browser, await context.newPage())
+  }
+
+  /**
+   * Shows an address. Within one console it is reached as by the back button, which is much faster
+   * than loading; by way of an empty view, so that nothing of the previous one remains.
+   */
+  async open(url: string | URL): Promise<Page> {
+    const { origin, href } = new URL(url)
+    if (origin !== this.#origin) return await this.load(url)
+    const goTo = (to: string) =>
+      this.page.evaluate(`history.pushState(null, '', ${JSON.stringify(to)})
+        dispatchEvent(new PopStateEvent('popstate'))`)
+    await goTo('/nowhere')
+    await this.shows('There is no such page.')
+    await goTo(href)
+    return this.page
+  }
+
+  /** Loads an address, and again if Chromium has dropped one of its files. */
+  async load(url: string | URL): Promise<Page> {
+    const { origin, href } = new URL(url)
+    // The previous page must not go on asking its own site.
+    if (origin !== this.#origin) await this.page.goto('about:blank')
+    this.#origin = origin
+    do {
+      this.#hasDropped = false
+      await this.page.goto(href).catch((error: Error) => {
+        if (!error.message.includes('ERR_NETWORK_CHANGED')) throw error
+        this.#hasDropped = true
+      })
+    } while (this.#hasDropped)
+    await this.page.getByRole('heading').or(this.page.locator('.empty')).first().waitFor()
+    return this.page
+  }
+
+  /** Waits until the page shows this text. */
+  async shows(text: string | RegExp): Promise<void> {
+    await this.page.getByText(text).filter({ visible: true }).first().waitFor()
+  }
+
+  /** Clicks the button with exactly this name. */
+  async press(name: string | RegExp, within: Locator | Page = this.page): Promise<void> {
+    await within.getByRole('button', { name, exact: true }).click()
+  }
+
+  /** Fills the fields of the open dialog, by their labels. */
+  async enter(fields: Readonly<Record<string, string>>): Promise<void> {
+    for (const [label, value] of Object.entries(fields)) {
+      const field = this.dialog.getByLabel(label, { exact: true })
+      const isChoice = await field.evaluate(({ tagName }) => tagName === 'SELECT')
+      await (isChoice ? field.selectOption(value) : field.fill(value))
+    }
+  }
+
+  /** Presses the dialog's last button, and waits until the dialog has closed. */
+  async confirm(name: string | RegExp): Promise<void> {
+    await this.press(name, this.dialog)
+    try {
+      await this.dialog.waitFor({ state: 'detached' })
+    } catch (cause) {
+      const said = await this.dialog.getByRole('alert').allTextContents()
+      throw new Error(`the dialog stays open: ${said.join()}`, { cause })
+    }
+  }
+
+  get dialog(): Locator {
+    return this.page.getByRole('dialog')
+  }
+
+  /** The rows of a table's body that have this text. */
+  rows(table: string, text = ''): Locator {
+    const all = this.page.getByRole('table', { name: table, exact: true }).locator('tbody')
+    return all.getByRole('row').filter({ hasText: text })
+  }
+
+  /** The value of a figure at the top of a page. */
+  figure(label: string): Locator {
+    return this.page.locator(`.figures dt:text-is("${label}") + dd`)
+  }
+
+  /**
+   * Opens the page again until it has so many of these elements: a broker that the console asks may
+   * learn of a change later than the one that made it.
+   */
+  async reloadUntil(elements: Locator, count = 1): Promise<void> {
+    const isThere = async () => {
+      await this.page.getByRole('heading', { level: 1 }).waitFor()
+      await this.settled()
+      if ((await elements.count()) === count) return true
+      await this.open(this.page.url())
+      return false
+    }
+    await waitFor(isThere, { what: `${count} of ${String(elements)}`, timeoutMs: patienceMs })
+  }
+
+  /** Waits until the page has its content, and nothing on it is loading. */
+  async settled(): Promise<void> {
+    await this.page.locator('main:not(:has(.loading)) > *').first().waitFor()
   }
 
   async close(): Promise<void> {
     await this.#browser.close()
-    await this.#process.stop()
   }
 }

@@ -1,0 +1,175 @@
+// Users, rights and quotas in the console, and people who log in to it as users of the cluster.
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { listAcls } from '@samsa/kafka-client/acls'
+import { describeQuotas } from '@samsa/kafka-client/quotas'
+import { listScram } from '@samsa/kafka-client/users'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { orderCount, password } from '../../support/console/contents.ts'
+import { hostile } from '../../support/console/hostile.ts'
+import { eventually, type Stage } from '../../support/console/stage.ts'
+import { inspect } from './console-pages.ts'
+
+const plain = (text: string) => ({ text, shown: text })
+
+export function accessTests(stage: Stage): void {
+  it('answers whether a user may do something, and by which entry', async () => {
+    const { browser } = stage
+    const page = await stage.open('/access')
+    const ask = async (user: string, operation: string) => {
+      await page.getByLabel('User', { exact: true }).fill(user)
+      await page.getByLabel('Operation').selectOption(operation)
+      await page.getByLabel('Name', { exact: true }).fill('orders')
+      await browser.press('Ask')
+    }
+    await ask('billing', 'write')
+    await browser.shows('No. An entry denies it.')
+    await browser.shows('User:billing is denied to Write topic orders')
+    await ask(hostile('user').text, 'read')
+    await browser.shows('Yes. An entry allows it.')
+    await browser.shows(`User:${hostile('user').shown} is allowed to Read topic orders`)
+    await ask('stranger', 'read')
+    await browser.shows('No. Entries about this resource allow others')
+  })
+
+  it('adds an entry, and removes that one alone', async () => {
+    const { browser, client } = stage
+    const user = hostile('entitled')
+    const before = await listAcls(client, {})
+    await stage.open('/access')
+    await browser.press('Add an entry')
+    await browser.enter({
+      User: user.text,
+      'May or may not': 'deny',
+      Operation: 'Delete',
+      'On a': 'group',
+      Name: 'shop-',
+      'That is': 'names that begin so',
+    })
+    await inspect(browser, 'add-entry')
+    await browser.confirm('Deny it')
+    const principal = `User:${user.text}`
+    await eventually(() => listAcls(client, { principal })).toEqual([
+      {
+        principal,
+        permission: 'deny',
+        operation: 'Delete',
+        resourceType: 'group',
+        resourceName: 'shop-',
+        patternType: 'prefixed',
+        host: '*',
+      },
+    ])
+    const row = browser.rows('Entries', user.shown)
+    await browser.reloadUntil(row)
+    await browser.press('Remove', row)
+    await browser.shows('is denied to Delete groups that begin with shop-')
+    await browser.confirm('Remove it')
+    await eventually(async () => new Set(await listAcls(client, {}))).toEqual(new Set(before))
+    await browser.reloadUntil(row, 0)
+  })
+
+  it.each([
+    ['user', hostile('limited'), 'Bytes read a second', 'consumer_byte_rate', '2 MB/s'],
+    // An address for documentation (RFC 5737), which no client has.
+    [
+      'ip',
+      plain('192.0.2.1'),
+      'New connections a second',
+      'connection_creation_rate',
+      '2,000,000/s',
+    ],
+  ] as const)('sets the quota of one %s, and removes it', async (type, name, Of, key, shown) => {
+    const { browser, client } = stage
+    const quotas = async () => {
+      const found = await describeQuotas(client, [{ type, name: name.text }], { strict: true })
+      return found.map(({ values }) => values)
+    }
+    const fields = { 'For a': type, Name: name.text, Of }
+    await stage.open('/access/quotas')
+    await browser.press('Set a quota')
+    await browser.enter({ ...fields, 'At most': '2000000' })
+    await browser.confirm('Set the quota')
+    await eventually(quotas).toEqual([{ [key]: 2_000_000 }])
+    await browser.reloadUntil(browser.rows('Quotas', name.shown).getByText(shown))
+    await browser.press('Set a quota')
+    await browser.enter(fields)
+    await browser.confirm('Remove the quota')
+    await eventually(quotas).toEqual([])
+  })
+
+  describe('with --log-in', () => logInTests(stage))
+}
+
+function logInTests(stage: Stage): void {
+  let url = ''
+  beforeAll(async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'samsa-console-'))
+    const file = join(folder, 'client.properties')
+    writeFileSync(file, 'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n')
+    const bootstrap = stage.cluster.first.bootstrapOf('PEOPLE')
+    url = await stage.serve('-b', bootstrap, '--command-config', file, '--log-in')
+    rmSync(folder, { recursive: true })
+  })
+
+  /** The status of a log-in without the browser. */
+  const statusOf = async (user: string, secret: string) => {
+    const headers = { 'content-type': 'application/json' }
+    const body = JSON.stringify({ user, password: secret })
+    return (await fetch(new URL('/api/session', url), { method: 'POST', headers, body })).status
+  }
+
+  it('asks who is there, and lets each see and do what the brokers allow', async () => {
+    const { browser } = stage
+    const page = await browser.load(new URL('/topics', url))
+    await page.getByLabel('User').fill('billing')
+    await page.getByLabel('Password').fill('a wrong one')
+    await browser.press('Log in')
+    await page.getByRole('alert').waitFor()
+    await inspect(browser, 'log-in')
+    await page.getByLabel('Password').fill(password)
+    await browser.press('Log in')
+    const topics = browser.rows('Topics').getByRole('link')
+    await eventually(() => topics.allTextContents()).toEqual(['orders'])
+    await topics.click()
+    await browser.rows('Records', 'order-119').waitFor()
+    await browser.press('Send a record')
+    await browser.press('Send')
+    expect(await browser.dialog.getByRole('alert').textContent()).toContain('AUTHORIZATION_FAILED')
+    expect(await stage.recordsOf('orders')).toHaveLength(orderCount)
+    const line = { user: 'billing', action: 'send-record', outcome: 'failed' }
+    await eventually(() => stage.audited).toContainEqual(expect.objectContaining(line))
+    await browser.confirm('Cancel')
+    await page.getByRole('link', { name: 'Overview' }).click()
+    await browser.shows('CLUSTER_AUTHORIZATION_FAILED')
+    await browser.press('Log out')
+    await page.getByLabel('Password').waitFor()
+    expect(await page.evaluate('fetch("/api/topics").then(({ status }) => status)')).toBe(401)
+  })
+
+  it('lets in a new user, then by its new password alone, and not once it is removed', async () => {
+    const { browser, client } = stage
+    // Apache Kafka lets only names in ASCII log in.
+    const name = '<img src=x onerror=alert(1)>'
+    await stage.open('/access/users')
+    await browser.press('New user')
+    await browser.enter({ Name: name, Password: 'the first' })
+    await browser.confirm('Add the user')
+    await eventually(() => statusOf(name, 'the first')).toBe(200)
+    const row = browser.rows('Users').filter({ has: browser.page.getByText(name, { exact: true }) })
+    await browser.reloadUntil(row)
+    await browser.press('New password', row)
+    await browser.enter({ Password: 'the second' })
+    await browser.confirm('Set the password')
+    await eventually(() => statusOf(name, 'the second')).toBe(200)
+    await eventually(() => statusOf(name, 'the first')).toBe(401)
+    await browser.press('Remove', row)
+    await browser.confirm('Remove the user')
+    const users = async () => (await listScram(client)).map((user) => user.name)
+    await eventually(users).toEqual(['billing', hostile('user').text])
+    await eventually(() => statusOf(name, 'the second')).toBe(401)
+    expect(stage.log).not.toMatch(/the first|the second/)
+  })
+}

@@ -1,0 +1,98 @@
+// The cluster as a whole in the console: the first record on `samsa dev`, transactions, a broker's
+// settings, and the overview while all is well and when a node has gone.
+
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { runSamsa } from '../../support/cli/run-cli.ts'
+import { SamsaProcess } from '../../support/cli/samsa-process.ts'
+import { expectFigure } from '../../support/conformance/figures.ts'
+import { freePort } from '../../support/conformance/ports.ts'
+import { sendFirstRecord } from '../../support/console/first-record.ts'
+import { hostile } from '../../support/console/hostile.ts'
+import { consoleUrlOf, eventually, type Stage } from '../../support/console/stage.ts'
+import { inspect } from './console-pages.ts'
+
+export function clusterTests(stage: Stage): void {
+  it('of samsa dev gets its first record through the address that it prints', async () => {
+    const { browser } = stage
+    const folder = mkdtempSync(join(tmpdir(), 'samsa-console-'))
+    const port = await freePort([5_000, 10_000, 20_000])
+    const startMs = performance.now()
+    const dev = SamsaProcess.fromSource('dev', '--port', String(port), '--data-dir', folder)
+    onTestFinished(async () => {
+      await dev.stop()
+      rmSync(folder, { recursive: true, force: true })
+    })
+    const url = await consoleUrlOf(dev)
+    await browser.open(url)
+    await browser.shows('All is well')
+    await sendFirstRecord(browser, { topic: 'greetings', value: 'the first one' })
+    const seconds = (performance.now() - startMs) / 1000
+    console.log(`from the start of samsa dev to the first record: ${seconds.toFixed(1)} s`)
+    expectFigure(seconds, 60, 's until the first record')
+    const read = ['-b', `127.0.0.1:${port}`, '-t', 'greetings', '--from-beginning', '--until-end']
+    expect((await runSamsa(['consume', ...read])).stdout).toBe('the first one\n')
+    await browser.open(new URL('/access?user=anybody&name=greetings', url))
+    await browser.shows('Yes. The brokers check no rights')
+  })
+
+  it('has a transaction that hangs aborted, and one that is under way left alone', async () => {
+    const { browser } = stage
+    expect(await stage.recordsOf('stuck')).toEqual([])
+    await stage.open('/transactions')
+    await browser.shows('A transaction hangs')
+    const underWay = browser.rows('Open transactions', hostile('payer').shown)
+    expect(await underWay.textContent()).toMatch(/^payments 0under way/)
+    expect(await underWay.getByRole('button').count()).toBe(0)
+    await browser.press('Abort', browser.rows('Open transactions', 'stuck'))
+    await browser.shows('What producer 77777 has written to stuck-0 from offset 0 on')
+    await browser.confirm('Abort it')
+    await eventually(() => stage.recordsOf('stuck')).toMatchObject([{ value: 'behind it' }])
+    await browser.rows('Open transactions', 'stuck').waitFor({ state: 'detached' })
+    await browser.rows('Transactional ids', hostile('payer').shown).getByText('Ongoing').waitFor()
+  })
+
+  it('is shown with its nodes and charts, and leads to the settings of a broker', async () => {
+    const { browser } = stage
+    const page = await stage.open('/')
+    await browser.shows(/^3 brokers · [\d,]+ topics/)
+    await page.getByRole('img', { name: /^Records over the last/ }).waitFor()
+    await page.getByRole('link', { name: 'billing', exact: true }).waitFor()
+    await browser.rows('Nodes').getByRole('link', { name: '2', exact: true }).click()
+    const name = 'log.cleaner.backoff.ms'
+    await browser.press(`Change ${name}`)
+    await browser.enter({ 'Value for broker 2': '20000' })
+    await browser.press('Check the change')
+    await browser.confirm('Set it to 20000')
+    await eventually(() => stage.configOf({ type: 'broker', name: '2' }, name)).toBe('20000')
+    expect(await stage.configOf({ type: 'broker', name: '1' }, name)).toBe('15000')
+  })
+
+  it('says what is wrong, since when and what mends it, when a node has gone', async () => {
+    const { browser, client } = stage
+    await stage.cluster.node(3).stop()
+    const brokers = async () => {
+      await client.refresh([])
+      return client.brokers.map(({ id }) => id)
+    }
+    await eventually(brokers).toEqual([1, 2])
+    // After a change of its own the console looks at the cluster at once.
+    const page = await stage.open('/topics')
+    await browser.press('New topic')
+    await browser.enter({ Name: 'meanwhile', Copies: '2' })
+    await browser.confirm('Create meanwhile')
+    await stage.open('/')
+    await page.getByRole('heading', { level: 1, name: /^Broker 3 is (fenced|down)$/ }).waitFor()
+    const problem = page.locator('.problems li').first()
+    expect(await problem.locator('.since').textContent()).toMatch(/^for \d+ (s|min)$/)
+    expect(await problem.locator('p').textContent()).toMatch(/start/i)
+    await browser.shows('partitions with replicas out of sync')
+    await page.getByRole('link', { name: 'Broker 3 has gone' }).waitFor()
+    await page.getByRole('link', { name: 'Topic meanwhile was created' }).waitFor()
+    await inspect(browser, 'overview-with-problem')
+    await stage.open('/topics/orders/partitions')
+    await eventually(() => browser.figure('In sync').textContent()).toBe('0 of 3')
+  })
+}

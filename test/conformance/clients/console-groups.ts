@@ -1,0 +1,156 @@
+// Groups of all kinds in the console: members, lag, offsets and settings, and what queues add.
+
+import { fetchOffsets, listGroups } from '@samsa/kafka-client/groups'
+import { heldRecords } from '@samsa/kafka-client/held'
+import { expect, it } from 'vitest'
+import {
+  commitOrders,
+  hasQueues,
+  scale,
+  timeOfOrder,
+  write,
+} from '../../support/console/contents.ts'
+import { hostile } from '../../support/console/hostile.ts'
+import { eventually, type Stage } from '../../support/console/stage.ts'
+import { groupPath, inspect } from './console-pages.ts'
+
+export function groupTests(stage: Stage): void {
+  const offsetsOf = async (groupId: string) => {
+    const committed = await fetchOffsets(stage.client, groupId, null)
+    return committed.toSorted((a, b) => a.partition - b.partition).map(({ offset }) => offset)
+  }
+
+  it('are all in the list, the furthest behind first, and found by a part of the name', async () => {
+    const { browser } = stage
+    const page = await stage.open('/groups')
+    const first = browser.rows('Groups').first().getByRole('cell')
+    await eventually(async () => (await first.allTextContents()).slice(0, 5)).toEqual([
+      'billing',
+      'Empty',
+      'classic',
+      'orders',
+      '105',
+    ])
+    await page.getByLabel('Part of the name').fill('group-')
+    const table = page.getByRole('table', { name: 'Groups' })
+    await eventually(() => table.getAttribute('aria-rowcount')).toBe(String(scale.groups + 1))
+    expect(await browser.rows('Groups').count()).toBeLessThan(scale.groups)
+    await browser.press(/^Group/)
+    await page.evaluate('scrollTo(0, document.documentElement.scrollHeight)')
+    await page.getByRole('link', { name: `group-${scale.groups - 1}`, exact: true }).click()
+    await browser.rows('Partitions of the group', `topic-${scale.groups - 1}`).waitFor()
+  })
+
+  it.each(['classic', 'consumer', 'share', 'streams'])(
+    'of the kind %s show who reads what, and cannot be deleted or moved meanwhile',
+    async (kind) => {
+      const { browser } = stage
+      const page = await stage.open(`/groups?find=${kind}`)
+      await page.getByRole('link', { name: hostile(kind).shown }).click()
+      // The share consumer is a real one, with the client id of its library.
+      const client = kind === 'share' ? 'samsa' : hostile('client').shown
+      await eventually(() => browser.rows('Partitions of the group', client).count()).toBe(3)
+      expect((await browser.figure('Kind').textContent())?.toLowerCase()).toBe(kind)
+      expect(await page.getByRole('button', { name: 'Delete' }).count()).toBe(0)
+      await page.getByRole('link', { name: 'Members' }).click()
+      await browser.rows('Members', client).getByRole('cell', { name: '3', exact: true }).waitFor()
+      await browser.press('Move offsets')
+      await browser.enter({ Where: 'To the beginning', Topic: 'orders' })
+      await browser.press('Show what would change')
+      expect(await page.getByRole('button', { name: 'Move 3 offsets' }).isDisabled()).toBe(true)
+    },
+  )
+
+  it('have their offsets moved to each kind of place, after a preview', async () => {
+    const { browser } = stage
+    const groupId = hostile('moved').text
+    await commitOrders(stage.client, groupId, 5)
+    const page = await stage.open(groupPath(groupId))
+    const moves = [
+      { Where: 'To the end', preview: '105 will be passed over', to: [40, 40, 40] },
+      { Where: 'To a time', preview: '59 records will be read again', to: [21, 20, 20] },
+      { Where: 'To an offset', preview: '40 records will be read again', to: [7, 7, 7] },
+      { Where: 'To the beginning', preview: '21 records will be read again', to: [0, 0, 0] },
+    ]
+    for (const { Where, preview, to } of moves) {
+      const before = await offsetsOf(groupId)
+      await browser.press('Move offsets')
+      await browser.enter({ Where, ...(Where === 'To an offset' && { Offset: '7' }) })
+      if (Where === 'To a time') await page.locator('[type=datetime-local]').fill(timeOfOrder(61))
+      await browser.press('Show what would change')
+      await browser.shows(preview)
+      if (Where === 'To a time') await inspect(browser, 'move-offsets')
+      expect(await offsetsOf(groupId)).toEqual(before)
+      await browser.confirm('Move 3 offsets')
+      expect(await offsetsOf(groupId)).toEqual(to)
+      const lag = to.reduce((sum, offset) => sum + 40 - offset, 0)
+      await eventually(() => browser.figure('Lag').textContent()).toBe(String(lag))
+    }
+  })
+
+  it('have their settings changed', async () => {
+    const { browser } = stage
+    const { text, shown } = hostile('consumer')
+    const name = 'consumer.heartbeat.interval.ms'
+    await stage.open(`${groupPath(text)}/settings`)
+    await browser.press(`Change ${name}`)
+    await browser.enter({ [`Value for group ${shown}`]: '6000' })
+    await browser.press('Check the change')
+    await browser.confirm('Set it to 6000')
+    await eventually(() => stage.configOf({ type: 'group', name: text }, name)).toBe('6000')
+  })
+
+  it('are deleted when nobody reads', async () => {
+    const { browser, client } = stage
+    const groupId = hostile('deleted').text
+    await commitOrders(client, groupId, 5)
+    const page = await browser.load(new URL(groupPath(groupId), stage.url))
+    await browser.press('Delete')
+    await browser.confirm('Delete the group')
+    await page.waitForURL('**/groups')
+    const ids = async () => (await listGroups(client)).map((group) => group.groupId)
+    await eventually(ids).not.toContain(groupId)
+    expect(await ids()).toContain('billing')
+    const line = { action: 'delete-group', details: { group: groupId }, outcome: 'done' }
+    await eventually(() => stage.audited).toContainEqual(expect.objectContaining(line))
+  })
+
+  if (hasQueues) queueTests(stage)
+}
+
+function queueTests(stage: Stage): void {
+  it('find their held messages listed, and one of them cancelled by its name', async () => {
+    const { browser, client } = stage
+    const { text, shown } = hostile('reminder')
+    const headers = { 'x-delay-id': text, 'x-delay-ms': '7200000' }
+    await write(client, 'mails.later', [{ value: 'Please do.', headers }])
+    const held = async () =>
+      (await heldRecords(client, 'mails.later', { name: null, limit: 9 }))?.count
+    await eventually(held).toBe(2)
+    const page = await stage.open('/topics/mails.later')
+    expect(await browser.figure('Delivers to').textContent()).toBe('mails')
+    await page.getByRole('link', { name: 'Held' }).click()
+    await browser.shows('2 not delivered yet')
+    await page.getByLabel('Name of the message').fill(text)
+    await browser.press('Find')
+    await eventually(() => browser.rows('Held messages').count()).toBe(1)
+    await browser.press('Cancel delivery', browser.rows('Held messages', shown))
+    await browser.confirm('Do not deliver')
+    await eventually(held).toBe(1)
+    await stage.open('/topics/mails.later/held')
+    await browser.rows('Held messages', hostile('invoice').shown).getByRole('link').click()
+    await page.getByRole('complementary').getByText('Please pay.').waitFor()
+  })
+
+  it('lead to their dead letters, and these to the record that was given up', async () => {
+    const { browser } = stage
+    const page = await stage.open('/groups/mailers')
+    await eventually(() => browser.figure('Dead letters').textContent()).toBe('dlq.mails 1')
+    await page.getByRole('link', { name: 'dlq.mails' }).click()
+    await browser.rows('Records', 'To nobody.').click()
+    await browser.shows('Given up by group mailers (rejected): see it in mails.')
+    await page.getByRole('complementary').getByRole('link', { name: 'mails', exact: true }).click()
+    await page.waitForURL('**/topics/mails?record=0-0')
+    await page.getByRole('complementary').getByText('To nobody.').waitFor()
+  })
+}

@@ -1,0 +1,110 @@
+// Opens each page of the console, wide and narrow. With SAMSA_TEST_SCREENSHOTS=DIR it also writes
+// pictures of each, light and dark.
+
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { narrow, type TestBrowser, wide } from '../../support/conformance/browser.ts'
+import { hasQueues } from '../../support/console/contents.ts'
+import { controls, hostile, markup } from '../../support/console/hostile.ts'
+import { eventually, type Stage } from '../../support/console/stage.ts'
+
+const screenshotsDir = process.env.SAMSA_TEST_SCREENSHOTS
+
+export function groupPath(groupId: string): string {
+  return `/groups/${encodeURIComponent(groupId)}`
+}
+
+type Visit = readonly [name: string, path: string, text: string]
+
+const queuePages: readonly Visit[] = [
+  ['held', '/topics/mails.later/held', hostile('invoice').shown],
+  ['held-record', '/topics/mails.later?record=0-0', 'Is due at'],
+  ['dead-letter', '/topics/dlq.mails?record=0-0', 'Given up by group'],
+]
+
+const pages: readonly Visit[] = [
+  ['overview', '/', 'All is well'],
+  ['node', '/nodes/1', 'log.retention.ms'],
+  ['topics', '/topics', 'topic-0'],
+  ['records', '/topics/orders', 'order-119'],
+  ['record', '/topics/orders?record=2-39', 'Send it again'],
+  ['hostile-record', '/topics/hostile?record=0-0', markup],
+  ['hostile-records', '/topics/hostile', controls.shown],
+  ['schema-record', '/topics/sales?record=0-0', 'schema 1'],
+  ...(hasQueues ? queuePages : []),
+  ['topic-partitions', '/topics/orders/partitions', 'Copies on'],
+  ['topic-readers', '/topics/orders/readers', 'billing'],
+  ['topic-settings', '/topics/orders/settings', 'retention.ms'],
+  ['topic-access', '/topics/orders/access', hostile('user').shown],
+  ['groups', '/groups', 'group-'],
+  ['group', '/groups/billing', 'Committed'],
+  ['group-members', `${groupPath(hostile('classic').text)}/members`, hostile('client').shown],
+  ['group-settings', `${groupPath(hostile('consumer').text)}/settings`, 'consumer.session'],
+  ['transactions', '/transactions', hostile('payer').shown],
+  ['rights', '/access?user=billing&name=orders', 'An entry allows it.'],
+  ['users', '/access/users', hostile('user').shown],
+  ['quotas', '/access/quotas', hostile('quota').shown],
+  ['no-such-page', '/nowhere', 'There is no such page.'],
+]
+
+/** Checks that what the browser shows now fits a phone, and takes its pictures if asked to. */
+export async function inspect({ page }: TestBrowser, name: string): Promise<void> {
+  try {
+    for (const [size, viewport] of Object.entries({ wide, narrow })) {
+      await page.setViewportSize(viewport)
+      await eventually(() => page.evaluate('document.documentElement.scrollWidth')).toBe(
+        viewport.width,
+      )
+      if (screenshotsDir === undefined) continue
+      for (const colorScheme of ['dark', 'light'] as const) {
+        await page.emulateMedia({ colorScheme })
+        const path = join(screenshotsDir, `${name}-${size}-${colorScheme}.png`)
+        await page.screenshot({ path, animations: 'disabled' })
+      }
+    }
+  } finally {
+    await page.setViewportSize(wide)
+  }
+}
+
+export function pageTests(stage: Stage): void {
+  it.each(pages)('%s shows its content, and fits a phone', async (name, path, text) => {
+    const { browser } = stage
+    const page = await stage.open(path)
+    await browser.shows(text)
+    await browser.settled()
+    expect(await page.getByRole('alert').allTextContents()).toEqual([])
+    await inspect(browser, name)
+  })
+
+  it('lead to a topic or group that is searched for, by keyboard alone', async () => {
+    const page = await stage.open('/transactions')
+    await page.getByRole('heading', { name: 'Transactions' }).waitFor()
+    await page.keyboard.press('/')
+    await page.keyboard.type('host')
+    await page.getByRole('option', { name: 'hostile topic' }).waitFor()
+    await page.keyboard.press('Enter')
+    await page.waitForURL('**/topics/hostile')
+    await page.keyboard.press('/')
+    await page.keyboard.type('classic <img')
+    await page.getByRole('option', { name: hostile('classic').shown }).waitFor()
+    await page.keyboard.press('Enter')
+    await page.getByRole('heading', { name: hostile('classic').shown }).waitFor()
+    await page.goBack()
+    await page.getByRole('heading', { name: 'hostile' }).waitFor()
+  })
+
+  it('take a stray % in the address for a name', async () => {
+    const page = await stage.open('/topics/%')
+    await page.getByRole('link', { name: 'All topics' }).waitFor()
+  })
+
+  it('begin with a link that takes the keyboard past the navigation', async () => {
+    const page = await stage.browser.load(new URL('/access', stage.url))
+    await stage.browser.settled()
+    await page.keyboard.press('Tab')
+    expect(await page.locator(':focus').textContent()).toBe('Go to the content')
+    await page.keyboard.press('Enter')
+    await page.locator('main:focus').waitFor()
+  })
+}

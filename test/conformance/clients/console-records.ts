@@ -1,0 +1,202 @@
+// Records in the console: finding, reading, copying and sending them, also by schemas.
+
+import { buffer } from 'node:stream/consumers'
+import type { Locator } from 'playwright-core'
+import { expect, it } from 'vitest'
+import {
+  addTopics,
+  framed,
+  largeBytes,
+  orderCount,
+  timeOfOrder,
+  write,
+} from '../../support/console/contents.ts'
+import { controls, markup } from '../../support/console/hostile.ts'
+import { eventually, type Stage } from '../../support/console/stage.ts'
+import { inspect } from './console-pages.ts'
+
+/** The values of the orders with these numbers. */
+function orders(...numbers: readonly number[]): string[] {
+  return numbers.map((n) => `{"id":"order-${n}"}`)
+}
+
+export function recordTests(stage: Stage): void {
+  const values = () => stage.browser.rows('Records').locator('td.value').allTextContents()
+  const panel = () => stage.browser.page.getByRole('complementary')
+  const value = () => panel().locator('section.bytes').last()
+  const shownValue = () => value().locator('pre').textContent()
+  const download = async (link: Locator) => {
+    const [file] = await Promise.all([stage.browser.page.waitForEvent('download'), link.click()])
+    return await buffer(await file.createReadStream())
+  }
+
+  it('come newest first, page by page back to the beginning', async () => {
+    const { browser } = stage
+    await stage.open('/topics/orders')
+    await browser.press('Older records')
+    await browser.shows('100 shown')
+    await browser.press('Older records')
+    await browser.shows('This is the beginning.')
+    const all = Array.from({ length: orderCount }, (_, n) => orderCount - 1 - n)
+    expect(await values()).toEqual(orders(...all))
+  })
+
+  it('are read from the beginning, from a time, and from an offset of a partition', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/orders')
+    const begin = page.getByLabel('Where to begin')
+    await begin.selectOption('From the beginning')
+    await eventually(async () => (await values()).slice(0, 2)).toEqual(orders(0, 1))
+    await browser.press('Later records')
+    await browser.shows('100 shown')
+    await begin.selectOption('From a time')
+    await page.getByLabel('Time', { exact: true }).fill(timeOfOrder(117))
+    await browser.press('Find')
+    await eventually(values).toEqual(orders(117, 118, 119))
+    await page.getByLabel('Partition', { exact: true }).selectOption('Partition 1')
+    await eventually(values).toEqual(orders(118))
+    await begin.selectOption('From an offset')
+    await page.getByLabel('Offset', { exact: true }).fill('37')
+    await browser.press('Find')
+    await eventually(values).toEqual(orders(112, 115, 118))
+  })
+
+  it('are found by text and by key, and what is found is given as a file', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/orders')
+    await page.getByLabel('Text in the record').fill('order-4')
+    await browser.press('Find')
+    await eventually(values).toEqual(orders(49, 48, 47, 46, 45, 44, 43, 42, 41, 40, 4))
+    await page.getByLabel('Whole key').fill('key-4')
+    await page.keyboard.press('Enter')
+    await eventually(values).toEqual(orders(4))
+    const file = await download(page.getByRole('link', { name: 'Download' }))
+    expect(JSON.parse(file.toString())).toMatchObject({
+      topic: 'orders',
+      key: 'key-4',
+      value: '{"id":"order-4"}',
+      headers: [{ key: 'source', value: 'shop' }],
+    })
+    await page.getByLabel('Whole key').fill('key-5')
+    await browser.press('Find')
+    await browser.shows('No record matches so far.')
+  })
+
+  it('appear as they are written while Live is on', async () => {
+    const { browser, client } = stage
+    await addTopics(client, ['live'])
+    await write(client, 'live', [{ value: 'first' }])
+    await stage.open('/topics/live')
+    await eventually(values).toEqual(['first'])
+    await browser.press('Live')
+    await write(client, 'live', [{ value: 'second' }])
+    await eventually(values).toEqual(['second', 'first'])
+    await browser.press('Live')
+    await write(client, 'live', [{ value: 'third' }])
+    await browser.press('Live')
+    await eventually(values).toEqual(['third', 'second', 'first'])
+  })
+
+  it('are shown as JSON, text or hex, and copied', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/orders?record=0-0')
+    expect(await shownValue()).toBe('{\n  "id": "order-0"\n}')
+    await browser.press('Hex', value())
+    await eventually(shownValue).toContain('00000000  7b 22 69 64')
+    await browser.press('Text', value())
+    await eventually(shownValue).toBe('{"id":"order-0"}')
+    await browser.press('Copy', value())
+    await eventually(() => page.evaluate('navigator.clipboard.readText()')).toBe('{"id":"order-0"}')
+  })
+
+  it('are gone through by J and K, Next and Previous, and closed by Escape', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/orders')
+    await browser.rows('Records', 'order-119').click()
+    await eventually(shownValue).toContain('order-119')
+    await page.keyboard.press('j')
+    await eventually(shownValue).toContain('order-118')
+    await browser.press('Next')
+    await eventually(shownValue).toContain('order-117')
+    await page.keyboard.press('k')
+    await eventually(shownValue).toContain('order-118')
+    await browser.press('Previous')
+    await eventually(shownValue).toContain('order-119')
+    await page.keyboard.press('Escape')
+    await panel().waitFor({ state: 'detached' })
+  })
+
+  it('show markup and control characters as text, in keys, values and headers', async () => {
+    const { browser } = stage
+    await stage.open('/topics/hostile')
+    const parts = () => panel().locator('dt, dd, pre').allTextContents()
+    for (const shown of [controls.shown, markup]) {
+      await browser.rows('Records', shown).click()
+      await eventually(parts).toEqual([shown, shown, shown, shown])
+    }
+  })
+
+  it('show the beginning of a large value, and give all of it as a file', async () => {
+    await stage.open('/topics/hostile?record=0-2')
+    await stage.browser.shows(/^The first .* of 5 MB/)
+    const file = await download(value().getByRole('link', { name: 'Download' }))
+    expect(file.equals(Buffer.alloc(largeBytes, 'large '))).toBe(true)
+  })
+
+  it('are sent with key, headers and partition, sent again, and sent without a value', async () => {
+    const { browser } = stage
+    await addTopics(stage.client, ['sent'], { partitions: 3 })
+    const page = await stage.open('/topics/sent')
+    await browser.settled()
+    await browser.press('Send a record')
+    await browser.enter({ Key: 'k', Value: markup, Headers: 'a=1\nb=2=3', Partition: '2' })
+    await inspect(browser, 'send-record')
+    await browser.confirm('Send')
+    await browser.rows('Records', markup).click()
+    await browser.press('Send it again')
+    await browser.enter({ Partition: '2' })
+    await browser.confirm('Send')
+    await eventually(values).toEqual([markup, markup])
+    await browser.press('Send a record')
+    await browser.enter({ Key: 'k', Partition: '2' })
+    await page.getByLabel('No value').check()
+    await browser.confirm('Send')
+    await eventually(values).toEqual(['null', markup, markup])
+    const headers = [
+      { key: 'a', value: '1' },
+      { key: 'b', value: '2=3' },
+    ]
+    const first = { partition: 2, key: 'k', value: markup, headers }
+    const tombstone = { partition: 2, key: 'k', value: null, headers: [] }
+    expect(await stage.recordsOf('sent')).toMatchObject([first, first, tombstone])
+  })
+
+  it('are read by their Avro, Protobuf or JSON schema, or say why not', async () => {
+    const { browser } = stage
+    await stage.open('/topics/sales')
+    const items = { Avro: '<b id=injected>tea', Protobuf: 'coffee', 'JSON Schema': 'cocoa' }
+    for (const [type, item] of Object.entries(items)) {
+      await browser.rows('Records', JSON.stringify({ item })).click()
+      await eventually(shownValue).toBe(JSON.stringify({ item }, null, 2))
+      expect(await value().getByRole('button', { pressed: true }).textContent()).toBe(type)
+    }
+    await browser.rows('Records').first().click()
+    await browser.shows('Shown as it is stored: the schema registry has no schema 99')
+  })
+
+  it('are written by a schema, and refused if they do not fit it', async () => {
+    const { browser } = stage
+    await addTopics(stage.client, ['typed'])
+    await stage.open('/topics/typed')
+    await browser.settled()
+    await browser.press('Send a record')
+    await browser.enter({ Value: '{"item":7}', 'Schema of the value': 'sales-value' })
+    await browser.press('Send')
+    expect(await browser.dialog.getByRole('alert').textContent()).toMatch(/item/i)
+    await browser.enter({ Value: '{"item":"milk"}' })
+    await browser.confirm('Send')
+    await eventually(values).toEqual(['{"item":"milk"}'])
+    const stored = framed(1, [2 * 'milk'.length], 'milk').toString()
+    expect(await stage.recordsOf('typed')).toMatchObject([{ value: stored }])
+  })
+}

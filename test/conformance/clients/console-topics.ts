@@ -1,0 +1,135 @@
+// The console's list of topics, a topic's tabs, and the changes of a topic.
+
+import { expect, it } from 'vitest'
+import { addTopics, scale } from '../../support/console/contents.ts'
+import { eventually, type Stage } from '../../support/console/stage.ts'
+import { inspect } from './console-pages.ts'
+
+export function topicTests(stage: Stage): void {
+  const partitionsOf = async (name: string) =>
+    (await stage.client.listTopics([name]))[0]?.partitions
+
+  it('are all in the list, which renders only those in sight', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics?find=topic-')
+    const table = page.getByRole('table', { name: 'Topics' })
+    expect(await table.getAttribute('aria-rowcount')).toBe(String(scale.topics + 1))
+    expect(await browser.rows('Topics').count()).toBeLessThan(scale.topics)
+    const last = page.getByRole('link', { name: `topic-${scale.topics - 1}`, exact: true })
+    expect(await last.count()).toBe(0)
+    await page.evaluate('scrollTo(0, document.documentElement.scrollHeight)')
+    await last.click()
+    await browser.shows('There are no records here.')
+  })
+
+  it('are sorted by a column, and found by a part of the name', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics')
+    const names = () => browser.rows('Topics').getByRole('link').allTextContents()
+    await browser.press(/^Topic/)
+    await eventually(async () => (await names())[0]).toBe(`topic-${scale.topics - 1}`)
+    await browser.press('Size')
+    await eventually(async () => (await names())[0]).toBe('hostile')
+    await page.getByLabel('Part of the name').fill('RDER')
+    await eventually(names).toEqual(['orders'])
+    await page.getByLabel('Part of the name').fill('__consumer')
+    await browser.shows('No topic has “__consumer” in its name.')
+    await page.getByLabel('Internal topics').check()
+    await eventually(names).toEqual(['__consumer_offsets'])
+  })
+
+  it('show their partitions, their readers and who may use them', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/orders')
+    const tab = (name: string) => page.getByRole('main').getByRole('link', { name }).click()
+    expect(await browser.figure('Records').textContent()).toBe('120')
+    expect(await browser.figure('Copies').textContent()).toBe('3')
+    await tab('Partitions')
+    const leaders = (await partitionsOf('orders'))?.map(({ leader }) => String(leader))
+    await eventually(() => browser.rows('Partitions').getByRole('link').allTextContents()).toEqual(
+      leaders,
+    )
+    await tab('Readers')
+    const billing = browser.rows('Groups that read this topic', 'billing').getByRole('cell')
+    await eventually(() => billing.allTextContents()).toEqual(['billing', '3', '105'])
+    await tab('Access')
+    const rights = browser.rows('Who may use this topic', 'billing').getByRole('link')
+    await eventually(() => rights.allTextContents()).toEqual(['Read', 'Describe'])
+    await rights.first().click()
+    await browser.shows('User:billing is allowed to Read topic orders')
+  })
+
+  it('say so if there is none of that name', async () => {
+    const page = await stage.open('/topics/missing')
+    await page.getByRole('link', { name: 'All topics' }).waitFor()
+    expect(await page.getByRole('alert').textContent()).toContain('missing')
+  })
+
+  it('are created, and a name that the cluster refuses stays in the dialog', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics')
+    await browser.press('New topic')
+    await browser.enter({ Name: 'no spaces', Partitions: '2', Copies: '2' })
+    await browser.press('Create no spaces')
+    await browser.dialog.getByRole('alert').waitFor()
+    await inspect(browser, 'new-topic')
+    await browser.enter({ Name: 'created' })
+    await browser.confirm('Create created')
+    await page.waitForURL('**/topics/created')
+    const copies = async () => (await partitionsOf('created'))?.map((one) => one.replicas.length)
+    await eventually(copies).toEqual([2, 2])
+  })
+
+  it('get more partitions', async () => {
+    const { browser } = stage
+    await addTopics(stage.client, ['grown'])
+    await stage.open('/topics/grown/partitions')
+    await browser.press('Add partitions')
+    await browser.enter({ Partitions: '4' })
+    await browser.confirm('Make it 4 partitions')
+    await eventually(() => partitionsOf('grown')).toHaveLength(4)
+    await eventually(() => browser.rows('Partitions').count()).toBe(4)
+  })
+
+  it('have a setting checked, changed, and put back to its default', async () => {
+    const { browser } = stage
+    await addTopics(stage.client, ['tuned'])
+    const retention = () => stage.configOf({ type: 'topic', name: 'tuned' }, 'retention.ms')
+    const page = await stage.open('/topics/tuned/settings')
+    await page.getByLabel('Name or meaning').fill('retention.ms')
+    await page.getByText('compression.type', { exact: true }).waitFor({ state: 'detached' })
+    await browser.press('Change retention.ms')
+    await browser.enter({ 'Value for topic tuned': 'a week' })
+    await browser.press('Check the change')
+    await browser.dialog.getByRole('alert').waitFor()
+    await browser.enter({ 'Value for topic tuned': '86400000' })
+    await browser.press('Check the change')
+    await browser.shows('The cluster accepts it. Nothing has changed yet.')
+    await inspect(browser, 'change-setting')
+    expect(await retention()).toBe('604800000')
+    await browser.confirm('Set it to 86400000')
+    await eventually(retention).toBe('86400000')
+    await page.getByRole('heading', { name: 'Set for this topic' }).waitFor()
+    await browser.press('Change retention.ms')
+    await page.getByLabel('Back to the default').check()
+    await browser.press('Check the change')
+    await browser.confirm('Set it to its default')
+    await eventually(retention).toBe('604800000')
+  })
+
+  it('are deleted only when their name is typed', async () => {
+    const { browser } = stage
+    await addTopics(stage.client, ['doomed'])
+    const page = await stage.open('/topics/doomed')
+    await browser.press('Delete')
+    await browser.enter({ 'Type the name of the topic': 'doome' })
+    expect(await page.getByRole('button', { name: 'Delete the topic' }).isDisabled()).toBe(true)
+    await browser.confirm('Cancel')
+    expect(await partitionsOf('doomed')).toHaveLength(1)
+    await browser.press('Delete')
+    await browser.enter({ 'Type the name of the topic': 'doomed' })
+    await browser.confirm('Delete the topic')
+    await page.waitForURL('**/topics')
+    await eventually(() => partitionsOf('doomed')).toBeUndefined()
+  })
+}

@@ -1,0 +1,19 @@
+// Text that would run, break an address or turn a line around if a page took it for more than text.
+
+export const markup =
+  '<script>alert("script")</script><img src=x onerror="alert(\'image\')"><b id=injected>'
+
+/** Mostly letters: the list of records shows a text with more control characters as hex. */
+export const controls = {
+  text: 'null \u0000 red \u001b[31m backwards \u202e end',
+  shown: 'null ⟨00⟩ red ⟨1B⟩[31m backwards ⟨202E⟩ end',
+}
+
+/** A name for a group, client, user or transactional id, and how the pages write it. */
+export function hostile(what: string): { readonly text: string; readonly shown: string } {
+  const begin = `${what} <img src=x onerror=alert(1)>/../?a=1&b#%2F"'`
+  return { text: `${begin}\u001b\u202e.js`, shown: `${begin}⟨1B⟩⟨202E⟩.js` }
+}
+
+/** Finds the elements that these texts would become. */
+export const injected = 'script:not([src]), img[onerror], #injected'
