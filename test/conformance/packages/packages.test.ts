@@ -1,15 +1,19 @@
 // Samsa installed outside the checkout, as users have it: from tarballs and from a git address. The
-// programs serve and use a node there, and @samsa/client has its types.
+// programs serve and use a node there, the built console works, and @samsa/client has its types.
 
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
+import { TestBrowser } from '../../support/conformance/browser.ts'
+import { expectFigure } from '../../support/conformance/figures.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { run } from '../../support/conformance/processes.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { repositoryDir } from '../../support/conformance/target.ts'
+import { sendFirstRecord } from '../../support/console/first-record.ts'
+import { consoleUrlOf } from '../../support/console/stage.ts'
 
 const install = ['install', '--no-audit', '--no-fund']
 const timeoutMs = 600_000
@@ -17,6 +21,8 @@ const timeoutMs = 600_000
 conformanceSuite('packages', [], () => {
   let folder = ''
   let app = ''
+  let samsaTarball = ''
+  let clientTarball = ''
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'samsa-packages-'))
     app = join(folder, 'app')
@@ -33,57 +39,105 @@ conformanceSuite('packages', [], () => {
       expect.stringMatching(/^samsa-\d/),
       expect.stringMatching(/^samsa-client-/),
     ])
+    samsaTarball = join(folder, tarballs.toSorted()[0] ?? '')
+    clientTarball = join(folder, tarballs.toSorted()[1] ?? '')
     writeFileSync(join(app, 'package.json'), '{"type":"module"}')
-    const wanted = [...tarballs.map((name) => join(folder, name)), '@types/node@24', 'node@22.19.0']
+    const wanted = [samsaTarball, clientTarball, '@types/node@24', 'node@22.19.0']
     await run('npm', [...install, ...wanted], { cwd: app, timeoutMs })
   }, timeoutMs)
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
   it('from tarballs serve a node, and read and write it, with the oldest Node that is promised', async () => {
-    const program = (name: string) => join(app, 'node_modules/.bin', name)
-    expect((await run(program('node'), ['--version'])).text).toBe('v22.19.0\n')
-    const port = await freePort([10_000, 20_000])
-    const samsa = join(app, 'node_modules/samsa/cli/from-source.js')
-    const data = join(folder, 'data')
-    const node = new SamsaProcess(
-      program('node'),
-      samsa,
-      'dev',
-      '--port',
-      `${port}`,
-      '--data-dir',
-      data,
-    )
-    try {
-      await node.ready()
-      const env = { SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${port}` }
-      await run(program('samsa'), ['topic', 'create', 'greetings'], { env })
-      await run(program('samsa'), ['produce', '-t', 'greetings'], { env, input: 'hello\n' })
-      writeFileSync(join(app, 'main.ts'), userProgram(port + 10_000))
-      const compile = ['--noEmit', '--strict', '--module', 'nodenext', '--types', 'node', 'main.ts']
-      await run(join(repositoryDir, 'node_modules/.bin/tsc'), compile, { cwd: app })
-      const { stdout } = await run(program('node'), ['main.ts'], { cwd: app })
-      expect(stdout.toString()).toBe('0 hello\n1 from the client\n')
-    } finally {
-      await node.stop()
-    }
+    await useInstalled(app, /^v22\.19\.0\n/)
   })
 
-  // By way of a tarball: with a git address npm's own --global disturbs the build.
-  it('from a git address are built on the way, for all users of a machine', async () => {
-    const built = join(folder, 'built')
-    mkdirSync(built)
-    await run('npm', ['pack', `git+file://${repositoryDir}`], { cwd: built, timeoutMs })
-    const tarball = join(built, readdirSync(built)[0] ?? '')
+  it('from a git address are built on the way and do the same, with the recommended Node', async () => {
+    const project = join(folder, 'project')
+    mkdirSync(project)
+    writeFileSync(join(project, 'package.json'), '{"type":"module"}')
+    const wanted = [`git+file://${repositoryDir}`, clientTarball, '@types/node@24', 'node@24.21.0']
+    await run('npm', [...install, ...wanted], { cwd: project, timeoutMs })
+    await useInstalled(project, /^v24\./)
+  })
+
+  it('from tarballs work for all users of a machine', async () => {
     const prefix = join(folder, 'global')
     const globally = [...install, '--global', '--prefix', prefix]
-    await run('npm', [...globally, tarball], { cwd: folder, timeoutMs })
+    await run('npm', [...globally, samsaTarball, clientTarball], { cwd: folder, timeoutMs })
     const { stdout } = await run(join(prefix, 'bin/samsa'), ['--help'])
     expect(stdout.toString()).toContain('Usage: samsa')
     const plugin = await run(join(prefix, 'bin/kubectl-samsa'), ['--help'])
     expect(plugin.stdout.toString()).toContain('Usage: samsa kube')
+    const client = join(prefix, 'lib/node_modules/@samsa/client')
+    const load = ['--import', '@samsa/client', '--print', '"loaded"']
+    expect((await run('node', load, { cwd: client })).text).toBe('loaded\n')
+  })
+
+  conformanceSuite('in a browser', ['chromium'], () => {
+    it('serve the built console, which takes the first record', async () => {
+      const { node, port } = await startDev(app)
+      const browser = await TestBrowser.start()
+      onTestFinished(() => browser.close())
+      const page = await browser.load(await consoleUrlOf(node))
+      await browser.shows('All is well')
+      expect(await page.locator('script').getAttribute('src')).toBe('/app/main.js')
+      const { bytes, ms } = await page.evaluate<{ bytes: number; ms: number }>(firstView)
+      console.log(`the console's first view: ${Math.round(bytes / 1000)} kB, ${Math.round(ms)} ms`)
+      expectFigure(bytes, 150_000, 'bytes of the first view')
+      expectFigure(ms, 300, 'ms until the first view')
+      await sendFirstRecord(browser, { topic: 'greetings', value: 'hello' })
+      const read = ['-b', `127.0.0.1:${port}`, '-t', 'greetings', '--from-beginning', '--until-end']
+      const { stdout } = await run(programIn(app, 'samsa'), ['consume', ...read])
+      expect(stdout.toString()).toBe('hello\n')
+      expect(browser.faults).toEqual([])
+    })
   })
 })
+
+/** What the page has transferred so far, and when its largest part was painted. */
+const firstView = `new Promise((resolve) => {
+  const sum = (total, { transferSize = 0 }) => total + transferSize
+  new PerformanceObserver(async (painted) => {
+    await document.fonts.ready
+    const bytes = performance.getEntries().reduce(sum, 0)
+    resolve({ bytes, ms: painted.getEntries().at(-1).startTime })
+  }).observe({ type: 'largest-contentful-paint', buffered: true })
+})`
+
+function programIn(project: string, name: string): string {
+  return join(project, 'node_modules/.bin', name)
+}
+
+/** Runs the project's `samsa dev` with the project's Node, until the test ends. */
+async function startDev(project: string): Promise<{ node: SamsaProcess; port: number }> {
+  const port = await freePort([5_000, 10_000, 20_000])
+  const where = ['--port', `${port}`, '--data-dir', mkdtempSync(join(project, 'data-'))]
+  const samsa = programIn(project, 'samsa')
+  const node = new SamsaProcess(programIn(project, 'node'), samsa, 'dev', ...where)
+  onTestFinished(async () => void (await node.stop()))
+  await node.ready()
+  return { node, port }
+}
+
+/** Uses the commands, the console's files and @samsa/client, all with the project's Node. */
+async function useInstalled(project: string, version: RegExp): Promise<void> {
+  const nodePath = programIn(project, 'node')
+  expect((await run(nodePath, ['--version'])).text).toMatch(version)
+  const { node, port } = await startDev(project)
+  const env = { SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${port}` }
+  const samsa = programIn(project, 'samsa')
+  await run(nodePath, [samsa, 'topic', 'create', 'greetings'], { env })
+  await run(nodePath, [samsa, 'produce', '-t', 'greetings'], { env, input: 'hello\n' })
+  const url = await consoleUrlOf(node)
+  const textAt = async (path: string) => await (await fetch(new URL(path, url))).text()
+  expect(await textAt('/app/main.js')).toContain('All is well')
+  expect(await textAt('/api/topics/greetings/records')).toContain('hello')
+  writeFileSync(join(project, 'main.ts'), userProgram(port + 10_000))
+  const compile = ['--noEmit', '--strict', '--module', 'nodenext', '--types', 'node', 'main.ts']
+  await run(join(repositoryDir, 'node_modules/.bin/tsc'), compile, { cwd: project })
+  const { stdout } = await run(nodePath, ['main.ts'], { cwd: project })
+  expect(stdout.toString()).toBe('0 hello\n1 from the client\n')
+}
 
 function userProgram(grpcPort: number): string {
   return `import { connect, type SamsaClient } from '@samsa/client'
