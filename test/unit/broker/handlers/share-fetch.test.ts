@@ -422,7 +422,7 @@ describe('a member of a share group', () => {
 describe('a share group', () => {
   it('that has no state is noted, once for all that its members ask', async () => {
     const { connect, persister, refusals, time } = await openGroup()
-    vi.spyOn(persister, 'read').mockResolvedValue('INVALID_REQUEST' as never)
+    vi.spyOn(persister, 'read').mockResolvedValue('INVALID_REQUEST')
     const member = connect()
     for (let round = 0; round < 3; round++) {
       const fetching = member.fetch()
