@@ -23,7 +23,11 @@ conformanceSuite('The console in a browser', ['chromium'], () => {
   beforeAll(() => stage.start(), startTimeoutMs)
   afterAll(() => stage.close())
   afterEach(async ({ task }) => {
-    if (task.result?.state === 'fail') console.log(tail(stage.log.replaceAll(/^\{.*\n/gm, '')))
+    if (task.result?.state === 'fail') {
+      const { page } = stage.browser
+      console.log(page.url(), tail(await page.locator('body').innerText()))
+      console.log(tail(stage.log.replaceAll(/^\{.*\n/gm, '')))
+    }
     expect(stage.browser.faults.splice(0)).toEqual([])
     expect(await stage.browser.page.locator(injected).count()).toBe(0)
   })
