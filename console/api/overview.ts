@@ -2,6 +2,7 @@
 // cluster as its own user; the brokers decide which of the results each logged-in user may see.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
+import { formatCount } from '@samsa/kafka-client/counted'
 import { findCoordinator } from '@samsa/kafka-client/groups'
 import { healthOf, nodesOf, problemsOf, topicsBelow } from '@samsa/kafka-client/health'
 import { listReassignments } from '@samsa/kafka-client/partitions'
@@ -72,7 +73,9 @@ function hintsOf({ partitions }: Survey, sight: Sight, brokers: number): string[
   if (single.length === 0) return []
   const named = single.slice(0, 3).join(', ') + (single.length > 3 ? ', …' : '')
   const what =
-    single.length === 1 ? '1 topic has one copy only' : `${single.length} topics have one copy only`
+    single.length === 1
+      ? '1 topic has one copy only'
+      : `${formatCount(single.length)} topics have one copy only`
   return [`${what}, and stop when its broker does: ${named}`]
 }
 
