@@ -35,7 +35,7 @@ export function figuresOf({ runs, machine, command, options }: Results): string 
   const best = options.rounds === 1 ? 'one round' : `the best of ${options.rounds} rounds`
   const scale = options.scale === 1 ? '' : `, ${options.scale} of the full number of records`
   return [
-    `\`\`\`\n${command}\n\n${machine.join('\n')}\n\`\`\``,
+    `\`\`\`text\n${command}\n\n${machine.join('\n')}\n\`\`\``,
     `Shown is ${best}${scale}. Ratios are Samsa's figure divided by Kafka's.`,
     ...section('Processor time of the broker', runs, [
       { title: 'CPU-s per GB', figure: 'cpuSecondsPerGb', digits: 2, hasRatio: true },
