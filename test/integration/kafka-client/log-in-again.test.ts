@@ -11,7 +11,7 @@ beforeAll(async () => {
     'listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0',
     'sasl.enabled.mechanisms=SCRAM-SHA-256',
     'samsa.bootstrap.scram=SCRAM-SHA-256=[name=ada,password=secret,iterations=16384]',
-    'connections.max.reauth.ms=100',
+    'connections.max.reauth.ms=1000',
   ])
 })
 afterAll(() => node?.close())
@@ -22,12 +22,12 @@ it('has other requests wait until the last step of SCRAM', async () => {
   const security = { tls: null, logIn: { ...user, isToken: false } }
   const connection = await Connection.open(address, { security })
   const answers: Promise<unknown>[] = []
-  // Whatever step of a log-in is under way, somebody asks.
+  // A request arrives during every step of at least two log-ins.
   const asking = setInterval(() => {
     answers.push(connection.request('metadata', { topics: [] }, { timeoutMs: 5000 }))
   }, 1)
   try {
-    await vi.waitUntil(() => answers.length > 500 || !connection.isOpen, { timeout: 20_000 })
+    await vi.waitUntil(() => answers.length > 2_500 || !connection.isOpen, { timeout: 20_000 })
     await Promise.all(answers)
   } finally {
     clearInterval(asking)
