@@ -1,7 +1,7 @@
 // Entry point of the page: loads the session, and renders the URL's view inside the frame.
 
 import { h, type JSX, render } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import type { Session } from '../model.ts'
 import { followLinks, type Place, usePlace } from './address.ts'
 import { empty, failure, loading } from './parts/elements.ts'
@@ -21,7 +21,8 @@ function Page(): JSX.Element {
   const place = usePlace()
   const [session, setSession] = useState<Session>()
   const [error, setError] = useState<Error>()
-  useEffect(() => {
+  // Not useEffect, which would send the request only after the next paint.
+  useLayoutEffect(() => {
     const load = () => void readSession().then(setSession, setError)
     load()
     addEventListener(loggedOut, load)

@@ -1,6 +1,6 @@
 // Sends requests to the console's server, and refreshes their results while the page is visible.
 
-import { useCallback, useEffect, useState } from 'preact/hooks'
+import { useCallback, useLayoutEffect, useState } from 'preact/hooks'
 import type { Failure, Session } from '../model.ts'
 
 export class ServerError extends Error {
@@ -78,7 +78,8 @@ const settleMs = 1_500
 export function useAnswer<T>(path: string | null, everyMs?: number): Loaded<T> {
   const [state, setState] = useState<{ path: string | null; data?: T; error?: Error }>({ path })
   const [round, setRound] = useState(0)
-  useEffect(() => {
+  // Not useEffect, which would send the request only after the next paint.
+  useLayoutEffect(() => {
     if (path === null) return undefined
     const stop = new AbortController()
     let timer = 0
