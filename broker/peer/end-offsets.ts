@@ -1,11 +1,13 @@
-// Gets the end offsets of partitions from their leaders: locally, or by the storage API.
+// Gets the end offsets of partitions from their leaders, locally or by gRPC: client and server.
 
 import type { BrokerId, TopicImage } from '@samsa/controller/image'
 import { callUnary } from '@samsa/proto/grpc/calls'
-import { Position, Storage } from '@samsa/proto/grpc/gen/storage'
-import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { LogEnds, type LogEndsHandlers, type Partitions } from '@samsa/proto/grpc/gen/log-ends'
+import { status } from '@samsa/proto/grpc/status-codes'
+import { errorByCode, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../errors.ts'
 import type { BrokerClients } from './broker-clients.ts'
+import type { GrpcServer } from './grpc-server.ts'
 
 const timeoutMs = 5_000
 
@@ -39,7 +41,7 @@ async function endOffsets(
       const ends =
         leader === nodeId
           ? await Promise.all(indexes.map((index) => orError(here(topic, index))))
-          : await askLeader(brokers, leader, { topic, partitions: indexes })
+          : await askLeader(brokers, leader, { topicId: topic.id, partitions: indexes })
       for (const [at, index] of indexes.entries()) found.set(index, ends[at] ?? unknown)
     } catch (error) {
       const reason = error instanceof BrokerError ? error.kafkaError : 'LEADER_NOT_AVAILABLE'
@@ -62,16 +64,34 @@ function orError(end: Promise<number>): Promise<number | KafkaErrorName> {
 async function askLeader(
   brokers: BrokerClients,
   leader: BrokerId,
-  asked: { readonly topic: TopicImage; readonly partitions: readonly number[] },
+  request: Partitions,
 ): Promise<(number | KafkaErrorName)[]> {
-  const { name, id } = asked.topic
-  const partitions = asked.partitions.map((partition) => ({
-    partition,
-    position: Position.POSITION_LATEST,
-  }))
-  const request = { topic: name, topicId: id, partitions }
-  const answer = await callUnary(brokers.of(leader), Storage.listOffsets, request, { timeoutMs })
-  return answer.partitions.map(({ offset, error }) =>
-    error === null ? offset : errorByCode(error.code).name,
+  const { ends } = await callUnary(brokers.of(leader), LogEnds.find, request, { timeoutMs })
+  return ends.map(({ offset, errorCode }) =>
+    errorCode === errorCodes.NONE ? offset : errorByCode(errorCode).name,
   )
+}
+
+export function serveEndOffsetPeers(
+  server: GrpcServer,
+  topicOf: (topicId: string) => TopicImage | undefined,
+  here: EndOffsetsOptions['here'],
+): void {
+  const find = async ({ topicId, partitions }: Partitions) => {
+    const topic = topicOf(topicId)
+    const ends = partitions.map(async (index) => {
+      const end = topic === undefined ? 'UNKNOWN_TOPIC_ID' : await orError(here(topic, index))
+      return typeof end === 'number' ? { offset: end } : { errorCode: errorCodes[end] }
+    })
+    return { ends: await Promise.all(ends) }
+  }
+  const handlers: LogEndsHandlers = {
+    find: (call, done) => {
+      find(call.request).then(
+        (answer) => done(null, answer),
+        (error: unknown) => done({ code: status.INTERNAL, details: String(error) }),
+      )
+    },
+  }
+  server.add(LogEnds, handlers)
 }

@@ -51,7 +51,7 @@ import type { ClusterLink } from './cluster-link.ts'
 import { connectionsPossible } from './connection-limit.ts'
 import { Coordinators } from './coordinators.ts'
 import { makeDeadLetterTopics } from './dead-letter-topics.ts'
-import { makeEndOffsets } from './end-offsets.ts'
+import { makeEndOffsets, serveEndOffsets } from './end-offsets.ts'
 import { brokerEndpoints } from './endpoints.ts'
 import { holdRecords } from './held.ts'
 import type { NodeIdentity } from './identity.ts'
@@ -228,6 +228,7 @@ export class BrokerRole {
     this.#coordinators.serve(services, this.#grpc)
     this.#audit.serve(this.#grpc)
     serveShareLeaders(services, this.#grpc)
+    serveEndOffsets(services, this.#grpc)
     const grpcPort = await this.#openGrpc(services)
     await this.#own(async () => replication.closeService())
     await this.#own(() => this.#leave())

@@ -1,28 +1,40 @@
 // Connects the lookup of end offsets with the partitions led here, and with the leaders of others.
 
 import { BrokerError } from '../errors.ts'
-import type { LookUps } from '../partition-io/look-up.ts'
 import type { BrokerClients } from '../peer/broker-clients.ts'
-import { type EndOffsets, endOffsetsBy } from '../peer/end-offsets.ts'
-import type { ReplicaManager } from '../replica/replica-manager.ts'
+import {
+  type EndOffsets,
+  type EndOffsetsOptions,
+  endOffsetsBy,
+  serveEndOffsetPeers,
+} from '../peer/end-offsets.ts'
+import type { GrpcServer } from '../peer/grpc-server.ts'
+import type { Services } from '../services.ts'
 
-export interface EndOffsetsWiring {
+type LocalLogs = Pick<Services, 'replicas' | 'lookUps'>
+
+export interface EndOffsetsWiring extends LocalLogs {
   readonly nodeId: number
   readonly brokers: BrokerClients
-  readonly replicas: ReplicaManager
-  readonly lookUps: LookUps
 }
 
-export function makeEndOffsets(options: EndOffsetsWiring): EndOffsets {
-  const { nodeId, brokers, replicas, lookUps } = options
-  return endOffsetsBy({
-    nodeId,
-    brokers,
-    async here(topic, index) {
-      const partition = replicas.leader(topic, index)
-      if (typeof partition === 'string') throw new BrokerError(partition, partition)
-      const end = await lookUps.find(partition, 'latest', false)
-      return end?.offset ?? 0
-    },
-  })
+export function makeEndOffsets({ nodeId, brokers, ...logs }: EndOffsetsWiring): EndOffsets {
+  return endOffsetsBy({ nodeId, brokers, here: localEnd(logs) })
+}
+
+/** Answers other brokers. */
+export function serveEndOffsets(
+  { metadata, ...logs }: LocalLogs & Pick<Services, 'metadata'>,
+  server: GrpcServer,
+): void {
+  serveEndOffsetPeers(server, (topicId) => metadata().topicsById.get(topicId), localEnd(logs))
+}
+
+function localEnd({ replicas, lookUps }: LocalLogs): EndOffsetsOptions['here'] {
+  return async (topic, index) => {
+    const partition = replicas.leader(topic, index)
+    if (typeof partition === 'string') throw new BrokerError(partition, partition)
+    const end = await lookUps.find(partition, 'latest', false)
+    return end?.offset ?? 0
+  }
 }

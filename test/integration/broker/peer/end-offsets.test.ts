@@ -1,0 +1,36 @@
+// A coordinator asks other brokers for the ends of their logs to compute a group's lag, also in a
+// cluster with an authorizer, where the storage API is off.
+
+import { expect, it, onTestFinished } from 'vitest'
+import { runSamsa } from '../../../support/cli/run-cli.ts'
+import { startCluster } from '../../../support/conformance/cluster.ts'
+
+const configs = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+  'offsets.topic.num.partitions': '1',
+}
+
+it('has the lag of partitions that other brokers lead', { timeout: 180_000 }, async () => {
+  const cluster = await startCluster({ kind: 'samsa', nodes: 3, configs })
+  onTestFinished(() => cluster.close())
+  const samsa = async (args: string[], input = '') => {
+    const { code, stdout, stderr } = await runSamsa([...args, '-b', cluster.bootstrap], { input })
+    if (code !== 0) throw new Error(stderr)
+    return stdout
+  }
+  await samsa(['topic', 'create', 'orders', '--partitions', '3'])
+  await samsa(['group', 'reset', 'billing', '--topic', 'orders', '--to', 'earliest'])
+  for (const partition of ['0', '1', '2']) {
+    await samsa(['produce', '-t', 'orders', '--partition', partition], 'a\nb\n')
+  }
+  const lags = async () => {
+    const pages = cluster.nodes.map(async ({ port }) => {
+      return await (await fetch(`http://127.0.0.1:${port + 20_000}/metrics`)).text()
+    })
+    return (await Promise.all(pages)).join('').match(/^samsa_group_lag_records\{.*$/gm)
+  }
+  await expect
+    .poll(lags, { timeout: 60_000, interval: 500 })
+    .toEqual(['samsa_group_lag_records{group="billing",topic="orders"} 6'])
+})
