@@ -17,7 +17,7 @@ import {
 } from '../conformance/target.ts'
 import { waitFor } from '../conformance/wait.ts'
 import { type Entry, EverydayClient } from './everyday-client.ts'
-import { faultsOfCompacted, faultsOfPlain, unread } from './judge.ts'
+import { faultsOfCompacted, faultsOfPlain, newestOfEachKey, unread } from './judge.ts'
 
 /** What the clients write to and read from. */
 export const topics = {
@@ -92,7 +92,8 @@ export class EverydayClients {
   }
 
   async #unreadOf(topic: string): Promise<string[]> {
-    const log = await readWithSamsa(this.#bootstrap, topic)
+    const all = await readWithSamsa(this.#bootstrap, topic)
+    const log = topic === topics.compacted ? newestOfEachKey(all) : all
     const left = () =>
       this.#all.flatMap((client) => {
         const [first, ...others] = unread(topic, log, client)

@@ -72,6 +72,14 @@ function faultsOfOrder(log: readonly ReadRecord[], { name }: EverydayClient): st
   return faults
 }
 
+/**
+ * The records of a compacted topic that every reader must get. Each replica compacts on its own, so
+ * an earlier leader may have removed older records that the present one still has.
+ */
+export function newestOfEachKey(log: readonly ReadRecord[]): ReadRecord[] {
+  return [...new Map(log.map((one) => [`${one.partition}:${one.key}`, one])).values()]
+}
+
 /** Of the records that are in the log, those that the client has not read. */
 export function unread(
   topic: string,
