@@ -8,7 +8,7 @@ import { besideBystander } from './bystander.ts'
 import { firstAnswer } from './first-answer.ts'
 import { killGap } from './kill-gap.ts'
 import type { BenchOptions, SystemName } from './options.ts'
-import { warmPageCache } from './page-cache.ts'
+import { cacheTopic, warmPageCache } from './page-cache.ts'
 import type { Load } from './perf-tools.ts'
 import { type CpuTime, cpuSince, cpuTime, memory, sumCpu } from './process-stats.ts'
 import type { Server } from './processes.ts'
@@ -153,6 +153,7 @@ async function* measureRow(
       const [load, bystander] = [loads[index], bystanders[index]]
       if (load === undefined || bystander === undefined) continue
       await warmPageCache(options.dataDir, options.pageCacheBytes)
+      if (row.reads === true) cacheTopic(load.dir, name)
       const measured = await measureRun(row, load, servers)
       const beside = options.hasBystander
         ? await besideBystander(bystander, () => row.measure(load))

@@ -3,7 +3,7 @@
 // 2-3 where it does not or where write-back is behind: more than any broker. So a large file is
 // written, deleted, and everything is synced.
 
-import { closeSync, openSync, rmSync, writeSync } from 'node:fs'
+import { closeSync, globSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { run } from './processes.ts'
 
@@ -18,4 +18,17 @@ export async function warmPageCache(dir: string, bytes: number): Promise<void> {
     rmSync(file)
   }
   await run('sync', [])
+}
+
+/**
+ * Reads a topic's segments into the page cache. Some machines drop pages that are unused for half a
+ * minute, and a consumer's run would then measure their disk.
+ */
+export function cacheTopic(dir: string, topic: string): void {
+  const scratch = Buffer.allocUnsafe(chunk.length)
+  for (const file of globSync(join(dir, '**', `${topic}-[0-9]*`, '*.log'))) {
+    const fd = openSync(file, 'r')
+    while (readSync(fd, scratch) > 0);
+    closeSync(fd)
+  }
 }

@@ -55,6 +55,8 @@ export interface Row {
   partitions: number
   /** What the processor time is counted by. */
   per: 'gigabyte' | 'record'
+  /** Whether the run reads what the warm-up has stored. */
+  reads?: boolean
   required?: Share
   aim?: Share
   /** Puts in place what the measured run needs and warms the same paths up. */
@@ -75,6 +77,7 @@ function producing(settings?: ProducerSettings) {
 }
 
 const consuming = {
+  reads: true,
   partitions: 6,
   per: 'gigabyte',
   async warmUp(load: Load) {
@@ -85,6 +88,7 @@ const consuming = {
 } as const
 
 const sharing = {
+  reads: true,
   partitions: 6,
   per: 'gigabyte',
   async warmUp(load: Load) {
