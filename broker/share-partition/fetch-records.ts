@@ -36,13 +36,14 @@ export async function fetchRecords(
   if (partitions.length === 0) return taken
   const endMs = clock.monotonicMs() + waitMaxMs
   const entry = new QueueEntry(partitions)
-  let isDue = false
+  let isDue = waitMaxMs <= 0
   const finish = () => {
     isDue = true
     entry.wake()
   }
-  const timer = timers.schedule(waitMaxMs, finish)
-  signal.addEventListener('abort', finish, { once: true })
+  // A busy consumer's fetches carry acknowledgements, and so do not wait.
+  const timer = waitMaxMs > 0 ? timers.schedule(waitMaxMs, finish) : null
+  if (timer !== null) signal.addEventListener('abort', finish, { once: true })
   try {
     for (;;) {
       entry.begin()
@@ -56,8 +57,8 @@ export async function fetchRecords(
       await entry.woken
     }
   } finally {
-    timer.cancel()
-    signal.removeEventListener('abort', finish)
+    timer?.cancel()
+    if (timer !== null) signal.removeEventListener('abort', finish)
     entry.leave()
   }
 }
