@@ -2,6 +2,8 @@
 // an in-memory implementation that injects faults. No operation blocks the event loop for long.
 
 export interface DiskFile {
+  /** Absent or null where the bytes are not stored as they are read, or the system lacks the means. */
+  readonly cached?: CachedFile | null
   /**
    * Reads up to `length` bytes at `position` into `buffer` from `start` on; fewer only at the end
    * of the file.
@@ -28,6 +30,21 @@ export interface DiskFile {
   hasMissingPage(from: number, to: number): Promise<boolean>
   close(): Promise<void>
 }
+
+/** Synchronous access to what the page cache has of a file. No method waits or throws. */
+export interface CachedFile {
+  /** Like `DiskFile.read`, but stops at the first byte that is not in the cache. */
+  read(buffer: Buffer, start: number, length: number, position: number): number
+  /** Null unless the cache has all of these bytes. Must not be used after the file is closed. */
+  sender(position: number, length: number): FileSender | null
+}
+
+/**
+ * Passes `head`, then a range of a file from `start` on, to a socket's descriptor without a copy.
+ * Returns the bytes sent of both: fewer if the range has left the cache, if the socket is full, and
+ * on any error.
+ */
+export type FileSender = (socket: number, head: Buffer, start: number) => number
 
 /** `read` and `update` need the file to exist; `create` creates it if it is missing. */
 export type OpenMode = 'read' | 'update' | 'create'

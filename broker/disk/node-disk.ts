@@ -6,9 +6,18 @@ import * as fs from 'node:fs'
 import { mkdir, readdir, rename, rm, stat, statfs } from 'node:fs/promises'
 import { performance } from 'node:perf_hooks'
 import { native } from '@samsa/proto/record/native'
+import { cachedFile } from './cached-file.ts'
 import { lockDirectory } from './directory-lock.ts'
 import { DirtyPages } from './dirty-pages.ts'
-import type { DirectoryLock, Disk, DiskFile, DiskSpace, FileStatus, OpenMode } from './disk.ts'
+import type {
+  CachedFile,
+  DirectoryLock,
+  Disk,
+  DiskFile,
+  DiskSpace,
+  FileStatus,
+  OpenMode,
+} from './disk.ts'
 import { isNotFound } from './disk-errors.ts'
 import { cachedLimits, ImmediateReads, StartReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
@@ -117,11 +126,16 @@ async function lock(path: string): Promise<DirectoryLock> {
 
 class NodeFile implements DiskFile {
   readonly #descriptor: number
-  /** Null until the first small read. */
-  #omitsAccessTime: boolean | null = null
+  /** Undefined until it is first needed. */
+  #cached: CachedFile | null | undefined
 
   constructor(descriptor: number) {
     this.#descriptor = descriptor
+  }
+
+  get cached(): CachedFile | null {
+    if (this.#cached === undefined) this.#cached = cachedFile(this.#descriptor)
+    return this.#cached
   }
 
   read(buffer: Buffer, start: number, length: number, position: number): Promise<number> {
@@ -141,12 +155,9 @@ class NodeFile implements DiskFile {
 
   /** Reads from the page cache only. The pool reads the rest, and reports any error. */
   #readCached(buffer: Buffer, start: number, length: number, position: number) {
-    const { readCached, omitAccessTime } = native
-    if (readCached === undefined || length >= largeReadBytes) return null
-    // Updating the access time may wait for the journal of the file system.
-    this.#omitsAccessTime ??= omitAccessTime?.(this.#descriptor) ?? false
-    if (!this.#omitsAccessTime) return null
-    return cachedReads.run(() => readCached(this.#descriptor, buffer, start, length, position))
+    const cached = length < largeReadBytes ? this.cached : null
+    if (cached === null) return null
+    return cachedReads.run(() => cached.read(buffer, start, length, position))
   }
 
   #readOnce(buffer: Buffer, start: number, length: number, position: number): Promise<number> {

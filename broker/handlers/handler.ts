@@ -19,6 +19,8 @@ export interface RequestContext {
   /** Aborts when the connection closes; a waiting handler should then return. */
   readonly signal: AbortSignal
   readonly connection: Connection
+  /** Whether the response may have ranges of files in the place of records. */
+  readonly sendsFiles?: boolean
   /** Pooled memory, returned automatically after the response is sent. Do not keep it longer. */
   allocate(sizeBytes: number): Buffer
   /** How much of it may be allocated now: less when memory is short, null when it is used up. */

@@ -22,9 +22,11 @@ import type {
   EpochEndOffset,
   Excerpt,
   LogCheck,
+  LogRange,
   LogRead,
   PartitionLog,
   PublishedBatches,
+  RangeOptions,
   ReadOptions,
   TimestampedOffset,
   TopicId,
@@ -163,6 +165,14 @@ export class DiskPartitionLog implements PartitionLog {
     }
     const upTo = Math.min(options.upTo, logEndOffset)
     return this.#look(() => this.#reader.read({ ...options, upTo }))
+  }
+
+  findRange(options: RangeOptions): Promise<LogRange | null> | null {
+    const { logStartOffset, logEndOffset } = this.#state
+    const upTo = Math.min(options.upTo, logEndOffset)
+    if (!this.online || options.offset < logStartOffset || options.offset >= upTo) return null
+    const finding = this.#reader.findRange({ ...options, upTo })
+    return finding === null ? null : this.#look(() => finding)
   }
 
   async readExcerpt(excerpt: Excerpt): Promise<Buffer | null> {

@@ -37,6 +37,11 @@ export const indexTailBytesMax = 8192
 /** Read positions remembered per log, so that a reader that continues needs no index look-up. */
 export const readHintsMax = 16
 
+/** Reads whose batches are sent straight from their file; fewer bytes are cheaper to copy. */
+export const rangeBytesMin = 128 * 1024
+/** Checking that the page cache has so many takes 0.1 ms. */
+export const rangeBytesMax = 8 * 1024 * 1024
+
 /** Ranges without visible records that are remembered per log. */
 export const unseenRunsMax = 16
 

@@ -6,10 +6,11 @@ import { readExcerpt } from './batch-excerpt.ts'
 import { abortedSince, readForConsumer, type StoredRead } from './consumer-reader.ts'
 import { withoutHeld } from './held-records.ts'
 import type { AbortedTxn } from './index/transaction-index.ts'
-import type { Excerpt, LogRead, ReadOptions } from './partition-log.ts'
+import type { Excerpt, LogRange, LogRead, RangeOptions, ReadOptions } from './partition-log.ts'
 import { ReadHints } from './read-hints.ts'
 import type { Segment } from './segment.ts'
 import type { SegmentList } from './segment-list.ts'
+import { findRange } from './segment-range.ts'
 import { behindSegment, readSegment, type SegmentRead } from './segment-reader.ts'
 import { type FoundRecord, firstRecordSince, type SoughtRecord } from './time-lookup.ts'
 import { UnseenRuns } from './unseen-runs.ts'
@@ -43,6 +44,17 @@ export class LogReader {
     }
     const { records, nextOffset, aborted } = await this.#readStored(options)
     return { records, nextOffset, abortedTransactions: abortedSince(records, aborted) }
+  }
+
+  findRange(options: RangeOptions): Promise<LogRange | null> | null {
+    const { offset, maxBytes, upTo } = options
+    const segments = this.#segments.all.slice(this.#segments.indexFor(offset))
+    const [segment] = segments
+    if (segment === undefined) return null
+    const hasAborted = options.abortedTransactions
+      ? async (to: number) => (await abortedWithin(segments, offset, to)).length > 0
+      : null
+    return findRange(segment, this.#hints, { offset, maxBytes, upTo, hasAborted })
   }
 
   async readExcerpt(excerpt: Excerpt): Promise<Buffer | null> {

@@ -3,6 +3,7 @@
 
 import type { Disk, DiskFile, OpenMode } from '../disk/disk.ts'
 import { BrokerError } from '../errors.ts'
+import type { FileRange } from '../file-range.ts'
 import { SerialTasks } from './serial-tasks.ts'
 
 export class OpenFiles {
@@ -45,6 +46,12 @@ interface Descriptor {
   users: number
 }
 
+/** A truncation, and the one after it. */
+interface Cut {
+  readonly sizeBytes: number
+  next: Cut | null
+}
+
 /** A file, opened on first use. */
 export class LogFile {
   readonly #files: OpenFiles
@@ -54,6 +61,7 @@ export class LogFile {
   #users = 0
   #whenIdle: (() => void)[] = []
   #removed = false
+  #lastCut: Cut = { sizeBytes: 0, next: null }
 
   constructor(files: OpenFiles, path: string) {
     this.#files = files
@@ -85,6 +93,53 @@ export class LogFile {
     return this.#descriptor.file.writeNow(buffers, position)
   }
 
+  /** Whether `readNow` and `range` can succeed. */
+  get hasCacheAccess(): boolean {
+    return (this.#descriptor?.file.cached ?? null) !== null
+  }
+
+  /** Fills the buffer from the page cache; false if that lacks some of it, or the file is closed. */
+  readNow(buffer: Buffer, position: number): boolean {
+    const cached = this.#removed ? null : this.#descriptor?.file.cached
+    return cached?.read(buffer, 0, buffer.length, position) === buffer.length
+  }
+
+  /**
+   * Null unless the file is open and the page cache has these bytes. A range does not keep the file
+   * open, so that a slow client delays no deletion; it fails once its bytes are gone.
+   */
+  range(position: number, length: number): FileRange | null {
+    let opened = this.#descriptor
+    let send = opened?.file.cached?.sender(position, length) ?? null
+    if (send === null) return null
+    this.#files.touch(this)
+    const since = this.#lastCut
+    const isGone = () => {
+      let cut = since.next
+      while (cut !== null && cut.sizeBytes >= position + length) cut = cut.next
+      return cut !== null || this.#removed
+    }
+    return {
+      length,
+      sendNow: (socket, head, start) => {
+        if (isGone()) return 0
+        if (opened !== this.#descriptor || send === null) {
+          // The number of a closed descriptor may be another file's by now.
+          opened = this.#descriptor
+          send = opened?.file.cached?.sender(position, length) ?? null
+        }
+        return send?.(socket, head, start) ?? 0
+      },
+      read: async (buffer, start) => {
+        const count = await this.use((file) =>
+          file.read(buffer, 0, buffer.length, position + start),
+        )
+        if (count === buffer.length && !isGone()) return
+        throw new BrokerError('KAFKA_STORAGE_ERROR', `${this.#path} was cut while it was sent`)
+      },
+    }
+  }
+
   async #use<T>(mode: OpenMode, action: (file: DiskFile) => Promise<T>): Promise<T> {
     if (this.#removed) throw new BrokerError('KAFKA_STORAGE_ERROR', `${this.#path} was removed`)
     this.#users++
@@ -107,10 +162,19 @@ export class LogFile {
    */
   async truncate(sizeBytes: number): Promise<void> {
     await this.useOrMake(async (file) => {
+      // For ranges that exist, and then for those that were made meanwhile.
+      this.#noteCut(sizeBytes)
       await file.truncate(sizeBytes)
+      this.#noteCut(sizeBytes)
       await file.sync()
     })
     if (sizeBytes === 0) await this.close()
+  }
+
+  #noteCut(sizeBytes: number): void {
+    const cut = { sizeBytes, next: null }
+    this.#lastCut.next = cut
+    this.#lastCut = cut
   }
 
   /** Opens the file once for all concurrent callers, and counts each of them as a user. */

@@ -3,6 +3,7 @@
 // from outside.
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
+import type { FileRange } from '../file-range.ts'
 import type { LogConfig } from './log-config.ts'
 import type { PendingWrite } from './pending-write.ts'
 import type { ProducedBatch } from './producer/producer-entry.ts'
@@ -98,6 +99,15 @@ export interface LogRead {
   readonly nextOffset: number
   /** Sorted by first offset; null if not requested. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null
+}
+
+export type RangeOptions = Pick<ReadOptions, 'offset' | 'maxBytes' | 'upTo' | 'abortedTransactions'>
+
+/** Like a LogRead for a consumer, without aborted transactions, but still in its file. */
+export interface LogRange {
+  readonly records: FileRange
+  readonly nextOffset: number
+  readonly recordCount: number
 }
 
 /** Returns the same batch without compression. Runs in another thread. */
@@ -208,6 +218,12 @@ export interface PartitionLog {
    * Throws OFFSET_OUT_OF_RANGE outside [logStartOffset, logEndOffset]. Usually a single file read.
    */
   read(options: ReadOptions): Promise<LogRead>
+
+  /**
+   * Finds batches that a consumer can be sent without reading them. Null where `read` is cheaper or
+   * needed: near the end of a segment, outside the page cache, and for invisible records.
+   */
+  findRange(options: RangeOptions): Promise<LogRange | null> | null
 
   /**
    * The batch's header, with its length adjusted, and the range; unchecked. Null if the index does

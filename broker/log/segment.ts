@@ -3,7 +3,15 @@
 // them for recovery.
 
 import { join } from 'node:path'
-import { batchHeaderBytes, batchSize, lastOffset, maxTimestamp } from '@samsa/proto/record/batch'
+import {
+  baseOffset,
+  batchHeaderBytes,
+  batchSize,
+  isHolding,
+  lastOffset,
+  maxTimestamp,
+  recordCount,
+} from '@samsa/proto/record/batch'
 import { latestTimestamp } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { isUnreadable } from '../disk/disk-errors.ts'
@@ -55,6 +63,13 @@ export class Segment {
   syncedBytes = 0
   /** Another process may still append to it (shared-segments.ts), so it gets no more batches. */
   isShared = false
+  /**
+   * From this position on, the batches are known to have a record that consumers may get at every
+   * offset. Only batches that this process has added are known.
+   */
+  plainFrom = Number.POSITIVE_INFINITY
+  /** The offset after the last added batch; -1 if that is not the segment's last one. */
+  #addedUpTo = -1
   #createdMs: number
   readonly #jitterMs: number
   /**
@@ -230,7 +245,19 @@ export class Segment {
     }
     this.#bytesSinceIndexEntry += size
     this.sizeBytes = position + size
+    this.#notePlain(batch, at, position)
     return position
+  }
+
+  #notePlain(batch: Buffer, at: number, position: number): void {
+    const first = baseOffset(batch, at)
+    const next = lastOffset(batch, at) + 1
+    if (recordCount(batch, at) !== next - first || isHolding(batch, at)) {
+      this.plainFrom = this.sizeBytes
+    } else if (first !== this.#addedUpTo) {
+      this.plainFrom = position
+    }
+    this.#addedUpTo = next
   }
 
   /** Size of the offset and time indexes. */
@@ -299,6 +326,7 @@ export class Segment {
     await this.timeIndex.truncateTo(offset)
     await this.transactionIndex.truncateTo(offset)
     await this.file.truncate(position)
+    this.#addedUpTo = -1
     this.sizeBytes = position
     this.writtenBytes = position
     this.syncedBytes = position

@@ -7,6 +7,7 @@ import type { Socket } from 'node:net'
 import { setTimeout } from '@samsa/proto/timers'
 import { callerHost } from '../address.ts'
 import type { ByteBudget } from '../byte-budget.ts'
+import type { ResponsePart } from '../file-range.ts'
 import type { Chunk, ChunkPool } from './chunk-pool.ts'
 import type { FrameBudgets, FrameSender } from './frame-budget.ts'
 import { FrameError, FrameReader } from './frame-reader.ts'
@@ -20,7 +21,8 @@ import {
   requestsPerIterationMax,
   unsentBytesMax,
 } from './limits.ts'
-import { SocketReader } from './socket-reader.ts'
+import { sendParts } from './send-parts.ts'
+import { descriptorOf, SocketReader } from './socket-reader.ts'
 
 export interface IncomingRequest {
   /**
@@ -33,8 +35,11 @@ export interface IncomingRequest {
 }
 
 export interface OutgoingResponse {
-  /** Size field included; null when the request gets no response (Produce with acks=0). */
-  readonly chunks: readonly Buffer[] | null
+  /**
+   * Size field included; null when the request gets no response (Produce with acks=0). Ranges of
+   * files only for a request that overlaps no other.
+   */
+  readonly chunks: readonly ResponsePart[] | null
   /** Called once the bytes have been passed to the operating system. */
   readonly release?: (() => void) | undefined
   /** KIP-219: the connection is not read for this long after the response. */
@@ -74,6 +79,8 @@ const bytesCountedMin = bytesPerIterationMax / 16
 
 /** A constant, because `abort()` without a reason creates an exception for each connection. */
 const closedReason = 'the connection is closed'
+
+const isBuffer = (part: ResponsePart): part is Buffer => Buffer.isBuffer(part)
 
 interface QueuedRequest {
   readonly frame: Buffer
@@ -131,6 +138,8 @@ export class Connection {
   #hasReadEnough = false
   #resumesNextIteration = false
   #sendingSinceMs = 0
+  /** Set while a response with ranges of files has the socket to itself. */
+  #isSendingFiles = false
   #draining = false
   /**
    * Set after a disconnect, while queued Produce requests still start: the timer that limits this.
@@ -172,6 +181,16 @@ export class Connection {
 
   get idle(): boolean {
     return this.#slots.length === 0 && this.#queued.length === 0
+  }
+
+  /** Whether ranges of files can be sent without a copy. */
+  get sendsFiles(): boolean {
+    return descriptorOf(this.#socket) !== null
+  }
+
+  /** Whether further responses have to wait for the client to read earlier ones. */
+  get #isCongested(): boolean {
+    return this.#isSendingFiles || this.#socket.writableLength > unsentBytesMax
   }
 
   /** Whether the client has not read its responses for longer than `answerTakenMaxMs`. */
@@ -229,7 +248,7 @@ export class Connection {
       this.#awaitsFrameBudget ||
       this.#hasReadEnough ||
       this.#queued.length + this.#slots.length >= pipelinedRequestsMax ||
-      this.#socket.writableLength > unsentBytesMax
+      this.#isCongested
     )
   }
 
@@ -256,7 +275,7 @@ export class Connection {
       if (this.#mute?.holdsReceived === true) return
       const last = this.#slots.at(-1)
       if (last !== undefined && !(last.overlaps && next.overlaps)) return
-      if (this.#socket.writableLength > unsentBytesMax && this.#leavingTimer === null) return
+      if (this.#isCongested && this.#leavingTimer === null) return
       if (this.#requestsStarted >= requestsPerIterationMax) return
       const heldMs =
         this.#leavingTimer === null ? this.#options.service.heldBackMs(next.frame, this) : 0
@@ -339,6 +358,7 @@ export class Connection {
     if (muteMs !== undefined && muteMs > 0) this.#muteFor(muteMs)
     if (chunks === null || chunks.length === 0) return release?.()
     if (this.#socket.writableLength === 0) this.#sendingSinceMs = this.#options.monotonicMs()
+    if (!chunks.every(isBuffer)) return void this.#sendFiles(chunks, release)
     if (!this.#corked) {
       this.#corked = true
       this.#socket.cork()
@@ -350,6 +370,20 @@ export class Connection {
     const lastIndex = chunks.length - 1
     for (let index = 0; index < lastIndex; index++) this.#socket.write(chunks[index] as Buffer)
     this.#socket.write(chunks[lastIndex] as Buffer, release)
+  }
+
+  async #sendFiles(parts: readonly ResponsePart[], release?: () => void): Promise<void> {
+    this.#isSendingFiles = true
+    try {
+      await sendParts(this.#socket, parts, this.#options.pool)
+    } catch (error) {
+      // The client cannot find the next frame any more.
+      this.#socket.destroy()
+      this.#onDisconnect(error as Error)
+    }
+    this.#isSendingFiles = false
+    release?.()
+    this.#advance()
   }
 
   /** Mutes the connection; of several mutes the longest counts. Closing the connection ends it. */
@@ -403,7 +437,8 @@ export class Connection {
   }
 
   #endIfDrained(): void {
-    if (this.#draining && this.idle && !this.#closed) this.#socket.end(() => this.close(null))
+    if (!this.#draining || !this.idle || this.#isSendingFiles || this.#closed) return
+    this.#socket.end(() => this.close(null))
   }
 
   /**

@@ -72,6 +72,12 @@ export const bytesPerIterationMax = MiB
 /** A connection with more unsent response bytes than this is not read. */
 export const unsentBytesMax = 2 * MiB
 
+/** Bytes of a file that are copied when the socket has no room for more, in order to wait for it. */
+export const filePieceBytes = 16 * KiB
+
+/** Bytes of files sent to one connection per event-loop iteration: some 0.5 ms. */
+export const fileBytesPerIterationMax = 2 * MiB
+
 /** Idle checks per `connections.max.idle.ms`. */
 export const idleChecksPerTimeout = 10
 export const idleCheckMaxMs = 10_000

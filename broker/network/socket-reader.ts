@@ -15,7 +15,7 @@ export interface ReadTarget {
 }
 
 interface ReadingSocket extends Socket {
-  readonly _handle: { useUserBuffer(buffer: Buffer): void } | null
+  readonly _handle: { readonly fd?: number; useUserBuffer(buffer: Buffer): void } | null
   [field: symbol]: unknown
 }
 
@@ -33,6 +33,13 @@ function field(name: string): symbol {
 const nextBufferField = field('kBufferGen')
 const bufferField = field('kBuffer')
 const filledField = field('kBufferCb')
+
+/** Null once the socket is closed, and for TLS, whose bytes must pass through Node. */
+export function descriptorOf(socket: Socket): number | null {
+  if (socket.destroyed || 'encrypted' in socket) return null
+  const descriptor = (socket as ReadingSocket)._handle?.fd ?? -1
+  return descriptor < 0 ? null : descriptor
+}
 
 /**
  * A paused TLS socket still delivers up to 64 KiB that it had decrypted, in pieces of this size.

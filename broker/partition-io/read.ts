@@ -3,7 +3,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { batchSize, recordCount } from '@samsa/proto/record/batch'
-import type { EpochEndOffset, LogRead, PartitionLog } from '../log/partition-log.ts'
+import type { EpochEndOffset, LogRange, LogRead, PartitionLog } from '../log/partition-log.ts'
 import type { Partition } from '../replica/partition.ts'
 
 export interface ReadPosition {
@@ -66,6 +66,15 @@ export function readForConsumer(log: PartitionLog, read: ConsumerRead): Promise<
     forConsumer: true,
     allocate,
   })
+}
+
+/** The same batches, left in their file; null where they have to be read. */
+export function findForConsumer(
+  log: PartitionLog,
+  { offset, maxBytes, committed }: Pick<ConsumerRead, 'offset' | 'maxBytes' | 'committed'>,
+): Promise<LogRange | null> | null {
+  const upTo = visibleEnd(log, committed)
+  return log.findRange({ offset, maxBytes, upTo, abortedTransactions: committed })
 }
 
 /** Whether a read up to `end` found only batches that compaction has emptied. */

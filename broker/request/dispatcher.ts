@@ -9,6 +9,7 @@ import { Reader } from '@samsa/proto/wire/reader'
 import { recordChanges, recordDecisions } from '../audit/requests.ts'
 import { type Authorizer, CallerRights, rightsOf } from '../authorization/authorizer.ts'
 import { BusyTime, counted } from '../busy-time.ts'
+import type { ResponsePart } from '../file-range.ts'
 import type { RequestContext } from '../handlers/handler.ts'
 import type { ChunkPool } from '../network/chunk-pool.ts'
 import type {
@@ -23,6 +24,7 @@ import { inTimeSlices } from '../time-slices.ts'
 import type { ServedApi } from './api-table.ts'
 import {
   type AnsweredRequest,
+  bytesOf,
   encodeResponse,
   frameSizeBytes,
   unsupportedApiVersions,
@@ -170,7 +172,7 @@ export class Dispatcher implements ConnectionService {
       ? await inTimeSlices(api.request.decodeInSteps(reader, apiVersion))
       : api.request.decode(reader, apiVersion)
     const context = new ConnectionRequestContext({ apiVersion, clientId, connection, pool })
-    let chunks: Buffer[] | null
+    let chunks: ResponsePart[] | null
     let muteMs = 0
     try {
       const handled = counted(() => this.#handle(api, request, context))
@@ -202,7 +204,7 @@ export class Dispatcher implements ConnectionService {
     work: {
       readonly api: ServedApi
       readonly response: unknown
-      readonly chunks: readonly Buffer[] | null
+      readonly chunks: readonly ResponsePart[] | null
       readonly busyMs: number
     },
   ): number {
@@ -287,11 +289,6 @@ export class Dispatcher implements ConnectionService {
     size.writeInt32BE(result.reply.length)
     return { chunks: [size, result.reply] }
   }
-}
-
-/** Size of a response without its size field. */
-function bytesOf(chunks: readonly Buffer[] | null): number {
-  return chunks?.[0]?.readInt32BE(0) ?? 0
 }
 
 /** The client id has the same position in all versions of the header. */

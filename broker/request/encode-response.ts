@@ -5,6 +5,7 @@ import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { responseHeaderVersion } from '@samsa/proto/kafka/headers'
 import { Writer } from '@samsa/proto/wire/writer'
+import type { ResponsePart } from '../file-range.ts'
 import { inTimeSlices } from '../time-slices.ts'
 import type { ServedApi } from './api-table.ts'
 
@@ -22,7 +23,7 @@ export interface AnsweredRequest {
 export function encodeResponse(
   { api, apiVersion, correlationId }: AnsweredRequest,
   response: object,
-): Buffer[] | Promise<Buffer[]> {
+): ResponsePart[] | Promise<ResponsePart[]> {
   const writer = begin(correlationId)
   // A flexible response header ends with its tagged fields: none.
   if (responseHeaderVersion(api.key, api.response, apiVersion) === 1) writer.unsignedVarint(0)
@@ -41,10 +42,17 @@ function begin(correlationId: number): Writer {
   return writer
 }
 
-function framed(writer: Writer): Buffer[] {
-  const chunks = writer.finish()
+function framed(writer: Writer): ResponsePart[] {
+  // The only external bytes that handlers return are ranges of files.
+  const chunks = writer.finishParts() as ResponsePart[]
   Writer.patchInt32(chunks, 0, writer.size - frameSizeBytes)
   return chunks
+}
+
+/** Size of an encoded response without its size field. */
+export function bytesOf(chunks: readonly ResponsePart[] | null): number {
+  const first = chunks?.[0]
+  return Buffer.isBuffer(first) ? first.readInt32BE(0) : 0
 }
 
 /** Runs for every response, so it stops counting at the limit and allocates nothing. */
@@ -70,7 +78,7 @@ function elementsLeft(fields: Fields, max: number): number {
 }
 
 /** Version 0 of the response, with the version range that the client needs to retry (KIP-511). */
-export function unsupportedApiVersions(correlationId: number): Buffer[] {
+export function unsupportedApiVersions(correlationId: number): ResponsePart[] {
   const { key, request, response } = apis.apiVersions
   const { min, max } = request.versions
   const writer = begin(correlationId)

@@ -40,6 +40,10 @@ export class ConnectionRequestContext implements RequestContext {
     return this.connection.signal
   }
 
+  get sendsFiles(): boolean {
+    return this.connection.sendsFiles
+  }
+
   allocate(sizeBytes: number): Buffer {
     const chunk = this.#pool.acquire(sizeBytes)
     if (this.#borrowed === null) this.#borrowed = [chunk]

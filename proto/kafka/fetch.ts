@@ -14,7 +14,7 @@ import {
   int32,
   int64,
   nullable,
-  records,
+  storedRecords,
   string,
   struct,
   tagged,
@@ -123,7 +123,7 @@ export const fetchResponse = message(
         ),
         // The replica to read from instead, nearer to the rack of the consumer (KIP-392).
         preferredReadReplica: field(int32, { since: 11, default: -1 }),
-        records: nullable(records),
+        records: nullable(storedRecords),
       }),
     }),
     nodeEndpoints: tagged(

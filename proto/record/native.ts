@@ -22,6 +22,16 @@ interface Native {
     length: number,
     position: number,
   ) => number
+  /** Whether the page cache has all of these bytes; false for more than 4,096 pages. */
+  readonly isCached?: (descriptor: number, position: number, length: number) => boolean
+  /** Sends `head`, then calls sendfile. Returns the bytes sent of both; an error only ends it. */
+  readonly sendFile?: (
+    descriptor: number,
+    position: number,
+    length: number,
+    socket: number,
+    head: Buffer,
+  ) => number
   /** Returns freed memory of all threads to the system. Only with glibc, which would keep it. */
   readonly trimMemory?: () => void
 }

@@ -7,6 +7,7 @@ import { textBytesMax } from './limits.ts'
 import type { Reader } from './reader.ts'
 import { structCodec, structZero } from './struct.ts'
 import type { Codec, Field, FieldMap, Type, VersionContext } from './type.ts'
+import type { ExternalBytes } from './writer.ts'
 
 export interface FieldOptions<Out> {
   /** First and last version with the field; by default all. */
@@ -191,6 +192,21 @@ export const bytes = withNull<Buffer, Buffer>(Buffer.alloc(0), ({ flexible }, al
 )
 /** Record batches, as uninterpreted bytes. */
 export const records = bytes
+/** The same, for a sender that may leave them in their file. */
+export const storedRecords = withNull<Buffer, Buffer | ExternalBytes>(
+  Buffer.alloc(0),
+  ({ flexible }, allowNull) => {
+    const plain = bytesCodec(flexible, allowNull)
+    return {
+      ...plain,
+      write(writer, value) {
+        if (value === null || Buffer.isBuffer(value)) return plain.write(writer, value)
+        writer.length(value.length, flexible)
+        writer.external(value)
+      },
+    }
+  },
+)
 
 type TypeOrShape = Type<unknown, never> | FieldMap
 type OutOf<T> = T extends Type<infer Out, never> ? Out : T extends FieldMap ? Infer<T> : never

@@ -13,11 +13,17 @@ const initialBytes = 512
  */
 const fullBytes = 64 * 1024
 
+/** Bytes that are not in memory; the sender of a message knows where they are. */
+export interface ExternalBytes {
+  readonly length: number
+}
+
 export class Writer {
   #buffer: Buffer
   #position = 0
   #chunkStart = 0
-  #chunks: Buffer[] = []
+  #chunks: (Buffer | ExternalBytes)[] = []
+  #hasExternal = false
   #finishedBytes = 0
 
   constructor(sizeBytes = initialBytes) {
@@ -178,6 +184,16 @@ export class Writer {
       value.copy(this.#buffer, at)
       return
     }
+    this.#refer(value)
+  }
+
+  /** Only for a message that is ended by `finishParts`. */
+  external(value: ExternalBytes): void {
+    this.#hasExternal = true
+    this.#refer(value)
+  }
+
+  #refer(value: Buffer | ExternalBytes): void {
     this.#endChunk()
     this.#chunks.push(value)
     this.#finishedBytes += value.length
@@ -192,14 +208,20 @@ export class Writer {
   }
 
   /** Overwrites an int32 at `position` in the first chunk, such as the frame size. */
-  static patchInt32(chunks: readonly Buffer[], position: number, value: number): void {
+  static patchInt32(chunks: readonly ExternalBytes[], position: number, value: number): void {
     const first = chunks[0]
-    if (first === undefined) throw new EncodeError('nothing was written')
+    if (!Buffer.isBuffer(first)) throw new EncodeError('nothing was written')
     first.writeInt32BE(value, position)
   }
 
   /** All chunks in order, for a vectored write. The writer must not be used afterwards. */
   finish(): Buffer[] {
+    if (this.#hasExternal) throw new EncodeError('some of the bytes are not in memory')
+    return this.finishParts() as Buffer[]
+  }
+
+  /** Like `finish`, with the external bytes in their places. */
+  finishParts(): (Buffer | ExternalBytes)[] {
     this.#endChunk()
     return this.#chunks
   }

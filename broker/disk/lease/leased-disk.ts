@@ -4,7 +4,7 @@
 
 import { readFile, readlink, stat } from 'node:fs/promises'
 import { join, resolve, sep } from 'node:path'
-import type { DirectoryLock, Disk, DiskFile, OpenMode } from '../disk.ts'
+import type { CachedFile, DirectoryLock, Disk, DiskFile, OpenMode } from '../disk.ts'
 import { DirectoryLease, leaseTimes } from './directory-lease.ts'
 import type { LeaseTimes } from './lease-core.ts'
 
@@ -139,6 +139,10 @@ class LeasedFile implements DiskFile {
     this.#file = file
     this.#lease = lease
     this.read = file.read.bind(file)
+  }
+
+  get cached(): CachedFile | null {
+    return this.#file.cached ?? null
   }
 
   write(buffers: readonly Buffer[], position: number): Promise<void> {

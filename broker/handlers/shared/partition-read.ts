@@ -4,8 +4,16 @@
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { BrokerError, errorCodeOf } from '../../errors.ts'
 import type { FetchedPartition, PartitionRow } from '../../fetch-sessions/fetch-session.ts'
-import type { AbortedTransaction, EpochEndOffset, PartitionLog } from '../../log/partition-log.ts'
+import type { ResponsePart } from '../../file-range.ts'
+import type {
+  AbortedTransaction,
+  EpochEndOffset,
+  LogRange,
+  LogRead,
+  PartitionLog,
+} from '../../log/partition-log.ts'
 import {
+  findForConsumer,
   isEmptyEnd,
   obstacleAt,
   readForConsumer,
@@ -44,7 +52,8 @@ export class PartitionRead {
   #divergingEpoch: EpochEndOffset | undefined
   /** The replica that the client should read from instead; -1: this one. */
   #preferredReplica = -1
-  #records: Buffer = noBytes
+  #records: ResponsePart = noBytes
+  #recordCount = 0
   #abortedTransactions: readonly AbortedTransaction[] | null = null
   /** Size limit of the read, if more records exist than fit. */
   #filledBytes = 0
@@ -152,20 +161,36 @@ export class PartitionRead {
     if (log === null) return
     const { committed } = this.#terms
     const end = visibleEnd(log, committed)
+    const read = {
+      ...limits,
+      committed,
+      offset: this.asked.fetchOffset,
+      allocate: (sizeBytes: number) => context.allocate(sizeBytes),
+    }
     try {
-      const result = await readForConsumer(log, {
-        ...limits,
-        committed,
-        offset: this.asked.fetchOffset,
-        allocate: (sizeBytes) => context.allocate(sizeBytes),
-      })
-      this.#records = result.records
-      this.#abortedTransactions = result.abortedTransactions
-      this.isEmptyEnd = isEmptyEnd(result, end)
-      if (result.nextOffset < end) this.#filledBytes = limits.maxBytes
+      const finding = context.sendsFiles === true ? findForConsumer(log, read) : null
+      const range = finding === null ? null : await finding
+      const { nextOffset } =
+        range === null ? this.#take(await readForConsumer(log, read), end) : this.#takeRange(range)
+      if (nextOffset < end) this.#filledBytes = limits.maxBytes
     } catch (error) {
       this.error = error instanceof BrokerError ? error.kafkaError : 'UNKNOWN_SERVER_ERROR'
     }
+  }
+
+  #take(read: LogRead, end: number): LogRead {
+    this.#records = read.records
+    this.#recordCount = recordsIn(read.records)
+    this.#abortedTransactions = read.abortedTransactions
+    this.isEmptyEnd = isEmptyEnd(read, end)
+    return read
+  }
+
+  #takeRange(range: LogRange): LogRange {
+    this.#records = range.records
+    this.#recordCount = range.recordCount
+    this.#abortedTransactions = this.#terms.committed ? [] : null
+    return range
   }
 
   /** The partition's row in the response. */
@@ -178,7 +203,7 @@ export class PartitionRead {
       const abortedTransactions = this.error === 'TOPIC_AUTHORIZATION_FAILED' ? [] : null
       return { partitionIndex, errorCode, highWatermark: -1, abortedTransactions, records: noBytes }
     }
-    if (records.length > 0) metrics.onFetched(partition.topic, records.length, recordsIn(records))
+    if (records.length > 0) metrics.onFetched(partition.topic, records.length, this.#recordCount)
     return {
       partitionIndex,
       errorCode: errorCodes.NONE,

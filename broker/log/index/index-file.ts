@@ -96,17 +96,22 @@ export class IndexFile {
 
   async slot(entry: number): Promise<Slot> {
     assert(entry >= 0 && entry < this.#count, () => `index entry ${entry} of ${this.#count}`)
-    return this.#tailSlot(entry) ?? this.#pageSlot(entry)
+    return this.#slotInMemory(entry) ?? this.#readSlot(entry)
   }
 
-  #tailSlot(entry: number): Slot | undefined {
-    if (entry < this.#tailStart) return undefined
-    return { entry, buffer: this.#tail, at: (entry - this.#tailStart) * this.#entryBytes }
-  }
-
-  async #pageSlot(entry: number): Promise<Slot> {
+  #slotInMemory(entry: number): Slot | undefined {
+    if (entry >= this.#tailStart) {
+      return { entry, buffer: this.#tail, at: (entry - this.#tailStart) * this.#entryBytes }
+    }
     const page = Math.floor(entry / this.#pageEntries)
-    const buffer = this.#pages.get(this.#fileId, page) ?? (await this.#readPage(page))
+    const buffer = this.#pages.get(this.#fileId, page)
+    if (buffer === undefined) return undefined
+    return { entry, buffer, at: (entry - page * this.#pageEntries) * this.#entryBytes }
+  }
+
+  async #readSlot(entry: number): Promise<Slot> {
+    const page = Math.floor(entry / this.#pageEntries)
+    const buffer = await this.#readPage(page)
     return { entry, buffer, at: (entry - page * this.#pageEntries) * this.#entryBytes }
   }
 
@@ -134,7 +139,7 @@ export class IndexFile {
     let found: Slot | null = null
     while (low <= high) {
       const middle = Math.floor((low + high) / 2)
-      const slot = this.#tailSlot(middle) ?? (await this.#pageSlot(middle))
+      const slot = this.#slotInMemory(middle) ?? (await this.#readSlot(middle))
       if (key(slot.buffer, slot.at) <= target) {
         found = slot
         low = middle + 1

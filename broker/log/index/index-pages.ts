@@ -3,9 +3,14 @@
 
 import { indexPagesMax } from '../limits.ts'
 
+/** An index has less than 2 GiB, and so fewer pages than this. */
+const pagesPerFile = 2 ** 20
+
+const keyOf = (fileId: number, page: number): number => fileId * pagesPerFile + page
+
 export class IndexPages {
   readonly #max: number
-  readonly #pages = new Map<string, Buffer>()
+  readonly #pages = new Map<number, Buffer>()
   #nextFileId = 0
 
   constructor(max = indexPagesMax) {
@@ -21,7 +26,7 @@ export class IndexPages {
   }
 
   get(fileId: number, page: number): Buffer | undefined {
-    const key = `${fileId}:${page}`
+    const key = keyOf(fileId, page)
     const found = this.#pages.get(key)
     if (found !== undefined) {
       this.#pages.delete(key)
@@ -31,7 +36,7 @@ export class IndexPages {
   }
 
   put(fileId: number, page: number, content: Buffer): void {
-    this.#pages.set(`${fileId}:${page}`, content)
+    this.#pages.set(keyOf(fileId, page), content)
     if (this.#pages.size <= this.#max) return
     for (const oldest of this.#pages.keys()) {
       this.#pages.delete(oldest)
@@ -40,6 +45,6 @@ export class IndexPages {
   }
 
   drop(fileId: number, pageCount: number): void {
-    for (let page = 0; page < pageCount; page++) this.#pages.delete(`${fileId}:${page}`)
+    for (let page = 0; page < pageCount; page++) this.#pages.delete(keyOf(fileId, page))
   }
 }

@@ -15,7 +15,8 @@ export interface IndexedPosition {
 }
 
 const relativeOffset = (buffer: Buffer, at: number): number => buffer.readInt32BE(at)
-const positionOf = (slot: Slot): number => slot.buffer.readInt32BE(slot.at + 4)
+const batchPosition = (buffer: Buffer, at: number): number => buffer.readInt32BE(at + 4)
+const positionOf = (slot: Slot): number => batchPosition(slot.buffer, slot.at)
 
 export class OffsetIndex {
   readonly entries: IndexFile
@@ -48,6 +49,17 @@ export class OffsetIndex {
       position: slot === null ? 0 : positionOf(slot),
       nextPosition: next < this.entries.count ? positionOf(await this.entries.slot(next)) : null,
     }
+  }
+
+  /** The position of the first indexed batch that ends at `offset` or later; -1 for none. */
+  async positionOfFirstSince(offset: number): Promise<number> {
+    return (await this.lookup(offset - 1)).nextPosition ?? -1
+  }
+
+  /** The position of the last indexed batch that begins at `position` or before; 0 for none. */
+  async positionAtMost(position: number): Promise<number> {
+    const slot = await this.entries.floor(position, batchPosition)
+    return slot === null ? 0 : positionOf(slot)
   }
 
   /** Drops the entries of batches that hold `offset` or come after it. */

@@ -6,6 +6,7 @@ import { apis } from '@samsa/proto/kafka/apis'
 import { requestHeader, requestHeaderVersion } from '@samsa/proto/kafka/headers'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
+import type { ResponsePart } from '../../file-range.ts'
 import { fetched } from '../../handlers/fetch.ts'
 import type { RequestOf, ResponseOf } from '../../handlers/handler.ts'
 import {
@@ -24,7 +25,7 @@ import type { Partition } from '../../replica/partition.ts'
 import type { Services } from '../../services.ts'
 import { atOnce } from '../../time-slices.ts'
 import type { RequestObserver } from '../dispatcher.ts'
-import { type AnsweredRequest, encodeResponse } from '../encode-response.ts'
+import { type AnsweredRequest, bytesOf, encodeResponse } from '../encode-response.ts'
 import { ConnectionRequestContext } from '../request-context.ts'
 
 /** Partitions of the request and its session: some 20 microseconds of work. */
@@ -243,8 +244,8 @@ class PlainFetch {
     chunks.then((made) => this.#sendFrame(made)).catch((error: unknown) => this.#fail(error))
   }
 
-  #sendFrame(chunks: Buffer[]): void {
-    const bytes = chunks[0]?.readInt32BE(0) ?? 0
+  #sendFrame(chunks: ResponsePart[]): void {
+    const bytes = bytesOf(chunks)
     this.#options.observer.onServed(apis.fetch.name, this.#receivedAtMs, this.#startedAtMs, bytes)
     this.#caller.resolve({ chunks, release: this.#work.context.release })
   }

@@ -3,6 +3,7 @@
 // handlers/produce.ts, and encodes errors with the same code. Owns nothing.
 
 import { apis } from '@samsa/proto/kafka/apis'
+import type { ResponsePart } from '../../file-range.ts'
 import { emptyResult, ProduceAnswer } from '../../handlers/shared/produce-answer.ts'
 import type { Append } from '../../log/partition-log.ts'
 import type { IncomingRequest, OutgoingResponse } from '../../network/connection.ts'
@@ -15,7 +16,11 @@ import { type PlainBatch, type PlainProduce, readPlain } from './plain-request.t
 
 export interface PlainOptions {
   readonly services: Services
-  readonly onServed: (incoming: IncomingRequest, startedAtMs: number, chunks: Buffer[]) => void
+  readonly onServed: (
+    incoming: IncomingRequest,
+    startedAtMs: number,
+    chunks: ResponsePart[],
+  ) => void
 }
 
 /** Null: the request is not plain, and nothing was done. */
@@ -111,7 +116,7 @@ class PlainWork {
     )
   }
 
-  #served(chunks: Buffer[]): OutgoingResponse {
+  #served(chunks: ResponsePart[]): OutgoingResponse {
     this.#options.onServed(this.#incoming, this.#startedAtMs, chunks)
     return { chunks }
   }

@@ -123,7 +123,7 @@ export async function fetch(
   const [result] = [...(response?.responses ?? [])][0]?.partitions ?? []
   return {
     error: errorByCode(result?.errorCode ?? -1).name,
-    records: result?.records ?? Buffer.alloc(0),
+    records: (result?.records as Buffer | undefined) ?? Buffer.alloc(0),
     logStartOffset: result?.logStartOffset ?? -1,
     brokerId: run.host.brokerId,
   }

@@ -250,6 +250,11 @@ export class ModelLog implements PartitionLog {
     cycle.write.end(null)
   }
 
+  /** The model has no files. */
+  findRange(): null {
+    return null
+  }
+
   /** The model has no index. */
   async readExcerpt(): Promise<null> {
     return null

@@ -8,6 +8,7 @@ const common = [
   'broker/assert.ts',
   'broker/byte-budget.ts',
   'broker/errors.ts',
+  'broker/file-range.ts',
   'broker/thread-entry.ts',
   'broker/time-slices.ts',
   'broker/uuid.ts',
@@ -20,6 +21,7 @@ export const broker: readonly Layer[] = [
   { path: 'broker/byte-budget.ts' },
   { path: 'broker/clock.ts' },
   { path: 'broker/errors.ts', values: ['proto/kafka/errors.ts'] },
+  { path: 'broker/file-range.ts' },
   { path: 'broker/thread-entry.ts' },
   { path: 'broker/uuid.ts', packages: ['node:crypto'] },
   {
@@ -51,6 +53,11 @@ export const broker: readonly Layer[] = [
     path: 'broker/disk/node-disk.ts',
     values: ['broker/disk', 'proto/record/native.ts'],
     packages: ['node:fs', 'node:fs/promises', 'node:perf_hooks'],
+  },
+  {
+    path: 'broker/disk/cached-file.ts',
+    values: ['broker/disk', 'proto/record/native.ts'],
+    packages: ['node:perf_hooks'],
   },
   // The lock of a directory is a socket: see there.
   { path: 'broker/disk/directory-lock.ts', packages: ['node:fs/promises', 'node:net'] },

@@ -121,7 +121,7 @@ class Client {
       this.view.set(row.partitionIndex, row)
       const position = this.positions.get(row.partitionIndex) ?? -1
       if (records === null || records.length === 0) continue
-      expect(records[0]).toBe(position)
+      expect((records as Buffer)[0]).toBe(position)
       this.positions.set(row.partitionIndex, position + 1)
     }
     this.#sessionId = answer.sessionId

@@ -189,7 +189,7 @@ class Client {
     const answered = straight?.then(({ chunks }) => chunks ?? []) ?? this.#askGenerally(frame)
     void answered.then((chunks) => {
       this.isWaiting = false
-      this.answer = Buffer.concat(chunks)
+      this.answer = Buffer.concat(chunks as Buffer[])
       const reader = new Reader(this.answer, version >= 12 ? 9 : 8)
       const { sessionId } = fetchResponse.decode(reader, version)
       if (fetched.session === 'new') this.#session = { id: sessionId, epoch: 1, version }
@@ -249,7 +249,7 @@ function encodeFetch(
   request: { readonly apiVersion: number; readonly correlationId: number },
   response: object,
 ): Buffer[] | Promise<Buffer[]> {
-  return encodeResponse({ api: apis.fetch, ...request }, response)
+  return encodeResponse({ api: apis.fetch, ...request }, response) as Buffer[] | Promise<Buffer[]>
 }
 
 /** Lets everything happen that does not wait for the time. */

@@ -275,7 +275,7 @@ async function generally(frame: Buffer, services: Services): Promise<Buffer | nu
   const response = await produce(request, services, context as RequestContext)
   if (response === null) return null
   const asked = { api: apis.produce, apiVersion, correlationId }
-  return Buffer.concat(await encodeResponse(asked, response))
+  return Buffer.concat((await encodeResponse(asked, response)) as Buffer[])
 }
 
 /** Null: it was not plain. */
@@ -283,7 +283,7 @@ function straight(frame: Buffer, services: Services): Promise<Buffer> | null {
   const connection = { listener: 'PLAINTEXT' }
   const incoming = { frame, connection, receivedAtMs: 0 } as unknown as IncomingRequest
   const served = servePlainProduce(incoming, { services, onServed: () => undefined })
-  return served?.then(({ chunks }) => Buffer.concat(chunks ?? [])) ?? null
+  return served?.then(({ chunks }) => Buffer.concat((chunks ?? []) as Buffer[])) ?? null
 }
 
 /** All are sent before any is answered; what replicas do not answer times out. */

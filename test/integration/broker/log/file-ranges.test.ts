@@ -1,0 +1,134 @@
+// Batches that are sent straight from their file, on the real disk: they are what a consumer's read
+// returns, whatever the log has been through.
+
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { nodeDisk } from '@samsa/broker/disk/node-disk'
+import type { LogManager } from '@samsa/broker/log/log-manager'
+import type { LogRange, PartitionLog } from '@samsa/broker/log/partition-log'
+import { recordsIn } from '@samsa/broker/partition-io/read'
+import { batchField, batchHeaderBytes, setHolding, updateCrc } from '@samsa/proto/record/batch'
+import * as fc from 'fast-check'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { endTransaction } from '../../../support/disk/compacted-log.ts'
+import { sendsFromFiles } from '../../../support/disk/file-ranges.ts'
+import { batchOf, openLog, openManager } from '../../../support/disk/log-fixture.ts'
+
+const KiB = 1024
+const maxBytes = 128 * KiB
+const folder = mkdtempSync(join(tmpdir(), 'samsa-ranges-'))
+let manager: LogManager
+let partitions = 0
+
+beforeAll(async () => {
+  manager = await openManager(nodeDisk, { logDirs: [folder] })
+})
+afterAll(async () => {
+  await manager.close()
+  rmSync(folder, { recursive: true })
+})
+
+const newLog = () =>
+  openLog(manager, { segmentBytes: 1024 * KiB, indexIntervalBytes: 4 * KiB }, partitions++)
+
+function batchAt(baseOffset: number, bytes: number, options: object = {}): Buffer {
+  const values = [`${baseOffset}`, Buffer.alloc(bytes, `${Math.random()}`)]
+  return batchOf(values, { baseOffset, leaderEpoch: 0, ...options })
+}
+
+async function add(log: PartitionLog, batch: Buffer): Promise<void> {
+  await log.appendAsFollower(batch).written
+  log.updateHighWatermark(log.logEndOffset)
+}
+
+async function addPlain(log: PartitionLog, count: number, bytes = 20 * KiB): Promise<void> {
+  for (let left = count; left > 0; left--) await add(log, batchAt(log.logEndOffset, bytes))
+}
+
+async function bytesOf({ records }: LogRange): Promise<Buffer> {
+  const bytes = Buffer.alloc(records.length)
+  await records.read(bytes, 0)
+  return bytes
+}
+
+const firstRange = (log: PartitionLog) =>
+  log.findRange({ offset: 0, maxBytes, upTo: log.logEndOffset, abortedTransactions: false })
+
+const steps = {
+  large: (log: PartitionLog) => addPlain(log, 12),
+  small: (log: PartitionLog) => addPlain(log, 40, KiB),
+  gap: (log: PartitionLog) => add(log, batchAt(log.logEndOffset + 3, 20 * KiB)),
+  emptied(log: PartitionLog) {
+    const empty = Buffer.from(batchAt(log.logEndOffset, 1).subarray(0, batchHeaderBytes))
+    empty.writeInt32BE(batchHeaderBytes - 12, batchField.batchLength)
+    empty.writeInt32BE(0, batchField.recordCount)
+    updateCrc(empty, 0)
+    return add(log, empty)
+  },
+  held(log: PartitionLog) {
+    const batch = batchAt(log.logEndOffset, 20 * KiB)
+    setHolding(batch, 0, true)
+    updateCrc(batch, 0)
+    return add(log, batch)
+  },
+  async aborted(log: PartitionLog) {
+    const producerId = 1 + log.logEndOffset
+    const transaction = { producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+    await add(log, batchAt(log.logEndOffset, 20 * KiB, transaction))
+    await endTransaction(log, { type: 'abort', producerId })
+  },
+  cut: (log: PartitionLog) => log.truncateTo(Math.max(0, log.logEndOffset - 9)),
+}
+
+it("are the start of what a consumer's read returns", { timeout: 120_000 }, async () => {
+  const names = fc.constantFrom('large', 'large', 'large', ...Object.keys(steps))
+  let found = 0
+  const holds = async (history: string[], committed: boolean, unseen: number) => {
+    const log = await newLog()
+    for (const name of history) await steps[name as keyof typeof steps](log)
+    const upTo = Math.max(0, log.logEndOffset - unseen)
+    for (let offset = 0; offset < upTo; ) {
+      const options = { offset, maxBytes, upTo, abortedTransactions: committed }
+      const range = await log.findRange(options)
+      const read = await log.read({ ...options, minOneBatch: true, forConsumer: true })
+      if (range !== null) {
+        found++
+        const bytes = await bytesOf(range)
+        expect(bytes.equals(read.records.subarray(0, bytes.length))).toBe(true)
+        expect(range.recordCount).toBe(recordsIn(bytes))
+        expect(range.nextOffset).toBeLessThanOrEqual(read.nextOffset)
+        expect(read.abortedTransactions ?? []).toEqual([])
+      }
+      offset = Math.max(offset + 1, (range ?? read).nextOffset)
+    }
+  }
+  const history = fc.array(names, { minLength: 3, maxLength: 10 })
+  await fc.assert(fc.asyncProperty(history, fc.boolean(), fc.nat(30), holds), { numRuns: 60 })
+  expect(found > 0).toBe(await sendsFromFiles(folder))
+})
+
+it('are found for a second consumer at the same place', async () => {
+  const log = await newLog()
+  await addPlain(log, 40)
+  const options = { maxBytes, upTo: log.logEndOffset, abortedTransactions: false }
+  const offset = (await firstRange(log))?.nextOffset ?? 0
+  const one = await log.findRange({ ...options, offset })
+  const other = await log.findRange({ ...options, offset })
+  expect(other?.nextOffset).toBe(one?.nextOffset)
+  expect(other !== null).toBe(await sendsFromFiles(folder))
+})
+
+it('outlast a truncation behind them, and fail after one that replaces their bytes', async () => {
+  const log = await newLog()
+  await addPlain(log, 20)
+  const range = await firstRange(log)
+  expect(range !== null).toBe(await sendsFromFiles(folder))
+  if (range === null) return
+  const bytes = await bytesOf(range)
+  await log.truncateTo(range.nextOffset)
+  expect((await bytesOf(range)).equals(bytes)).toBe(true)
+  await log.truncateTo(2)
+  await addPlain(log, 20)
+  await expect(bytesOf(range)).rejects.toThrow('was cut while it was sent')
+})

@@ -1,0 +1,19 @@
+// Whether records are sent straight from their files here. That takes proto/native, plain segments
+// and a file system that can read without waiting, which tmpfs cannot.
+
+import { join } from 'node:path'
+import { nodeDisk } from '@samsa/broker/disk/node-disk'
+import { suiteDisk } from './encryption.ts'
+
+export async function sendsFromFiles(folder: string): Promise<boolean> {
+  if ((await suiteDisk(nodeDisk)) !== nodeDisk) return false
+  const path = join(folder, 'probe')
+  const file = await nodeDisk.open(path, 'create')
+  try {
+    await file.write([Buffer.from('x')], 0)
+    return file.cached?.read(Buffer.alloc(1), 0, 1, 0) === 1
+  } finally {
+    await file.close()
+    await nodeDisk.remove(path)
+  }
+}
