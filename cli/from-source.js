@@ -2,8 +2,8 @@
 // Starts samsa: from its TypeScript source in a checkout, as built where it is installed. Plain
 // JavaScript that old Nodes can run: they would otherwise answer the .ts file with a stack trace.
 // The compiled program opens with main.js itself, which makes the same check.
-// Keeps what V8 makes of the source: a node then starts with 1.5 CPU-s instead of 2.8 (2-core VM,
-// Node 24).
+// Enables V8's compile cache: a node then starts with 1.5 CPU-s instead of 2.8 (2-core VM, Node
+// 24).
 
 import { existsSync } from 'node:fs'
 import module from 'node:module'
@@ -26,7 +26,7 @@ if (/[\\/]node_modules[\\/]/.test(fileURLToPath(import.meta.url))) {
     process.exitCode = 1
   }
 } else if (major > majorMin || (major === majorMin && minor >= minorMin)) {
-  // By the environment its threads and the nodes of `dev` have it, too.
+  // Set in the environment, so that worker threads and the nodes of `dev` inherit it.
   process.env.NODE_COMPILE_CACHE ??= fileURLToPath(
     new URL('../node_modules/.cache/samsa', import.meta.url),
   )

@@ -1,5 +1,5 @@
-// The port of the console. What answers there is loaded at the first request: until then the
-// console costs nothing but this port.
+// The console's port. The request handler is loaded at the first request, so an unused console
+// costs only the port.
 
 import type { Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -8,7 +8,7 @@ import type { Console } from './server.ts'
 
 export interface RunningConsole {
   readonly port: number
-  /** Makes the console now, without waiting for a request. */
+  /** Creates the console now, without waiting for a request. */
   open(): Promise<Console>
   close(): Promise<void>
 }
@@ -56,7 +56,7 @@ export async function listen(
 async function listening(server: Server, host: string, port: number): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
-    // Also of IPv6, as for listeners of nodes.
+    // 0.0.0.0 includes IPv6, as for the listeners of nodes.
     server.listen(port, host === '0.0.0.0' ? undefined : host, () => {
       server.off('error', reject)
       resolve()

@@ -1,4 +1,4 @@
-// What the server answers and the page shows: types alone, which both import.
+// The types of the API's responses, shared by the server and the page. Contains no code.
 
 import type { Health, NodeView, Problem } from '@samsa/kafka-client/health'
 
@@ -17,7 +17,7 @@ export interface Session {
 export interface LastingProblem extends Problem {
   /** When it was first seen. */
   readonly sinceMs: number
-  /** It was there when the console began to look, and may be older. */
+  /** It already existed at the console's first survey, and may be older. */
   readonly isOlder: boolean
 }
 
@@ -25,7 +25,7 @@ export interface Event {
   readonly timeMs: number
   readonly kind: 'good' | 'bad' | 'neutral'
   readonly text: string
-  /** What it is about, where only some may see that. */
+  /** The topic or group concerned, if only some users may see it. */
   readonly subject: { readonly kind: 'topic' | 'group'; readonly name: string } | null
   /** A path of the console. */
   readonly link: string | null
@@ -56,7 +56,7 @@ export interface Overview {
   readonly reassigning: number
   readonly disks: readonly DiskUse[]
   readonly groups: number
-  /** Null until the cluster was looked at twice. */
+  /** Null until the second survey. */
   readonly rates: Rates | null
   /** The busiest topics, and the groups that are furthest behind. */
   readonly busiest: readonly { readonly name: string; readonly recordsIn: number }[]
@@ -66,7 +66,7 @@ export interface Overview {
   readonly surveyedMs: number
 }
 
-/** Charts: a time for each point, and a value a point for each series; null where none is known. */
+/** Chart data: the time of each point, and each series' value for it; null if unknown. */
 export interface History {
   readonly times: readonly number[]
   readonly series: Readonly<Record<string, readonly (number | null)[]>>
@@ -118,18 +118,18 @@ export interface TopicView {
   readonly configs: readonly ConfigRow[]
   /** Null while they are not known. */
   readonly readers: readonly Reader[] | null
-  /** Whether records can be written by a schema. */
+  /** Whether records can be encoded with a schema. */
   readonly hasRegistry: boolean
 }
 
-/** A key or value: the beginning of it as text, or as hexadecimal digits where it is none. */
+/** The beginning of a key or value: as text, or as hexadecimal digits if it is binary. */
 export interface Preview {
   readonly kind: 'text' | 'binary'
   readonly text: string
   readonly bytes: number
 }
 
-/** A key or value by the schema that it names: as JSON, or why it stays as it is. */
+/** A key or value decoded to JSON with its schema, or the reason why it was not decoded. */
 export type BySchema =
   | { readonly id: number; readonly type: string; readonly json: string; readonly isCut: boolean }
   | { readonly id: number; readonly reason: string }
@@ -145,9 +145,9 @@ export interface RecordRow {
 
 export interface RecordPage {
   readonly records: readonly RecordRow[]
-  /** Given back for the next page. */
+  /** Send this back to get the next page. */
   readonly cursor: string
-  /** Where the topic ended: what comes later begins there. */
+  /** Cursor at the end of the topic, where newer records will start. */
   readonly newest: string
   readonly isDone: boolean
   readonly scanned: number
@@ -158,7 +158,7 @@ export interface RecordPage {
 export interface Part {
   readonly base64: string
   readonly bytes: number
-  /** Null for bytes that name no schema, and without a registry. */
+  /** Null if the bytes have no schema id, or there is no registry. */
   readonly bySchema: BySchema | null
 }
 
@@ -172,7 +172,7 @@ export interface WholeRecord {
   readonly story: Story | null
 }
 
-/** Where a record comes from, or when it goes on. */
+/** The origin of a dead letter, or the due time of a delayed record. */
 export type Story =
   | {
       readonly kind: 'given up'
@@ -193,12 +193,12 @@ export interface HeldRow {
   /** A half message that waits for its commit or rollback. */
   readonly isUndecided: boolean
   readonly name: string | null
-  /** Its beginning. */
+  /** The beginning of the key. */
   readonly key: string | null
 }
 
 export interface HeldView {
-  /** Null for a topic that holds nothing back. */
+  /** Null for a topic that does not hold records. */
   readonly count: number | null
   /** The next ones to be delivered. */
   readonly records: readonly HeldRow[]
@@ -206,13 +206,13 @@ export interface HeldView {
 
 export interface GroupRow {
   readonly groupId: string
-  /** Consumer, classic, share, streams: as the cluster names it; '' where it does not. */
+  /** Consumer, classic, share or streams, as the cluster reports it; '' if it does not. */
   readonly type: string
   readonly protocol: string
   readonly state: string
   readonly coordinator: number
   readonly lag: number | null
-  /** By how many records the lag grows in a second, below 0 where it shrinks; null: not known. */
+  /** Growth of the lag in records per second; negative if it shrinks, null if unknown. */
   readonly lagPerSecond: number | null
   readonly topics: readonly string[] | null
 }
@@ -242,7 +242,7 @@ export interface GroupView {
     readonly partitions: number
   }[]
   readonly partitions: readonly GroupPartition[]
-  /** Where a share group puts the records that it gives up; null: nowhere. */
+  /** The dead-letter topic of a share group; null if it has none. */
   readonly deadLetters: { readonly topic: string; readonly records: number | null } | null
 }
 
@@ -298,7 +298,7 @@ export interface QuotaRow {
 }
 
 export interface Access {
-  /** Each part is null where the cluster has none of it or this user may not see it, with a reason. */
+  /** Each part is null if the cluster lacks it or this user may not see it; see `reasons`. */
   readonly users:
     | readonly { readonly name: string; readonly mechanisms: readonly string[] }[]
     | null
@@ -309,7 +309,7 @@ export interface Access {
 
 export interface RightsAnswer {
   readonly isAllowed: boolean
-  /** The sentence that says why. */
+  /** A sentence that explains the decision. */
   readonly reason: string
   readonly because: AclRow | null
 }
@@ -322,7 +322,7 @@ export interface TopicRights {
 
 export interface TopicAccess {
   readonly rights: readonly TopicRights[]
-  /** Why there are none, where that is not for want of entries. */
+  /** Why `rights` is empty, if the cause is not simply that no ACL matches. */
   readonly reason: string | null
 }
 

@@ -1,4 +1,4 @@
-// Every question and change that the page may send.
+// All API routes that the page may call.
 
 import { accessRoutes } from './api/access.ts'
 import { configRoutes } from './api/configs.ts'

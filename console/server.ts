@@ -1,6 +1,5 @@
-// What answers the requests of browsers: guards, sessions, routes and files, in this order. It
-// holds no state but the sessions and what the charts show, and asks the brokers for everything
-// else.
+// Handles browser requests: guards, sessions, routes and files, in this order. Its only state is
+// the sessions and the chart data; everything else is requested from the brokers.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Cluster } from '@samsa/kafka-client/cluster'
@@ -27,15 +26,15 @@ import { routes } from './routes.ts'
 
 export interface ConsoleOptions extends PeopleOptions {
   readonly isReadOnly: boolean
-  /** Names that it is reached by, besides localhost and addresses. */
+  /** Host names that the console is reached by, besides localhost and IP addresses. */
   readonly names: ReadonlySet<string>
   /** Whether browsers reach it by https, through a proxy. */
   readonly isSecure: boolean
-  /** Where schemas of records are; null: nowhere. */
+  /** The schema registry; null if there is none. */
   readonly registry: RegistryOptions | null
-  /** Bugs, with their stack. */
+  /** Called for internal errors, which keep their stack. */
   readonly onError: (error: unknown) => void
-  /** A line of JSON for each change that somebody asked for, made or not. */
+  /** Gets a line of JSON for each requested change, whether or not it succeeded. */
   readonly onAudit: (line: string) => void
 }
 
@@ -52,7 +51,7 @@ export class Console {
     this.#options = options
     this.#people = new People(options)
     this.#schemas = options.registry === null ? null : new Schemas(options.registry)
-    // Without a user of its own it cannot look at a cluster that asks for a log-in.
+    // Without its own user, the console cannot survey a cluster that requires a log-in.
     const { mechanism, security, onError } = options
     const watching = mechanism !== null && security.logIn === null ? null : new Cluster(options)
     this.#watching = watching
@@ -61,12 +60,12 @@ export class Console {
         ? null
         : new Watch({
             survey: async (timeMs, minInsync) => await takeSurvey(watching, timeMs, minInsync),
-            // A cluster that is away is told of in the pages.
+            // An unreachable cluster is reported in the pages instead.
             onFailure: (error) => statusOf(error) !== 503 && onError(error),
           })
   }
 
-  /** Looks at the cluster from now on, so that the charts have begun when somebody comes. */
+  /** Starts the surveys now, so that the charts have data for the first visitor. */
   watch(): void {
     this.#watch?.start()
   }
@@ -130,7 +129,7 @@ export class Console {
       const [user, password] = [textField(fields, 'user'), textField(fields, 'password')]
       const earlier = secret
       secret = await this.#people.logIn(user, password, Date.now())
-      // Its cookie is replaced, so that nobody could end it any more.
+      // End the earlier session: its cookie is replaced, so the user could no longer log out.
       if (earlier !== undefined) this.#people.logOut(earlier)
       response.setHeader('set-cookie', cookieOf(secret, this.#options.isSecure))
     } else if (request.method === 'DELETE') {
@@ -170,7 +169,7 @@ export class Console {
     let isDone = false
     try {
       if (request.method !== 'GET') this.#checkChange(request, person, route.changes)
-      // With its answer: a large one takes memory until it is written.
+      // The slot covers sending the response, too: a large one takes memory until it is written.
       await person.turns.run(async () => {
         if (request.method !== 'GET') fields = fieldsOf(await readFields(request, bodyBytesMax))
         const answer = await route.handle({
@@ -211,14 +210,14 @@ export class Console {
   }
 }
 
-/** Requests name a path alone. */
+/** A dummy base URL, since requests contain only a path. */
 const base = 'http://console'
 
 function oneOf(header: string | string[] | undefined): string | undefined {
   return typeof header === 'string' ? header : header?.[0]
 }
 
-/** Never shown in a page, whatever the bytes are. */
+/** Always sent as an attachment, so that the browser never renders the bytes. */
 function sendFile(response: ServerResponse, { fileName, bytes }: Download): void {
   const name = fileName.replaceAll(/[^\w.-]/g, '_')
   response.setHeader('content-disposition', `attachment; filename="${name}"`)

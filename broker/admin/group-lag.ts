@@ -7,11 +7,11 @@ import type { CommittedTopic } from '../coordinator/group/led-groups.ts'
 import type { EndOffsets } from '../peer/end-offsets.ts'
 import { Gauge, type MetricsRegistry } from './prometheus.ts'
 
-/** Those with the largest lag are shown: each is a series that Prometheus keeps. */
+/** Only the largest lags are exported, since Prometheus stores a series for each. */
 const seriesMax = 1_000
-/** Asked for together; each is a question to every broker that leads a partition of it. */
+/** Topics queried concurrently; each takes a request to every leader of its partitions. */
 const topicsAtOnce = 50
-/** Longer answers are shown when metrics are read next. */
+/** How long a scrape waits for fresh values; later results appear in the next scrape. */
 const waitMsMax = 1_000
 
 export interface GroupLagSources {
@@ -56,7 +56,7 @@ async function settledWithin(work: Promise<void>, ms: number, timers: Timers): P
   timer.cancel()
 }
 
-/** The largest first. Partitions whose end is not known count as read. */
+/** Sorted by lag, largest first. Partitions with an unknown end offset count as fully read. */
 export async function groupLags(sources: Omit<GroupLagSources, 'timers'>): Promise<Lag[]> {
   const byTopic = Map.groupBy(sources.committed(), ({ topic }) => topic)
   const topics = [...byTopic]

@@ -1,6 +1,6 @@
-// Groups that this broker coordinates, by kind and state (Kafka's group-count,
-// consumer-group-count, share-group-count and streams-group-count). Owns nothing; reads the groups
-// off when asked.
+// Metrics of the groups that this broker coordinates, by kind and state (Kafka's group-count,
+// consumer-group-count, share-group-count and streams-group-count). Stateless; read when they are
+// scraped.
 
 import type { CountedGroup } from '../coordinator/group/group-coordinator.ts'
 import { Gauge, type MetricsRegistry } from './prometheus.ts'

@@ -1,5 +1,5 @@
-// Records that topics with delivery.target have yet to deliver, at this broker as their leader.
-// Owns nothing; reads it off when asked.
+// Metrics of undelivered records in topics with delivery.target, for the partitions that this
+// broker leads. Stateless; read when they are scraped.
 
 import type { HeldTopics } from '../held/held-topics.ts'
 import type { HoldReplica } from '../held/hold-replica.ts'
@@ -9,7 +9,7 @@ interface HeldMetric {
   readonly name: string
   readonly help: string
   readonly read: (replica: HoldReplica) => number | null
-  /** Of the partitions of a topic. */
+  /** Combines the values of a topic's partitions. */
   readonly joined: (a: number, b: number) => number
 }
 

@@ -1,6 +1,6 @@
 // Share groups at this broker, under Kafka's names in the help texts (the MBeans ShareGroupMetrics,
 // SharePartitionMetrics and ShareSessionCache of kafka.server, and the coordinators' metrics).
-// Reads them when asked.
+// Read when they are scraped.
 
 import type { Group } from '../coordinator/group/shard-state.ts'
 import type { LedShareState } from '../coordinator/share/led-share-state.ts'
@@ -177,7 +177,7 @@ function registerAcknowledgements(registry: MetricsRegistry, { metrics }: ShareP
   })
 }
 
-/** Of a group's partitions of a topic together: one series for each would be too many. */
+/** Aggregated by group and topic: a series per partition would be too many. */
 function registerInFlight(registry: MetricsRegistry, shared: SharePartitions): void {
   const gauge = (name: string, help: string, read: (partition: SharePartition) => number) => {
     const made: InstanceType<typeof Gauge<'group' | 'topic'>> = new Gauge({

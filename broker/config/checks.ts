@@ -145,7 +145,7 @@ export const deadLetterTopic: Check = accepts('a topic name', (value) => {
   return topicNameProblem(name) ?? undefined
 })
 
-/** Of headers of records; empty for none. */
+/** A filter expression on record headers; empty for no filter. */
 export const headerFilter: Check = accepts('a filter, or empty', (value) => {
   try {
     if (value !== '') parseFilter(String(value))

@@ -96,7 +96,7 @@ export function validateGroupOverrides(broker: BrokerDefaults, overrides: Overri
   checkDeadLetterTopic(broker, overrides)
 }
 
-/** Who may configure a group is not to have the brokers write to any topic. */
+/** The right to configure a group must not allow making the brokers write to arbitrary topics. */
 function checkDeadLetterTopic({ values }: BrokerDefaults, overrides: Overrides): void {
   const topic = overrides.get('errors.deadletterqueue.topic.name') ?? ''
   const key = 'errors.deadletterqueue.topic.name.prefix'

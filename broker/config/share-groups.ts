@@ -1,33 +1,36 @@
-// The settings of share groups (KIP-932) as the code uses them: those of the broker, those that a
-// group may have of its own, and how their state is kept.
+// The typed settings of share groups (KIP-932): broker-wide settings, per-group settings, and those
+// of the share coordinator, which stores their state.
 
 import { type Filter, parseFilter } from '../filter/parse.ts'
 import { type BrokerDefaults, groupValue } from './group-configs.ts'
 import type { BrokerValues, Overrides } from './layers.ts'
 import type { ConfigValue } from './value.ts'
 
-/** Where a share group begins in a partition that it has no state of. */
+/** Where a share group starts in a partition for which it has no state. */
 export type ShareOffsetReset =
   | { readonly type: 'latest' | 'earliest' }
   | { readonly type: 'duration'; readonly agoMs: number }
 
-/** errors.deadletterqueue.* of a group that has a topic for them (KIP-1191). */
+/** errors.deadletterqueue.* of a group with a dead-letter topic (KIP-1191). */
 export interface DeadLetterSettings {
   readonly topic: string
   readonly copiesRecords: boolean
   readonly takesExpired: boolean
-  /** on.failure=archive, as in Kafka: after some failures a record goes without its dead letter. */
+  /**
+   * on.failure=archive, as in Kafka: after some failures a record is archived without its dead
+   * letter.
+   */
   readonly mayBeLost: boolean
 }
 
-/** share.release.backoff.* of a group that has it on (KIP-1395). */
+/** share.release.backoff.* of a group that has backoff enabled (KIP-1395). */
 export interface ReleaseBackoff {
   readonly isExponential: boolean
   readonly firstMs: number
   readonly maxMs: number
 }
 
-/** What share groups may have of their own. */
+/** Settings that each share group can override. */
 export interface ShareGroupSettings {
   readonly sessionTimeoutMs: number
   readonly heartbeatIntervalMs: number
@@ -111,7 +114,7 @@ const msPerMinute = 60 * msPerSecond
 const msPerHour = 60 * msPerMinute
 const msPerDay = 24 * msPerHour
 
-/** Of a text that has passed its check: latest, earliest, or by_duration:PnDTnHnMn.nS. */
+/** Parses a validated value: latest, earliest, or by_duration:PnDTnHnMn.nS. */
 function shareOffsetReset(text: string): ShareOffsetReset {
   if (text === 'latest' || text === 'earliest') return { type: text }
   const parts = /:P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?)?$/i.exec(text)
@@ -124,7 +127,7 @@ function shareOffsetReset(text: string): ShareOffsetReset {
   return { type: 'duration', agoMs: Math.floor(agoMs) }
 }
 
-/** group.share.*, but for defaults of what groups may have of their own: see above. */
+/** group.share.*, except the defaults of the per-group settings above. */
 export function shareGroupFields(values: BrokerValues) {
   const bounds = (rest: string) => ({
     default: values.number(`group.share.${rest}`),
@@ -134,7 +137,7 @@ export function shareGroupFields(values: BrokerValues) {
   const maxSize = values.number('group.share.max.size')
   return {
     maxSize,
-    /** Of one broker. Kafka does not start with fewer than a group may have members. */
+    /** Per broker. Kafka refuses to start if this is below the maximum group size. */
     maxShareSessions: Math.max(values.number('group.share.max.share.sessions'), maxSize),
     initializeRetryIntervalMs: values.number('group.share.initialize.retry.interval.ms'),
     sessionTimeoutMs: bounds('session.timeout.ms'),

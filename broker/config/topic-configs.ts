@@ -56,12 +56,12 @@ export interface QueueConfig {
   readonly traceShare: number
 }
 
-/** How the producers of half messages are asked for their decisions. */
+/** How producers are asked to commit or roll back their half messages. */
 export interface DeliveryQuestions {
   readonly firstMs: number
   readonly intervalMs: number
   readonly max: number
-  /** '': they are not. */
+  /** Empty if producers are not asked. */
   readonly topic: string
 }
 
@@ -75,7 +75,7 @@ export interface TopicConfig {
   readonly deleteRetentionMs: number
   readonly deliveryDelayMaxMs: number
   readonly deliveryQuestions: DeliveryQuestions
-  /** The topic that this one's records go to; '' if they stay. */
+  /** The topic that records are delivered to; '' for none. */
   readonly deliveryTarget: string
   readonly fileDeleteDelayMs: number
   readonly flushMessages: number
@@ -98,7 +98,7 @@ export interface TopicConfig {
   readonly minCompactionLagMs: number
   readonly minInsyncReplicas: number
   readonly preallocate: boolean
-  /** What share groups do with the topic. */
+  /** The topic's settings for share groups. */
   readonly queue: QueueConfig
   /** -1: no limit. */
   readonly retentionBytes: number
@@ -122,7 +122,7 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
   const number = (name: string) => toNumber(value(name)) ?? 0
   const policy = value('cleanup.policy') as readonly string[]
   const deliveryTarget = value('delivery.target') as string
-  // Delays count from the append, whose time the log must tell.
+  // Delays count from the append, so the log must store the append time.
   const timestampType = deliveryTarget === '' ? value('message.timestamp.type') : 'LogAppendTime'
   return {
     cleanupPolicy: { compact: policy.includes('compact'), delete: policy.includes('delete') },

@@ -94,7 +94,7 @@ function checkUnpacking(batch: Buffer, check: BatchCheck, unpackedBytes: number)
     check.origin === 'client'
       ? checkProduced(batch, check, unpackedBytes)
       : checkOwn(batch, check, unpackedBytes)
-  // Delays count from the append, whose time the log must tell.
+  // Delays count from the append, so the log must store the append time.
   if (config.messageTimestampType === 'LogAppendTime' || isHolding(stored, 0)) {
     setLogAppendTime(stored, 0, nowMs)
   }
@@ -155,10 +155,7 @@ function holdingBatch(batch: Buffer, { config }: BatchCheck, unpackedBytes: numb
   return stored
 }
 
-/**
- * Records that are delivered later say when, in headers that can be followed. Returns whether there
- * are any.
- */
+/** Validates the delay headers of the records. Returns whether any record is held back. */
 function checkDelays(batch: Buffer, { config, nowMs }: BatchCheck, unpackedBytes: number): boolean {
   const latestMs = nowMs + config.deliveryDelayMaxMs
   let isAnyHeld = false

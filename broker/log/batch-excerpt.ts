@@ -11,7 +11,7 @@ import {
 import type { Excerpt } from './partition-log.ts'
 import type { Segment } from './segment.ts'
 
-/** With the default index.interval.bytes, every batch begins so near to an index entry. */
+/** With the default index.interval.bytes, each batch starts this close to an index entry. */
 const searchedBytes = 4096 + batchHeaderBytes
 
 export async function readExcerpt(segment: Segment, excerpt: Excerpt): Promise<Buffer | null> {

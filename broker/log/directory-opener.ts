@@ -44,7 +44,7 @@ export async function lockDirectory(disk: Disk, path: string): Promise<LockedDir
 
 type Shared = Omit<DirectoryOptions, 'path' | 'directoryId' | 'lock'>
 
-/** `lock`: of the directory, which is released where it cannot be opened. */
+/** Releases the directory's lock if the directory cannot be opened. */
 export async function openDirectory(
   { path, lock }: LockedDirectory,
   options: LogManagerOptions,

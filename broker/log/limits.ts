@@ -19,7 +19,8 @@ export const unpackedHereMax = 256 * 1024
 /** Decompressed bytes after which V8 runs a small collection. */
 export const unpackedBytesPerCollection = 8 * 1024 * 1024
 /**
- * Compressed batches above this size are assumed to exceed that: records shrink to about a quarter.
+ * Larger compressed batches are assumed to exceed `unpackedHereMax`: records compress to about a
+ * quarter.
  */
 export const packedHereMax = unpackedHereMax / 4
 /** Largest uncompressed batch checked on the event loop: a millisecond or two. */
@@ -37,9 +38,9 @@ export const indexTailBytesMax = 8192
 /** Read positions remembered per log, so that a reader that continues needs no index look-up. */
 export const readHintsMax = 16
 
-/** Reads whose batches are sent straight from their file; fewer bytes are cheaper to copy. */
+/** Smallest read that is sent straight from the file; fewer bytes are cheaper to copy. */
 export const rangeBytesMin = 128 * 1024
-/** Checking that the page cache has so many takes 0.1 ms. */
+/** Largest such read: checking that this much is in the page cache takes 0.1 ms. */
 export const rangeBytesMax = 8 * 1024 * 1024
 
 /** Ranges without visible records that are remembered per log. */

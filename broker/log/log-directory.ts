@@ -37,7 +37,7 @@ export interface DirectoryOptions {
 export class LogDirectory implements LogEnvironment {
   readonly path: string
   readonly directoryId: string
-  /** Keeps other processes off; released last of all. */
+  /** Locks out other processes; released last. */
   readonly lock: DirectoryLock
   readonly context: SegmentContext
   readonly writeScheduler = new WriteScheduler()

@@ -28,8 +28,8 @@ export class LogState {
   /** Why appends are refused (the log is being truncated, or is closed); else null. */
   blocked: string | null = null
   /**
-   * Retention deletes nothing from here on in a topic that holds records. Nothing at all until it
-   * is known what waits for delivery.
+   * In a topic with held records, retention keeps everything from this offset on. 0 until the
+   * undelivered records are known, so that nothing is deleted.
    */
   keepFrom = 0
   /** Number of truncations. A read during one may have seen bytes that are gone. */

@@ -46,7 +46,7 @@ interface Descriptor {
   users: number
 }
 
-/** A truncation, and the one after it. */
+/** A node in the linked list of a file's truncations. */
 interface Cut {
   readonly sizeBytes: number
   next: Cut | null
@@ -162,7 +162,7 @@ export class LogFile {
    */
   async truncate(sizeBytes: number): Promise<void> {
     await this.useOrMake(async (file) => {
-      // For ranges that exist, and then for those that were made meanwhile.
+      // Recorded twice: for existing ranges, and for those created during the truncation.
       this.#noteCut(sizeBytes)
       await file.truncate(sizeBytes)
       this.#noteCut(sizeBytes)

@@ -49,7 +49,7 @@ function isOfAnother(error: Error): boolean {
   return error instanceof ForeignDirectoryError || error instanceof DirectoryLockedError
 }
 
-/** All at once: for each of them a process may have to be waited for. */
+/** Locks the directories concurrently, since each may have to wait for another process. */
 async function lockAll(
   disk: Disk,
   paths: readonly string[],
@@ -57,7 +57,7 @@ async function lockAll(
   const locked = await Promise.allSettled(paths.map((path) => lockDirectory(disk, path)))
   for (const outcome of locked) {
     if (outcome.status === 'fulfilled' || !isOfAnother(outcome.reason)) continue
-    // Before any of them is opened, which uses up the mark of its clean shutdown.
+    // Fail before any directory is opened, since opening deletes its clean shutdown file.
     await unlockAll(locked)
     throw outcome.reason
   }
@@ -469,7 +469,7 @@ class DiskLogManager implements LogManager {
     await this.#moves.stop()
     await this.cleaner.stop()
     await this.#background.stop()
-    // Logs that are being made or removed: nothing may be written once a directory is given back.
+    // Wait for creations and deletions: nothing may be written once a directory is unlocked.
     await Promise.all(Array.from(this.#changes.values(), (tasks) => tasks.run(async () => {})))
     for (const directory of this.#directories) await closeDirectory(directory, brokerEpoch)
   }

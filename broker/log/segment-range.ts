@@ -1,6 +1,6 @@
-// Finds batches of a segment that can be sent as they are in the file, by the index and two
-// headers. That is for consumers who are more than one read behind, on plain batches that the page
-// cache has; all else is for segment-reader.ts.
+// Finds a range of batches that can be sent straight from the segment file, using the index and two
+// batch headers. Applies to consumers that are more than one read behind, and to plain batches in
+// the page cache; segment-reader.ts handles all other reads.
 
 import {
   baseOffset,
@@ -19,7 +19,7 @@ export interface SegmentRangeOptions extends Omit<RangeOptions, 'abortedTransact
   readonly hasAborted: ((nextOffset: number) => Promise<boolean>) | null
 }
 
-/** Null, mostly without a promise, if the batches have to be read. */
+/** Null (usually returned synchronously) if the batches must be read instead. */
 export function findRange(
   segment: Segment,
   hints: ReadHints,
@@ -40,7 +40,7 @@ async function findFrom(
   hinted: number,
 ): Promise<LogRange | null> {
   const { file, offsetIndex } = segment
-  // Without a hint, the batch is found only if the index has it; that is so where a range ended.
+  // Without a hint, only an indexed batch is found; ranges always end at such a batch.
   const start = hinted >= 0 ? hinted : await offsetIndex.positionOfFirstSince(offset)
   if (start < segment.plainFrom || start + maxBytes >= segment.writtenBytes) return null
   const bytesMax = Math.min(maxBytes, rangeBytesMax)

@@ -64,8 +64,8 @@ export class Segment {
   /** Another process may still append to it (shared-segments.ts), so it gets no more batches. */
   isShared = false
   /**
-   * From this position on, the batches are known to have a record that consumers may get at every
-   * offset. Only batches that this process has added are known.
+   * From this position on, every offset is known to have a record visible to consumers. Covers only
+   * batches that this process added.
    */
   plainFrom = Number.POSITIVE_INFINITY
   /** The offset after the last added batch; -1 if that is not the segment's last one. */
@@ -166,7 +166,7 @@ export class Segment {
   /** Whether it has a record with at least this timestamp that its time index lacks. */
   async hidesSince(timestamp: Timestamp, unpack?: UnpackBatch): Promise<boolean> {
     if (this.#doubtfulBytes > 0) {
-      // A record is hardly newer than the file.
+      // Records are very unlikely to be newer than the file's modification time.
       if ((await this.#writtenMs()) < timestamp) return false
       await this.#findHidden(unpack)
     }

@@ -1,5 +1,5 @@
-// What a member of a share group has acquired of a read: the records in the ranges, each with the
-// count of its deliveries, and the offsets in between that have none. Pure.
+// Extracts the records that a share group member has acquired from the batches read, each with its
+// delivery count, and reports acquired offsets that have no record. Pure.
 
 import { batchPositions } from '@samsa/proto/record/batches'
 import { batchRecords, type DecodedRecord } from '@samsa/proto/record/records'
@@ -11,7 +11,7 @@ export interface AcquiredRecord {
   readonly deliveryCount: number
 }
 
-/** Ascending. `onGap`: compaction has left nothing there. */
+/** Yields in offset order. `onGap` is called for offsets removed by compaction. */
 export function* acquiredRecords(
   batches: Buffer,
   ranges: readonly AcquiredRange[],

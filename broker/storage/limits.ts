@@ -24,13 +24,15 @@ export const appendBytesMax = 64 * mebibyte
 /** Simultaneous readers; others are refused with a retriable error. */
 export const readersMax = 4096
 
-/** Members of share groups that joined here, and those that work here; as readers. */
+/**
+ * Share group members that joined here, and their Work streams; refused beyond this, like readers.
+ */
 export const workersMax = 4096
 
-/** Records that a worker may ask for ahead. */
+/** Records that a worker may request in advance. */
 export const wantedRecordsMax = 10_000
 
-/** Acknowledgements of a worker that are being stored; beyond this it is not read. */
+/** Pending acknowledgements of a worker; beyond this its stream is not read. */
 export const acknowledgementsMax = 10_000
 
 /** Record bytes in one response: by default, and the largest that a reader may request. */

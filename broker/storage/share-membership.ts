@@ -1,5 +1,5 @@
-// A JoinShareGroup call: a member of a share group for as long as the call is open. Sends its
-// heartbeats, tells the caller what it is assigned, and leaves the group when the caller has left.
+// A JoinShareGroup call: keeps the caller in a share group while the call is open. Sends heartbeats
+// for it, streams its assignments, and leaves the group when the caller disconnects.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { JoinShareGroupRequest, ShareAssignmentInit } from '@samsa/proto/grpc/gen/storage'
@@ -16,7 +16,7 @@ export interface ShareMembershipOptions {
   readonly services: Services
   readonly request: JoinShareGroupRequest
   readonly clientHost: string
-  /** Aborts when the caller has left. */
+  /** Aborts when the caller disconnects. */
   readonly signal: AbortSignal
   readonly send: (assignment: ShareAssignmentInit) => Promise<void>
 }
@@ -24,7 +24,7 @@ export interface ShareMembershipOptions {
 const [joinEpoch, leaveEpoch] = [0, -1]
 const apiVersion = 1
 const forGood = new AbortController().signal
-/** A group forgets its members when it moves, and fences those that were silent. */
+/** Errors that require rejoining: the coordinator moved, or fenced a silent member. */
 const joinAgain: ReadonlySet<number> = new Set([
   errorCodes.UNKNOWN_MEMBER_ID,
   errorCodes.FENCED_MEMBER_EPOCH,
@@ -47,7 +47,7 @@ export class ShareMembership {
     }
   }
 
-  /** Resolves when the caller has left; rejects when the group does not take it, or has moved. */
+  /** Resolves when the caller disconnects; rejects if the group refuses the member or has moved. */
   async run(): Promise<void> {
     const { signal, services } = this.#options
     if (!services.metadata().topicsByName.has(offsetsTopic)) {
@@ -60,7 +60,7 @@ export class ShareMembership {
     }
   }
 
-  /** Returns when the next one is due. */
+  /** Returns the delay until the next heartbeat, in milliseconds. */
   async #heartbeat(): Promise<number> {
     const answer = await this.#ask(this.#epoch)
     const { errorCode, errorMessage, assignment } = answer
@@ -80,7 +80,7 @@ export class ShareMembership {
     const subscribedTopicNames = memberEpoch === joinEpoch ? topics : null
     return services.groups.shareHeartbeat(
       { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames },
-      // Also after the caller has left.
+      // Never aborted: the leave request is sent after the caller has disconnected.
       { apiVersion, clientId: null, clientHost, principal: 'User:ANONYMOUS', signal: forGood },
     )
   }

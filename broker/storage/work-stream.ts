@@ -1,6 +1,6 @@
-// A Work call: gives a member of a share group as many records as it has asked for, and has stored
-// what becomes of them. Its share session is open as long as the stream: when that ends, others get
-// what the member still has.
+// A Work call: sends a share group member as many records as it has requested, and stores its
+// acknowledgements. The share session lasts as long as the stream; when that ends, the member's
+// unacknowledged records are released to other members.
 
 import type { ServerDuplexStream } from '@grpc/grpc-js'
 import type {
@@ -28,11 +28,11 @@ export type WorkCall = ServerDuplexStream<WorkRequest | Malformed, WorkResponseI
 
 export interface WorkStreamOptions {
   readonly services: Services
-  /** Aborts when the caller has left. */
+  /** Aborts when the caller disconnects. */
   readonly left: AbortController
-  /** How large a response may be, with as many workers as there are. */
+  /** Largest response size for the current number of workers. */
   readonly shareBytes: () => number
-  /** What a call that fails ends with. */
+  /** Converts a thrown value to the error that ends the call. */
   readonly failed: (error: unknown) => Error
 }
 
@@ -40,7 +40,7 @@ export interface WorkStreamOptions {
 const typeNumbers = (['accept', 'release', 'reject', 'renew'] as const).map((type) =>
   ackTypes.indexOf(type),
 )
-/** So often an idle stream finds its partitions again. */
+/** How often an idle stream looks up its partitions again. */
 const idleMs = 5_000
 
 export class WorkStream {
@@ -53,7 +53,7 @@ export class WorkStream {
   #waiting = new AbortController()
   #isDelivering = false
   #turn = 0
-  /** Acknowledgements whose results the caller has yet to get. */
+  /** Acknowledgements whose results have not been sent yet. */
   #acknowledging = 0
   #results: AcknowledgementResultInit[] = []
   #hasEnded = false
@@ -71,7 +71,7 @@ export class WorkStream {
     call.on('error', () => options.left.abort())
   }
 
-  /** Ends the stream; the records of the member go to others. */
+  /** Ends the stream and releases the member's records to other members. */
   abort(error: unknown): void {
     const { left, failed } = this.#options
     if (left.signal.aborted) return
@@ -127,7 +127,7 @@ export class WorkStream {
     this.#acknowledging++
     const error = this.#checkDelay(request) ?? (await this.#store(session, request))
     this.#results.push({ id: request.id, error: error === null ? null : failureOf(error) })
-    // Those of one event-loop iteration go in one message.
+    // Results of one event-loop iteration are sent in one message.
     if (this.#results.length === 1) setImmediate(() => void this.#sendResults())
   }
 
@@ -161,14 +161,14 @@ export class WorkStream {
     this.#finishIfDone()
   }
 
-  /** Gives the member records for as long as it wants some. */
+  /** Sends records while the member has requested more. */
   async #deliver(session: ShareSession): Promise<void> {
     if (this.#isDelivering) return
     this.#isDelivering = true
     const { sessions } = this.#options.services.sharePartitions
     try {
       while (this.#isOpen && this.#wanted > 0 && this.#partitions.length > 0) {
-        // Nothing would come any more, and there would be no wait for it either.
+        // A closed session neither gets records nor waits for them, so the loop would spin.
         if (!sessions.isOpen(session)) {
           const text = 'the share session has ended, as when its member opens another stream'
           throw new StorageError('SHARE_SESSION_NOT_FOUND', text)
@@ -213,7 +213,7 @@ export class WorkStream {
     for (const { key, error } of failed) if (error !== null) await this.#refuse(key, error)
   }
 
-  /** Each comes first in its turn. */
+  /** Looks up the share partitions, rotated so that each comes first in turn. */
   async #found({ groupId }: ShareSession): Promise<SharePartition[]> {
     const { services } = this.#options
     const found: SharePartition[] = []
@@ -227,7 +227,7 @@ export class WorkStream {
     return [...found.slice(first), ...found.slice(0, first)]
   }
 
-  /** The member hears of it, and names the partition again when it may be served. */
+  /** Drops the partition and tells the member, which may request it again later. */
   async #refuse(
     place: { readonly topicId: string; readonly partition: number },
     reason: KafkaErrorName,
@@ -275,11 +275,11 @@ export class WorkStream {
       partBytes = 0
     }
     if (part.length > 0) await this.#send({ records: part, lockDurationMs })
-    // The member has no record to say anything of.
+    // The member gets no records for gaps, so they are acknowledged here.
     if (gaps.length > 0) await from.acknowledge(session.owner, gaps)
   }
 
-  /** Resolves when the transport has taken it, which waits for a slow caller. */
+  /** Resolves when the transport has accepted the response, which waits for a slow caller. */
   #send(response: WorkResponseInit): Promise<void> {
     const { signal } = this.#options.left
     return new Promise((resolve) => {
@@ -294,7 +294,7 @@ export class WorkStream {
     })
   }
 
-  /** The caller has said all, and that is stored. */
+  /** Ends the call once the caller has closed its side and all acknowledgements are stored. */
   #finishIfDone(): void {
     if (!this.#hasEnded || this.#acknowledging > 0 || this.#isDelivering) return
     const { left, services } = this.#options

@@ -15,7 +15,7 @@ import type { OpenedKeys } from './node-keys.ts'
 
 export interface ClusterLink {
   readonly client: ControllerClient
-  /** Has the gRPC clients of the controllers. */
+  /** Owns the gRPC clients of the controllers. */
   readonly addresses: ControllerAddresses
 }
 

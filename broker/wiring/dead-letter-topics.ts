@@ -1,6 +1,5 @@
-// The topics that share groups write their dead letters to (KIP-1191): which may take them, and
-// how a missing one is made. A group names its topic, so that topic has to agree by a config of its
-// own.
+// Dead-letter topics of share groups (KIP-1191): checks that a topic may be used, and creates a
+// missing one. A group chooses its topic, so the topic must opt in with a config of its own.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
@@ -45,7 +44,7 @@ async function findTopic(
   { config, image, controller }: DeadLetterTopicsOptions,
 ): Promise<DeadLetterTopic | string> {
   const { topicPrefix, createsTopics } = config.broker.shareGroups.deadLetters
-  // It may have changed since the group was configured.
+  // The prefix may have changed since the group was configured.
   if (!name.startsWith(topicPrefix)) return `the topic's name does not begin with ${topicPrefix}`
   const topic = image().topicsByName.get(name)
   if (topic === undefined) {
@@ -57,7 +56,7 @@ async function findTopic(
   return { id: topic.id, partitions: topic.partitions.length, batchBytesMax: maxMessageBytes }
 }
 
-/** It is used at the next attempt, once this node knows of it. */
+/** The new topic is used on the next attempt, once it is in this node's metadata. */
 async function makeTopic(
   name: string,
   { broker }: CurrentConfig,

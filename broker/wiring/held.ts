@@ -20,7 +20,7 @@ export interface HeldWiring {
   readonly tellTrace: (event: TraceEvent) => void
 }
 
-/** Ends by `close`. */
+/** Runs until the returned `close` is called. */
 export function holdRecords(
   services: Services,
   { client, time, registry, events, tellTrace }: HeldWiring,

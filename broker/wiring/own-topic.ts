@@ -1,4 +1,4 @@
-// Creates a topic that brokers write themselves, for the first of them that has something for it.
+// Creates a topic that the brokers write to themselves, on first use.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { BrokerConfig } from '../config/broker-config.ts'
@@ -14,7 +14,7 @@ export interface OwnTopicOptions {
   readonly client: Pick<ControllerClient, 'createTopics'>
 }
 
-/** With one partition, so that all is in one order. */
+/** The topic has one partition, so that its records are totally ordered. */
 export async function createOwnTopic(options: OwnTopicOptions): Promise<void> {
   const { name, retentionBytes, file, image, client } = options
   const configs = {

@@ -1,5 +1,5 @@
-// Writes what becomes of sampled records (queue.trace.sample) to the topic __message_trace, which
-// is created for the first of them. Nobody waits for it: what there is no room for is dropped.
+// Writes trace events of sampled records (queue.trace.sample) to the topic __message_trace, which
+// is created on first use. Callers never wait: events are dropped if the buffer is full.
 
 import { traceTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
@@ -67,7 +67,7 @@ export function writeTraces(
 }
 
 interface TraceWriterOptions extends Pick<Services['ownAppends'], 'append'> {
-  /** Undefined where the topic is not there yet. */
+  /** Undefined if the topic does not exist yet. */
   readonly topicId: () => Promise<string | undefined>
   readonly nextProducerId: () => Promise<number>
   readonly nowMs: () => number
@@ -88,7 +88,7 @@ class TraceWriter {
       throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `${traceTopic} is not known here yet`)
     }
     this.#producerId ??= await this.#options.nextProducerId()
-    // Where an answer was lost, what it was for may be there twice.
+    // If a response was lost, its events may be written twice.
     if (await this.#append(topicId, records, this.#producerId)) return
     await this.#append(topicId, records, this.#producerId)
   }

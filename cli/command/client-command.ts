@@ -47,7 +47,7 @@ export type ClientOptions = Values<typeof clientOptions>
 
 export interface ClientInvocation<O extends OptionTable> extends Invocation<O> {
   readonly cluster: Cluster
-  /** How the cluster was named. */
+  /** The context that selected the cluster. */
   readonly context: Context
   readonly json: boolean
 }

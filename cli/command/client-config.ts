@@ -76,7 +76,7 @@ function lacksUser(settings: Settings): boolean {
   return !settings.has('sasl.jaas.config') && !settings.has('sasl.username')
 }
 
-/** How people log in by name and password where this file says how to connect. */
+/** The SASL mechanism for password log-ins, from the connection settings in this file. */
 export function readPasswordMechanism(path: string): PasswordLogIn['mechanism'] {
   const given = readProperties(path, '--command-config').find(({ key }) => key === 'sasl.mechanism')
   const found = passwordMechanisms.find((one) => one === given?.value)

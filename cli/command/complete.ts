@@ -12,12 +12,12 @@ import { type Io, write } from './io.ts'
 import { type OptionTable, optionName } from './options.ts'
 import type { CommandEntry } from './table.ts'
 
-/** A person waits for this with a finger on the tab key. */
+/** Short, because the user is waiting after pressing Tab. */
 const clusterTimeoutMs = 1_500
 
 /**
- * What every shell takes as one word. Any client may name a group '$(reboot)', and bash puts what
- * is offered into the line as it is.
+ * Names that are a single literal word in every shell. Any client may name a group '$(reboot)', and
+ * bash inserts completions unquoted.
  */
 const plainName = /^[\p{L}\p{N}_.][\p{L}\p{N}_.:@%+=,/-]*$/u
 
@@ -96,7 +96,7 @@ function valuesOf(key: string, placeholder: string): readonly Candidate[] | Want
   return /file|directory/i.test(placeholder) ? 'files' : []
 }
 
-/** Empty when the cluster does not answer in time: a shell has nowhere to show an error. */
+/** Empty if the cluster does not answer in time: completion cannot display errors. */
 async function lookUp(wanted: Wanted, words: readonly string[], io: Io): Promise<Candidate[]> {
   const { env = {} } = io
   try {

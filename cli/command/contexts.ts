@@ -1,5 +1,5 @@
-// Which cluster a command talks to: named by options, by environment variables, or by a context,
-// which is an address and connection settings saved under a name in the user's configuration.
+// Selects the cluster that a command talks to: by options, environment variables, or a context (an
+// address and connection settings, saved under a name in the user's configuration).
 
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -29,8 +29,8 @@ export interface ClusterOptions {
 export const defaultServer = '127.0.0.1:9092'
 
 /**
- * The settings of a context or of the environment never go with an address from elsewhere: a
- * password must not reach a server that it was not given for.
+ * Settings from a context or the environment are never combined with an address from elsewhere: a
+ * password must only reach the server that it was meant for.
  */
 export function chosenCluster(options: ClusterOptions, env: Environment): Context {
   const { bootstrapServer, commandConfig, context } = options
@@ -64,7 +64,7 @@ function contextOf(env: Environment, name: string, from: string): Context {
   throw new UsageError(`${from}: there is no context '${name}'; ${hint}`)
 }
 
-/** undefined where the environment names no home directory. */
+/** Undefined if the environment has no home directory. */
 function contextsPath(env: Environment): string | undefined {
   const home = env['HOME'] ?? env['USERPROFILE'] ?? ''
   const folder = env['XDG_CONFIG_HOME'] || (home === '' ? '' : join(home, '.config'))
@@ -86,7 +86,7 @@ function textOf(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8')
   } catch (error) {
-    // Nor are there any where a service has no home (HOME=/dev/null), or that of another user.
+    // Also covers a service without a home (HOME=/dev/null), or with another user's home.
     if (!existsSync(path)) return undefined
     throw new UsageError(`the contexts cannot be read: ${(error as Error).message}`)
   }
@@ -107,7 +107,7 @@ function parseContexts(text: string): Contexts {
   return { current, contexts: new Map(found) }
 }
 
-/** Replaces the file as a whole, so that another command never reads half of it. */
+/** Replaces the file atomically, so that another command never reads a partial file. */
 export function writeContexts(env: Environment, { current, contexts }: Contexts): void {
   const path = contextsPath(env)
   if (path === undefined) {

@@ -1,5 +1,5 @@
-// Which schema registry a command asks, and records read and written by its schemas. Its password
-// stands in the file of --command-config or in the environment, never among the arguments.
+// Selects a command's schema registry, and decodes and encodes records with its schemas. The
+// password comes from the --command-config file or the environment, never from an argument.
 
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import type { RegistryOptions } from '@samsa/kafka-client/schema-registry/registry'
@@ -15,7 +15,7 @@ export const schemaRegistryOption = text(
     "context's, $SAMSA_SCHEMA_REGISTRY or schema.registry.url of --command-config. none: do not.",
 )
 
-/** Null where none is named. */
+/** Null if no registry is configured. */
 export function chosenRegistry(
   given: string | undefined,
   { schemaRegistry, commandConfig }: Context,
@@ -30,7 +30,7 @@ export function chosenRegistry(
   const own = userIn(url)
   url.username = ''
   url.password = ''
-  // A password reaches no other registry than the one that it was given for.
+  // A password is only sent to the registry that it was configured for.
   const isOfFile = file.url === undefined || registryUrl(file.url).origin === url.origin
   return { url, user: own ?? (isOfFile ? file.user : null), tls: isOfFile ? file.tls : {} }
 }
@@ -41,7 +41,9 @@ export function registryUrl(given: string): URL {
   throw new UsageError('the schema registry is named as http://registry.example.com:8081')
 }
 
-/** Others see the arguments of a command, and contexts are kept in a file. */
+/**
+ * Refuses a URL with a password: other users can see arguments, and contexts are saved in a file.
+ */
 export function refusePassword(given: string): void {
   if (registryUrl(given).password === '') return
   throw new UsageError(
@@ -57,7 +59,7 @@ function userIn({ username, password }: URL): RegistryOptions['user'] {
 
 const toldMax = 20
 
-/** Keys and values as JSON; `tell` hears once of each reason why one stays as it is. */
+/** Decodes keys and values to JSON; `tell` is called once per reason for leaving one undecoded. */
 export class RecordDecoder {
   readonly #schemas: Schemas
   readonly #tell: (line: string) => void

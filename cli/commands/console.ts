@@ -1,5 +1,5 @@
-// `samsa console`: serves a console for browsers. By itself it listens on this machine alone; with
-// --log-in people log in as users of the cluster, and may do what these may.
+// `samsa console`: serves the web console. By default it listens on this machine only; with
+// --log-in, visitors log in as users of the cluster and have those users' rights.
 
 import { isIP } from 'node:net'
 import { parseAddresses } from '@samsa/kafka-client/addresses'

@@ -1,5 +1,5 @@
-// One run of `samsa consume`, whatever the records come from: decides when to end, and gives the
-// source back what it has also after an error.
+// One run of `samsa consume`, for any record source: decides when to stop, and closes the source
+// even after an error.
 
 import { StoppedError } from '@samsa/kafka-client/errors'
 import type { Io } from '../command/io.ts'
@@ -8,7 +8,7 @@ import type { RecordPrinter } from '../format/record-printer.ts'
 
 export interface Source {
   readonly isAtEnd: boolean
-  /** Prints what comes next, at most `recordsMax`; false where nothing came in time. */
+  /** Prints the next records, at most `recordsMax`; false if none arrived in time. */
   printNext(printer: RecordPrinter, limits: NextLimits): Promise<boolean>
   /** Makes a waiting printNext() return. */
   wake(): void

@@ -1,6 +1,5 @@
-// `samsa consume --share`: shares the records with the other members of a share group, and says of
-// each what became of it: the same of all, or what the user answers. Keeps the locks of records
-// that it has for longer.
+// `samsa consume --share`: consumes as a member of a share group and acknowledges each record,
+// either with a fixed type or as the user answers. Renews the locks of records that it holds.
 
 import { createInterface, type Interface } from 'node:readline'
 import type { Cluster } from '@samsa/kafka-client/cluster'
@@ -33,13 +32,13 @@ const answers: Readonly<Record<string, Exclude<Ack, 'ask'>>> = {
   x: 'reject',
   reject: 'reject',
 }
-/** How often the locks are looked at; the shortest one that brokers allow lasts 15 s. */
+/** How often locks are checked for renewal; the shortest lock that brokers allow is 15 s. */
 const renewEveryMs = 5_000
 
 export class ShareSource implements Source {
   readonly #consumer: ShareConsumer
   readonly #options: ShareSourceOptions
-  /** Records whose locks begin anew now and then. */
+  /** Records whose locks are renewed periodically. */
   #held: SharedRecord[] = []
   readonly #renewing: NodeJS.Timeout
   #answers: Answers | undefined
@@ -62,7 +61,7 @@ export class ShareSource implements Source {
     this.#renewing = setInterval(() => void this.#consumer.renew(this.#held), renewEveryMs)
   }
 
-  /** Nobody answers any more. */
+  /** True once the user's input has ended. */
   get isAtEnd(): boolean {
     return this.#answers?.isOver === true
   }
@@ -85,8 +84,8 @@ export class ShareSource implements Source {
   async #acknowledge(record: SharedRecord): Promise<void> {
     const { ack, io } = this.#options
     if (ack === 'release') {
-      // Given back when the command ends: this member would get them again at once, until they have
-      // been delivered too often.
+      // Released only when the command ends: otherwise this member would get them again at once,
+      // until they reach the delivery limit.
       this.#held.push(record)
     } else if (ack === 'ask') {
       this.#held = [record]
@@ -106,7 +105,7 @@ export class ShareSource implements Source {
   }
 }
 
-/** What the user says of one record after the other. */
+/** Prompts the user for the acknowledgement of each record. */
 class Answers {
   readonly #io: Io
   readonly #input: Interface
@@ -114,7 +113,7 @@ class Answers {
   #isClosed = false
   #wakeUp: (() => void) | undefined
 
-  /** `onEnd`: nobody will answer any more. */
+  /** `onEnd` is called when the input ends. */
   constructor(io: Io, onEnd: () => void) {
     this.#io = io
     this.#input = createInterface({ input: io.stdin, signal: io.signal })
@@ -133,7 +132,7 @@ class Answers {
     return this.#isClosed && this.#lines.length === 0
   }
 
-  /** Undefined where there is nobody to ask. */
+  /** Undefined if the input has ended. */
   async next(): Promise<Exclude<Ack, 'ask'> | undefined> {
     for (;;) {
       await write(this.#io.stderr, question)

@@ -136,10 +136,10 @@ Examples:
 })
 
 type Consume = ClientInvocation<typeof consumeOptions>
-/** Opened once the topics are known; `say` tells the user what holds it up. */
+/** Opens the source once the topics are known; `say` reports delays to the user. */
 type OpenSource = (topics: readonly string[], say: (line: string) => void) => Source
 
-/** Where a share group begins, and what it sees, is the group's. */
+/** Options refused with --share: the group decides its start position and what it reads. */
 const notShared = [
   ['partitions', 'the group gives out the partitions'],
   ['from', 'the group says where it begins, by share.auto.offset.reset'],

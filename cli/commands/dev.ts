@@ -93,7 +93,7 @@ async function openDevConsole(port: number, io: Io): Promise<Beside> {
   try {
     return await openConsole(listen, options, io)
   } catch (error) {
-    // The cluster is what was asked for.
+    // The console is optional, so the cluster keeps running.
     await write(io.stderr, `samsa: no console: ${(error as Error).message}\n`)
     return { close: async () => undefined }
   }

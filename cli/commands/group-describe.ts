@@ -1,5 +1,5 @@
 // `samsa group describe`: shows committed offset, lag and assigned member for each partition of a
-// group, and the group's own configs. Of a share group, where it is instead of what it committed.
+// group, and the group's own configs. For a share group it shows start offsets instead.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type Config, describeConfigs } from '@samsa/kafka-client/configs'
@@ -28,7 +28,7 @@ interface PartitionRow extends TopicPartition {
   readonly memberId: string | null
   readonly clientId: string | null
   readonly host: string | null
-  /** Of a share group: all that have the partition. */
+  /** For a share group: all members assigned to the partition. */
   readonly memberIds?: readonly string[]
 }
 
@@ -129,7 +129,7 @@ async function viewOf(cluster: Cluster, groupId: string): Promise<GroupView> {
   return { group, partitions: partitions.sort(byTopicPartition), configs }
 }
 
-/** Several members may have a share partition: it is shown with the first, and with how many more. */
+/** A share partition may have several members: shows the first and the number of others. */
 async function sharePartitions(
   cluster: Cluster,
   { groupId, members }: GroupDescription,

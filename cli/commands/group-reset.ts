@@ -1,5 +1,5 @@
 // `samsa group reset`: moves a group without members to another position in the log, limited to its
-// start and end: its committed offsets or, of a share group, where it begins.
+// start and end. Sets the committed offsets or, for a share group, the start offsets.
 
 import { assertNever } from '@samsa/kafka-client/assert-never'
 import type { Cluster } from '@samsa/kafka-client/cluster'
@@ -23,7 +23,7 @@ import { flag, integers, repeated, required, text } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 
-/** Where a group is in a partition; null: nowhere yet. */
+/** A group's offset in a partition; null if it has none yet. */
 interface Known extends TopicPartition {
   readonly offset: number | null
 }
@@ -85,7 +85,7 @@ export const groupReset = defineClientCommand({
   },
 })
 
-/** Resetting offsets makes a group that does not exist yet. */
+/** Resetting offsets creates the group if it does not exist. */
 async function groupOrNull(cluster: Cluster, groupId: string): Promise<GroupDescription | null> {
   try {
     return await describeGroup(cluster, groupId)

@@ -1,5 +1,5 @@
-// `samsa message trace`: tells what became of a record: when it was written, held, cancelled or
-// delivered, and what share groups have done with it, as far as its topic is traced.
+// `samsa message trace`: shows a record's history: when it was written, held, cancelled or
+// delivered, and how share groups processed it, as far as its topic is traced.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
@@ -11,7 +11,7 @@ import { note, printJson, printTable } from '../format/print.ts'
 
 const traceTopic = '__message_trace'
 
-/** A record may say that it was written later than it was, by so much. */
+/** How far a record's timestamp may be ahead of the time at which it was written. */
 const clockDifferenceMs = 3_600_000
 
 const pageBytes = 64 * 1024 * 1024
@@ -25,7 +25,7 @@ export interface TracedEvent {
   readonly deliveries?: number
   /** When a held record is due. */
   readonly until?: string
-  /** The record that it was delivered as, or the one that cancelled it. */
+  /** The delivered copy of the record, or the record that cancelled it. */
   readonly record?: string
 }
 
@@ -82,7 +82,7 @@ function parsePlace(given: string) {
   throw new UsageError(`'${given}' is not of the form TOPIC:PARTITION:OFFSET`)
 }
 
-/** What was told twice, after a lost answer or by the next leader, is taken once. */
+/** Drops duplicate events, which a lost response or a leader change can cause. */
 async function eventsOf(cluster: Cluster, key: string, fromMs: number): Promise<TracedEvent[]> {
   await cluster.refresh(null)
   if (cluster.knownTopic(traceTopic) === undefined) return []

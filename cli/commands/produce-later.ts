@@ -1,6 +1,5 @@
-// What `samsa produce` asks of the brokers for its records, as their headers say it: deliver them
-// later, and not too late. Only some topics follow these headers: the command fails for others,
-// where they would mean nothing.
+// The options of `samsa produce` for delayed delivery and expiry, sent as record headers. Only some
+// topics honour these headers; for other topics the command fails.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { describeConfigs } from '@samsa/kafka-client/configs'
@@ -70,7 +69,7 @@ function timeMs(given: string): number {
   throw new UsageError(`--deliver-at '${given}' is no time: write 2026-01-31T18:00:00Z`)
 }
 
-/** Throws where the topic would pass over the headers. */
+/** Throws if the topic would ignore the headers. */
 export async function checkTopic(
   cluster: Cluster,
   topic: string,
@@ -81,7 +80,7 @@ export async function checkTopic(
   if (!isHeld && !isForQueues) return
   const isQueue = (await configOf(cluster, topic, 'queue.enable')) ?? 'true'
   if (isQueue === 'true') return
-  // The headers go on to the topic that it delivers to.
+  // With delivery.target, the headers are passed on to the target topic.
   if ((await configOf(cluster, topic, 'delivery.target')) !== '') return
   throw new CommandError(
     `${topic} passes over these options until it is a queue: ` +
@@ -89,7 +88,7 @@ export async function checkTopic(
   )
 }
 
-/** Empty where there is none; undefined for a user who may write to the topic and no more. */
+/** Empty if the config is not set; undefined if the user may not describe the topic's configs. */
 async function configOf(
   cluster: Cluster,
   topic: string,
@@ -106,7 +105,7 @@ async function configOf(
   }
 }
 
-/** Records of one name meet in one partition; undefined where the key decides. */
+/** Records with the same delay id go to the same partition; undefined if the key decides. */
 export function partitionOfName(
   { delayId }: LaterValues,
   key: Buffer | null,
@@ -116,7 +115,7 @@ export function partitionOfName(
   return partitionOfKey(Buffer.from(delayId), partitionCount)
 }
 
-/** In every partition: whoever cancels need not know where the record waits. */
+/** Sends the cancellations to every partition, so the user need not know where a record is held. */
 export function addCancels(producer: Producer, names: readonly string[]): void {
   for (const name of names) {
     const headers = [

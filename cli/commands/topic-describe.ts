@@ -30,7 +30,7 @@ interface PartitionView extends Partition {
   /** null while the partition has no available leader. */
   readonly logStartOffset: number | null
   readonly logEndOffset: number | null
-  /** Of the leader's replica; null when the broker does not tell. */
+  /** Size of the leader's replica; null if the broker does not report it. */
   readonly sizeBytes: number | null
 }
 

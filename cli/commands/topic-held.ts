@@ -14,7 +14,7 @@ import { integer, text, withDefault } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 
-/** As many as a leader names at once. */
+/** The most records that a leader lists in one response. */
 const limitMax = 1_000
 
 export const topicHeld = defineClientCommand({
@@ -73,9 +73,9 @@ async function heldIn(
   )
 }
 
-/** Returns how many; throws if there was none, or if it was too late for one. */
+/** Returns the number cancelled; throws if none was found, or if it was too late for one. */
 async function cancelAll(cluster: Cluster, topic: string, name: string): Promise<number> {
-  // For its error, if the topic holds nothing back.
+  // Called only for its error, in case the topic does not hold records.
   await heldIn(cluster, topic, { name, limit: 0 })
   const { found, late } = await cancelNamed(cluster, topic, name)
   if (found === 0) throw new CommandError(`nothing named '${name}' waits in ${topic}`)

@@ -65,8 +65,8 @@ Examples:
 })
 
 /**
- * What would be deleted. An offset that a partition has not reached is refused, as by Kafka: where
- * a time in seconds or the offset of another partition was given, all records would go.
+ * Computes what would be deleted. An offset beyond a partition's end is refused, as in Kafka: a
+ * time in seconds or another partition's offset would otherwise delete all records.
  */
 export async function trimsTo(
   cluster: Cluster,

@@ -1,5 +1,5 @@
-// Colours for people: on a terminal alone, and not where NO_COLOR is set (https://no-color.org) or
-// the terminal has none. Nothing is told by a colour alone.
+// Colours output, only on a terminal that supports colours and if NO_COLOR is not set
+// (https://no-color.org). Colour alone never carries information.
 
 import { styleText } from 'node:util'
 import type { Io } from '../command/io.ts'

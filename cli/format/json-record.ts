@@ -94,7 +94,7 @@ function readHeaders(given: unknown): Header[] {
   })
 }
 
-/** {"trace": "1"}, as people write headers whose names differ. */
+/** The short form {"trace": "1"}, for headers with distinct names. */
 function headersOfObject(given: unknown): Header[] {
   if (typeof given !== 'object' || given === null) {
     throw new CommandError("'headers' is neither an array nor an object")

@@ -1,5 +1,5 @@
-// Cuts JSON objects out of a byte stream: one a line, spread over lines, or the elements of an
-// array. Finds where an object ends; whether it is sound is its parser's to say.
+// Splits a byte stream into JSON objects: one per line, spread over lines, or the elements of an
+// array. Only finds where an object ends; the parser validates it.
 
 import { CommandError } from '../errors.ts'
 import { recordBytesMax } from './splitter.ts'
@@ -23,7 +23,7 @@ export class JsonSplitter {
   #isInArray = false
   #isInText = false
   #isEscaped = false
-  /** The last byte outside a text that is not a blank. */
+  /** The last non-blank byte outside a string. */
   #last = 0
   #hasBegun = false;
 
@@ -49,7 +49,7 @@ export class JsonSplitter {
     if (this.#depth > 0) this.#keep(data.subarray(start))
   }
 
-  /** Nothing is left after the last object, or the input is cut off. */
+  /** Throws if the input is truncated; there is never a remainder to return. */
   end(): undefined {
     if (this.#depth > 0) throw new CommandError('not JSON: the input ends within it')
     if (this.#isInArray) throw new CommandError('not JSON: the input ends within its array')
@@ -63,7 +63,7 @@ export class JsonSplitter {
     else if (byte === newline) throw new CommandError('not JSON: a line ends within a text')
   }
 
-  /** Between objects. */
+  /** Handles a byte between objects. */
   #readOutside(byte: number): void {
     if (byte === openBracket && !this.#isInArray) this.#isInArray = true
     else if (byte === openBrace) this.#depth = 1

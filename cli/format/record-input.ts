@@ -15,7 +15,7 @@ import { Splitter } from './splitter.ts'
 
 type Encode = (json: Buffer) => Buffer
 
-/** Make bytes of a schema from the JSON that the input has. */
+/** Encode the input's JSON keys and values with a schema. */
 export interface Encoders {
   readonly key: Encode | undefined
   readonly value: Encode | undefined

@@ -26,7 +26,7 @@ export interface OutputOptions {
   readonly nullText: Buffer | undefined
   /** Fields before the value; with `value` among them, the whole line. */
   readonly show: readonly ShownField[]
-  /** In place of all others. */
+  /** If set, it is used instead of the format and the shown fields. */
   readonly template?: Buffer | undefined
 }
 

@@ -1,5 +1,5 @@
-// Prints records to standard output in blocks larger than most records, and counts them. Waits
-// for whoever reads the output.
+// Prints records to standard output in blocks larger than most records, and counts them. Waits for
+// a slow reader of the output.
 
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import { type Io, write } from '../command/io.ts'
@@ -9,7 +9,7 @@ import type { RecordFormatter } from './record-output.ts'
 /** Far smaller than what one fetch may bring. */
 const outputBytes = 256 * 1024
 
-/** Makes something readable of keys and values. */
+/** Decodes keys and values for display. */
 export interface Decoder {
   read(record: ReadRecord): Promise<ReadRecord>
 }
@@ -44,7 +44,7 @@ export class RecordPrinter {
     if (this.#pieceBytes >= outputBytes) await this.flush()
   }
 
-  /** Resolves once all of them have been taken. */
+  /** Resolves once the output stream has accepted all buffered records. */
   async flush(): Promise<void> {
     const output = Buffer.concat(this.#pieces)
     this.#pieces = []

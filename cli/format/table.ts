@@ -5,7 +5,7 @@ import type { Paint, Tone } from './colour.ts'
 export interface Column<Row> {
   readonly title: string
   readonly value: (row: Row) => string | number | null
-  /** The colour of a cell, where there are colours; null for that of all text. */
+  /** The cell's colour, if colours are enabled; null for the default. */
   readonly tone?: (row: Row) => Tone | null
 }
 
@@ -30,7 +30,7 @@ export function formatTable<Row>(
       const space = ' '.repeat((widths[index] ?? 0) - cell.length)
       const tone = toneOf(index)
       const shown = tone === null ? cell : paint(tone, cell)
-      // Nothing stands behind the last cell, which a colour would keep from being cut off.
+      // Padding goes outside the colour codes; the last cell gets no trailing padding.
       return numeric[index] === true ? space + shown : shown + (index === last ? '' : space)
     })
     return padded.join('  ').trimEnd()

@@ -1,4 +1,4 @@
-// What runs beside the nodes of `samsa dev` once they are ready, and stops before them.
+// A service that starts once the nodes of `samsa dev` are ready, and stops before them.
 
 export interface Beside {
   close(): Promise<void>

@@ -1,4 +1,4 @@
-// Opens the console's port and says where it is. The console itself is loaded at the first request.
+// Opens the console's port and prints its URL. The console itself is loaded at the first request.
 
 import { listen } from '@samsa/console/listen'
 import type { RegistryOptions } from '@samsa/kafka-client/schema-registry/registry'
@@ -12,13 +12,13 @@ export interface ConsoleSettings {
   readonly bootstrap: readonly Address[]
   readonly requestTimeoutMs: number
   readonly security: ClientSecurity
-  /** How people log in; null: they need not. */
+  /** The log-in mechanism; null if no log-in is required. */
   readonly mechanism: PasswordLogIn['mechanism'] | null
   readonly isReadOnly: boolean
   readonly registry: RegistryOptions | null
-  /** Whether it looks at the cluster from the start, not from the first visit on. */
+  /** Whether to survey the cluster from the start, instead of from the first visit. */
   readonly isWatching: boolean
-  /** What browsers open, where that is another name or port. */
+  /** The address that browsers use, if its name or port differs. */
   readonly url: URL | null
   readonly signal: AbortSignal
 }

@@ -1,5 +1,5 @@
-// Answers whether a user may do something, and by which entry, as Kafka's authorizer decides: what
-// is denied stays denied, and some rights bring others. Pure.
+// Decides whether a user may perform an operation, and by which ACL, like Kafka's authorizer: a
+// denial takes precedence, and some rights imply others. Pure.
 
 import type { Acl, AclOperation, AclResourceType } from '@samsa/kafka-client/acls'
 import type { RightsAnswer, TopicRights } from '../model.ts'
@@ -12,7 +12,7 @@ export interface Question {
   readonly resourceName: string
 }
 
-/** Each of these brings the right to see the resource, or its configs. */
+/** Each of these implies the right to describe the resource or its configs. */
 const implied: Readonly<Partial<Record<AclOperation, readonly AclOperation[]>>> = {
   Describe: ['Describe', 'Read', 'Write', 'Delete', 'Alter'],
   DescribeConfigs: ['DescribeConfigs', 'AlterConfigs'],
@@ -51,11 +51,11 @@ export function answerOf(acls: readonly Acl[], question: Question): RightsAnswer
   return { isAllowed: false, reason, because: null }
 }
 
-/** What people ask about, in the order in which it matters. */
+/** The operations shown, most important first. */
 const told = ['Read', 'Write', 'Describe', 'Delete', 'Alter', 'AlterConfigs'] as const
 const principalsMax = 500
 
-/** Who may do what to a topic, by all users that entries name. */
+/** The rights on a topic of each user named in its ACLs. */
 export function rightsOn(acls: readonly Acl[], topic: string): TopicRights[] {
   const resource = { resourceType: 'topic', resourceName: topic } as const
   const principals = acls.filter((acl) => isAbout(acl, resource)).map(({ principal }) => principal)

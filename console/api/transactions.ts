@@ -31,7 +31,7 @@ export const transactionRoutes: readonly Route[] = [
 const describedMax = 100
 /** Maximum partitions whose producers are requested. */
 const askedMax = 200
-/** Partitions in one request for their ends, which is in memory until it is answered. */
+/** Partitions per request for end offsets; a request stays in memory until it is answered. */
 const comparedAtOnce = 1_000
 const idle = new Set(['Empty', 'CompleteCommit', 'CompleteAbort', 'Dead'])
 /** Kafka's default of transaction.max.timeout.ms: coordinators end all older transactions. */

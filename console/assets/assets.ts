@@ -30,7 +30,7 @@ export class Assets {
     return asset
   }
 
-  /** The same document for every view: the page finds out by its address. */
+  /** The same document for every view: the page selects the view by its URL. */
   get document(): Buffer {
     const script = this.#isSource ? '/app/main.ts' : '/app/main.js'
     return Buffer.from(`<!doctype html>

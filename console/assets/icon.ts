@@ -1,4 +1,4 @@
-// The mark: a beetle seen from above, whose wings are the segments of a log.
+// The logo: a beetle seen from above, whose wings are the segments of a log.
 
 export const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32">
 <style>path,circle{fill:#0b6e55}@media(prefers-color-scheme:dark){path,circle{fill:#57d0a8}}</style>

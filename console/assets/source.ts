@@ -1,5 +1,5 @@
-// The page as it stands in the checkout: its modules with their types stripped by Node, and the
-// names of packages replaced by paths, which is all that a browser needs to run them unbuilt.
+// Serves the page from a checkout without a build: Node strips the types from its modules, and
+// package names are replaced by paths, so that a browser can run them.
 
 import { readFileSync } from 'node:fs'
 import module from 'node:module'
@@ -23,7 +23,7 @@ export function readSource(path: string): Asset | undefined {
   const font = fonts.find((one) => path === `/fonts/${one}.woff2`)
   if (font !== undefined) return { type: 'font/woff2', bytes: readFileSync(fontPath(font)) }
   if (path.startsWith('/lib/')) return readPackage(path.slice('/lib/'.length).replace(/\.js$/, ''))
-  // Names of our own files, which cannot leave the folder.
+  // Matches only our own file names, so that a path cannot escape the folder.
   if (!/^\/app(?:\/[a-z0-9-]+)+\.(?:ts|css)$/.test(path)) return undefined
   const file = new URL(`..${path}`, import.meta.url)
   const text = readIfThere(file)
@@ -53,7 +53,7 @@ function scriptOf(text: string): Asset {
   return { type: 'text/javascript; charset=utf-8', bytes: Buffer.from(linked) }
 }
 
-/** Node warns that this function may change; people who open a page need not hear of it. */
+/** Suppresses Node's warning that this function is experimental; users need not see it. */
 function withoutTypes(text: string): string {
   const emitWarning = process.emitWarning.bind(process)
   process.emitWarning = () => undefined

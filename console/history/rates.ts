@@ -1,5 +1,5 @@
-// What two looks at a cluster say about the time between them: rates, lag, and what has changed.
-// Pure. Records are counted by the ends of the logs, bytes by what the leaders' logs have grown.
+// Computes rates, lag and changes from two surveys of a cluster. Pure. Records are counted by log
+// end offsets, bytes by the growth of the leaders' logs.
 
 import { counted } from '@samsa/kafka-client/counted'
 import type { Event, Rates } from '../model.ts'
@@ -7,7 +7,7 @@ import type { Survey } from './survey.ts'
 
 export interface Measured {
   readonly total: Rates
-  /** By topic: records and bytes in a second. */
+  /** By topic: records and bytes per second. */
   readonly topics: ReadonlyMap<string, { readonly records: number; readonly bytes: number }>
   /** By group: records that it has not read yet. */
   readonly lags: ReadonlyMap<string, number>
@@ -25,7 +25,7 @@ export function lagsOf({ committed, ends }: Survey): Map<string, number> {
   return lags
 }
 
-/** Sizes at the leaders: what producers have written, without the copies. */
+/** Sizes of the leader replicas: the bytes produced, without replication. */
 export function leaderSizes({ partitions, sizes }: Survey): Map<string, number> {
   const found = new Map<string, number>()
   for (const { topic, index, leader } of partitions) {
@@ -58,13 +58,13 @@ export function measure(before: Survey, after: Survey): Measured {
   return { total: { recordsIn, bytesIn, recordsOut, bytesOut, lag }, topics, lags }
 }
 
-/** 0 where it was not known, and where retention or a new topic of the name made it less. */
+/** The increase; 0 if a value is unknown, or if it fell by retention or a recreated topic. */
 function grown(before: number | undefined, after: number | undefined): number {
   return before === undefined || after === undefined ? 0 : Math.max(0, after - before)
 }
 
 /**
- * What groups have committed meanwhile. Kafka's protocol does not tell the bytes that were fetched,
+ * What groups consumed between the surveys. Kafka's protocol does not report the bytes fetched,
  * so each offset counts as the average of its partition: the log's size over its range of offsets.
  */
 function readBetween(
@@ -91,7 +91,7 @@ function readBetween(
   return sum
 }
 
-/** Told in the order of importance; the caller bounds them. */
+/** Returns the events in order of importance; the caller limits their number. */
 export function changesBetween(before: Survey, after: Survey): Event[] {
   const timeMs = after.timeMs
   const events: Event[] = []
@@ -127,7 +127,7 @@ export function changesBetween(before: Survey, after: Survey): Event[] {
       add('neutral', text, link(name), subject)
     }
   }
-  // Nobody can be asked who might see it now.
+  // Only counted: the brokers can no longer be asked who may see a deleted topic.
   const removed = [...topicsBefore.keys()].filter((name) => !topics.has(name)).length
   if (removed > 0) add('neutral', `${counted(removed, 'topic')} deleted`, null)
   const statesBefore = statesOf(before)
@@ -143,12 +143,12 @@ export function changesBetween(before: Survey, after: Survey): Event[] {
   return events
 }
 
-/** As the page writes it: a name of only dots gets two more. */
+/** Encodes a name as the page does: a name of only dots gets two more. */
 function pathPart(name: string): string {
   return encodeURIComponent(name).replace(/^\.+$/, '$&..')
 }
 
-/** With their numbers of partitions. */
+/** The partition count of each non-internal topic. */
 function topicsOf({ partitions }: Survey): Map<string, number> {
   const topics = new Map<string, number>()
   for (const { topic, isInternal } of partitions) {

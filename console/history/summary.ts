@@ -1,5 +1,5 @@
-// What lists show of a look at the cluster, made once for all who look: topics as rows, and how far
-// each group is behind in each topic. Pure.
+// The data for lists, computed once per survey for all users: a row per topic, and each group's lag
+// per topic. Pure.
 
 import type { PartitionState } from '@samsa/kafka-client/partitions'
 import type { TopicRow } from '../model.ts'

@@ -1,5 +1,5 @@
-// One look at a cluster by Kafka's own requests: nodes, partitions, disks, ends of the logs, groups
-// with what they have committed. What this user may not see is left out, and null where it matters.
+// Surveys a cluster with standard Kafka requests: nodes, partitions, disks, end offsets, groups and
+// their committed offsets. Data that this user may not see is omitted, or null where that matters.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type ClusterState, describeCluster } from '@samsa/kafka-client/cluster-state'
@@ -34,7 +34,7 @@ export interface Survey {
   readonly committed: ReadonlyMap<string, readonly CommittedOffset[]>
 }
 
-/** `minInsync`: of topics as they were known; the others are asked for. */
+/** `minInsync`: known min.insync.replicas by topic; it is requested for the other topics. */
 export async function takeSurvey(
   cluster: Cluster,
   timeMs: number,

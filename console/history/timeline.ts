@@ -1,6 +1,6 @@
-// Numbers over the last hours, in bounded memory: one axis of time for all series. When it is full,
-// each two points become one, so that the last minutes stay fine and the first hours grow coarse.
-// Pure: the time comes in.
+// Time series of the last hours in bounded memory, with one time axis for all series. When it is
+// full, pairs of points are merged, so that recent data stays fine-grained and older data gets
+// coarser. Pure: the time is passed in.
 
 export interface TimelineOptions {
   readonly pointsMax: number
@@ -24,8 +24,8 @@ export class Timeline {
   }
 
   /**
-   * Series begin with their first value that is not 0, which saves those of topics that nobody
-   * writes to; a series without a value has a gap.
+   * A series starts at its first non-zero value, so idle topics take no memory. A missing value
+   * leaves a gap.
    */
   add(timeMs: number, values: ReadonlyMap<string, number>): void {
     if (this.#size === this.#options.pointsMax) this.#makeRoom(timeMs)
@@ -41,7 +41,7 @@ export class Timeline {
     }
   }
 
-  /** Series of what no longer exists. */
+  /** Removes the series whose subject no longer exists. */
   keepOnly(exists: (name: string) => boolean): void {
     for (const name of this.#series.keys()) if (!exists(name)) this.#series.delete(name)
   }
@@ -63,8 +63,8 @@ export class Timeline {
   }
 
   /**
-   * How much a series changes in a second, by all its points since then, or by its last ones where
-   * those are older; null where there are too few to tell.
+   * The change of a series per second, from its points since `sinceMs`, or from its last points if
+   * those reach further back; null if there are too few.
    */
   slope(name: string, sinceMs: number): number | null {
     const points = this.#series.get(name)
@@ -96,7 +96,7 @@ export class Timeline {
 
 const slopePointsMin = 3
 
-/** Of the line that fits best (least squares). */
+/** The slope of the least-squares line. */
 function slopeOf(points: readonly { readonly seconds: number; readonly value: number }[]): number {
   const mean = (of: (one: { readonly seconds: number; readonly value: number }) => number) => {
     return points.reduce((sum, one) => sum + of(one), 0) / points.length

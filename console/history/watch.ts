@@ -1,6 +1,6 @@
-// Looks at the cluster again and again, and keeps what the charts and the list of changes show.
-// Owns the timeline, the events and since when each problem lasts. Looks less often while nobody
-// looks at the console, and never takes more than a small part of the time.
+// Surveys the cluster periodically, and keeps the data for the charts and the event list. Owns the
+// timeline, the events and the start time of each problem. Surveys less often while the console has
+// no visitors, and spends only a small share of the time on surveys.
 
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { healthOf, nodesOf, problemsOf } from '@samsa/kafka-client/health'
@@ -24,16 +24,16 @@ import { type Summary, summaryOf } from './summary.ts'
 import type { Survey } from './survey.ts'
 import { Timeline } from './timeline.ts'
 
-/** Configs of topics are asked for again after this many looks. */
+/** Topic configs are requested again after this many surveys. */
 const freshConfigsEvery = 60
 
 /** A chart begins with two rates. Until then a slow survey does not lengthen the pause. */
 const looksForChart = 3
 
 export interface WatchOptions {
-  /** Takes a look; `minInsync`: of topics as they were known. */
+  /** Takes a survey; `minInsync` has the values already known, by topic. */
   readonly survey: (timeMs: number, minInsync: Survey['minInsync']) => Promise<Survey>
-  /** Told once for each time that looking begins to fail. */
+  /** Called once each time surveys start to fail. */
   readonly onFailure: (error: unknown) => void
 }
 
@@ -46,7 +46,7 @@ export class Watch {
   #summary: Summary | null = null
   #events: Event[] = []
   #problems: readonly LastingProblem[] = []
-  /** Looks that have begun, the last one that was taken, and the first that is new enough. */
+  /** Survey numbers: the last started, the last completed, and the first that is recent enough. */
   #looks = 0
   #taken = 0
   #wanted = 1
@@ -64,14 +64,14 @@ export class Watch {
     return this.#measured
   }
 
-  /** Of the last look. */
+  /** From the latest survey. */
   get summary(): Summary | null {
     if (this.#latest === null) return null
     this.#summary ??= summaryOf(this.#latest, this.#measured)
     return this.#summary
   }
 
-  /** How fast the lag of a group has grown lately, in records a second; null: not known. */
+  /** Recent growth of a group's lag, in records per second; null if unknown. */
   lagPerSecond(groupId: string): number | null {
     return this.timeline.slope(`lag:${groupId}`, Date.now() - paceMs)
   }
@@ -84,19 +84,19 @@ export class Watch {
     return this.#problems
   }
 
-  /** The last look; the first one is waited for. Throws while the cluster cannot be reached. */
+  /** The latest survey; waits for the first one. Throws while the cluster is unreachable. */
   async latest(): Promise<Survey> {
     const wasQuiet = this.#isQuiet()
     this.#lastAskedMs = Date.now()
     if (wasQuiet || this.#failure !== null || this.#taken < this.#wanted) await this.#lookNow()
-    // That one may have begun before a change.
+    // That survey may have started before a change.
     if (this.#failure === null && this.#taken < this.#wanted) await this.#lookNow()
     if (this.#failure !== null) throw this.#failure
     if (this.#latest === null) throw new ClientError('the cluster was not looked at yet')
     return this.#latest
   }
 
-  /** Topics were changed by way of the console: who asks next sees it. */
+  /** Call after the console changed topics, so that the next request gets a fresh survey. */
   changed(): void {
     this.#wanted = this.#looks + 1
   }
@@ -110,7 +110,7 @@ export class Watch {
     return Date.now() - this.#lastAskedMs > quietAfterMs
   }
 
-  /** Goes on by itself until it is closed. */
+  /** Surveys repeatedly until closed. */
   start(): void {
     if (this.#isClosed || this.#running !== undefined) return
     const startMs = performance.now()
@@ -118,7 +118,7 @@ export class Watch {
       this.#running = undefined
       if (this.#isClosed) return
       const tookMs = performance.now() - startMs
-      // Rates need two looks, and somebody waits for them.
+      // Rates need two surveys and a user is waiting, so the second one comes early.
       const wantedMs =
         this.#measured === null ? secondLookMs : this.#isQuiet() ? quietSurveyMs : surveyMs
       const pauseMs =
@@ -127,7 +127,7 @@ export class Watch {
     })
   }
 
-  /** Waits for the look that is under way, or for a new one. */
+  /** Waits for the survey in progress, or starts one. */
   async #lookNow(): Promise<void> {
     clearTimeout(this.#timer)
     this.start()
@@ -171,7 +171,7 @@ export class Watch {
     this.#tell(changes, survey.timeMs)
   }
 
-  /** Problems that have begun or passed. */
+  /** Problems that have appeared or been resolved. */
   #turnsFrom(earlier: ReadonlyMap<string, LastingProblem>, timeMs: number): Event[] {
     const now = new Set(this.#problems.map(({ key }) => key))
     const event = (kind: Event['kind'], text: string) => ({

@@ -1,5 +1,5 @@
-// Lets users list the whole cluster one after another. The answer for thousands of topics takes
-// megabytes while it is read, and pages that were opened together ask together.
+// Runs users' listings of the whole cluster one at a time. A response for thousands of topics takes
+// megabytes while it is read, and pages opened together send their requests together.
 
 import { setTimeout } from '@samsa/proto/timers'
 import { Turns } from '../http/turns.ts'
@@ -8,7 +8,7 @@ import { listingTurnMs } from '../limits.ts'
 export class Listings {
   readonly #turns = new Turns(1)
 
-  /** A listing that waits long for a broker goes on, but no longer holds up the next one. */
+  /** A listing that waits long for a broker continues, but no longer blocks the next one. */
   async run<R>(list: () => Promise<R>): Promise<R> {
     const { listing } = await this.#turns.run(async () => {
       const started = list()

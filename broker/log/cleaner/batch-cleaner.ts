@@ -139,7 +139,7 @@ export class BatchCleaner {
   }
 
   #noteHorizon(horizonMs: number | null, waits: boolean): void {
-    // Something else keeps a record whose horizon has passed.
+    // If the horizon has passed, the record was kept for another reason.
     if (horizonMs === null || !waits || horizonMs <= this.#rules.nowMs) return
     if (this.nextHorizonMs === null || horizonMs < this.nextHorizonMs) {
       this.nextHorizonMs = horizonMs
