@@ -26,7 +26,7 @@ export interface OutputOptions {
   readonly nullText: Buffer | undefined
   /** Fields before the value; with `value` among them, the whole line. */
   readonly show: readonly ShownField[]
-  /** If set, it is used instead of the format and the shown fields. */
+  /** Layout of a text line; takes precedence over `show` and the separators. */
   readonly template?: Buffer | undefined
 }
 
