@@ -154,7 +154,7 @@ async function compare(nodes: readonly [Node, Node]): Promise<Spent> {
     // Alternate the order: the second node finds the caches as the first left them.
     const order = pair % 2 === 0 ? ([0, 1] as const) : ([1, 0] as const)
     for (const index of order) spent[index] = await produce(nodes[index])
-    // Not a number: the machine stood still for so long that the node was given up.
+    // NaN: the machine stalled for so long that the node lost its leaderships.
     if (spent.every(Number.isFinite)) for (const index of order) seconds[index].push(spent[index])
   }
   return seconds
@@ -209,7 +209,7 @@ const records = encodeBatch(
 )
 const partitionData = Array.from({ length: partitions }, (_, index) => ({ index, records }))
 
-/** To the nanosecond, which the ticks of /proc/PID/stat are too coarse for. */
+/** In nanosecond resolution; the ticks of /proc/PID/stat are too coarse. */
 function cpuSeconds(pid: number): number {
   return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => {
     const [nanoseconds] = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')
@@ -217,7 +217,7 @@ function cpuSeconds(pid: number): number {
   }, 0)
 }
 
-/** Of an even number the mean of the middle two. */
+/** For an even count, the mean of the middle two. */
 function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b)
   const at = (index: number) => sorted[index] ?? Number.NaN

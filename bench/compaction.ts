@@ -67,7 +67,7 @@ class CompactionBench {
     await this.#createTopics()
     await this.#configure('4', '', { 'log.cleaner.backoff.ms': '1000' })
     await this.#fill()
-    // Asks for the metrics as often as during the cleaning: that costs the node something, too.
+    // Poll the metrics as often as during the cleaning, as that also loads the node.
     const before = await this.#probe(() => this.#isCleaned(Number.POSITIVE_INFINITY), baselineMs)
     const { residentMb } = memory(this.#pid)
     await this.#configure('2', 'compacted', {
@@ -167,7 +167,7 @@ class CompactionBench {
     }
   }
 
-  /** One small batch after the other to another topic, until `isOver`. */
+  /** Produces small batches to another topic, one at a time, until `isOver`. */
   async #probe(isOver: () => Promise<boolean>, limitMs: number) {
     const batch = encodeBatch([{ key: null, value: Buffer.alloc(1000), timestampMs: Date.now() }])
     const tookMs: number[] = []
@@ -206,7 +206,7 @@ class CompactionBench {
     }
   }
 
-  /** Reads all of the topic and says what should not be, or is not, there. */
+  /** Reads the whole topic and reports unexpected and missing records. */
   async #faults(): Promise<string[]> {
     const faults: string[] = []
     const wanted = new Map([...this.#last].filter(([, { isTombstone }]) => !isTombstone))

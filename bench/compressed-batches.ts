@@ -1,6 +1,6 @@
-// What checking a producer's compressed batches costs, in processor time for a GB of records: by
-// header and checksum alone, and unpacked, record by record. Run: npx node
-// bench/compressed-batches.ts [MB]
+// CPU time per GB of records for checking a producer's compressed batches: by header and checksum
+// only, and decompressed, record by record.
+// Run: npx node bench/compressed-batches.ts [MB]
 
 import { encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder'
 import { checkCrc } from '@samsa/proto/record/batches'

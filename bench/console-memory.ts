@@ -1,5 +1,5 @@
-// `node bench/console-memory.ts`: what a console takes while ten people look at 5,000 topics and
-// 1,000 groups, each by a log-in of their own; and while one of them asks as fast as they can.
+// `node bench/console-memory.ts`: the console's memory use while ten users, each with their own
+// log-in, view 5,000 topics and 1,000 groups; and while one sends requests as fast as possible.
 // `--built` measures dist/, as it ships.
 
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -41,7 +41,7 @@ async function main(): Promise<void> {
 }
 
 async function fill(cluster: SecuredCluster): Promise<void> {
-  // To see how the cluster stands, as those who look after it do.
+  // Lets the user see the cluster's state, as an administrator would.
   const principal = ['--principal', user.principal]
   await cluster.administer(['acl', 'add', '--on-cluster', '--operation', 'Describe', ...principal])
   const client = new Cluster({

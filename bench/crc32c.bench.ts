@@ -1,4 +1,4 @@
-// CRC-32C: what a call costs, and a byte. Run: npx node bench/crc32c.bench.ts
+// CRC-32C: cost per call and per byte. Run: npx node bench/crc32c.bench.ts
 
 import { crc32c } from '@samsa/proto/record/crc32c'
 import { measure, printMachine } from './micro.ts'

@@ -1,5 +1,5 @@
-// `npm run bench:fetch`: what a fetch costs a node whose consumer has thousands of partitions, none
-// of them with news: all of them named each time, and in a session (KIP-227).
+// `npm run bench:fetch`: a node's cost per fetch when a consumer has thousands of partitions
+// without new records: with full fetch requests, and in a fetch session (KIP-227).
 // Options: --partitions N --requests N --port P --data-dir DIR.
 
 import { mkdirSync, rmSync } from 'node:fs'

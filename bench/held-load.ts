@@ -14,7 +14,7 @@ import { delayHeaders } from '@samsa/proto/record/delay'
 export const laterTopic = 'later'
 const target = 'target'
 const deadlineMs = 600_000
-/** Without a record for so long, the rest counts as lost. */
+/** After this long without a record, the remaining ones count as lost. */
 const silenceMs = 120_000
 
 export interface Arrivals {

@@ -51,7 +51,7 @@ function sized(records: number, bytes = Number(options.bytes)) {
   return { records: Math.ceil(records * Number(options.scale)), bytes }
 }
 
-/** A time by which so many records are sent and indexed. */
+/** A time by which this many records will have been sent and indexed. */
 function afterSending(records: number): number {
   return Date.now() + 3_000 + records / 40
 }

@@ -18,7 +18,7 @@ const performanceFlags = [
 
 /** kafka-server-start. */
 export const brokerHeap = ['-Xmx1G', '-Xms1G']
-/** kafka-producer-perf-test and its sisters. */
+/** kafka-producer-perf-test and the related tools. */
 const perfToolHeap = ['-Xmx512M']
 
 export function javaArguments(heap: readonly string[], mainClass: string, args: readonly string[]) {

@@ -1,5 +1,5 @@
-// The process of a light load: one small record a request, ready-made, a few requests under way on
-// a few connections. Prints its rate and latencies as JSON.
+// Generates a light load: pre-encoded requests of one small record each, a few in flight on a few
+// connections. Prints its rate and latencies as JSON.
 // Run: node bench/light-load.ts REQUESTS RECORD_BYTES TOPIC_ID LEADER_PORT,...
 
 import { produceFrame, quantile, ReadyConnection } from './ready-requests.ts'
@@ -17,7 +17,7 @@ const tookMs = new Float64Array(requests)
 let sent = 0
 let answered = 0
 
-/** A connection stays with one leader, and goes round the partitions that are led there. */
+/** Each connection uses one leader and cycles through that leader's partitions. */
 async function load(index: number): Promise<void> {
   const port = ports[index % ports.length] ?? 0
   const own = frames.filter((_, partition) => ports[partition] === port)

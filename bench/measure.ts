@@ -29,7 +29,7 @@ const settleMs = 5_000
 const idleMs = 10_000
 /** Files of a deleted topic are gone by then. */
 const deletionMs = 2_000
-/** Between the first ports of two systems. */
+/** Distance between the first ports of two systems. */
 const portStep = 10
 
 /** With less, Java spends half of its CPU time on JIT compilation. */
@@ -184,7 +184,7 @@ function cpuOf(servers: readonly Server[]): CpuTime[] {
   return servers.map(({ pid }) => cpuTime(pid))
 }
 
-/** Of all nodes together. */
+/** Summed over all nodes. */
 function usedSince(servers: readonly Server[], before: readonly CpuTime[]): CpuTime {
   return sumCpu(servers.map(({ pid }, index) => cpuSince(pid, before[index] ?? cpuTime(pid))))
 }

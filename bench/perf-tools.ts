@@ -1,5 +1,4 @@
-// The programs that load a broker, Kafka's own perf tools above all, and what they print read back
-// into numbers.
+// Runs the load generators, mainly Kafka's own perf tools, and parses their output.
 
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -51,7 +50,7 @@ export async function produce(
   return parseProduced(await java('org.apache.kafka.tools.ProducerPerformance', args), records)
 }
 
-/** Requests of one record each, from a process that uses little itself. */
+/** Sends one record per request, from a lightweight process. */
 export async function lightLoad({ place, records, recordBytes }: Load): Promise<ToolResult> {
   const { topicId, leaderPorts } = place
   const script = fileURLToPath(new URL('./light-load.ts', import.meta.url))
@@ -85,9 +84,7 @@ export async function consume({ port, topic, records }: Load): Promise<ToolResul
   return parseConsumed(output, records)
 }
 
-/**
- * The rate is of the time spent fetching: joining the group takes seconds that say nothing of it.
- */
+/** The rate covers fetching only; it excludes the seconds spent joining the group. */
 export function parseConsumed(output: string, records: number): ToolResult {
   const line = output.split('\n').find((each) => each.split(', ').length === 10) ?? ''
   const fields = line.split(', ')

@@ -1,5 +1,5 @@
-// Child processes of the bench: tools that run to their end, and servers that stay. Owns every
-// child it starts and signals only those, by id.
+// Child processes of the bench: short-lived tools and long-running servers. Owns every child it
+// starts and signals only those, by id.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -45,7 +45,7 @@ export interface Server {
   kill: () => Promise<void>
 }
 
-/** Starts a program that stays, with its output in a file. */
+/** Starts a long-running program, with its output in a file. */
 export function startServer(command: string, args: readonly string[], logFile: string): Server {
   const log = openSync(logFile, 'a')
   const startedAtMs = performance.now()

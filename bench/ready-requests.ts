@@ -11,8 +11,8 @@ import { requestFrame } from '../test/support/kafka-client.ts'
 const produceVersion = 13
 const timeoutMs = 30_000
 /**
- * Where the error of the only partition is in an answer, its size included: correlation id and
- * tags of the header; count, id and count of the topic; index of the partition.
+ * Position of the only partition's error code in a response. Before it: the size; the header's
+ * correlation id and tags; the topic count, topic id and partition count; the partition index.
  */
 const errorAt = 4 + 4 + 1 + 1 + 16 + 1 + 4
 
@@ -26,7 +26,7 @@ export function produceFrame(topicId: string, partition: number, recordBytes: nu
 
 export interface ReadyHandlers {
   onAnswer(connection: ReadyConnection, tookMs: number): void
-  /** At most once: a bad answer or a lost connection. */
+  /** Called at most once, on a bad response or a lost connection. */
   onError(error: Error): void
 }
 
@@ -95,7 +95,7 @@ export class ReadyConnection {
   }
 }
 
-/** Of sorted values; the share is from 0 to 1. */
+/** Percentile of sorted values; the share is from 0 to 1. */
 export function quantile(sorted: ArrayLike<number>, share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN
 }

@@ -1,4 +1,4 @@
-// What a bench run yields, which run of several counts, and the file that keeps them.
+// The results of a bench run, the choice of the best of several runs, and the results file.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -42,7 +42,7 @@ export type FigureName = keyof Figures
 
 export interface Results {
   machine: readonly string[]
-  /** As it was typed. */
+  /** The command line as typed. */
   command: string
   options: BenchOptions
   runs: readonly Run[]
@@ -67,7 +67,7 @@ function thriftiest(runs: readonly Run[]): Run | undefined {
 
 const resultsDir = fileURLToPath(new URL('./results/', import.meta.url))
 
-/** A new file for the results of a bench that begins. */
+/** Returns the path of the results file for a new bench. */
 export function resultsFile(): string {
   mkdirSync(resultsDir, { recursive: true })
   return `${resultsDir}${new Date().toISOString().replaceAll(':', '-')}.json`

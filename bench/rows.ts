@@ -53,13 +53,13 @@ export interface Row {
   records: number
   recordBytes: number
   partitions: number
-  /** What the processor time is counted by. */
+  /** The unit of work that CPU time is divided by. */
   per: 'gigabyte' | 'record'
   /** Whether the run reads what the warm-up has stored. */
   reads?: boolean
   required?: Share
   aim?: Share
-  /** Puts in place what the measured run needs and warms the same paths up. */
+  /** Prepares the measured run and warms up the same code paths. */
   warmUp(load: Load): Promise<unknown>
   measure(load: Load): Promise<ToolResult>
 }

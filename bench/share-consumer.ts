@@ -61,7 +61,7 @@ export async function setConfig(
   }
 }
 
-/** The rate from the first record on: joining the group takes seconds that say nothing of it. */
+/** The rate from the first record on; it excludes the seconds spent joining the group. */
 export function parseShared(output: string, records: number): ToolResult {
   const lines = output.split('\n').map((line) => line.split(', '))
   const first = lines.find(

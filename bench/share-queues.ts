@@ -37,7 +37,7 @@ const { values: options } = parseArgs({
   },
 })
 const port = Number(options.port)
-/** Garbage says nothing of what a share partition keeps. */
+/** Forces a collection, so that garbage does not count as memory of the share partitions. */
 const collectOnSignal = "process.on('SIGUSR2', () => gc({ type: 'major', flavor: 'last-resort' }))"
 /** The collection is over by then. */
 const settleMs = 2_000
@@ -117,7 +117,7 @@ async function collected(pid: number) {
   }
 }
 
-/** From the urgent record's send() until a worker has it that asks for one record at a time. */
+/** Time from the urgent record's send() to its arrival at a worker that polls single records. */
 const measureUrgent: Measure = async (client) => {
   const [topic, backlog] = ['long', Number(options.records)]
   await createTopic(port, topic, { partitions: 1, replicas: 1 })

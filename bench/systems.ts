@@ -11,7 +11,7 @@ import type { SystemName } from './options.ts'
 import { type Server, startServer } from './processes.ts'
 
 export interface SystemPaths {
-  /** Of the first node for clients; see `otherPorts`. */
+  /** The first node's client port; see `otherPorts`. */
   port: number
   /** Empty at first; the system may lay it out as it likes. */
   dir: string
@@ -22,7 +22,7 @@ export interface SystemPaths {
 
 interface System {
   title: string
-  /** Makes the store that the measured start finds. */
+  /** Prepares the store for the measured start. */
   prepare(paths: SystemPaths): Promise<void>
   start(paths: SystemPaths): readonly [Server, ...Server[]]
 }
@@ -35,7 +35,7 @@ const host = '127.0.0.1'
 /** Deletes the files of deleted topics at once; a later deletion would disturb another run. */
 const sharedSettings = ['log.segment.delete.delay.ms=1000']
 
-/** What the nodes listen at besides the port for clients, far enough for all nodes of a bench. */
+/** A node's other ports, spaced so that those of a bench's nodes do not collide. */
 export function otherPorts(port: number): { grpc: number; controller: number; http: number } {
   return { grpc: port + 100, controller: port + 200, http: port + 300 }
 }
@@ -58,7 +58,7 @@ const samsa: System = {
     await Promise.all(servers.map(({ assertRuns }, index) => firstAnswer(port + index, assertRuns)))
     for (const server of servers) await server.stop()
   },
-  /** As the image does. */
+  /** Starts the nodes as the container image does. */
   start(paths) {
     return eachNode(paths, (id) => {
       const main = ['--expose-gc', ...paths.nodeFlags, samsaMain()]
@@ -164,7 +164,7 @@ function kafkaProperties(paths: SystemPaths, id: number): string {
     `transaction.state.log.min.isr=${Math.max(1, copies - 1)}`,
     `share.coordinator.state.topic.replication.factor=${copies}`,
     `share.coordinator.state.topic.min.isr=${Math.max(1, copies - 1)}`,
-    // As `samsa dev` has it: consumers that are measured do not wait for others.
+    // As in `samsa dev`: the measured consumers do not wait for other members.
     'group.initial.rebalance.delay.ms=0',
     ...sharedSettings,
   ].join('\n')}\n`

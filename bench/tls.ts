@@ -76,7 +76,7 @@ async function open(name: Name): Promise<Connection> {
   return await Connection.open(address, { security: { tls, logIn: null } })
 }
 
-/** One each, so that the logs of both are alike. */
+/** One topic per listener, so that both have similar logs. */
 async function createTopics(connection: Connection): Promise<void> {
   const topic = { numPartitions: partitions, replicationFactor: 1, assignments: [], configs: [] }
   const topics = names.map((name) => ({ ...topic, name }))

@@ -1,4 +1,4 @@
-// Topics of the bench: made and led before they are measured, and gone afterwards.
+// Creates the bench's topics, waits for their leaders, and deletes them afterwards.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { errorByCode } from '@samsa/proto/kafka/errors'

@@ -1,5 +1,5 @@
-// Checks delivery.target, by which the records of a topic are delivered to another one, and
-// delivery.questions.topic: that the other exists, and that the records do not come back.
+// Validates delivery.target, which delivers a topic's records to another topic, and
+// delivery.questions.topic: the other topic must exist, and deliveries must not form a cycle.
 
 import { Refusal } from './decision.ts'
 import { type ConfigOverrides, configOverrides, type MetadataImage } from './image.ts'

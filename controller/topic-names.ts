@@ -9,7 +9,7 @@ export const transactionTopic = '__transaction_state'
 export const shareStateTopic = '__share_group_state'
 /** The topic of the audit log, if samsa.audit.topic.enable is set. */
 export const auditTopic = '__samsa_audit'
-/** What became of traced records: queue.trace.sample. */
+/** The topic with the events of traced records (queue.trace.sample). */
 export const traceTopic = '__message_trace'
 export const clusterMetadataTopic = '__cluster_metadata'
 

@@ -5,7 +5,7 @@ import type { Cluster } from './cluster.ts'
 import { throwIfError } from './errors.ts'
 import { groupByTopic } from './offsets.ts'
 
-/** Returns the new start of each log. What one leader has deleted stays so if another refuses. */
+/** Returns each log's new start offset. Not atomic: a refusal by one leader undoes nothing. */
 export async function deleteRecords(
   cluster: Cluster,
   positions: readonly Position[],

@@ -120,13 +120,13 @@ export async function cancelHeld(
   }
 }
 
-/** As many as a leader names at once. */
+/** The most records that a leader lists in one response. */
 const namedMax = 1_000
 
 export interface Cancelled {
-  /** Records of the name that were waiting. */
+  /** Number of waiting records with that id. */
   readonly found: number
-  /** Those of them that fell due before the cancel, and may have been delivered. */
+  /** How many of them fell due before the cancellation, and may have been delivered. */
   readonly late: number
 }
 

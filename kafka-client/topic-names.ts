@@ -40,7 +40,7 @@ function isShownTo(pattern: string, name: string): boolean {
 export function matchesPattern(name: string, pattern: string): boolean {
   let at = 0
   let patternAt = 0
-  // Where to go on when what follows the last `*` does not match: one character further.
+  // Backtracking point: on a mismatch after the last `*`, retry one character further.
   let starAt = -1
   let retryAt = 0
   while (at < name.length) {

@@ -1,5 +1,5 @@
-// Makes the page of the console: its modules as one small file, styles and fonts beside it, each
-// compressed once, as well as Brotli can.
+// Builds the console's page: its modules as one small file, plus styles and fonts, each
+// precompressed once, with Brotli at its best compression.
 
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -1,8 +1,7 @@
-// `npm run build`: makes what ships, as JavaScript in dist/: `node dist/cli/main.js` runs with no
-// TypeScript, and finds the packages it needs in the node_modules above it.
-// Our modules are put together into a file per command: loading 400 of them one by one took
-// 0.31 CPU-s from exec to the first answer, loading the files takes 0.14 (2-core VM, Node 24),
-// and 5 MB less memory.
+// `npm run build`: builds the release as JavaScript in dist/. `node dist/cli/main.js` runs without
+// TypeScript, and finds its packages in the node_modules above it.
+// Our modules are bundled into one file per command: loading 400 modules one by one took 0.31 CPU-s
+// from exec to the first response; the bundles take 0.14 (2-core VM, Node 24) and 5 MB less memory.
 
 import { spawnSync } from 'node:child_process'
 import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -31,10 +30,10 @@ const inlined: readonly string[] = [
   'pino',
   '@prometheus-io/client',
   '@kubernetes/client-node',
-  // Inside they load in 50 ms instead of 105, with 5 MB less memory.
+  // Bundled, they load in 50 ms instead of 105, with 5 MB less memory.
   '@peculiar/x509',
   'reflect-metadata',
-  // In the page of the console.
+  // Bundled into the console's page.
   'preact',
   'uplot',
 ]
@@ -114,7 +113,7 @@ function checkTypes(): void {
   process.exit(1)
 }
 
-/** Where there is a C compiler; see proto/record/native.ts. */
+/** Built only if there is a C compiler; see proto/record/native.ts. */
 function buildNative(): void {
   spawnSync('sh', [join(root, 'proto/native/build.sh'), join(dist, 'native')])
   if (existsSync(join(dist, 'native/records.node'))) return

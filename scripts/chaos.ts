@@ -73,7 +73,7 @@ async function main(): Promise<number> {
   return anomalies.length === 0 ? 0 : 1
 }
 
-/** All that were asked for, or all that can be done here. */
+/** The requested faults; by default all that are possible here. */
 function chooseFaults(text: string | undefined, kind: 'samsa' | 'kafka'): FaultName[] {
   const isPossible = (name: FaultName) => {
     const { needs } = faults[name]

@@ -1,6 +1,6 @@
-// Usage: exclude-passed.ts REPORT. Prints the options by which vitest runs again only the files
-// that failed in that report, a line each; exit code 1 when none did. None for a suite that left no
-// report: all of it runs again.
+// Usage: exclude-passed.ts REPORT. Prints the vitest options, one per line, that rerun only the
+// files that failed in that report; exit code 1 if none failed. Prints nothing for a suite that
+// left no report, so that all of it runs again.
 
 import { existsSync } from 'node:fs'
 import { relative } from 'node:path'

@@ -1,6 +1,6 @@
-// Fuzzes the readers of everything that comes from outside: `npm run fuzz -- --minutes 10`, one
-// target with --target NAME, from --seed N (the hour's otherwise) and for --runs N inputs at most.
-// Prints what broke with the seed that replays it, and fails if anything did.
+// Fuzzes the parsers of all external input: `npm run fuzz -- --minutes 10`. --target NAME selects
+// one target, --seed N sets the seed (default: the time in seconds), --runs N limits the inputs.
+// Prints each failure with the seed that replays it, and fails if there is one.
 
 import { parseArgs } from 'node:util'
 import { describeFinding, type Finding, runTarget } from '../test/fuzz/engine/run-target.ts'

@@ -1,5 +1,5 @@
-// Writes test/vectors/assignments-<version>.jsonl.br and task-assignments-<version>.jsonl.br: what
-// Kafka's own assignors make of random groups, by GenerateAssignments.java and
+// Writes test/vectors/assignments-<version>.jsonl.br and task-assignments-<version>.jsonl.br: the
+// results of Kafka's own assignors for random groups, by GenerateAssignments.java and
 // GenerateTaskAssignments.java against the jars in .cache/kafka/libs (npm run setup:java). The same
 // jars give the same lines.
 

@@ -1,6 +1,6 @@
 // Makes docs/COMPATIBILITY.md: which APIs of the Kafka protocol are served, in which versions, and
 // where they differ, read from the handlers' registry and the headers of their files.
-// `npm run gen` writes it; the tidy test holds the page to it.
+// `npm run gen` writes it; the tidy test checks that it is up to date.
 
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -84,7 +84,7 @@ function rangeOf(name: ApiName): string {
 
 const marker = 'Differs from Kafka:'
 
-/** What a handler's file says behind the marker, up to the end of its header. */
+/** The text of a handler's header from the marker to its end. */
 function differences(name: ApiName): string {
   const file = join('broker/handlers', `${kebabCase(name)}.ts`)
   const header = headerOf(readFileSync(join(root, file), 'utf8'))

@@ -1,6 +1,6 @@
-// Makes docs/CONFIGURATION.md: every config that has an effect, with its default and meaning, read
-// from the tables that also check and answer them. `npm run gen` writes it; the tidy test holds the
-// page to the tables.
+// Generates docs/CONFIGURATION.md: every config that has an effect, with its default and meaning,
+// from the tables that also validate and describe configs. `npm run gen` writes it; the tidy test
+// checks that it is up to date.
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'

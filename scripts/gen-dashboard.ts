@@ -1,5 +1,5 @@
-// Makes the Grafana dashboard of the chart, from a table of panels: what is shown and by which
-// query. `npm run gen` writes it; a test holds its metrics to those that really exist.
+// Generates the Helm chart's Grafana dashboard from a table of panels and their queries.
+// `npm run gen` writes it; a test checks that all its metrics exist.
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'

@@ -8,7 +8,7 @@ import descriptor from 'protobufjs/ext/descriptor.js'
 
 const protoDir = join(dirname(dirname(fileURLToPath(import.meta.url))), 'proto/grpc')
 
-/** Our files, under the names that others know them by. */
+/** Our .proto files, under their public names. */
 const publicFiles = [
   ['storage.proto', 'samsa/storage/v1/storage.proto'],
   ['health.proto', 'grpc/health/v1/health.proto'],
@@ -21,7 +21,7 @@ interface FileDescriptor {
   readonly dependency: readonly string[]
 }
 
-/** What the descriptor extension adds to a root; its types name it on another class. */
+/** The method that the descriptor extension adds to a root; its typings put it on another class. */
 interface WithDescriptor {
   toDescriptor(edition: string): { readonly file: readonly FileDescriptor[] }
 }

@@ -1,6 +1,6 @@
-// The types of a .proto file's messages, and its services: what gen-grpc.ts puts beside
-// protobufjs's code. For a message M there are M, as it is read, and MInit, as it is written; for a
-// service S there are S, which grpc-js takes, and SHandlers.
+// Generates the types of a .proto file's messages and services, which gen-grpc.ts adds to
+// protobufjs's code. A message M gets M (decoded) and MInit (to encode); a service S gets S (for
+// grpc-js) and SHandlers.
 
 import protobuf from 'protobufjs'
 
@@ -46,7 +46,7 @@ function definitionsOf(schema: protobuf.Root): Definitions {
   return found
 }
 
-/** A message within another has both names. */
+/** A nested message's name is prefixed with its parent's. */
 function nameOf(object: protobuf.ReflectionObject): string {
   const { parent } = object
   return parent instanceof protobuf.Type ? `${nameOf(parent)}${object.name}` : object.name
@@ -80,7 +80,7 @@ function single(field: protobuf.Field): { readonly read: string; readonly writte
   return scalars[field.type] ?? aNumber
 }
 
-/** Whether it can be seen that the field was not there; then it is null. */
+/** Whether the field has explicit presence; it is null when absent. */
 function mayBeAbsent(field: protobuf.Field): boolean {
   if (field.repeated) return false
   return field.partOf !== null || field.resolvedType instanceof protobuf.Type

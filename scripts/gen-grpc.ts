@@ -1,7 +1,7 @@
-// Makes proto/grpc/gen/ from proto/grpc/*.proto: a module per file, with its types. Encoders and
-// decoders are protobufjs's static code; the types and the services' methods are written here: what
-// is read has every field, and a oneof is a union that narrows.
-// `npm run gen` writes them; the tidy test holds them to their source.
+// Generates proto/grpc/gen/ from proto/grpc/*.proto: a module per file, with its types. Encoders
+// and decoders are protobufjs's static code; the types and the services' methods are generated
+// here: a decoded message has every field, and a oneof is a union that narrows.
+// `npm run gen` writes them; the tidy test checks that they are up to date.
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -55,7 +55,7 @@ async function codeOf(file: string, name: string): Promise<string> {
   }
 }
 
-/** The runtime is imported as it is set up in protobuf.ts; what is exported is added by us. */
+/** Imports the runtime as configured in protobuf.ts; we add the exports ourselves. */
 function withOwnRuntime(code: string): string {
   const replaced = code
     .replace(/^\/\*eslint-disable.*\n/, '')

@@ -1,7 +1,7 @@
-// `npm run gen:manifests`: makes what `kubectl apply -f` takes from the chart. manifests/samsa.yaml
-// is all of it in the namespace samsa-system, and manifests/definitions.yaml what an administrator
-// installs for operators of single namespaces. Needs helm; both are committed, and test:chart
-// holds them to the chart.
+// `npm run gen:manifests`: renders the chart for `kubectl apply -f`. manifests/samsa.yaml is the
+// whole chart in the namespace samsa-system; manifests/definitions.yaml is the part that an
+// administrator installs for single-namespace operators. Needs helm; both files are committed, and
+// test:chart checks that they match the chart.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
@@ -13,7 +13,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const folder = join(root, 'manifests')
 
 const namespace = 'samsa-system'
-/** A helm that was built from its module knows no version of its own. */
+/** A helm built from its Go module has no usable default Kubernetes version. */
 export const kubeVersion = ['--kube-version', 'v1.34.1'] as const
 const head = `# Made by npm run gen:manifests from charts/samsa: the operator and its resources.
 #   kubectl apply --server-side -f manifests/samsa.yaml
@@ -30,7 +30,7 @@ const definitionsHead = `\
 #   kubectl apply --server-side -f manifests/definitions.yaml
 `
 
-/** As SAMSA_HELM names it, as test/kube builds it, or on the PATH. */
+/** Runs helm: the one in SAMSA_HELM, the one built by test/kube, or the one on the PATH. */
 export function helm(args: readonly string[]): { status: number; stdout: string; stderr: string } {
   const built = join(homedir(), '.cache/kube-bin/helm')
   const program = process.env['SAMSA_HELM'] ?? (existsSync(built) ? built : 'helm')
@@ -54,7 +54,7 @@ function rendered(more: readonly string[] = []): string {
   const args = ['template', 'samsa', 'charts/samsa', '--namespace', namespace, ...kubeVersion]
   const { status, stdout, stderr } = helm([...args, ...more])
   if (status !== 0) throw new Error(`helm template failed: ${stderr}`)
-  // There is no release whose uninstalling these would speak of.
+  // There is no Helm release here, so remove Helm's label and its uninstall annotations.
   const text = stdout
     .replaceAll('app.kubernetes.io/managed-by: Helm', 'app.kubernetes.io/managed-by: kubectl')
     .replaceAll(/^ +annotations:\n +helm\.sh\/resource-policy: keep\n/gm, '')

@@ -1,6 +1,6 @@
-// Writes what the tests of released data open: for each layout below the data directory that the
-// released program (test/support/month/program.ts) leaves after kill -9, and for each archive what
-// was in it. Layouts and contents that are there stay as they are: they are released.
+// Writes the fixtures for the tests of released data: for each layout below, the data directory
+// that the released program (test/support/month/program.ts) leaves after kill -9, and for each
+// archive its contents. Existing layouts and contents are never changed, as they are released.
 
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -31,7 +31,7 @@ export function resourceFiles(): MadeFile[] {
   ]
 }
 
-/** A template, and no file of Helm's crds/ folder: those are never upgraded. */
+/** A template rather than a file in Helm's crds/ folder, as Helm never upgrades those. */
 function template(resource: ResourceDefinition): string {
   const text = yaml(customResourceDefinition(resource))
   if (text.includes('{{')) throw new Error(`${resource.kind}: its definition would be a template`)

@@ -1,5 +1,5 @@
-// `npm run gen`: writes every page and module that is made from the source. What it makes is
-// committed; the tidy test holds it to its source.
+// `npm run gen`: writes all generated pages and modules. They are committed; the tidy test checks
+// that they are up to date.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'

@@ -1,5 +1,5 @@
-// Runs a command of node_modules in a sandbox where it may break networks and disks, or as it is
-// where none is possible: `node scripts/in-sandbox.ts vitest run ...`.
+// Runs a command of node_modules in a sandbox where it may break networks and disks, or directly if
+// no sandbox is available: `node scripts/in-sandbox.ts vitest run ...`.
 
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'

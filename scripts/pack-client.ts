@@ -1,5 +1,5 @@
-// Makes the tarball of @samsa/client work outside the checkout: `npm pack` calls it before, when it
-// builds client/dist and has package.json name that, and after, when package.json is as it was.
+// Makes the tarball of @samsa/client work outside the checkout. `npm pack` calls it before packing,
+// to build client/dist and point package.json at it, and afterwards, to restore package.json.
 
 import { spawnSync } from 'node:child_process'
 import {
@@ -57,7 +57,7 @@ function writeTypes(): void {
     stdio: 'inherit',
   })
   if (run.status !== 0) throw new Error('the declarations of @samsa/client cannot be made')
-  // Made with its declarations, which the compiler does not copy.
+  // This generated module has its own declaration file, which the compiler does not copy.
   const generated = 'proto/grpc/gen/storage.d.ts'
   mkdirSync(dirname(join(types, generated)), { recursive: true })
   copyFileSync(join(root, generated), join(types, generated))

@@ -14,7 +14,7 @@ const python = join(venvDir, 'bin/python')
 const pythonPackages = ['confluent-kafka==2.16.1', 'grpcio==1.85.1', 'grpcio-tools==1.85.1']
 const binDir = join(root, '.cache/bin')
 const grpcurl = 'github.com/fullstorydev/grpcurl/cmd/grpcurl@v1.9.3'
-/** In turns with test/kube, which may be set up at the same time: apt-get does not wait. */
+/** Shares a lock with test/kube, which may be set up concurrently: apt-get does not wait. */
 const aptGet = ['/run/lock/samsa-apt', 'apt-get']
 
 function main(): void {
@@ -26,7 +26,7 @@ function main(): void {
   setUpGrpcurl()
 }
 
-/** The package index is the suites' real input: it is there once the package lists are. */
+/** The suites use apt's package index as real input; it exists once the lists are downloaded. */
 function setUpPackageIndex(): void {
   const stats = spawnSync('apt-cache', ['stats'], { encoding: 'utf8' })
   if (/Normal packages: [1-9]\d{4}/.test(stats.stdout ?? ''))
@@ -39,7 +39,7 @@ function setUpPackage(name: string, shows: readonly string[]): void {
   if (works(name, [...shows])) return report(name, 'there')
   const install = [...aptGet, 'install', '--yes', '--quiet', name]
   if (!works('flock', install)) {
-    // A machine whose lists are old or absent names packages that have gone from the mirror.
+    // Outdated or missing package lists name packages that the mirror no longer has.
     must('flock', [...aptGet, 'update', '--quiet'])
     must('flock', install)
   }

@@ -47,7 +47,7 @@ function setUpBroker(): void {
   if (spawnSync('mvn', ['--version'], { stdio: 'ignore' }).status !== 0) {
     fail('mvn is not installed: it is needed to fetch the jars of Apache Kafka')
   }
-  // The stamp goes first and comes back last, so that an interrupted copy is done again.
+  // Remove the stamp first and write it last, so that an interrupted copy is repeated.
   rmSync(stampFile, { force: true })
   copyJars(libsDir, [`--file=${pom}`, 'dependency:copy-dependencies', '-DincludeScope=runtime'])
   copyJars(newestClientsDir, ['dependency:copy', `-Dartifact=${newestClients}`])

@@ -1,7 +1,7 @@
-// Second half of `npm run setup:java`: runs one of Kafka's tools that is a client of every kind
-// (admin, producer, consumer), and keeps what the JVM made of its classes in .cache/kafka/tools.jsa
-// for all the others. `kafka-topics --list` then takes 1.0 CPU-s instead of 2.1, most of it before
-// main() (2-core VM, Java 17), and the suites run hundreds of tools.
+// Second half of `npm run setup:java`: runs a Kafka tool that uses every kind of client (admin,
+// producer, consumer), and archives its loaded classes in .cache/kafka/tools.jsa for all other
+// tools. `kafka-topics --list` then takes 1.0 CPU-s instead of 2.1, most of it before main()
+// (2-core VM, Java 17), and the suites run hundreds of tools.
 // See `java -XX:ArchiveClassesAtExit`.
 
 import { existsSync, rmSync, statSync } from 'node:fs'
@@ -12,7 +12,7 @@ import { kafkaLibsDir } from '../test/support/conformance/target.ts'
 
 const tool = 'org.apache.kafka.tools.EndToEndLatency'
 
-/** The JVM refuses what was made of other jars. */
+/** The JVM refuses an archive created from other jars. */
 function isThere(): boolean {
   return (
     existsSync(javaClassesFile) &&

@@ -9,7 +9,7 @@ export interface LockedPackage {
   readonly [field: string]: unknown
 }
 
-/** package-lock.json, version 3: packages by where they lie. */
+/** package-lock.json, version 3: packages by install path. */
 export interface Lockfile {
   readonly name: string
   readonly version: string
@@ -18,7 +18,7 @@ export interface Lockfile {
   readonly packages: Readonly<Record<string, LockedPackage>>
 }
 
-/** The lockfile of a package that needs no more than `root` names. */
+/** The lockfile of a package with only the dependencies of `root`. */
 export function lockfileFor(root: LockedPackage & { name: string }, whole: Lockfile): Lockfile {
   const { version, lockfileVersion, requires } = whole
   const kept = new Map<string, LockedPackage>()
@@ -41,7 +41,7 @@ function neededBy(found: LockedPackage): string[] {
   return Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies })
 }
 
-/** As Node looks for it: beside the package that needs it, then further and further up. */
+/** Resolves like Node: next to the dependent package, then in each parent directory. */
 function placeOf(name: string, from: string, { packages }: Lockfile): string | null {
   for (let at = from; ; at = at.slice(0, Math.max(0, at.lastIndexOf('/node_modules/')))) {
     const path = at === '' ? `node_modules/${name}` : `${at}/node_modules/${name}`

@@ -1,6 +1,6 @@
 // Runs the simulators over many seeds: `npm run sim -- --what raft|replica --seeds 5000 --seed 1`,
-// both where none is named. Prints each seed that broke an invariant with the command that replays
-// it, and fails if there was one. Says on stderr how far it is.
+// both if none is named. Prints each seed that broke an invariant with the command that replays it,
+// and fails if there was one. Reports progress on stderr.
 
 import { parseArgs } from 'node:util'
 import { runSeed as runRaft } from '../test/simulation/raft/run-seed.ts'

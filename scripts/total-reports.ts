@@ -1,8 +1,8 @@
-// Adds up vitest's JSON reports for CI and prints the totals as the last line: `N passed, N
-// failed`. Usage: total-reports.ts REPORT_DIR [FAILED_STEP]... A failed step without a failed test
-// in its report (a type error, a suite that crashed) counts as one failure. What STEP-again.json
-// says of a file counts in place of what STEP.json says, and in place of a step that left no
-// report; what failed only once is named.
+// Adds up vitest's JSON reports for CI and prints the totals as the last line:
+// `N passed, N failed`. Usage: total-reports.ts REPORT_DIR [FAILED_STEP]... A failed step without a
+// failed test in its report (a type error, a suite that crashed) counts as one failure. A file's
+// result in STEP-again.json replaces that in STEP.json, or the failure of a step that left no
+// report; tests that failed only once are listed.
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,8 +1,8 @@
-// Runs the suites on a real Kubernetes: `node scripts/with-kube.ts vitest run ... FOLDER [NAME...]`,
-// those of these names or all of the folder. Takes the one that KUBECONFIG names, whose nodes must
-// have the images, or starts three nodes of its own by test/kube, builds and loads the images, and
-// takes all of it down at the end. SAMSA_KUBE_IP=ipv6 or dual chooses their IP families; with
-// SAMSA_KUBE_IMAGES=kept the images are those that the run before has built.
+// Runs the suites on a real Kubernetes: `node scripts/with-kube.ts vitest run ... FOLDER [NAME...]`
+// runs the named suites, or all in the folder. Uses the cluster in KUBECONFIG, whose nodes must
+// have the images; otherwise starts three nodes with test/kube, builds and loads the images, and
+// removes it all at the end. SAMSA_KUBE_IP=ipv6 or dual chooses their IP families;
+// SAMSA_KUBE_IMAGES=kept reuses the images of the previous run.
 
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -17,7 +17,7 @@ const folder = 'test/conformance/kube'
 const [command = '', ...args] = process.argv.slice(2)
 const named = args.slice(args.indexOf(folder) + 1).filter((name) => /^[a-z-]+$/.test(name))
 
-/** Only where SAMSA_KUBE_SCENARIOS=all: without them a run takes twenty minutes. */
+/** Run only with SAMSA_KUBE_SCENARIOS=all; without them a run takes twenty minutes. */
 const furtherSuites = [
   'chart',
   'given-certificates',
@@ -28,7 +28,7 @@ const furtherSuites = [
   'released',
   'renewal',
 ]
-/** These do to their nodes what only nodes of our own let them. */
+/** These suites manipulate the Kubernetes nodes, so they need the nodes of test/kube. */
 const ownSuites = [
   'install',
   'ip-families',
@@ -60,9 +60,9 @@ async function step(what: string, tool: string, ...toolArgs: readonly string[]):
 }
 
 /**
- * The clients of the suites measure latencies, and stand for machines of their own: with the usual
- * priority they wait for what test/kube gives to the nodes, and measure that. Nice levels are those
- * of whole sessions (sched(7)): they have one to themselves, and leave others theirs.
+ * Raises the priority of the suites' clients, which measure latencies and simulate separate
+ * machines: at normal priority they would measure their wait for the CPU that test/kube gives to
+ * the nodes. Nice levels apply to whole sessions (sched(7)), so they get their own session.
  */
 const first = ['setsid', '--wait', 'sh', '-c', 'echo -20 >/proc/self/autogroup; exec "$@"', 'first']
 
@@ -119,7 +119,7 @@ async function runOnOwnNodes(choice: Choice): Promise<number> {
   }
 }
 
-/** Each needs nodes of its own. */
+/** Each IP family needs its own nodes. */
 async function runOnOtherFamilies(): Promise<number> {
   process.env['SAMSA_KUBE_IMAGES'] = 'kept'
   let worst = 0

@@ -1,7 +1,7 @@
 // Writes plain data as YAML, as a person would lay it out: enough for what is generated here.
 
 const plain = /^[A-Za-z][A-Za-z0-9._/-]*$/
-/** Words that YAML readers take for something else than a text. */
+/** Words that YAML parsers do not read as strings. */
 const special = /^(?:true|false|null|yes|no|on|off|y|n)$/i
 
 export function yaml(value: unknown): string {

@@ -10,7 +10,7 @@ export interface Now {
   readonly wallMs: number
 }
 
-/** A silent broker's clock counts for so long, and a new controller waits so long for one. */
+/** How long a silent broker's clock stays valid, and a new controller waits for one. */
 const rememberedMs = 10_000
 
 export class NodeClocks {

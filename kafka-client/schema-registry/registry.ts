@@ -110,7 +110,7 @@ export class SchemaRegistry {
     }
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        // Not by import, which makes Node load its WebSocket client as well: 14 MB.
+        // Avoids `import`, which makes Node load its WebSocket client as well (14 MB).
         const request =
           target.protocol === 'https:'
             ? process

@@ -327,7 +327,7 @@ function isOwnOfTopic({ name, source }: Config): boolean {
   return source === 'topic' && !throttled.test(name)
 }
 
-/** Passes over topics that start together stay together. */
+/** Topic passes that start together share their requests. */
 const batching = { lingerMs: 5, sizeMax: 200 }
 
 const allBrokers = { type: 'broker', name: '' } as const
@@ -349,7 +349,7 @@ function adminError(error: unknown): AdminError {
   return new AdminError(code, message, { cause: error })
 }
 
-/** The client's calls end by their own timeout, which need not be awaited. */
+/** Rejects on abort without waiting for the call, which ends by its own timeout. */
 function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = () => reject(signal.reason as Error)

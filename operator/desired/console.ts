@@ -1,6 +1,6 @@
-// The console for browsers of a cluster: which listener it connects to, its configuration and its
-// objects. Pure. People log in as users of the cluster; where there are none to log in as, it
-// listens inside its pod alone, and Kubernetes decides who reaches it, by `kubectl port-forward`.
+// A cluster's web console: the listener that it connects to, its configuration and its objects.
+// Pure. People log in as users of the cluster. If the listener has no log-in, the console listens
+// only inside its pod, and Kubernetes controls access to it through `kubectl port-forward`.
 
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
@@ -18,9 +18,9 @@ import { prefixOf } from './object-prefix.ts'
 import { type Account, merged } from './pods.ts'
 import { restrictedContainer, restrictedPod } from './security-context.ts'
 
-/** Looks at the cluster for the charts. No KafkaUser can be named so. */
+/** The user that reads cluster data for the charts. Not a valid KafkaUser name. */
 export const consoleUser = 'samsa:console'
-/** In its Secret. */
+/** Key of the password in the console's Secret. */
 export const passwordKey = 'password'
 export const configFile = 'client.properties'
 const configDir = '/etc/samsa'
@@ -32,12 +32,12 @@ const defaultResources = {
 
 export const consoleName = (cluster: KafkaCluster) => `${prefixOf(cluster)}-console`
 
-/** Without `samsa.io/cluster`, by which Services and policies know the nodes. */
+/** Omits `samsa.io/cluster`, which Services and policies use to select the nodes. */
 function labelsOf({ metadata }: KafkaCluster): Record<string, string> {
   return { 'app.kubernetes.io/name': 'samsa-console', 'app.kubernetes.io/instance': metadata.name }
 }
 
-/** Null if there is none that it could use. */
+/** The best listener for the console; null if none is usable. */
 export function consoleListener({ spec }: KafkaCluster): Listener | null {
   const named = spec.console?.listener
   const usable = spec.listeners.filter(
@@ -55,7 +55,7 @@ function rankOf(listener: Listener): number {
   return flaws.reduce((rank, isFlaw) => rank * 2 + Number(isFlaw), 0)
 }
 
-/** What browsers open. */
+/** The URL to open in a browser. */
 export function consoleUrl(cluster: KafkaCluster, listener: Listener): string {
   const { namespace } = cluster.metadata
   if (mechanismOf(listener) === null) return `http://127.0.0.1:${consolePort}`
@@ -66,13 +66,13 @@ export function consoleUrl(cluster: KafkaCluster, listener: Listener): string {
 
 export interface ConsoleAccess {
   readonly listener: Listener
-  /** In PEM; null: the authorities that everybody trusts. */
+  /** Trusted authorities in PEM; null: the default public ones. */
   readonly trusted: string | null
-  /** Of its own user; null where nobody logs in. */
+  /** Password of the console's user; null if the listener has no log-in. */
   readonly password: string | null
 }
 
-/** Under the names of Kafka's clients. */
+/** The console's client settings, with Kafka's property names. */
 export function consoleSettings({ listener, trusted, password }: ConsoleAccess) {
   const settings: [string, string][] = [['security.protocol', protocolOf(listener)]]
   const mechanism = mechanismOf(listener)
@@ -89,7 +89,7 @@ export interface ConsoleFacts {
   readonly listener: Listener
   readonly image: NodeImage
   readonly account: Account
-  /** Of its configuration, which it reads at its start. */
+  /** Digest of the configuration, which the console reads only at start. */
   readonly digest: string
 }
 
@@ -122,13 +122,13 @@ function podSpec({ cluster, listener, image, account }: ConsoleFacts): Record<st
   const probe = { httpGet: { path: '/icon.svg', port: 'http' }, periodSeconds: 10 }
   const container = {
     name: 'console',
-    // Of the operator, not of spec.version: releases before may have no console.
+    // The operator's image, not that of spec.version: older releases may have no console.
     image: image.name,
     imagePullPolicy: image.pullPolicy,
     args: argsOf(cluster, listener),
     ports: [{ name: 'http', containerPort: consolePort, protocol: 'TCP' }],
     resources: cluster.spec.console?.resources ?? defaultResources,
-    // Probes come from outside of the pod.
+    // Probes come from outside the pod, so they cannot reach a console without log-in.
     ...(hasLogIn && {
       readinessProbe: { ...probe, periodSeconds: 5 },
       livenessProbe: { ...probe, timeoutSeconds: 5, failureThreshold: 6 },
@@ -180,14 +180,14 @@ export function consoleService(cluster: KafkaCluster): KubeObject {
       type: 'ClusterIP',
       selector: labelsOf(cluster),
       ports: [{ name: 'http', port: consolePort, targetPort: consolePort, protocol: 'TCP' }],
-      // Whoever is logged in at one pod is not at another.
+      // A log-in session is valid only at the pod that created it.
       ...(replicas > 1 && { sessionAffinity: 'ClientIP' }),
     },
   }
   return merged(service, template?.service ?? {}) as KubeObject
 }
 
-/** `kubectl port-forward` is not held up by it. */
+/** The console's NetworkPolicy; it does not affect `kubectl port-forward`. */
 export function consolePolicy(cluster: KafkaCluster, listener: Listener): KubeObject {
   const hasLogIn = mechanismOf(listener) !== null
   const policy = {

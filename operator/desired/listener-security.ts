@@ -15,13 +15,13 @@ export const isListenerPem = (file: string) => file.startsWith('listener-')
 
 const mechanisms = { 'scram-sha-256': 'SCRAM-SHA-256', 'scram-sha-512': 'SCRAM-SHA-512' } as const
 
-/** By which clients log in with names and passwords; null: they do not. */
+/** The listener's SASL mechanism for password log-ins; null if it has none. */
 export function mechanismOf({ authentication }: Listener) {
   const type = authentication?.type
   return type === 'scram-sha-256' || type === 'scram-sha-512' ? mechanisms[type] : null
 }
 
-/** In Kafka's name for the pair of both. */
+/** Kafka's security protocol name for the listener's combination of TLS and SASL. */
 export function protocolOf(listener: Listener): string {
   const { tls } = listener
   if (mechanismOf(listener) !== null) return tls ? 'SASL_SSL' : 'SASL_PLAINTEXT'

@@ -6,7 +6,7 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { prefixOf } from './object-prefix.ts'
 
 export const ports = { grpc: 19_092, controller: 19_093, operator: 19_094, http: 8_080 } as const
-/** The same as on other machines. */
+/** The same ports as outside Kubernetes. */
 export const consolePort = 14_092
 
 export const labelKeys = {
@@ -59,7 +59,7 @@ export function hasRole(pool: NodePool, role: Role): boolean {
   return pool.roles.includes(role)
 }
 
-/** What names of a node are made of; its pool may be gone from the spec. */
+/** The parts of a node's names; its pool may no longer be in the spec. */
 export interface NodeName {
   readonly id: number
   readonly pool: { readonly name: string }

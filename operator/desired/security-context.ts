@@ -1,5 +1,5 @@
-// What all pods of a cluster run with: as the restricted Pod Security Standard asks. A change here
-// replaces the pods of all nodes.
+// The security context of all pods of a cluster, as the restricted Pod Security Standard requires.
+// A change here replaces the pods of all nodes.
 
 const userId = 1000
 

@@ -1,4 +1,4 @@
-// The console for browsers of a KafkaCluster.
+// The web console of a KafkaCluster.
 
 import { flag, integer, object, opaque, text } from './schema.ts'
 
@@ -41,7 +41,7 @@ export const webConsole = object(
   },
 )
 
-/** For the spec of a cluster. People cannot log in by a certificate. */
+/** A rule for the cluster's spec: console users cannot log in with a certificate. */
 export const consoleRule = {
   cel: "!has(self.console) || self.listeners.exists(one, (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || one.authentication.type != 'tls'))",
   message:

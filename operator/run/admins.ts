@@ -27,7 +27,7 @@ export class Admins {
     const { uid } = cluster.metadata
     const kept = this.#kept.get(uid)
     const bootstrap = `${operatorHostOf(cluster)}:${ports.operator}`
-    // What has been seen last may not have its prefix yet.
+    // The cached cluster object may not have its prefix yet.
     const isKnown = cluster.status?.prefix === undefined || kept?.bootstrap === bootstrap
     if (kept !== undefined && isKnown) return kept.admin
     kept?.admin.close()

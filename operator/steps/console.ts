@@ -1,6 +1,6 @@
-// Step: the console for browsers, where the spec has one: its user in the cluster, a Secret, a
-// policy and a Deployment; its Service is made with the others (access.ts). The Secret is made
-// first and goes last, so that it tells what is left to be taken away.
+// Step: the web console, if the spec has one: its user in the cluster, a Secret, a NetworkPolicy
+// and a Deployment; access.ts creates its Service with the others. The Secret is created first and
+// deleted last, so its presence shows that cleanup is not finished.
 
 import { formatProperties } from '@samsa/broker/config/properties'
 import { keepRights } from '../cluster/keep-rights.ts'
@@ -26,11 +26,11 @@ import { applyOwn, isOwn, nameTaken, takenAgainMs, takenText } from './own-objec
 import { keepServiceAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
-/** On its Secret: a digest of the password that brokers know. */
+/** Annotation of the console's Secret: a digest of the password last sent to the brokers. */
 const appliedAnnotation = 'samsa.io/applied'
 const againMs = 5_000
 
-/** What the charts show; records, and all changes, are asked for by whoever is logged in. */
+/** Rights for the charts only; reading records and all changes use the logged-in user's rights. */
 const rights = [
   ['cluster', 'kafka-cluster', 'Describe'],
   ['topic', '*', 'Describe'],
@@ -77,7 +77,7 @@ export const webConsole: Step = {
   },
 }
 
-/** Undefined if it is not known yet; null for an authority that everybody trusts. */
+/** The authority to trust; undefined if not known yet, null if none has to be configured. */
 async function trustedOf(
   { cluster, client, signal }: Pass,
   { tls, certificate }: Listener,
@@ -94,12 +94,12 @@ async function trustedOf(
 }
 
 interface User {
-  /** Null where nobody logs in. */
+  /** Null if the listener has no log-in. */
   readonly password: string | null
   readonly applied: string | null
 }
 
-/** Null while brokers cannot be told of it. */
+/** Creates, updates or removes the console's user. Null if that must wait for the brokers. */
 async function keepUser(
   pass: Pass,
   listener: Listener,
@@ -137,7 +137,7 @@ async function keepUser(
   return { password, applied }
 }
 
-/** False while brokers do not answer. */
+/** Removes the console's user. False if the brokers are unreachable. */
 async function dropUser({ cluster, live, admin, signal }: Pass): Promise<boolean> {
   if (live === null) return false
   const remove = await admin.scramOf(consoleUser, signal)
@@ -182,13 +182,13 @@ interface Deployment extends KubeObject {
   }
 }
 
-/** The watch tells when it changes. */
+/** The Deployment's state as a finding; changes are watched, so no polling is needed. */
 function findingOf({ metadata, spec, status }: Deployment, namespace: string, url: string) {
   const { name, generation = 0 } = metadata
   const wanted = spec?.replicas ?? 1
   const { replicas = 0, updatedReplicas = 0, availableReplicas = 0 } = status ?? {}
   const isSeen = (status?.observedGeneration ?? 0) >= generation
-  // Those of the configuration before are gone.
+  // No pods with the previous configuration remain.
   const isUpdated = updatedReplicas >= wanted && replicas <= updatedReplicas
   if (isSeen && isUpdated && availableReplicas >= wanted) {
     if (!url.includes('127.0.0.1')) return good('ConsoleReady', url)
@@ -215,7 +215,7 @@ async function takeAway(pass: Pass, secret: Secret | null): Promise<StepResult> 
       await client.delete(kind, present, {}, signal)
     }
   }
-  // Until brokers have forgotten its user, the Secret says that there is one.
+  // Keep the Secret until the user is removed from the brokers: it marks the pending cleanup.
   if (!(await dropUser(pass))) return { finding, againMs }
   await client.delete(kinds.secret, secret, {}, signal)
   return { finding, againMs: null }

@@ -1,5 +1,5 @@
-// ConsumerGroupHeartbeat (key 68): joins, keeps up with and leaves a consumer group of the new
-// protocol. KIP-848, regular expressions and ids made by the member, KIP-1082 (v1).
+// ConsumerGroupHeartbeat (key 68): joins, stays in and leaves a consumer group of the new protocol.
+// KIP-848, regular expressions and member-generated ids, KIP-1082 (v1).
 
 import { message } from '../wire/message.ts'
 import {
@@ -19,7 +19,7 @@ export const consumerGroupHeartbeatRequest = message(
   {
     groupId: string,
     memberId: string,
-    // 0 joins, -1 leaves, -2 leaves for a while with the place of the static member kept.
+    // 0 joins, -1 leaves, -2 leaves temporarily and keeps the static membership.
     memberEpoch: int32,
     instanceId: field(nullable(string), { default: null }),
     rackId: field(nullable(string), { default: null }),

@@ -1,6 +1,6 @@
-// The records of __consumer_offsets that groups of the consumer protocol need (KIP-848), in Kafka's
-// own format: what a group is at (3, 6), who its members are (5), what each is to have (7) and has
-// (8), and what its patterns match (16). Type 4 is from before Kafka 4.1 and only ever removed.
+// The __consumer_offsets records of consumer-protocol groups (KIP-848), in Kafka's own format:
+// group and assignment epochs (3, 6), members (5), their target (7) and current (8) assignments,
+// and resolved regular expressions (16). Type 4 predates Kafka 4.1 and is only ever removed.
 
 import { message } from '../wire/message.ts'
 import {

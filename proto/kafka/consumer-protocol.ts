@@ -1,6 +1,6 @@
-// What consumers of a classic group say to each other through the coordinator: the subscription in
+// The data that consumers of a classic group exchange through the coordinator: the subscription in
 // JoinGroup and the assignment in SyncGroup, for protocol type "consumer". Both start with an int16
-// version. A version newer than ours reads as our newest, for later ones only append fields.
+// version. A version newer than ours is read as our newest, as later ones only append fields.
 
 import { type Decoded, message } from '../wire/message.ts'
 import { array, bytes, field, int32, nullable, string } from '../wire/types.ts'

@@ -10,7 +10,7 @@ export const deleteRecordsRequest = message(
       name: string,
       partitions: array({
         partitionIndex: int32,
-        // Records below it go. -1: all below the high watermark.
+        // Records below this offset are deleted. -1: all below the high watermark.
         offset: int64,
       }),
     }),

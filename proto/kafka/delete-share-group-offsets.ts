@@ -1,4 +1,4 @@
-// DeleteShareGroupOffsets (key 92): forgets where a share group starts to read topics. KIP-932.
+// DeleteShareGroupOffsets (key 92): deletes a share group's start offsets for topics. KIP-932.
 
 import { message } from '../wire/message.ts'
 import { array, field, int16, int32, nullable, string, uuid } from '../wire/types.ts'

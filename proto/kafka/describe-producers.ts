@@ -1,6 +1,6 @@
 // DescribeProducers (key 61): the producers that a partition's leader remembers. KIP-664.
-// In tagged fields of our own, which others pass over, also the records that the partition holds
-// back: it is what clients ask a leader about its partition.
+// Samsa's own tagged fields, which other implementations skip, also list the partition's held
+// records: this is the request by which clients ask a leader about its partition.
 
 import { message } from '../wire/message.ts'
 import {
@@ -19,7 +19,7 @@ import {
   taggedStruct,
 } from '../wire/types.ts'
 
-/** Far from the tags that Kafka gives, which begin at 0. */
+/** Far above Kafka's own tags, which begin at 0. */
 const heldTag = 21_313
 
 export const describeProducersRequest = message(
@@ -35,7 +35,7 @@ export const describeProducersRequest = message(
         taggedStruct({
           /** Only those with this x-delay-id. */
           name: nullable(string),
-          /** Of a partition: the first ones to be delivered. */
+          /** Limit per partition; the records due first are listed. */
           recordsMax: int32,
         }),
       ),
@@ -62,23 +62,23 @@ export const describeProducersResponse = message(
           coordinatorEpoch: int32,
           currentTxnStartOffset: field(int64, { default: -1 }),
         }),
-        // Null if that was not asked, or the topic delivers to no other.
+        // Null if not requested, or if the topic has no delivery target.
         samsaHeld: tagged(
           heldTag,
           nullable(
             taggedStruct({
               count: int64,
-              /** The time by which the leader delivers. */
+              /** The current time on the leader's delivery clock. */
               nowMs: int64,
               records: array({
                 offset: int64,
                 /** 0: at once. */
                 dueMs: int64,
-                /** Too late to cancel it. */
+                /** Delivery has begun, so it can no longer be cancelled. */
                 isOnItsWay: boolean,
-                /** Half a message: this is about the next question to its producer. */
+                /** A half message: the due time is that of the next question to its producer. */
                 isUndecided: boolean,
-                /** Of a record that consumers cannot read where it waits. */
+                /** Set for a record that consumers cannot read while it is held. */
                 name: nullable(bytes),
                 key: nullable(bytes),
               }),

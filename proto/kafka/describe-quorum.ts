@@ -1,5 +1,5 @@
-// DescribeQuorum (key 55): leader, voters and observers of the controller quorum and how far each
-// has come. KIP-595, KIP-836 fetch times (v1), KIP-853 directory ids and endpoints (v2).
+// DescribeQuorum (key 55): leader, voters and observers of the controller quorum, with their
+// progress. KIP-595, KIP-836 fetch times (v1), KIP-853 directory ids and endpoints (v2).
 
 import { message } from '../wire/message.ts'
 import {

@@ -21,7 +21,7 @@ export const describeTopicPartitionsRequest = message(
       name: string,
     }),
     responsePartitionLimit: field(int32, { default: 2000 }),
-    // Where to go on: the nextCursor of the page before.
+    // Where to continue: the previous page's nextCursor.
     cursor: field(
       nullable(
         struct({

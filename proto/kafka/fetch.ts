@@ -54,7 +54,7 @@ export const fetchRequest = message(
         logStartOffset: field(int64, { since: 5, default: -1, ignorable: true }),
         partitionMaxBytes: int32,
         replicaDirectoryId: tagged(0, uuid, { since: 17, ignorable: true }),
-        // What a follower takes the high watermark to be. The default says nothing.
+        // The high watermark known to the follower. The default means that it is not given.
         highWatermark: tagged(1, bigint64, {
           since: 18,
           default: 0x7fff_ffff_ffff_ffffn,

@@ -1,7 +1,6 @@
-// The records of __consumer_offsets that classic groups and their commits need, and the keys of
-// all, in Kafka's own format, so that its tools read ours and we read its. A key starts with an
-// int16 that says what the record is about, a value with the version of its own schema (KIP-915:
-// later ones only add tagged fields).
+// The __consumer_offsets records of classic groups and offset commits, and the keys of all record
+// types, in Kafka's own format, so that each can read the other's. A key starts with an int16
+// record type, a value with the version of its schema (KIP-915: later ones only add tagged fields).
 
 import { type Decoded, type Encodable, message } from '../wire/message.ts'
 import { Reader } from '../wire/reader.ts'
@@ -75,7 +74,7 @@ export const offsetCommitValue = message(offsetCommitValueIsIn, offsetCommitValu
 /** Has a tagged field of Samsa's, with a tag far from Kafka's; other readers skip it. */
 export const ownOffsetCommitValue = message(offsetCommitValueIsIn, {
   ...offsetCommitValueFields,
-  // An offset past 2^53, where `offset` has the nearest that nodes of every version can read.
+  // An offset above 2^53; `offset` then has the nearest value that nodes of any version can read.
   exactOffset: tagged(10_000, exactInt64, { since: 4, default: -1 }),
 })
 
@@ -107,7 +106,7 @@ export const groupMetadataValue = message(
   },
 )
 
-/** What the int16 in front of a key says. Type 0 is an offset commit from before Kafka 0.9. */
+/** The record type: the int16 before a key. Type 0 is an offset commit from before Kafka 0.9. */
 const recordTypes = {
   legacyOffsetCommit: 0,
   offsetCommit: 1,
@@ -181,7 +180,7 @@ export function encodeGroupRecordKey<N extends GroupRecordName>(
   return writer.toBuffer()
 }
 
-/** Reads any key. Records of types that are not known here must be kept and passed over. */
+/** Reads any key. Records of unknown types must be kept and skipped. */
 export function decodeGroupRecordKey(key: Buffer): GroupRecordKey {
   const reader = new Reader(key)
   const recordType = reader.int16()

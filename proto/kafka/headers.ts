@@ -53,7 +53,7 @@ export interface RequestStart {
   readonly correlationId: number
 }
 
-/** Reads the eight bytes that all versions of the request header share, and moves back. */
+/** Reads the eight bytes that all request header versions share, then restores the position. */
 export function peekRequestStart(reader: Reader): RequestStart {
   const start = reader.position
   const apiKey = reader.int16()

@@ -1,6 +1,6 @@
-// OffsetCommit (key 8): stores how far a group has come. KIP-211 no retention in the request (v5),
-// KIP-320 leader epoch (v6), KIP-345 static members (v7), KIP-848 member epochs in the generation
-// field (v9) and topic ids instead of names (v10).
+// OffsetCommit (key 8): stores a group's offsets. KIP-211 no retention in the request (v5), KIP-320
+// leader epoch (v6), KIP-345 static members (v7), KIP-848 member epochs in the generation field
+// (v9) and topic ids instead of names (v10).
 
 import { message } from '../wire/message.ts'
 import {
@@ -23,7 +23,7 @@ export const offsetCommitRequest = message(
     generationIdOrMemberEpoch: field(int32, { default: -1 }),
     memberId: string,
     groupInstanceId: field(nullable(string), { since: 7, default: null }),
-    // Ignored: how long offsets are kept is a matter of the broker (KIP-211).
+    // Ignored: the broker decides how long offsets are kept (KIP-211).
     retentionTimeMs: field(int64, { until: 4, default: -1, ignorable: true }),
     topics: array({
       name: field(string, { until: 9, ignorable: true }),

@@ -1,6 +1,6 @@
-// OffsetFetch (key 9): reads how far groups have come. KIP-320 leader epoch (v5), KIP-447 stable
-// offsets only (v7), KIP-709 several groups at once (v8), KIP-848 member epochs (v9) and topic ids
-// instead of names (v10).
+// OffsetFetch (key 9): reads the committed offsets of groups. KIP-320 leader epoch (v5), KIP-447
+// stable offsets only (v7), KIP-709 several groups at once (v8), KIP-848 member epochs (v9) and
+// topic ids instead of names (v10).
 
 import { message } from '../wire/message.ts'
 import {

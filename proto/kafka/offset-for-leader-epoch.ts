@@ -1,5 +1,5 @@
-// OffsetForLeaderEpoch (key 23): where an epoch ends in the leader's log, to find where logs part.
-// KIP-101, KIP-279, KIP-320 for consumers (v3).
+// OffsetForLeaderEpoch (key 23): where an epoch ends in the leader's log, to find where logs
+// diverge. KIP-101, KIP-279, KIP-320 for consumers (v3).
 
 import { message } from '../wire/message.ts'
 import { array, field, int16, int32, int64, string } from '../wire/types.ts'

@@ -1,4 +1,4 @@
-// ShareGroupHeartbeat (key 76): joins, keeps up with and leaves a share group. KIP-932.
+// ShareGroupHeartbeat (key 76): joins, stays in and leaves a share group. KIP-932.
 
 import { message } from '../wire/message.ts'
 import { array, field, int16, int32, nullable, string, struct, uuid } from '../wire/types.ts'

@@ -1,6 +1,6 @@
-// The records of __consumer_offsets that share groups need (KIP-932), in Kafka's own format: who
-// their members are (10), what a group is at (11, 12), what each member is to have (13) and has
-// (14), and which share partitions have a state at the share coordinator (15).
+// The __consumer_offsets records of share groups (KIP-932), in Kafka's own format: members (10),
+// group and assignment epochs (11, 12), each member's target (13) and current (14) assignment, and
+// which share partitions have a state at the share coordinator (15).
 
 import { message } from '../wire/message.ts'
 import {

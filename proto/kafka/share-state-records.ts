@@ -51,7 +51,7 @@ export const shareUpdateValue = message(
   {
     snapshotEpoch: int32,
     leaderEpoch: int32,
-    // -1: as before.
+    // -1: unchanged.
     startOffset: int64,
     deliveryCompleteCount,
     stateBatches,

@@ -1,5 +1,4 @@
-// StreamsGroupHeartbeat (key 88): joins, keeps up with and leaves a group of Kafka Streams.
-// KIP-1071.
+// StreamsGroupHeartbeat (key 88): joins, stays in and leaves a Kafka Streams group. KIP-1071.
 
 import { message } from '../wire/message.ts'
 import {
@@ -45,7 +44,7 @@ export const streamsGroupHeartbeatRequest = message(
   {
     groupId: string,
     memberId: string,
-    // 0 joins, -1 leaves, -2 leaves for a while with the place of the static member kept.
+    // 0 joins, -1 leaves, -2 leaves temporarily and keeps the static membership.
     memberEpoch: int32,
     endpointInformationEpoch: int32,
     instanceId: field(nullable(string), { default: null }),

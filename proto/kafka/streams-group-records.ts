@@ -1,6 +1,6 @@
-// The records of __consumer_offsets that groups of Kafka Streams need (KIP-1071), in Kafka's own
-// format: what a group is at (17, 20), who its members are (19), what each is to have (21) and has
-// (22), and the topology that all of them run (23).
+// The __consumer_offsets records of Kafka Streams groups (KIP-1071), in Kafka's own format: group
+// and assignment epochs (17, 20), members (19), their target (21) and current (22) assignments, and
+// the group's topology (23).
 
 import { message } from '../wire/message.ts'
 import {
@@ -35,9 +35,9 @@ export const streamsGroupMetadataValue = message(
   {
     epoch: int32,
     metadataHash: bigint64,
-    // Of the topology whose topics are all there, with as many partitions as they must have.
+    // Epoch of the topology whose topics all exist with the required partition counts.
     validatedTopologyEpoch: tagged(0, int32, { default: -1 }),
-    // The settings that the last assignment was made by.
+    // The configs used for the last assignment.
     lastAssignmentConfigs: tagged(1, nullable(array(keyValue))),
   },
 )
@@ -122,7 +122,7 @@ export const streamsGroupTopologyKey = message(
 
 const topicInfo = array({
   name: string,
-  // 0: as many as follow from the topology; always so for changelogs.
+  // 0: derived from the topology; always 0 for changelogs.
   partitions: int32,
   // 0: the default.
   replicationFactor: int16,

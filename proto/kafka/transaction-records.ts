@@ -1,6 +1,6 @@
-// The records of __transaction_state in Kafka's own format: a transactional id, and where its
-// producer and its transaction stand. Both start with an int16, the type 0 of a key and the
-// version of a value; encodeVersioned and decodeVersioned of versioned.ts handle it.
+// The records of __transaction_state in Kafka's own format: a transactional id, and the state of
+// its producer and transaction. Key and value start with an int16, the key's type (0) or the
+// value's version; encodeVersioned and decodeVersioned of versioned.ts handle it.
 
 import { message } from '../wire/message.ts'
 import { array, int8, int16, int32, int64, nullable, string, tagged } from '../wire/types.ts'
@@ -40,6 +40,6 @@ export const transactionLogValue = message(valueIsIn, valueFields)
 /** Has a tagged field of Samsa's, with a tag far from Kafka's; other readers skip it. */
 export const ownTransactionLogValue = message(valueIsIn, {
   ...valueFields,
-  // The epoch before, where its producer may ask again for the one it was given (KIP-360).
+  // The previous epoch, with which the producer may retry its epoch bump (KIP-360).
   lastProducerEpoch: tagged(10_000, int16, { since: 1, default: -1 }),
 })

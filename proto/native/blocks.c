@@ -7,14 +7,14 @@
 
 enum { step = 16 };
 
-/** `size` bytes of the input, which ends at `end`. */
+/** Copies `size` bytes of the input, which ends at `end`. */
 static bool copy_literals(struct output *out, const uint8_t **at, const uint8_t *end, size_t size) {
   if (size > (size_t)(end - *at)) return false;
   if (size > (size_t)(out->end - out->at)) {
     out->is_full = true;
     return false;
   }
-  // Most are short.
+  // Most literals are short, and a fixed-size copy is faster.
   if (size <= step && end - *at >= step) memcpy(out->at, *at, step);
   else memcpy(out->at, *at, size);
   out->at += size;
@@ -33,7 +33,7 @@ static bool copy_match(struct output *out, size_t distance, size_t size) {
   if (distance < step) {
     for (int i = 0; i < step; i++) at[i] = *(at + i - distance);
     at += step;
-    // The same bytes come every `distance`, so those at a multiple of it will do.
+    // The output repeats every `distance` bytes, so any multiple of it gives the same bytes.
     distance *= (step - 1) / distance + 1;
   }
   for (; at < end; at += step) memcpy(at, at - distance, step);
@@ -106,9 +106,9 @@ static bool unpack_snappy_elements(struct output *out, const uint8_t *at, const 
 }
 
 bool unpack_snappy_block(struct output *out, const uint8_t *at, const uint8_t *end) {
-  // Its size stands in front, in parts of 7 bits.
+  // The block starts with its decompressed size, as a varint.
   size_t size = 0;
-  // The densest element makes 64 bytes of three: what claims more is damaged, not large.
+  // At best 3 bytes expand to 64, so a block that claims more is damaged, not too large.
   const size_t size_max = 22 * (size_t)(end - at);
   for (int shift = 0;; shift += 7) {
     if (at == end || shift > 28) return false;

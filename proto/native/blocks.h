@@ -8,7 +8,7 @@ enum { copied_over_bytes = 32 };
 
 /** The output buffer of a block. */
 struct output {
-  /** What matches may reach back to. */
+  /** The earliest byte that a match may refer to. */
   const uint8_t *start;
   uint8_t *at;
   const uint8_t *end;

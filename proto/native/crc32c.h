@@ -6,7 +6,7 @@
 /** Whether this processor has the instruction; nothing else here may be called without it. */
 bool has_crc32c(void);
 
-/** Once a process, before any of its threads calls the next. */
+/** Call once per process, before any thread calls crc32c. */
 void prepare_crc32c(void);
 
 /** Continues the checksum `before` over these bytes. */

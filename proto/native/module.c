@@ -33,7 +33,7 @@ static napi_value call_crc32c(napi_env env, napi_callback_info info) {
     napi_throw_type_error(env, NULL, "crc32c takes a buffer and three numbers");
     return NULL;
   }
-  // As subarray has it.
+  // Clamp the range as subarray does.
   if (end > size) end = (uint32_t)size;
   if (start > end) start = end;
   napi_create_uint32(env, crc32c(before, (const uint8_t *)bytes + start, end - start), &result);
@@ -43,7 +43,7 @@ static napi_value call_crc32c(napi_env env, napi_callback_info info) {
 // See batch.ts.
 enum { batch_header_bytes = 61, attributes_at = 21, record_count_at = 57, codec_mask = 7 };
 
-/** The greatest time; see `CheckRecords` in native.ts for the rest. */
+/** Returns the largest timestamp; see `CheckRecords` in native.ts for the other results. */
 static double check_batch(struct unpacker *own, const uint8_t *batch, size_t size, size_t unpacked_max,
                           struct record_rules rules) {
   if (size < batch_header_bytes) return NAN;
@@ -90,7 +90,7 @@ static napi_value call_held_ms(napi_env env, napi_callback_info info) {
   struct timespec time = {0};
   napi_value result = NULL;
   getrusage(RUSAGE_THREAD, &used);
-  // The times in there may be as old as the system's last tick.
+  // The CPU times of getrusage may be as old as the last kernel tick.
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
   const double worked = (double)time.tv_sec * 1e3 + (double)time.tv_nsec / 1e6;
   napi_create_double(env, worked + (double)used.ru_nvcsw * ms_per_wait, &result);
@@ -171,7 +171,7 @@ static napi_value call_is_cached(napi_env env, napi_callback_info info) {
 
 static size_t send_range(int socket, const void *head, size_t head_size, struct file_range range) {
   if (head_size > 0) {
-    // In one packet with what follows.
+    // MSG_MORE: send the head in one packet with the file's bytes.
     const ssize_t sent = send(socket, head, head_size, MSG_MORE | MSG_DONTWAIT | MSG_NOSIGNAL);
     if (sent < (ssize_t)head_size) return sent < 0 ? 0 : (size_t)sent;
   }
@@ -216,7 +216,7 @@ static void add_function(napi_env env, napi_value exports, const char *name, nap
     napi_set_named_property(env, exports, name, function);
 }
 
-// Once a process, before any of its threads can call.
+// Runs once per process, before any thread can call the module.
 __attribute__((constructor)) static void prepare(void) {
   prepare_crc32c();
 }

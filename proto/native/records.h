@@ -3,7 +3,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** What the records of a batch must be for a topic; times are relative to the batch's first. */
+/** A topic's rules for the records of a batch; times are relative to its base timestamp. */
 struct record_rules {
   int32_t count;
   bool keys_required;
@@ -12,7 +12,7 @@ struct record_rules {
 };
 
 /**
- * Whether these are sound records, `count` of them, in order and by the rules; `latest` is then the
- * greatest time.
+ * Whether these are `count` valid records, in order and within the rules; if so, `latest` is set to
+ * the largest timestamp.
  */
 bool check_records(const uint8_t *at, const uint8_t *end, struct record_rules rules, int64_t *latest);

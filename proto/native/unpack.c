@@ -1,7 +1,7 @@
-// Unpacks the records of a batch, in the forms that clients write: one frame or stream, all of it.
-// gzip, zstd and the checksums of LZ4 frames are done by the libraries that Node has inside and
-// exports. Their functions are missing in some builds of Node, which leaves what needs them to
-// proto/record/compression.
+// Decompresses the records of a batch in the forms that clients write: one complete frame or
+// stream. gzip, zstd and the checksums of LZ4 frames use the libraries that Node bundles and
+// exports. Some builds of Node lack these functions; proto/record/compression then handles the
+// batches that need them.
 
 #include "unpack.h"
 #include "blocks.h"
@@ -78,7 +78,7 @@ enum { has_content_checksum = 4, has_content_size = 8, has_block_checksums = 16 
 static bool unpack_lz4(struct output *out, const uint8_t *at, const uint8_t *end) {
   if (ZSTD_XXH32 == NULL || end - at < 15 || number_at(at) != 0x184d2204) return false;
   const uint8_t flags = at[4], size_code = at[5] >> 4;
-  // Version 1, of blocks that stand alone, without a dictionary and bits that mean nothing yet.
+  // Require version 1, independent blocks, no dictionary and no reserved bits.
   if ((flags & 0xe3) != 0x60 || (at[5] & 0x0f) != 0 || size_code < 4 || size_code > 7) return false;
   const size_t block_max = (size_t)1 << (8 + 2 * size_code);
   const size_t header = flags & has_content_size ? 10 : 2;
@@ -114,10 +114,10 @@ static bool unpack_lz4(struct output *out, const uint8_t *at, const uint8_t *end
   return end - at >= 4 && ZSTD_XXH32(content, size, 0) == number_at(at);
 }
 
-/** Bytes that matches may reach back by the frame's header; 0 where it is no ordinary frame. */
+/** The window size in the frame's header; 0 for an unusual frame. */
 static size_t zstd_window(const uint8_t *at, size_t size) {
   if (size < 6 || number_at(at) != 0xfd2fb528) return 0;
-  // All that is inside.
+  // Single segment: the window is the whole content.
   if (at[4] & 0x20) return SIZE_MAX;
   const int log = 10 + (at[5] >> 3);
   return log > 26 ? 0 : (size_t)1 << log;
@@ -138,7 +138,7 @@ static bool unpack_zstd(struct unpacker *own, struct output *out, const uint8_t 
     return false;
   }
   out->at += result;
-  // Beyond its window a frame might reach back further than other readers can.
+  // Output larger than the window could have matches that other readers cannot resolve.
   return result <= window;
 }
 

@@ -2,7 +2,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** A thread's memory for what it unpacks; zeroed at first. */
+/** Per-thread decompression state; must start zeroed. */
 struct unpacker {
   uint8_t *room;
   size_t room_bytes;

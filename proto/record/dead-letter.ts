@@ -18,7 +18,7 @@ export const deadLetterHeaders = {
 /** Samsa's own: a record without key and value, in the partition of the dead letters. */
 export const redrivenHeaders = {
   group: '__dlq.redriven.group',
-  /** Of the dead letters, as 4-7,9. */
+  /** Offset ranges of the dead letters, such as 4-7,9. */
   offsets: '__dlq.redriven.offsets',
 } as const
 

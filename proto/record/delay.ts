@@ -1,6 +1,6 @@
-// The headers of a record that is to be delivered later: when, and by which name it can be replaced
-// or cancelled until then; or that it waits for a decision, and what that is. Values are text in
-// UTF-8. Of several headers of one name the last counts, as with Kafka's lastHeader.
+// The headers of delayed records: the delivery time, the id by which a record can be replaced or
+// cancelled until then, and the commit or rollback of half messages. Values are UTF-8 text. Of
+// several headers with one name the last counts, as with Kafka's lastHeader.
 
 import { RecordError } from './record-error.ts'
 
@@ -13,11 +13,11 @@ export const delayHeaders = {
   id: 'x-delay-id',
   /** With x-delay-id: cancels the held record of that id; is itself never delivered. */
   cancel: 'x-delay-cancel',
-  /** A half message: waits for a record in its partition that commits it by this id, or not. */
+  /** A half message: held until a record in its partition commits or rolls back this id. */
   half: 'x-half-id',
   commit: 'x-half-commit',
   rollback: 'x-half-rollback',
-  /** Set on a copy that asks the producer for the decision: the id, and where that is to go. */
+  /** On a copy that asks the producer to decide: the id, and the partition for the answer. */
   question: 'x-half-question',
   questionPartition: 'x-half-partition',
   /** Set on delivery: the timestamp that the producer gave. */
@@ -92,9 +92,9 @@ export function dueMs({ delayMs, deliverAtMs }: Delay, appendedMs: number): numb
 }
 
 /**
- * Whether a record with these headers is not to be read where it was written. That includes some
- * that seem due at once: one that may replace another, and one with a time, because the clock of
- * the append may be ahead.
+ * Whether a record with these headers is hidden from consumers where it was written. That includes
+ * some that seem due at once: one that may replace another, and one with a delivery time, because
+ * the clock at the append may be ahead.
  */
 export function isHeldBack(delay: Delay, appendedMs: number): boolean {
   const { isCancel, half, id, deliverAtMs, isDelivered } = delay

@@ -1,9 +1,9 @@
 // Limits on the memory allocated for record bytes, regardless of the sizes that they claim.
 
 /**
- * Bytes that one batch may decompress to where the caller names no limit of its own. Text reaches a
- * tenth with gzip or zstd, so a batch of `message.max.bytes` (1 MiB by default) stays far below; a
- * bomb ends here.
+ * Default limit on the decompressed size of one batch. Text compresses to a tenth with gzip or
+ * zstd, so a batch of `message.max.bytes` (1 MiB by default) stays far below; this stops
+ * decompression bombs.
  */
 export const decompressedBytesMaxDefault = 128 * 1024 * 1024
 

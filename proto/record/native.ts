@@ -53,7 +53,7 @@ export type CheckRecords = (
 export const native: Native = loaded()
 
 function loaded(): Native {
-  // In dist/ it lies at the same place, as seen from the built files.
+  // In dist/ it has the same path relative to the built files.
   const path = '../native/records.node'
   try {
     return createRequire(import.meta.url)(path) as Native

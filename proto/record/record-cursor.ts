@@ -136,7 +136,7 @@ export class RecordCursor {
     return size < 0 ? null : this.payload.subarray(start, start + size)
   }
 
-  /** Where a part of this size ends; past the payload perhaps, which the next read notices. */
+  /** The end of a part of this size; if that is past the payload, the next read detects it. */
   #after(size: number, at: number): number {
     if (size > 0) return at + size
     return size >= -1 ? at : this.#fail(`has a part of size ${size}`)
@@ -162,12 +162,12 @@ export class RecordCursor {
   }
 
   /**
-   * The rest, from `at`, of a varint of several bytes. Leaves the position after it, as the next
-   * two do.
+   * Reads the rest of a multi-byte varint from `at`. Like the next two methods, leaves the position
+   * after it.
    */
   #longVarint(first: number, at: number): number {
-    // Two bytes are by far the most frequent, and without a loop this is small enough to be put in
-    // line.
+    // Two bytes are by far the most frequent case, and without a loop this is small enough to be
+    // inlined.
     const second = this.payload[at] ?? this.#overrun()
     if (second >= 0x80) return this.#longerVarint((first & 0x7f) | ((second & 0x7f) << 7), at + 1)
     this.#position = at + 1

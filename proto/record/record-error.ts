@@ -36,7 +36,7 @@ export class BadRecordsError extends RecordError {
   }
 }
 
-/** A codec met more than it was allowed to unpack. */
+/** A codec's output would exceed its limit. */
 export class MuchInsideError extends Error {
   constructor(sizeBytes: number, allowedBytes: number) {
     super(`${sizeBytes} bytes inside, ${allowedBytes} allowed`)
@@ -44,8 +44,8 @@ export class MuchInsideError extends Error {
 }
 
 /**
- * Compressed records that are larger inside than was allowed. Producers that can make two batches
- * of it do so on this error.
+ * The decompressed records exceed the limit. On this error, producers that can split the batch do
+ * so.
  */
 export class UnpackLimitError extends RecordError {
   constructor(message: string, cause?: unknown) {

@@ -1,4 +1,4 @@
-// The same records under another codec.
+// Recompresses a batch with another codec.
 
 import {
   attributes,
@@ -12,7 +12,7 @@ import { type CompressionType, compress, compressionIds } from './compression/co
 
 export interface Packing {
   readonly compression: CompressionType
-  /** The codec's own; undefined for its default. */
+  /** The codec's compression level; undefined for its default. */
   readonly level: number | undefined
 }
 

@@ -1,8 +1,7 @@
-// What a producer's batch must be before it may enter the log: checked by its header, its checksum
-// and one walk over its records, unpacked where they are compressed. Throws RecordError, which
-// names the error that the producer gets. Changes one thing: a maximum timestamp in the header that
-// the records contradict is set right, as Kafka does. Some clients write that of the last record,
-// or none.
+// Validates a producer's batch before it enters the log: its header, its checksum and one pass over
+// its records, decompressed if necessary. Throws RecordError, which names the error that the
+// producer gets. Makes one change: like Kafka, it corrects a maximum timestamp in the header that
+// contradicts the records. Some clients write that of the last record, or none.
 
 import {
   attributes,
@@ -48,8 +47,8 @@ export interface ProduceRules {
 }
 
 /**
- * Checks the records field of one partition in a produce request: exactly one batch, and a sound
- * one. Returns its records unpacked where the check left them in memory, else null.
+ * Checks the records field of one partition in a produce request: exactly one valid batch. Returns
+ * its decompressed records if the check left them in memory, otherwise null.
  */
 export function validateProduced(records: Buffer, rules: ProduceRules = {}): Buffer | null {
   checkEnvelope(records)

@@ -32,7 +32,7 @@ export class Voter {
   #leader: VoterId | null = null
   #nowMs: number
   #followed: VoterStatus['followed'] = null
-  /** A leader reported down when it was last heard of; elections do not wait for its vote. */
+  /** A leader reported down and not heard from since; elections do not wait for its vote. */
   #downPeer: VoterId | null = null
   #readyTerm: Term = 0
 

@@ -15,8 +15,8 @@ export interface RaftFile {
 
 export interface RaftDirectory {
   /**
-   * Another process, which had the directory before, may wake up and finish a write to a file that
-   * it had open. Absent: none can.
+   * Whether a process that used the directory earlier may resume and finish a write to a file that
+   * it still has open. False if omitted.
    */
   readonly formerMayWrite?: boolean
   /** The names of all files; creates the directory if it does not exist. */

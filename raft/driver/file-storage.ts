@@ -62,13 +62,13 @@ export class FileStorage implements RaftStorage {
     return { state, damage: inSnapshot ?? damage }
   }
 
-  /** Files that another process has open may yet be written to. */
+  /** Moves the log to a new file, as an earlier process may still write to the old ones. */
   async #leaveOpenFiles(entries: readonly Entry[]): Promise<void> {
     if (this.#directory.formerMayWrite !== true) return
     try {
       await this.#log.rewrite(entries)
     } catch (error) {
-      // Without room it goes on as it is: what a late write spoils shows as damage.
+      // On a full disk, keep the old files: a late write would be detected as damage.
       if (!isDiskFull(error)) throw error
     }
   }

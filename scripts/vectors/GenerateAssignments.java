@@ -1,5 +1,5 @@
-// Prints what Kafka's server-side assignors make of random groups, a JSON line each: the oracle of
-// test/unit/broker/coordinator/group/assignors. Run by scripts/gen-assignments.ts.
+// Prints the results of Kafka's server-side assignors for random groups as JSON lines: the oracle
+// of test/unit/broker/coordinator/group/assignors. Run by scripts/gen-assignments.ts.
 
 import java.util.*;
 import java.util.stream.*;

@@ -1,4 +1,4 @@
-// Prints what Kafka's assignor of streams groups makes of random groups, a JSON line each: the
+// Prints the results of Kafka's streams group assignor for random groups as JSON lines: the
 // oracle of test/unit/broker/coordinator/group/assignors. Run by scripts/gen-assignments.ts.
 
 import java.util.*;

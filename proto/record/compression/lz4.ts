@@ -1,8 +1,9 @@
-// lz4 (codec 3): one frame of the LZ4 frame format, by lz4-napi. The native reader takes no output
-// limit and forgives a missing end, so the frame is walked here first: its blocks bound what it can
-// hold, and where that bound is too high their sequences are counted. A frame without checksums,
-// as Kafka's own clients write, is unpacked block by block: what the native frame reader returns
-// stays in memory until the event loop turns, and its successor is made in fresh pages.
+// lz4 (codec 3): one frame of the LZ4 frame format, by lz4-napi. The native reader has no output
+// limit and accepts a missing end mark, so the frame is scanned here first: its blocks bound the
+// output size, and if that bound is too high their sequences are counted. A frame without
+// checksums, as Kafka's own clients write, is decompressed block by block: the native frame
+// reader's output is freed only when the event loop turns, so each further output would need fresh
+// pages.
 
 import { MuchInsideError } from '../record-error.ts'
 import type { Codec } from './codec.ts'
@@ -26,21 +27,21 @@ const blockStored = 0x8000_0000
 const expansionMax = 255
 
 /**
- * Version 1, independent blocks, no checksum but that of these bytes, no size: one header for each
- * size of blocks.
+ * Frame headers with version 1, independent blocks, no checksum except the header's own, and no
+ * content size: one for each block size.
  */
 const plainHeaders: ReadonlySet<number> = new Set([0x604082, 0x6050fb, 0x606051, 0x607073])
 const headerPosition = 4
 /**
- * How near to the ends of a block a match may come. Readers copy several bytes at once, so that one
- * or another of Java's refuses a block whose last match has less input behind its literals, or
- * begins or ends nearer to the end of what it has room for: the largest block of the frame.
+ * How close a match may be to the end of a block. Readers copy several bytes at once, so some Java
+ * readers refuse a block whose last match has less input after its literals, or begins or ends
+ * closer to the end of the output buffer, which has the frame's maximum block size.
  */
 const inputAfterLiteralsMin = 8
 const roomAtMatchMin = 12
 const roomAfterMatchMin = 5
 
-/** Blocks that are unpacked one by one, at 4 us a call. */
+/** Most blocks to decompress one by one, at 4 us per call. */
 const singleBlocksMax = 64
 
 interface Block {
@@ -101,7 +102,7 @@ function unpackBlocks(bytes: Buffer, blocks: readonly Block[]): Buffer {
 
 function unpackBlock(bytes: Buffer, { start, end, isStored, outputBytes }: Block): Buffer {
   if (isStored) return bytes.subarray(start, end)
-  // The native function takes a block with the room that it needs in front.
+  // The native function expects the decompressed size before the block.
   const block = Buffer.allocUnsafe(4 + end - start)
   block.writeUInt32LE(outputBytes)
   bytes.copy(block, 4, start, end)
@@ -137,7 +138,7 @@ function walkFrame(bytes: Buffer, mode: Walk): Frame {
       blocks.push({ start, end, isStored, outputBytes: blockBytes })
     }
   }
-  // The native reader may make room for what the header says.
+  // The native reader may allocate the size that the header declares.
   if (contentBytes > outputBytes) throw new Error(`${contentBytes} bytes cannot be inside`)
   const size = position + ((flags & flag.contentChecksum) === 0 ? 0 : 4)
   if (size > bytes.length) throw new Error('the checksum of the content is missing')

@@ -14,9 +14,7 @@ const streamMagic = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]
 const streamHeader = Buffer.concat([streamMagic, Buffer.from([0, 0, 0, 1, 0, 0, 0, 1])])
 /** snappy-java's default, which its readers are used to. */
 const streamBlockBytes = 32 * 1024
-/**
- * The densest element copies 64 bytes and takes three; a block that claims more than that is a lie.
- */
+/** At best 3 bytes expand to 64; a block that claims more is invalid. */
 const expansionMax = 22
 const copied = { copyOutputData: true }
 
@@ -55,7 +53,7 @@ function streamBlocks(bytes: Buffer): Buffer[] {
   const blocks: Buffer[] = []
   let position = 0
   while (position < bytes.length) {
-    // Streams that were joined have a header each.
+    // Concatenated streams each have a header.
     if (isStreamHeader(bytes, position)) {
       position += streamHeader.length
       continue

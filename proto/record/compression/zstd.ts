@@ -5,8 +5,8 @@ import type { Codec } from './codec.ts'
 import { outputChunkBytes, zlib } from './zlib-options.ts'
 
 /**
- * Writers make one frame, or one at each flush. Each costs a decompressor of its own, however
- * little is in it: a MiB of empty ones took a minute.
+ * Writers produce one frame, or one per flush. Each frame needs its own decompressor, however small
+ * it is: a MiB of empty frames took a minute.
  */
 const framesMax = 100
 /** Output chunk size for frames after the first; otherwise each could allocate a MiB. */
@@ -23,7 +23,7 @@ export const zstd: Codec = {
     const frames: Buffer[] = []
     let position = 0
     let outputBytesLeft = outputBytesMax
-    // node:zlib stops after one frame without a word, but a batch may be written as several.
+    // node:zlib silently stops after one frame, but a batch may have several.
     do {
       if (frames.length === framesMax) throw new Error(`more than ${framesMax} frames`)
       const chunkBytesMax = frames.length === 0 ? outputBytesLeft : furtherChunkBytes

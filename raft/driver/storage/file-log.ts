@@ -170,7 +170,9 @@ export class FileLog {
     this.#entriesToRepair = null
   }
 
-  /** Puts the log into a file that no other process has open, and removes those that one may have. */
+  /**
+   * Rewrites the log into a new file and removes the old ones, which another process may have open.
+   */
   async rewrite(entries: readonly Entry[]): Promise<void> {
     if (this.#segments.length === 0) return
     const older = this.#segments.map(({ name }) => name)

@@ -1,8 +1,8 @@
-// Who may import whom among the parts of a node: rows of the table in import-rules.ts.
+// Import rules for the parts of a node: rows of the table in import-rules.ts.
 
 import type { Layer } from './layer.ts'
 
-/** Small things of the broker that any of its layers may use. */
+/** Small broker modules that any layer may use. */
 const common = [
   'broker/address.ts',
   'broker/assert.ts',
@@ -44,7 +44,7 @@ export const broker: readonly Layer[] = [
     types: ['proto/kafka/errors.ts', 'controller'],
     packages: ['node:net'],
   },
-  // The only one that knows that there are files.
+  // The only layer that accesses files.
   {
     path: 'broker/disk',
     packages: ['node:fs', 'node:fs/promises', 'node:path', 'node:perf_hooks'],
@@ -59,7 +59,7 @@ export const broker: readonly Layer[] = [
     values: ['broker/disk', 'proto/record/native.ts'],
     packages: ['node:perf_hooks'],
   },
-  // The lock of a directory is a socket: see there.
+  // A directory's lock is a socket: see that file.
   { path: 'broker/disk/directory-lock.ts', packages: ['node:fs/promises', 'node:net'] },
   {
     path: 'broker/disk/lease',
@@ -104,7 +104,7 @@ export const broker: readonly Layer[] = [
     types: commonTypes,
     packages: ['node:worker_threads'],
   },
-  // Checks of batches and of patterns, likewise.
+  // Checks of batches and patterns, also in their own threads.
   { path: 'broker/on-demand-thread.ts', types: commonTypes, packages: ['node:worker_threads'] },
   {
     path: 'broker/unpacking-thread',
@@ -130,7 +130,7 @@ export const broker: readonly Layer[] = [
     values: ['broker/log', 'proto/record', 'controller/image.ts', ...common],
     types: ['controller/requests.ts', 'proto/kafka/errors.ts', ...commonTypes],
   },
-  // The one door to a partition: whatever protocol asks, records go in and out through here.
+  // The single entry point to a partition: all protocols read and write records through it.
   {
     path: 'broker/partition-io',
     values: ['broker/log', 'proto/record', ...common],
@@ -143,8 +143,7 @@ export const broker: readonly Layer[] = [
       ...commonTypes,
     ],
   },
-  // Records that wait for their delivery. Their index is a table of SQLite's, in a thread of its
-  // own.
+  // Delayed records. Their index is an SQLite table, in its own thread.
   {
     path: 'broker/held',
     values: [
@@ -171,7 +170,7 @@ export const broker: readonly Layer[] = [
     values: ['proto/kafka', 'proto/wire', ...common],
     types: ['broker/config', 'broker/pattern-thread', ...commonTypes],
   },
-  // What is told of traced records: pure.
+  // Events of traced records: pure.
   { path: 'broker/trace' },
   // Share groups at the leaders of their partitions; the store of their state is an interface.
   {
@@ -201,7 +200,7 @@ export const broker: readonly Layer[] = [
     ],
     packages: ['node:crypto'],
   },
-  // What consumers need not say again: pure.
+  // Fetch sessions: pure.
   { path: 'broker/fetch-sessions', types: ['proto/kafka', 'proto/wire'] },
   {
     path: 'broker/handlers',
@@ -240,16 +239,16 @@ export const broker: readonly Layer[] = [
     path: 'broker/handlers/registry.ts',
     values: ['broker/handlers', 'broker/request/api-table.ts'],
   },
-  // What clients are held to: pure, on the metadata and a time that is passed in.
+  // Client quotas: pure; the metadata and the time are passed in.
   { path: 'broker/quota', values: ['broker/address.ts'], types: ['controller/image.ts'] },
-  // Frames and sockets, encrypted or not; nothing of the protocol, and of no user.
+  // Frames and sockets, with or without TLS; knows neither the protocol nor users.
   {
     path: 'broker/network',
     values: ['proto/timers.ts', 'broker/quota/token-bucket.ts', ...common],
     types: commonTypes,
     packages: ['node:net', 'node:tls'],
   },
-  // Who may do what: pure, on the requests and responses of handlers.
+  // Authorization: pure, on the requests and responses of handlers.
   {
     path: 'broker/authorization',
     values: [
@@ -260,7 +259,7 @@ export const broker: readonly Layer[] = [
     ],
     types: ['broker/handlers/handler.ts', 'controller/image.ts', 'proto/kafka'],
   },
-  // Who did what, as lines; nothing of where they go.
+  // Formats audit events as lines; does not know where they are written.
   {
     path: 'broker/audit',
     values: ['proto/kafka/errors.ts', 'broker/authorization/acl.ts', 'broker/config', ...common],
@@ -271,14 +270,14 @@ export const broker: readonly Layer[] = [
       ...commonTypes,
     ],
   },
-  // Who a client is. The mechanisms are pure.
+  // Authentication. The mechanisms are pure.
   {
     path: 'broker/security',
     values: ['broker/config', 'broker/network', 'controller/security.ts', ...common],
     types: ['broker/disk', 'controller/image.ts', ...commonTypes],
     packages: ['node:crypto', 'node:net', 'node:tls', 'node:util'],
   },
-  // Tokens of others: their signatures, and the keys that those are held to.
+  // Externally issued tokens: their signatures, and the keys that verify them.
   {
     path: 'broker/security/sasl/oauth',
     values: ['broker/security/sasl/mechanism.ts'],
@@ -303,7 +302,7 @@ export const broker: readonly Layer[] = [
       ...commonTypes,
     ],
   },
-  // The usual Produce requests, past schemas and handlers, to the same door.
+  // Fast path for common Produce requests: skips schemas and handlers, same partition entry point.
   {
     path: 'broker/request/plain-produce',
     values: [
@@ -324,7 +323,7 @@ export const broker: readonly Layer[] = [
       'broker/services.ts',
     ],
   },
-  // The usual Fetch requests, past the dispatcher, by the steps that all fetches take.
+  // Fast path for common Fetch requests: skips the dispatcher, same steps as all fetches.
   {
     path: 'broker/request/plain-fetch',
     values: [
@@ -358,7 +357,7 @@ export const broker: readonly Layer[] = [
     ],
     packages: ['node:http', 'node:net', '@prometheus-io/client'],
   },
-  // What clients tell of themselves; nothing of requests and connections.
+  // Client telemetry; knows neither requests nor connections.
   {
     path: 'broker/telemetry',
     values: ['broker/config', 'proto/record', ...common],
@@ -369,7 +368,7 @@ export const broker: readonly Layer[] = [
     types: ['broker/telemetry'],
     packages: ['re2js'],
   },
-  // The API for everybody over gRPC: beside the handlers, on the same replicas and coordinators.
+  // The public gRPC API: beside the handlers, on the same replicas and coordinators.
   {
     path: 'broker/storage',
     values: [
@@ -388,7 +387,7 @@ export const broker: readonly Layer[] = [
     types: ['broker/log', 'broker/coordinator', 'broker/services.ts', ...commonTypes],
     packages: ['@grpc/grpc-js'],
   },
-  // Links to other nodes, each from its own end; nothing of clients.
+  // This node's end of the links to other nodes; knows nothing of clients.
   {
     path: 'broker/peer',
     values: [
@@ -443,7 +442,7 @@ export const broker: readonly Layer[] = [
     types: commonTypes,
     packages: ['@grpc/grpc-js', 'node:events', 'node:os', 'node:path', 'node:worker_threads'],
   },
-  // The parts of a node, put together for node.ts: real clocks, disks and sockets.
+  // Wires the parts of a node for node.ts, with real clocks, disks and sockets.
   {
     path: 'broker/wiring',
     values: ['broker', 'controller', 'raft', 'proto'],

@@ -1,11 +1,11 @@
-// Who may import whom among the parts of the console: rows of the table in import-rules.ts.
+// Import rules for the parts of the console: rows of the table in import-rules.ts.
 
 import type { Layer } from './layer.ts'
 
 export const console: readonly Layer[] = [
-  // A client of the cluster like any other: nothing of the broker, and no way around it.
+  // An ordinary client of the cluster: imports nothing of the broker and cannot bypass it.
   { path: 'console', values: ['kafka-client'], packages: ['node:http', 'node:net'] },
-  // Who asks, what for, and how it is answered.
+  // The HTTP side: the caller's identity, requests and responses.
   {
     path: 'console/http',
     values: ['kafka-client/client-error.ts', 'kafka-client/errors.ts'],

@@ -1,9 +1,9 @@
-// Finds a circle in the imports of the source files, those of types among them: such files cannot
-// be read, or loaded, one after the other.
+// Finds an import cycle among the source files, including type imports: such files cannot be read
+// or loaded in order.
 
 import type { SourceFile } from './source-files.ts'
 
-/** The files of one circle, the first of them again at the end; undefined when there is none. */
+/** The files of one cycle, with the first repeated at the end; undefined when there is none. */
 export function importCycle(files: readonly SourceFile[]): string[] | undefined {
   const edges = new Map(
     files.map(({ path, imports }) => [

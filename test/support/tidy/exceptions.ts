@@ -1,5 +1,5 @@
-// What the tidy test lets pass, each with its reason. An entry that nothing needs any more fails
-// the test: exceptions go when their reason does.
+// Exceptions to the tidy test, each with its reason. An entry that is no longer needed fails the
+// test.
 
 export interface Exception {
   readonly rule:

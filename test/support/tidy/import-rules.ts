@@ -1,6 +1,6 @@
-// Who may import whom: the layers of the house, from the wire up. THINK before changing this file:
-// an import that it forbids is most likely in the wrong place. A path is that of a file or of a
-// folder with all that is in it; a file is held to the entry with the longest path that matches.
+// Import rules: the project's layers, from the wire up. THINK before changing this file: an import
+// that it forbids is most likely in the wrong place. A path names a file, or a folder with all its
+// contents; the entry with the longest matching path applies to a file.
 
 import { broker } from './broker-layers.ts'
 import { console } from './console-layers.ts'
@@ -21,12 +21,12 @@ const wire: readonly Layer[] = [
 ]
 
 const raft: readonly Layer[] = [
-  // Pure: no clock, chance, disk or socket, and nothing else of the house.
+  // Pure: no clock, randomness, disk or socket, and no other part of the project.
   { path: 'raft/core' },
   { path: 'raft' },
   // Loops, storage and transport around the core, behind interfaces; checksums are pure.
   { path: 'raft/driver', values: ['raft/core', 'proto/timers.ts'], packages: ['node:zlib'] },
-  // The transport between processes; where voters are and who they are is told to it.
+  // The transport between processes; the voters' addresses and identities are passed in.
   {
     path: 'raft/grpc',
     values: ['raft/core', 'proto/grpc'],
@@ -41,13 +41,13 @@ const raft: readonly Layer[] = [
 ]
 
 const controller: readonly Layer[] = [
-  // Decides and replays on what it is given. Digests and checksums are pure.
+  // Decides and replays using only its inputs. Digests and checksums are pure.
   {
     path: 'controller',
     values: ['proto/wire', 'proto/kafka/errors.ts'],
     packages: ['node:crypto', 'node:zlib'],
   },
-  // Under the metadata log: the Raft quorum, and how a node comes to be part of one.
+  // Below the metadata log: the Raft quorum, and how a node joins one.
   {
     path: 'controller/quorum',
     values: ['controller', 'raft', 'proto/grpc'],
@@ -83,19 +83,19 @@ const kafkaClient: readonly Layer[] = [
     values: ['kafka-client'],
     packages: ['node:fs/promises', 'node:http', 'node:https', 'node:tls', 'node:url'],
   },
-  // Passwords are salted before they leave.
+  // Passwords are salted before they are sent.
   {
     path: 'kafka-client/scram.ts',
     values: ['kafka-client'],
     packages: ['node:crypto', 'node:util'],
   },
-  // Questions that the Kafka protocol has no request for.
+  // Requests that the Kafka protocol lacks.
   {
     path: 'kafka-client/controller-ask.ts',
     values: ['kafka-client', 'controller/remote', 'proto/grpc'],
     packages: ['@grpc/grpc-js', 'node:crypto', 'node:tls'],
   },
-  // Schemas of records, from a server that is no broker; formats by the packages made for them.
+  // Record schemas from a schema registry; each format uses its own package.
   {
     path: 'kafka-client/schema-registry',
     values: ['kafka-client/client-error.ts'],
@@ -106,7 +106,7 @@ const kafkaClient: readonly Layer[] = [
 ]
 
 const cli: readonly Layer[] = [
-  // The entry: everything behind it is loaded by name, when it is needed.
+  // The entry point: loads everything else by name, on demand.
   {
     path: 'cli',
     values: [
@@ -127,7 +127,7 @@ const cli: readonly Layer[] = [
     values: ['kafka-client', 'cli/commands', 'cli/kube', 'cli/errors.ts', 'cli/units.ts'],
     packages: ['node:net', 'node:util', 'node:stream'],
   },
-  // Asks another program what Node cannot ask the system.
+  // Runs another program for system information that Node cannot get.
   { path: 'cli/command/watch-output.ts', packages: ['node:child_process', 'node:fs'] },
   {
     path: 'cli/command/contexts.ts',
@@ -176,7 +176,7 @@ const cli: readonly Layer[] = [
       'node:stream',
     ],
   },
-  // Keys and certificates as files, made by what the operator makes them by.
+  // Key and certificate files, created by the same code as the operator's.
   {
     path: 'cli/certs',
     values: ['operator/pki/issue.ts', 'cli/command', 'cli/errors.ts'],
@@ -188,7 +188,7 @@ const cli: readonly Layer[] = [
     values: ['broker/disk'],
     packages: ['node:fs/promises', 'node:path'],
   },
-  // Commands on the resources of Kubernetes; the operator does what they ask for.
+  // Commands on Kubernetes resources; the operator carries them out.
   {
     path: 'cli/kube',
     values: ['cli', 'operator/kube', 'operator/desired'],
@@ -227,7 +227,7 @@ const cli: readonly Layer[] = [
 ]
 
 const client: readonly Layer[] = [
-  // A library of its own: the wire and nothing of the broker.
+  // A standalone library: uses the wire protocol and nothing of the broker.
   {
     path: 'client',
     values: ['proto/grpc', 'proto/record', 'proto/timers.ts'],
@@ -238,7 +238,7 @@ const client: readonly Layer[] = [
 /** Nothing that ships imports these; they may use all that Node has and all of the product. */
 const tools: readonly Layer[] = [
   { path: 'scripts', values: productFolders, packages: ['*'] },
-  // Runs the simulation of the tests for as long as somebody likes.
+  // Runs the tests' chaos simulation for any length of time.
   { path: 'scripts/chaos.ts', values: [...productFolders, 'test/support'], packages: ['*'] },
   { path: 'scripts/fuzz.ts', values: [...productFolders, 'test/fuzz'], packages: ['*'] },
   { path: 'scripts/gen-rights.ts', values: [...productFolders, 'test/support'], packages: ['*'] },

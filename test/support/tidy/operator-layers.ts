@@ -1,4 +1,4 @@
-// Who may import whom among the parts of the operator: rows of the table in import-rules.ts.
+// Import rules for the parts of the operator: rows of the table in import-rules.ts.
 
 import type { Layer } from './layer.ts'
 
@@ -25,13 +25,13 @@ export const operator: readonly Layer[] = [
     packages: ['node:fs', 'node:fs/promises', 'node:path'],
   },
   { path: 'operator/watch', types: ['operator/timers.ts'] },
-  // Pure: what there should be, what is seen, what may be done, what is said of it.
+  // Pure: desired state, observed state, rollout decisions and status.
   {
     path: 'operator/desired',
     types: ['operator/kube/objects.ts', 'operator/resources'],
     packages: ['node:crypto'],
   },
-  // What a certificate must say is the nodes' to define.
+  // The nodes define what a certificate must contain.
   {
     path: 'operator/desired/inner-security.ts',
     values: ['operator/desired', 'broker/security/tls/node-names.ts'],
@@ -55,7 +55,7 @@ export const operator: readonly Layer[] = [
     path: 'operator/pki/issue.ts',
     packages: ['node:crypto', '@peculiar/x509', 'reflect-metadata'],
   },
-  // A client of Kafka like the command's own, and the same one.
+  // The same Kafka client as the `samsa` command uses.
   {
     path: 'operator/cluster',
     values: ['kafka-client', 'proto/kafka', 'proto/timers.ts'],
@@ -75,7 +75,7 @@ export const operator: readonly Layer[] = [
     ],
     types: ['operator/resources'],
   },
-  // Puts all of it together; the HTTP port and its metrics are made as those of a node.
+  // Wires everything together; the HTTP port and metrics use the same code as a node's.
   {
     path: 'operator/run',
     values: ['operator', 'broker/admin'],
