@@ -5,16 +5,16 @@ import { counted } from './busy-time.ts'
 import { collectYoung } from './garbage.ts'
 
 /**
- * Length of a slice, and so the delay of requests that arrive during one. Beside requests for
- * 100,000 items, others had a p99 of 3 ms with 0.2, and 4 ms with 0.5; both took the same processor
- * time (`npm run test:hostile`).
+ * Length of a slice, and so the delay of requests that arrive during one. While requests for
+ * 100,000 items ran, other requests had a p99 of 3 ms with slices of 0.2 ms, and 4 ms with slices
+ * of 0.5 ms; both took the same processor time (`npm run test:hostile`).
  */
 const sliceMs = 0.2
 
 /**
  * Slices between two minor garbage collections. Objects of long work survive V8's own collections
- * and are then copied, megabytes at once: others had a p99 of up to 11 ms, instead of 4 to 8 with
- * this.
+ * and are then copied, megabytes at once: these collections lowered the p99 of other requests from
+ * up to 11 ms to 4-8 ms.
  */
 const slicesPerCollection = 4
 
@@ -37,7 +37,7 @@ export class TimeSlices {
   async next(): Promise<void> {
     await nextIteration()
     if (++this.#count % slicesPerCollection === 0) {
-      // After another iteration it is known whether V8 is marking.
+      // `collectYoung` must not run while V8 is marking, which it learns one iteration late.
       await nextIteration()
       collectYoung()
     }
@@ -73,7 +73,7 @@ function oneSlice<Result>(
   }
 }
 
-/** Items processed at once, which may wait for a disk or another node. */
+/** Items started together, so that their waits for a disk or another node overlap. */
 const togetherMax = 32
 
 /** Maps all items in order, in time slices. */

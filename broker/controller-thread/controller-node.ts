@@ -63,12 +63,12 @@ const probeTimeoutMs = 250
 const handOverMs = 1_000
 /** Time for calls in progress to finish; then streams are ended. */
 const closeGraceMs = 200
-/** Interval of updates to followers. */
+/** Interval of signs of life to the brokers that follow the metadata. */
 const feedTickMs = 250
 /** A standalone node has no failover to be quick about, and each wake-up costs 0.15 ms of CPU. */
 const standaloneFeedTickMs = 500
 const standaloneTicks = { restMs: 1_000, stallMs: 1_250 }
-/** After this time the start is over. */
+/** Delay before the garbage of the start is collected. */
 const settledMs = 10_000
 /** Interval of checks whether internal topics can have more replicas. */
 const copiesCheckMs = 1_000
@@ -187,7 +187,7 @@ export class ControllerNode {
       events,
     })
     this.#scheduleTick()
-    // Only without other nodes, which might take the pause for a failure.
+    // A full collection pauses the thread for 50 to 80 ms: other nodes might think it has failed.
     if (isAlone(config)) this.#cancelCollection = later(settledMs, collectAll)
     await this.#controller.start()
     this.#lock?.settled()

@@ -54,7 +54,7 @@ export class RecordsWait implements AdvanceListener {
 
   /**
    * Calls `onEnd` in a microtask, after the operation that ended the wait (such as an append). The
-   * callback may listen to the partition again, which is still calling its other listeners.
+   * callback may add a listener, which must not happen while the partition calls its listeners.
    */
   #finish(): void {
     const onEnd = this.#onEnd

@@ -1,7 +1,8 @@
 // The state of a led partition in one leader epoch, as a pure state machine: each follower's
 // progress, the high watermark and the wanted ISR. Time and events are passed in; no log, clock,
-// promise or network inside. The high watermark is the smallest log end among the maximal ISR, does
-// not move while the ISR is smaller than min.insync.replicas (KIP-966), and never decreases.
+// promise or network inside. The high watermark is the smallest log end among the maximal ISR and
+// the followers that may join it, does not move while the ISR is smaller than min.insync.replicas
+// (KIP-966), and never decreases.
 
 import type { BrokerId, PartitionImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'

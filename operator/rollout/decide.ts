@@ -1,7 +1,8 @@
 // Decides which pods to replace now, and why others wait. Pure and without state, so that an
 // operator that was killed during a rolling update continues it. Keeps every partition at
-// min.insync.replicas where it has enough replicas, and the quorum at a majority. Order: create
-// missing pods, replace stuck ones, then brokers, controllers, and the active controller last.
+// min.insync.replicas where it has enough replicas, and a quorum of three or more at a majority.
+// Order: create missing pods, replace stuck ones, then brokers, controllers, and the active
+// controller last.
 
 import type {
   PartitionFacts,

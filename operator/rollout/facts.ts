@@ -54,7 +54,7 @@ export interface RolloutFacts {
 export interface RolloutDecision {
   /** Pods to create now. */
   readonly create: readonly number[]
-  /** Pods to replace now, after moving leadership away from those that are ready. */
+  /** Pods to delete now; a broker hands over its leaderships as it stops. */
   readonly restart: readonly number[]
   /** The next pod to replace, now or once nothing blocks it; null if none is left. */
   readonly next: number | null

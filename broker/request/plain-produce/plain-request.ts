@@ -1,6 +1,7 @@
-// Decides whether a Produce request is plain, and decodes it. `readPlain` returns null for any
-// other request, before anything was done with it. An invalid frame is not plain either: the
-// general path reports the error.
+// Decodes Produce requests for the fast path. A request is plain if it has a version from 9 to 13,
+// acks 1 or all, no transaction or tagged fields, and only partitions of ordinary topics that this
+// node leads, and if no quotas or authorizer apply. `readPlain` returns null for any other request,
+// before anything was done with it; also for an invalid frame, which the general path reports.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { isInternalTopic, nameCharsMax } from '@samsa/controller/topic-names'
@@ -39,13 +40,14 @@ export interface PlainProduce {
 }
 
 const headerBytesMin = 10
-/** First version with compact lengths and tagged fields, and the first with topic ids. */
+/** First version with compact lengths and tagged fields. */
 const flexibleSince = 9
+/** First version with topic ids. */
 const idsSince = 13
 const versionMax = 13
-/** A request with a longer one takes the general path. */
+/** A request with a longer client id takes the general path. */
 const clientIdBytesMax = 1_000
-/** Over all topics. */
+/** Most topics and batches together; a request with more takes the general path. */
 const batchesMax = 1_000
 
 /** Null: the request is not plain. */
@@ -83,7 +85,7 @@ function read(frame: Buffer, apiVersion: number, services: Services): PlainProdu
     const start = reader.position
     const topic = readTopic(reader, apiVersion, services)
     const named = frame.subarray(start, reader.position)
-    // The rights to write to internal topics depend on more than the request.
+    // The general path decides who may write to internal topics.
     if (topic === undefined || isInternalTopic(topic.name)) return null
     const batches = readBatches(reader, topic, services)
     if (batches === null || batches.length === 0) return null
