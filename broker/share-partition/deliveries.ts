@@ -254,6 +254,12 @@ export class Deliveries {
   logStartsAt(offset: number): void {
     if (offset <= Math.max(this.#window.start, this.#logStart)) return
     this.#logStart = offset
+    this.#finishDeleted()
+  }
+
+  #finishDeleted(): void {
+    const offset = this.#logStart
+    if (offset <= this.#window.start) return
     const isAwaited = this.#window.runs.some((run) => run.first < offset && isGivenUp(run))
     if (isAwaited) this.#archiveBefore(offset)
     else this.#window.startAt(offset)
@@ -341,8 +347,10 @@ export class Deliveries {
         else this.#endAcknowledgement(run, isStored, nowMs, settings)
       },
     )
-    if (isStored) this.#advance()
-    else this.expireLocks(nowMs, settings)
+    if (isStored) return this.#advance()
+    // An undone rejection must not bring back a record that the log has deleted meanwhile.
+    this.#finishDeleted()
+    this.expireLocks(nowMs, settings)
   }
 
   #endAcknowledgement(

@@ -174,6 +174,8 @@ class Both {
     expect(deliveries.startOffset).toBe(model.start)
     expect(deliveries.endOffset).toBe(model.end)
     expect(deliveries.locks).toBe(model.locks)
+    const next = deliveries.fetchOffset(this.#settings) ?? model.logStart
+    expect(next, 'the next read is inside the log').toBeGreaterThanOrEqual(model.logStart)
     expect(entriesOf(deliveries.runs)).toEqual(model.entries.map((entry) => comparable(entry)))
   }
 }

@@ -35,6 +35,7 @@ export class ModelPartition {
   start: number
   entries: Entry[] = []
   writes = 0
+  logStart = 0
 
   constructor(start: number, batches: readonly StateBatch[] = []) {
     this.start = start
@@ -226,6 +227,7 @@ export class ModelPartition {
 
   logStartsAt(offset: number): void {
     if (offset <= this.start) return
+    this.logStart = Math.max(this.logStart, offset)
     if (this.entries.slice(0, offset - this.start).some(isGivenUp)) {
       while (this.end < offset) this.entries.push(fresh())
       for (const entry of this.entries.slice(0, offset - this.start)) {
@@ -274,8 +276,9 @@ export class ModelPartition {
       entry.isTold = isStored && entry.state === 'archiving'
       entry.next = null
     }
-    if (isStored) this.#advance()
-    else this.expire(nowMs, settings)
+    if (isStored) return this.#advance()
+    this.logStartsAt(this.logStart)
+    this.expire(nowMs, settings)
   }
 
   #advance(): void {

@@ -42,3 +42,18 @@ describe('records that are given up', () => {
     expect(statesOf(deliveries)).toEqual(['6-9 acquired'])
   })
 })
+
+describe('a record that is deleted while its rejection is being stored', () => {
+  it('is finished if the write fails, so that the group reads on', () => {
+    const deadLetters = { topic: 'dlq.t', copiesRecords: false, takesExpired: false }
+    const withLetters = { ...settings, deadLetters: { ...deadLetters, mayBeLost: false } }
+    const deliveries = acquired()
+    const rejected = { firstOffset: 0, lastOffset: 0, acknowledgeTypes: [3] }
+    deliveries.acknowledge(1, [rejected], 0, withLetters)
+    deliveries.beginWrite()
+    deliveries.logStartsAt(10)
+    deliveries.endWrite(false, 200, withLetters)
+    expect(deliveries.fetchOffset(withLetters)).toBe(10)
+    expect(deliveries.beginWrite()?.startOffset).toBe(10)
+  })
+})
