@@ -5,6 +5,7 @@ import { defineConfig } from 'vitest/config'
 
 /** As nodes are started: see broker/garbage.ts. */
 const execArgv = ['--expose-gc']
+const setupFiles = ['test/support/fresh-seed.ts']
 
 export default defineConfig({
   test: {
@@ -13,6 +14,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           execArgv,
+          setupFiles,
           include: [
             'test/{unit,property,scenario,simulation,integration,fuzz}/**/*.test.ts',
             'test/*.test.ts',
@@ -26,6 +28,7 @@ export default defineConfig({
         test: {
           name: 'encryption',
           execArgv,
+          setupFiles,
           env: { SAMSA_TEST_ENCRYPTION: '1' },
           include: [
             'test/unit/broker/log/{crash,disk-partition-log,faults,read,retention}.test.ts',

@@ -35,6 +35,7 @@ conformanceSuite('an ordinary month', ['python', 'java', 'go'], () => {
   step('grows from one node to three', async () => {
     await cluster.nodes.stop()
     await cluster.nodes.start(thisProgram, 3)
+    await cluster.isWell()
     await cluster.samsa('partition', 'reassign', '--missing-replicas', '--execute')
     await cluster.samsa('config', 'set', '--all-brokers', 'min.insync.replicas=2')
     await cluster.isWell()
@@ -59,6 +60,7 @@ conformanceSuite('an ordinary month', ['python', 'java', 'go'], () => {
   step('grows to five nodes', async () => {
     await cluster.nodes.stop()
     await cluster.nodes.start(thisProgram, 5)
+    await cluster.isWell()
     await cluster.samsa('partition', 'rebalance', '--execute')
     await cluster.isWell()
     await clients.goOn()

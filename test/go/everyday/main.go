@@ -32,7 +32,8 @@ func main() {
 	bootstrap, name, plain, compacted, recreated := os.Args[1], os.Args[2], os.Args[3], os.Args[4], os.Args[5]
 	quiet, stopWriting := context.WithCancel(context.Background())
 	ending, stopReading := context.WithCancel(context.Background())
-	common := []kgo.Opt{kgo.SeedBrokers(strings.Split(bootstrap, ",")...), kgo.ClientID(name)}
+	// A node that stops closes new connections too. By default franz-go takes that for a missing log-in.
+	common := []kgo.Opt{kgo.SeedBrokers(strings.Split(bootstrap, ",")...), kgo.ClientID(name), kgo.AlwaysRetryEOF()}
 	var all sync.WaitGroup
 	all.Go(func() { produce(quiet, common, name, []string{plain, compacted, recreated}, compacted) })
 	all.Go(func() { consume(ending, common, name, plain, compacted, recreated) })

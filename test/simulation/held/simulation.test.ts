@@ -2,15 +2,15 @@
 // some that no run has seen. What is done wrong on purpose is noticed.
 
 import { describe, expect, it } from 'vitest'
+import { freshSeed } from '../../support/fresh-seed.ts'
 import { mistakes } from './mistakes.ts'
 import { HeldSimulation } from './simulation.ts'
 
 const timeoutMs = 120_000
 const seeds = 10
-const firstFresh = Math.floor(Math.random() * 1_000_000_000)
 
 describe('held records', () => {
-  it.each([1, 1_000, firstFresh])(
+  it.each([1, 1_000, freshSeed])(
     'arrive once and in time with 10 seeds from %i',
     async (first) => {
       for (let seed = first; seed < first + seeds; seed++) {

@@ -4,6 +4,7 @@
 
 import { NotLeaderError } from '@samsa/raft/driver/errors'
 import { describe, expect, it } from 'vitest'
+import { freshSeed } from '../../support/fresh-seed.ts'
 import { Cluster, type Member } from '../../unit/raft/driver/cluster.ts'
 import { PowerFailure } from '../../unit/raft/driver/memory-directory.ts'
 import { Random } from '../shared/random.ts'
@@ -131,10 +132,8 @@ class Life {
   }
 }
 
-const fresh = Math.floor(Math.random() * 1_000_000_000)
-
 describe('drivers on failing disks', () => {
-  it.each([1, 2, 3, 4, 5, 6, fresh])('keep what they acknowledged, seed %i', async (seed) => {
+  it.each([1, 2, 3, 4, 5, 6, freshSeed])('keep what they acknowledged, seed %i', async (seed) => {
     const life = new Life(seed)
     const { cluster, acknowledged, refused } = life
     await life.run(60)

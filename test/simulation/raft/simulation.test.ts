@@ -2,11 +2,11 @@
 // the same, and some that no run has seen. Thousands more with `npm run sim -- --seeds 5000`.
 
 import { describe, expect, it } from 'vitest'
+import { freshSeed } from '../../support/fresh-seed.ts'
 import { runSeed } from './run-seed.ts'
 
 const fixedSeeds = Array.from({ length: 20 }, (_, index) => index + 1)
-const firstFresh = Math.floor(Math.random() * 1_000_000_000)
-const freshSeeds = Array.from({ length: 5 }, (_, index) => firstFresh + index)
+const freshSeeds = Array.from({ length: 5 }, (_, index) => freshSeed + index)
 
 describe('a simulated quorum', () => {
   it.each([...fixedSeeds, ...freshSeeds])('keeps every invariant with seed %i', (seed) => {

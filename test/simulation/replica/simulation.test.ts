@@ -3,12 +3,12 @@
 // `npm run sim -- --what replica --seeds 5000`.
 
 import { describe, expect, it } from 'vitest'
+import { freshSeed } from '../../support/fresh-seed.ts'
 import { runSeed } from './run-seed.ts'
 import type { Report } from './simulation.ts'
 
 const blockSeeds = 20
 const fixedBlocks = Array.from({ length: 9 }, (_, index) => index * blockSeeds + 1)
-const firstFresh = Math.floor(Math.random() * 1_000_000_000)
 
 async function runBlock(first: number): Promise<Report[]> {
   const reports: Report[] = []
@@ -25,7 +25,7 @@ function sum(reports: readonly Report[], field: keyof Report): number {
 }
 
 describe('simulated partitions', () => {
-  it.each([...fixedBlocks, firstFresh])(
+  it.each([...fixedBlocks, freshSeed])(
     'keep every invariant with 20 seeds from %i',
     async (seed) => {
       const reports = await runBlock(seed)
