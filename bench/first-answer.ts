@@ -3,7 +3,9 @@
 import { connect } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 
-const pollMs = 2
+/** Polls get rarer as the start gets longer, because they take CPU time from it. */
+const pollMsMin = 2
+const pollShare = 0.01
 const timeoutMs = 60_000
 
 /**
@@ -13,11 +15,11 @@ const apiVersionsRequest = Buffer.from('0000000a0012000000000001ffff', 'hex')
 
 /** Resolves once the node on `port` has answered a request. `check` throws to end the wait. */
 export async function firstAnswer(port: number, check: () => void): Promise<void> {
-  const deadlineMs = performance.now() + timeoutMs
-  while (performance.now() < deadlineMs) {
+  const fromMs = performance.now()
+  while (performance.now() < fromMs + timeoutMs) {
     check()
     if (await answers(port)) return
-    await delay(pollMs)
+    await delay(Math.max(pollMsMin, (performance.now() - fromMs) * pollShare))
   }
   throw new Error(`nothing answered on port ${port} within ${timeoutMs} ms`)
 }

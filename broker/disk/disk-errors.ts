@@ -8,6 +8,11 @@ export function isNotFound(error: unknown): boolean {
   return codeOf(error) === 'ENOENT'
 }
 
+/** A part of the path that should be a directory is a file. */
+export function isNotDirectory(error: unknown): boolean {
+  return codeOf(error) === 'ENOTDIR'
+}
+
 /** The disk is full, or the user's quota is used up. The only transient write error. */
 export function isDiskFull(error: unknown): boolean {
   const code = codeOf(error)

@@ -20,6 +20,7 @@ export interface DiskFile {
    * as `write`.
    */
   writeNow(buffers: readonly Buffer[], position: number): boolean
+  sizeBytes(): Promise<number>
   truncate(sizeBytes: number): Promise<void>
   /**
    * Flushes the content to the device. After a rejection the content on the device is unknown, and
@@ -79,6 +80,11 @@ export interface DirectoryLock {
 export interface Disk {
   open(path: string, mode: OpenMode): Promise<DiskFile>
   readFile(path: string): Promise<Buffer>
+  /**
+   * Reads a few files of a folder at once, as an optimisation. Any may be left out, as are large
+   * and unreadable ones. Not for segments, which may be encrypted.
+   */
+  readSmallFiles(directory: string, names: readonly string[]): Promise<Map<string, Buffer>>
   /** Names only; in no order. */
   list(path: string): Promise<string[]>
   /** Null when there is nothing at the path. */

@@ -68,7 +68,11 @@ export class StartReads extends ImmediateReads {
     }
   }
 
+  get areAllowed(): boolean {
+    return this.#users > 0
+  }
+
   override run<T>(read: () => T): Promise<T> | null {
-    return this.#users === 0 ? null : super.run(read)
+    return this.areAllowed ? super.run(read) : null
   }
 }

@@ -4,7 +4,9 @@
 
 import * as fs from 'node:fs'
 import { mkdir, readdir, rename, rm, stat, statfs } from 'node:fs/promises'
+import { sep } from 'node:path'
 import { performance } from 'node:perf_hooks'
+import { promisify } from 'node:util'
 import { native } from '@samsa/proto/record/native'
 import { cachedFile } from './cached-file.ts'
 import { lockDirectory } from './directory-lock.ts'
@@ -24,6 +26,8 @@ import { ImmediateWrites } from './immediate-writes.ts'
 import { LimitedTasks } from './limited-tasks.ts'
 import { hasZeroPage } from './missing-page.ts'
 
+const fstat = promisify(fs.fstat)
+
 const openFlags = {
   read: fs.constants.O_RDONLY,
   update: fs.constants.O_RDWR,
@@ -41,12 +45,16 @@ const writeBuffersMax = 1024
 const largeReadBytes = 256 * 1024
 const largeReads = new LimitedTasks(2)
 
+/** A file that fills this buffer is not small. */
+const smallFile = Buffer.allocUnsafeSlow(4096)
+
 export const startReads = new StartReads(() => performance.now())
 const cachedReads = new ImmediateReads(() => performance.now(), cachedLimits)
 
 export const nodeDisk: Disk = {
   open,
   readFile,
+  readSmallFiles,
   list: (path) => startReads.run(() => fs.readdirSync(path)) ?? readdir(path),
   status,
   makeDirectory: async (path) => {
@@ -81,7 +89,6 @@ function openDescriptor(path: string, flags: number): Promise<number> {
   })
 }
 
-/** A start reads three small files for each log. */
 function readFile(path: string): Promise<Buffer> {
   const read = startReads.run(() => fs.readFileSync(path))
   if (read !== null) return read
@@ -91,6 +98,32 @@ function readFile(path: string): Promise<Buffer> {
       else reject(error)
     })
   })
+}
+
+/** Only during a start: at other times each file would need the pool, like `readFile`. */
+async function readSmallFiles(directory: string, names: readonly string[]) {
+  const contents = new Map<string, Buffer>()
+  await startReads.run(() => {
+    for (const name of names) {
+      const content = readSmallFile(directory + sep + name)
+      if (content !== null) contents.set(name, content)
+    }
+  })
+  return contents
+}
+
+/** Null if it is large or unreadable; the ordinary read then reports the error. */
+function readSmallFile(path: string): Buffer | null {
+  let descriptor: number | undefined
+  try {
+    descriptor = fs.openSync(path, openFlags.read)
+    const count = fs.readSync(descriptor, smallFile, 0, smallFile.length, 0)
+    return count < smallFile.length ? Buffer.from(smallFile.subarray(0, count)) : null
+  } catch {
+    return null
+  } finally {
+    if (descriptor !== undefined) fs.closeSync(descriptor)
+  }
 }
 
 async function status(path: string): Promise<FileStatus | null> {
@@ -155,7 +188,8 @@ class NodeFile implements DiskFile {
 
   /** Reads from the page cache only. The pool reads the rest, and reports any error. */
   #readCached(buffer: Buffer, start: number, length: number, position: number) {
-    const cached = length < largeReadBytes ? this.cached : null
+    // A start may block, and reads too little of each file to pay for setting this up.
+    const cached = length < largeReadBytes && !startReads.areAllowed ? this.cached : null
     if (cached === null) return null
     return cachedReads.run(() => cached.read(buffer, start, length, position))
   }
@@ -213,6 +247,11 @@ class NodeFile implements DiskFile {
         fs.writev(this.#descriptor, buffers, position, settle)
       }
     })
+  }
+
+  async sizeBytes(): Promise<number> {
+    const status = startReads.run(() => fs.fstatSync(this.#descriptor)) ?? fstat(this.#descriptor)
+    return (await status).size
   }
 
   truncate(sizeBytes: number): Promise<void> {

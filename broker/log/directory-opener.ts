@@ -4,7 +4,7 @@
 
 import { join } from 'node:path'
 import type { DirectoryLock, Disk } from '../disk/disk.ts'
-import { isSystemError } from '../disk/disk-errors.ts'
+import { isNotDirectory, isNotFound, isSystemError } from '../disk/disk-errors.ts'
 import { KeyMissingError } from '../disk/encryption/encrypted-disk.ts'
 import { LimitedTasks } from '../disk/limited-tasks.ts'
 import { claimDirectory } from './checkpoint/meta-properties.ts'
@@ -20,6 +20,7 @@ import {
 } from './file-names.ts'
 import { openLogsAtOnce } from './limits.ts'
 import { type DirectoryOptions, LogDirectory } from './log-directory.ts'
+import { type LogFolder, readLogFolder } from './log-folder.ts'
 import { loadLog } from './log-loader.ts'
 import type { DamagedLog, LogManagerOptions } from './log-manager.ts'
 import type { TopicId } from './partition-log.ts'
@@ -125,31 +126,26 @@ class DirectoryOpener {
     if (parsed === null) return
     const { disk, path, logs } = this.#directory
     const directory = join(path, name)
-    const status = await disk.status(directory)
-    if (status?.kind !== 'directory') return
-    const topicId = await readPartitionMetadata(disk, directory)
+    const folder = await readLogFolder(disk, directory).catch((error: unknown) => {
+      if (isNotDirectory(error) || isNotFound(error)) return null
+      throw error
+    })
+    if (folder === null) return
+    const metadata = folder.contents.get(partitionMetadataFile)
+    const topicId = await readPartitionMetadata(disk, directory, metadata)
     if (topicId === null) {
-      if (await this.#isUnfinished(directory)) return disk.remove(directory)
+      if (isUnfinished(folder)) return disk.remove(directory)
       const error = new Error(`${directory} has files but no partition.metadata`)
       this.#keepApart(parsed, null, directory, error)
       return
     }
     try {
-      logs.set(name, await this.#load(name, { ...parsed, topicId, directory }))
+      logs.set(name, await this.#load(name, { ...parsed, topicId, directory }, folder))
     } catch (error) {
       // Disk errors concern the whole directory; errors in the data only this log.
       if (isSystemError(error) || !(error instanceof Error)) throw error
       this.#keepApart(parsed, topicId, directory, error)
     }
-  }
-
-  /**
-   * Whether the node stopped while creating the folder: it has at most a partly written
-   * partition.metadata.
-   */
-  async #isUnfinished(directory: string): Promise<boolean> {
-    const names = await this.#directory.disk.list(directory)
-    return names.every((name) => name.startsWith(partitionMetadataFile))
   }
 
   #keepApart(
@@ -168,6 +164,7 @@ class DirectoryOpener {
   async #load(
     name: string,
     identity: { topic: string; partition: number; topicId: TopicId; directory: string },
+    folder: LogFolder,
   ): Promise<DiskPartitionLog> {
     const { clock, random, events, topicConfig } = this.#options
     const config = topicConfig(identity.topic)
@@ -175,6 +172,7 @@ class DirectoryOpener {
     const loaded = await loadLog({
       context: this.#directory.context,
       directory: identity.directory,
+      folder,
       config,
       clean: this.#clean,
       recoveryPoint: this.#recoveryPoints.get(name) ?? 0,
@@ -190,4 +188,12 @@ class DirectoryOpener {
     log.updateHighWatermark(this.#highWatermarks.get(name) ?? loaded.logStartOffset)
     return log
   }
+}
+
+/**
+ * Whether the node stopped while creating the folder: it has at most a partly written
+ * partition.metadata.
+ */
+function isUnfinished({ names }: LogFolder): boolean {
+  return names.every((name) => name.startsWith(partitionMetadataFile))
 }

@@ -10,9 +10,16 @@ import { CheckpointDamagedError } from './checkpoint/checkpoint-text.ts'
 import { LeaderEpochs } from './checkpoint/leader-epochs.ts'
 import { recoverSwaps } from './cleaner/swap-recovery.ts'
 import { examineDamage } from './damage.ts'
-import { fileSuffix, leaderEpochFile, offsetFileName, parseOffsetFileName } from './file-names.ts'
+import {
+  fileSuffix,
+  leaderEpochFile,
+  offsetFileName,
+  parseOffsetFileName,
+  swapSuffix,
+} from './file-names.ts'
 import type { LogConfig } from './log-config.ts'
 import { LogDamagedError } from './log-errors.ts'
+import type { LogFolder } from './log-folder.ts'
 import { encodeSnapshot } from './producer/producer-snapshot.ts'
 import { ProducerState } from './producer/producer-state.ts'
 import { reloadProducers } from './producer/reload.ts'
@@ -25,6 +32,8 @@ import { cutLateWrites } from './shared-segments.ts'
 export interface LoadOptions {
   readonly context: SegmentContext
   readonly directory: string
+  /** Left out for a folder that was just made. */
+  readonly folder?: LogFolder
   readonly config: LogConfig
   /** The node was shut down cleanly, so the files can be trusted. */
   readonly clean: boolean
@@ -61,6 +70,7 @@ class LogLoader {
   readonly #producers = new ProducerState()
   #epochs = new LeaderEpochs()
   #epochsAreSound = true
+  #readAhead: LogFolder['contents'] = new Map()
   /** Index of the first segment to scan; the number of segments if there is none. */
   #firstUnsafe = 0
 
@@ -69,9 +79,12 @@ class LogLoader {
   }
 
   async load(): Promise<LoadedLog> {
-    const { directory, context } = this.#options
-    const { disk } = context.files
-    const found = await recoverSwaps(context.files, directory, await disk.list(directory))
+    const { directory, context, folder } = this.#options
+    const listed = folder?.names ?? (await context.files.disk.list(directory))
+    // Finishing a swap replaces files.
+    const hasSwaps = listed.some((name) => name.endsWith(swapSuffix))
+    if (folder !== undefined && !hasSwaps) this.#readAhead = folder.contents
+    const found = await recoverSwaps(context.files, directory, listed)
     const names = await this.#removeLeftovers(found)
     let segments = await this.#openSegments(names)
     const snapshots = new SnapshotFiles(
@@ -123,7 +136,7 @@ class LogLoader {
     if (isNew) bases.push(this.#options.logStartOffset)
     const segments = bases.map((base) => this.#newSegment(base))
     if (isNew) await segments[0]?.make()
-    const files = new Set(names)
+    const files = { names: new Set(names), contents: this.#readAhead }
     for (const segment of segments) await segment.load(files)
     if (this.#options.shared !== undefined) await this.#settleShared(segments, this.#options.shared)
     return segments
@@ -147,7 +160,8 @@ class LogLoader {
   async #readEpochs(): Promise<void> {
     const { directory, context, events } = this.#options
     const path = join(directory, leaderEpochFile)
-    const content = await readFileIfExists(context.files.disk, path)
+    const content =
+      this.#readAhead.get(leaderEpochFile) ?? (await readFileIfExists(context.files.disk, path))
     if (content === null) return
     try {
       this.#epochs = LeaderEpochs.decode(content, path)
@@ -193,6 +207,7 @@ class LogLoader {
     await reloadProducers({
       producers: this.#producers,
       snapshots,
+      readAhead: this.#readAhead,
       segments,
       endOffset: trustedEnd,
       nowMs: this.#options.nowMs,
@@ -342,8 +357,8 @@ class LogLoader {
 function offsetsOf(names: readonly string[], suffix: string): number[] {
   const offsets: number[] = []
   for (const name of names) {
-    const parsed = parseOffsetFileName(name)
-    if (parsed !== null && parsed.suffix === suffix) offsets.push(parsed.offset)
+    const parsed = name.endsWith(suffix) ? parseOffsetFileName(name) : null
+    if (parsed !== null) offsets.push(parsed.offset)
   }
   return offsets
 }

@@ -44,6 +44,12 @@ export interface BatchFacts {
   readonly maxTimestamp: Timestamp
 }
 
+interface KnownFiles {
+  readonly names: ReadonlySet<string>
+  /** See `LogFolder.contents`. */
+  readonly contents: ReadonlyMap<string, Buffer>
+}
+
 export class Segment {
   readonly baseOffset: number
   /**
@@ -109,17 +115,18 @@ export class Segment {
 
   /**
    * Takes the sizes from the existing files, and the timestamps from the time index: correct for a
-   * segment that was closed properly. `names`: the files in its folder, if known, which saves
-   * asking for those that are missing.
+   * segment that was closed properly. `folder`, if it is known, saves asking the disk.
    */
-  async load(names?: ReadonlySet<string>): Promise<void> {
-    const has = (suffix: FileSuffix) =>
-      names === undefined || names.has(offsetFileName(this.baseOffset, suffix))
-    this.sizeBytes = await this.file.sizeBytes()
+  async load(folder?: KnownFiles): Promise<void> {
+    const nameOf = (suffix: FileSuffix) => offsetFileName(this.baseOffset, suffix)
+    const has = (suffix: FileSuffix) => folder?.names.has(nameOf(suffix)) ?? true
+    const contentOf = (suffix: FileSuffix) => folder?.contents.get(nameOf(suffix))
+    const { offsetIndex, timeIndex } = fileSuffix
+    this.sizeBytes = await this.file.use((file) => file.sizeBytes())
     this.writtenBytes = this.sizeBytes
     this.syncedBytes = this.sizeBytes
-    if (has(fileSuffix.offsetIndex)) await this.offsetIndex.entries.load()
-    if (has(fileSuffix.timeIndex)) await this.timeIndex.load()
+    if (has(offsetIndex)) await this.offsetIndex.entries.load(contentOf(offsetIndex))
+    if (has(timeIndex)) await this.timeIndex.load(contentOf(timeIndex))
     if (has(fileSuffix.transactionIndex)) await this.transactionIndex.load()
     this.#doubtfulBytes = this.sizeBytes
   }

@@ -41,6 +41,7 @@ export class EncryptedDisk implements Disk {
   readonly #encryption: Encryption
   readonly #memory = new ScratchMemory()
   readonly readFile: Disk['readFile']
+  readonly readSmallFiles: Disk['readSmallFiles']
   readonly list: Disk['list']
   readonly makeDirectory: Disk['makeDirectory']
   readonly rename: Disk['rename']
@@ -53,6 +54,7 @@ export class EncryptedDisk implements Disk {
     this.#disk = disk
     this.#encryption = encryption
     this.readFile = disk.readFile.bind(disk)
+    this.readSmallFiles = disk.readSmallFiles.bind(disk)
     this.list = disk.list.bind(disk)
     this.makeDirectory = disk.makeDirectory.bind(disk)
     this.rename = disk.rename.bind(disk)
@@ -83,8 +85,7 @@ export class EncryptedDisk implements Disk {
     const fileKey = isWhole ? await this.#keyOf(start, path) : await this.#newKey(mode)
     if (fileKey === null) return file
     const encrypted = new EncryptedFile(file, fileKey, this.#memory)
-    const stored = count === 0 ? null : await this.#disk.status(path)
-    await encrypted.load(stored?.sizeBytes ?? 0)
+    await encrypted.load(count === 0 ? 0 : await file.sizeBytes())
     return encrypted
   }
 
@@ -122,6 +123,6 @@ export class EncryptedDisk implements Disk {
     if (status === null || status.sizeBytes === 0 || !segmentName.test(path)) return status
     const file = await this.open(path, 'read')
     await file.close()
-    return file instanceof EncryptedFile ? { ...status, sizeBytes: file.sizeBytes } : status
+    return file instanceof EncryptedFile ? { ...status, sizeBytes: await file.sizeBytes() } : status
   }
 }

@@ -48,7 +48,7 @@ export class EncryptedFile implements DiskFile {
     this.#reader = new FrameReader(file, key, memory)
   }
 
-  get sizeBytes(): number {
+  async sizeBytes(): Promise<number> {
     return this.#end.position
   }
 

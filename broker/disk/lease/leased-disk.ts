@@ -25,6 +25,7 @@ export class LeasedDisk implements Disk {
   /** By directory path, normalized by `whole`. */
   readonly #leases = new Map<string, DirectoryLease>()
   readonly readFile: Disk['readFile']
+  readonly readSmallFiles: Disk['readSmallFiles']
   readonly list: Disk['list']
   readonly status: Disk['status']
   readonly space: Disk['space']
@@ -33,6 +34,7 @@ export class LeasedDisk implements Disk {
     this.#disk = disk
     this.#options = options
     this.readFile = disk.readFile.bind(disk)
+    this.readSmallFiles = disk.readSmallFiles.bind(disk)
     this.list = disk.list.bind(disk)
     this.status = disk.status.bind(disk)
     this.space = disk.space.bind(disk)
@@ -73,7 +75,7 @@ export class LeasedDisk implements Disk {
   }
 
   #leaseOf(path: string): DirectoryLease | undefined {
-    const wanted = whole(path)
+    const wanted = isNormal(path) ? path + sep : whole(path)
     for (const [directory, lease] of this.#leases) if (wanted.startsWith(directory)) return lease
     return undefined
   }
@@ -87,6 +89,11 @@ export class LeasedDisk implements Disk {
 /** Absolute path with a trailing separator: a config may say `./data`, a log `data/orders-0`. */
 function whole(path: string): string {
   return join(resolve(path), sep)
+}
+
+/** Whether `whole` would at most add a separator, which is much cheaper to find out. */
+function isNormal(path: string): boolean {
+  return path.startsWith('/') && !path.includes('/.') && !path.includes('//')
 }
 
 /** On systems other than Linux there is no lock, and so no lease. */
@@ -152,6 +159,10 @@ class LeasedFile implements DiskFile {
   writeNow(buffers: readonly Buffer[], position: number): boolean {
     // After false, `write` waits for the lease and repeats the write.
     return this.#lease.isHeld() && this.#file.writeNow(buffers, position) && this.#lease.isHeld()
+  }
+
+  sizeBytes(): Promise<number> {
+    return this.#file.sizeBytes()
   }
 
   truncate(sizeBytes: number): Promise<void> {

@@ -13,8 +13,10 @@ import type { TopicId } from '../partition-log.ts'
 export async function readPartitionMetadata(
   disk: Disk,
   directory: string,
+  readAhead?: Buffer,
 ): Promise<TopicId | null> {
-  const content = await readFileIfExists(disk, join(directory, partitionMetadataFile))
+  const content =
+    readAhead ?? (await readFileIfExists(disk, join(directory, partitionMetadataFile)))
   const match = /^topic_id: ([A-Za-z0-9_-]{22})$/m.exec(content?.toString('utf8') ?? '')
   return match?.[1] ?? null
 }

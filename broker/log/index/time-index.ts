@@ -29,8 +29,8 @@ export class TimeIndex {
     this.#baseOffset = baseOffset
   }
 
-  async load(): Promise<void> {
-    await this.entries.load()
+  async load(content?: Buffer): Promise<void> {
+    await this.entries.load(content)
     this.#last = undefined
   }
 

@@ -13,6 +13,8 @@ import type { SnapshotFiles } from './snapshot-files.ts'
 export interface ReloadOptions {
   readonly producers: ProducerState
   readonly snapshots: SnapshotFiles
+  /** See `LogFolder.contents`. */
+  readonly readAhead?: ReadonlyMap<string, Buffer>
   readonly segments: readonly Segment[]
   /** Only batches below it are applied. */
   readonly endOffset: number
@@ -22,7 +24,7 @@ export interface ReloadOptions {
 
 export async function reloadProducers(options: ReloadOptions): Promise<void> {
   const { producers, snapshots, segments, endOffset, nowMs, expirationMs } = options
-  const snapshot = await snapshots.loadLatest(endOffset)
+  const snapshot = await snapshots.loadLatest(endOffset, options.readAhead)
   const entries = snapshot?.entries ?? []
   for (const entry of entries) {
     if (entry.writtenMs < 0) entry.writtenMs = writtenMsOf(entry, nowMs)

@@ -155,6 +155,17 @@ export class MemoryDisk implements Disk {
     return Buffer.from(this.inode(path).bytes())
   }
 
+  /** Few bytes count as small, so that tests of small logs also take the ordinary way. */
+  async readSmallFiles(directory: string, names: readonly string[]): Promise<Map<string, Buffer>> {
+    const contents = new Map<string, Buffer>()
+    for (const name of names) {
+      const entry = this.#tree.get(`${directory}/${name}`)
+      if (entry === undefined || entry === 'directory' || entry.sizeBytes > 64) continue
+      contents.set(name, Buffer.from(entry.bytes()))
+    }
+    return contents
+  }
+
   async list(path: string): Promise<string[]> {
     await this.step('list', path)
     this.#requireDirectory(path)
@@ -259,7 +270,8 @@ export class MemoryDisk implements Disk {
   }
 
   #requireDirectory(path: string): void {
-    if (this.#tree.get(path) !== 'directory') throw new DiskFault('ENOENT', path)
+    const entry = this.#tree.get(path)
+    if (entry !== 'directory') throw new DiskFault(entry === undefined ? 'ENOENT' : 'ENOTDIR', path)
   }
 
   #change(paths: readonly string[], apply: (tree: Tree) => void): void {
@@ -341,6 +353,12 @@ class MemoryFile implements DiskFile {
     this.#requireOpen()
     await this.#disk.step('sync', this.#path)
     this.#inode.sync()
+  }
+
+  async sizeBytes(): Promise<number> {
+    this.#requireOpen()
+    await this.#disk.step('status', this.#path)
+    return this.#inode.sizeBytes
   }
 
   hasMissingPage(from: number, to: number): Promise<boolean> {

@@ -2,12 +2,12 @@
 
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdtemp, readFile, rm, symlink } from 'node:fs/promises'
+import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readFileIfExists, replaceFile } from '@samsa/broker/disk/atomic-file'
 import { isDiskFull, isNotFound, isSystemError } from '@samsa/broker/disk/disk-errors'
-import { nodeDisk } from '@samsa/broker/disk/node-disk'
+import { nodeDisk, startReads } from '@samsa/broker/disk/node-disk'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 
 let folder = ''
@@ -19,6 +19,19 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await rm(folder, { recursive: true })
+})
+
+describe('small files that a start reads ahead', () => {
+  it('come whole or not at all', async () => {
+    const sizes = { empty: 0, small: 100, largest: 4095, large: 4096 }
+    const written = Object.entries(sizes).map(([name, size]) => [name, randomBytes(size)] as const)
+    for (const [name, content] of written) await writeFile(at(name), content)
+    await nodeDisk.makeDirectory(at('folder'))
+    const names = ['missing', 'folder', ...Object.keys(sizes)]
+    const read = await startReads.during(() => nodeDisk.readSmallFiles(folder, names))
+    expect(read).toEqual(new Map(written.slice(0, 3)))
+    expect(await nodeDisk.readSmallFiles(folder, names)).toEqual(new Map())
+  })
 })
 
 describe('a file', () => {
