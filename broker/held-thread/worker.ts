@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { parentPort } from 'node:worker_threads'
 import { HoldIndexes, type IndexRequest } from '../held/hold-indexes.ts'
-import { type FromHeldThread, movable } from './messages.ts'
+import { bytesOf, type FromHeldThread, movable } from './messages.ts'
 
 /** Outside Linux the id is random, so an index is rebuilt after its process was killed. */
 function bootId(): string {
@@ -29,4 +29,6 @@ parentPort?.on('message', (request: IndexRequest) => {
   const reply = answered(request)
   const made = reply.type === 'answer' && reply.answer instanceof Uint8Array ? [reply.answer] : []
   parentPort?.postMessage(reply, movable(made))
+  // Left to the garbage collector, the batches would cause a full collection every 64 MB.
+  for (const memory of new Set(movable(bytesOf(request)))) memory.transfer(0)
 })

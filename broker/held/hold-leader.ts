@@ -63,6 +63,8 @@ export class HoldLeader {
   #timer: { cancel(): void } | null = null
   /** Rotates the partition for records without a key. */
   #turn = 0
+  /** Batches that are being read and built. */
+  readonly #building = new Set<Promise<unknown>>()
 
   constructor(options: HoldLeaderOptions) {
     this.leading = options.leading
@@ -131,6 +133,8 @@ export class HoldLeader {
 
   async #plan(given: Constraints): Promise<void> {
     const { reachedMs } = this.#options
+    // Batches need the index's thread first; it can plan while the targets append them.
+    await Promise.allSettled(this.#building)
     const plan = await this.#untilDone(async () => {
       // Read the time before catching up, so that all cancels committed by then are applied.
       const nowMs = reachedMs()
@@ -243,6 +247,8 @@ export class HoldLeader {
   #batchOf(part: SentPart): Promise<Buffer | null> {
     const { feed, reachedMs } = this.#options
     const { log, index } = this.leading
-    return readPart(part, { log, index, feed, nowMs: reachedMs(), signal: this.#end.signal })
+    const built = readPart(part, { log, index, feed, nowMs: reachedMs(), signal: this.#end.signal })
+    this.#building.add(built)
+    return built.finally(() => this.#building.delete(built))
   }
 }

@@ -46,8 +46,11 @@ export class Outgoing {
   readonly #from: Origin
   readonly #located: ReadonlyMap<number, Location>
   readonly #missing: Set<number>
-  readonly #found = new Map<number, Found>()
-  #sizeBytes = batchHeaderBytes
+  /** Copies of the records that were read before their turn in the batch. */
+  readonly #early = new Map<number, Found>()
+  /** Index in the part's offsets of the next record for the batch. */
+  #next = 0
+  #builder: BatchBuilder | null = null
 
   constructor(part: OutgoingPart, from: Origin, located: ReadonlyMap<number, Location>) {
     this.#part = part
@@ -95,12 +98,44 @@ export class Outgoing {
       const headers = this.#part.isQuestion
         ? questionHeaders(cursor, this.#from)
         : deliveredHeaders(cursor, { appendedMs, createdMs })
-      const [key, value] = [copyOf(cursor.key()), copyOf(cursor.value())]
-      const record = { key, value, headers, timestampMs: this.#from.nowMs }
-      this.#found.set(offset, { record, compression })
-      this.#missing.delete(offset)
-      this.#sizeBytes += cursor.recordEnd - cursor.recordStart + addedHeaderBytes
+      const [key, value] = [cursor.key(), cursor.value()]
+      this.#add(offset, { key, value, headers, timestampMs: this.#from.nowMs }, compression)
     }
+  }
+
+  /** Most records come in order. They are not kept as objects, which would outlive minor GCs. */
+  #add(offset: number, record: RecordInput, compression: CompressionType): void {
+    const { offsets } = this.#part
+    this.#missing.delete(offset)
+    if (offset !== offsets[this.#next]) {
+      this.#early.set(offset, { record: copyOfRecord(record), compression })
+      return
+    }
+    this.#append({ record, compression })
+    for (this.#next++; this.#next < offsets.length; this.#next++) {
+      const early = this.#early.get(offsets[this.#next] as number)
+      if (early === undefined) break
+      this.#append(early)
+    }
+  }
+
+  /** The batch is compressed like its first record was. */
+  #append({ record, compression }: Found): void {
+    const { producerId } = this.#part
+    this.#builder ??= new BatchBuilder(
+      { producerId, producerEpoch: 0, baseSequence: 0, compression },
+      compression === 'none' ? this.#locatedBytes() : undefined,
+    )
+    this.#builder.append(record)
+  }
+
+  /** An estimate of the batch's size. In a compressed batch, a record's own size is not known. */
+  #locatedBytes(): number {
+    let bytes = batchHeaderBytes
+    for (const { start, end, checksum } of this.#located.values()) {
+      if (checksum !== 0) bytes += end - start + addedHeaderBytes
+    }
+    return bytes
   }
 
   /**
@@ -108,16 +143,17 @@ export class Outgoing {
    * The target's leader sets the sequence number.
    */
   build(): Buffer | null {
-    const { offsets, producerId } = this.#part
-    const found = offsets.flatMap((offset) => this.#found.get(offset) ?? [])
-    const [first] = found
-    if (first === undefined) return null
-    const producer = { producerId, producerEpoch: 0, baseSequence: 0 }
-    const { compression } = first
-    const builder = new BatchBuilder({ ...producer, compression }, this.#sizeBytes)
-    for (const { record } of found) builder.append(record)
-    return builder.build()
+    for (const offset of this.#part.offsets.slice(this.#next)) {
+      const early = this.#early.get(offset)
+      if (early !== undefined) this.#append(early)
+    }
+    return this.#builder?.build() ?? null
   }
+}
+
+function copyOfRecord(record: RecordInput): RecordInput {
+  const headers = (record.headers ?? []).map(({ key, value }) => ({ key, value: copyOf(value) }))
+  return { ...record, key: copyOf(record.key), value: copyOf(record.value), headers }
 }
 
 function copyOf(bytes: Buffer | null): Buffer | null {
@@ -130,9 +166,9 @@ function deliveredHeaders(
 ): RecordHeader[] {
   const given = cursor.headerCount === 0 ? [] : cursor.headers()
   const isRelative = given.some(({ key }) => key === delayHeaders.delayMs)
-  const headers = given
-    .filter(({ key }) => key !== delayHeaders.half && (!isRelative || !timeHeaders.includes(key)))
-    .map(({ key, value }) => ({ key, value: copyOf(value) }))
+  const headers = given.filter(
+    ({ key }) => key !== delayHeaders.half && (!isRelative || !timeHeaders.includes(key)),
+  )
   if (isRelative) headers.push(textHeader(delayHeaders.deliverAt, dueMsOf(given, appendedMs)))
   // A record that went through several topics keeps its first time.
   if (!headers.some(({ key }) => key === delayHeaders.createdAt)) {
@@ -144,7 +180,7 @@ function deliveredHeaders(
 /** A question includes the half message, so that its producer can identify it. */
 function questionHeaders(cursor: RecordCursor, { index }: Origin): RecordHeader[] {
   const headers = cursor.headers().map(({ key, value }) => {
-    return { key: key === delayHeaders.half ? delayHeaders.question : key, value: copyOf(value) }
+    return { key: key === delayHeaders.half ? delayHeaders.question : key, value }
   })
   return [...headers, textHeader(delayHeaders.questionPartition, index)]
 }

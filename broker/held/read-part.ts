@@ -47,13 +47,15 @@ async function* readInPieces(log: PartitionLog, reads: readonly Read[]) {
     const pieces: { bytes: Buffer; isExcerpt: boolean }[] = []
     let size = 0
     while (size < pieceBytes && waiting.length > 0) {
-      const reading = waiting.splice(-concurrentReads).map(async (read) => {
+      const reading = waiting.splice(0, concurrentReads).map(async (read) => {
         const isExcerpt = 'start' in read
         const bytes = await (isExcerpt ? log.readExcerpt(read) : readRun(log, read, waiting))
-        if (bytes !== null) pieces.push({ bytes, isExcerpt })
-        return Math.max(bytes?.length ?? 0, smallBatchBytes)
+        return { bytes, isExcerpt }
       })
-      for (const readBytes of await Promise.all(reading)) size += readBytes
+      for (const { bytes, isExcerpt } of await Promise.all(reading)) {
+        if (bytes !== null) pieces.push({ bytes, isExcerpt })
+        size += Math.max(bytes?.length ?? 0, smallBatchBytes)
+      }
     }
     yield pieces
   }
@@ -76,6 +78,6 @@ async function readRun(
   })
   if (records.length === 0) throw new Error(`nothing can be read at offset ${offset}`)
   const rest = offsets.filter((one) => one >= nextOffset)
-  if (rest.length > 0) waiting.push({ offsets: rest })
+  if (rest.length > 0) waiting.unshift({ offsets: rest })
   return records
 }

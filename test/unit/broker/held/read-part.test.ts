@@ -1,7 +1,8 @@
 // The records of a part are read from a real log: only they, and never damaged ones.
 
-import { HoldIndexes } from '@samsa/broker/held/hold-indexes'
+import { HoldIndexes, type IndexRequest } from '@samsa/broker/held/hold-indexes'
 import { type PartSource, readPart } from '@samsa/broker/held/read-part'
+import { bytesOf } from '@samsa/broker/held-thread/messages'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import * as fc from 'fast-check'
@@ -31,7 +32,13 @@ async function holdLog(sizes: readonly (readonly [count: number, compression: 'n
   const { records: batches } = await log.read(all)
   const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
   indexes.answer({ type: 'fold', path, batches, passed: null, ...how })
-  const feed = { path, ask: async (request) => indexes.answer(request) } as PartSource['feed']
+  // As in the thread, the bytes of a request are gone once it is answered.
+  const ask = async (request: IndexRequest) => {
+    const answer = indexes.answer(request)
+    for (const bytes of bytesOf(request)) bytes.fill(0)
+    return answer
+  }
+  const feed = { path, ask } as PartSource['feed']
   const values = async (offsets: number[]) => {
     const part = { topicId: 't', partition: 0, isQuestion: false, producerId: 1, afterOffset: -1 }
     const { signal } = new AbortController()
@@ -47,7 +54,9 @@ it('returns any records of any batches in the order of the part', async () => {
   const property = fc.asyncProperty(fc.array(batch, { minLength: 1 }), picks, async (a, b) => {
     const { log, values } = await holdLog(a)
     const offsets = [...new Set(b.map((pick) => pick % log.logEndOffset))]
-    expect(await values(offsets)).toEqual(offsets.map(valueAt))
+    for (const order of [offsets, offsets.toSorted((x, y) => x - y)]) {
+      expect(await values(order)).toEqual(order.map(valueAt))
+    }
   })
   await fc.assert(property, { numRuns: 40 })
 })
@@ -87,4 +96,5 @@ it('leaves out what was deleted from the log', async () => {
   ])
   await log.deleteRecords(50)
   expect(await values([7, 70])).toEqual([valueAt(70)])
+  expect(await values([60, 7, 71, 70, 8, 61])).toEqual([60, 71, 70, 61].map(valueAt))
 })
