@@ -6,6 +6,7 @@ import { Cluster } from '@samsa/kafka-client/cluster'
 import type { RegistryOptions } from '@samsa/kafka-client/schema-registry/registry'
 import { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import { version } from '@samsa/kafka-client/version'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { Assets } from './assets/assets.ts'
 import { icon } from './assets/icon.ts'
 import { auditLine } from './audit.ts'
@@ -17,7 +18,6 @@ import { HttpError, statusOf } from './http/errors.ts'
 import { type Fields, fieldsOf, textField } from './http/fields.ts'
 import { refusalOf } from './http/guard.ts'
 import { Download, findRoute } from './http/routes.ts'
-import { Turns } from './http/turns.ts'
 import { bodyBytesMax, logInBytesMax, readsAtOnce } from './limits.ts'
 import type { Session } from './model.ts'
 import { cookieOf, secretIn } from './people/cookie.ts'
@@ -42,7 +42,7 @@ export class Console {
   readonly #options: ConsoleOptions
   readonly #people: People
   readonly #assets = new Assets()
-  readonly #reading = new Turns(readsAtOnce)
+  readonly #reading = new LimitedTasks(readsAtOnce)
   readonly #schemas: Schemas | null
   readonly #watch: Watch | null
   readonly #watching: Cluster | null
@@ -169,8 +169,11 @@ export class Console {
     let isDone = false
     try {
       if (request.method !== 'GET') this.#checkChange(request, person, route.changes)
+      if (person.requests.waiting >= person.waitingMax) {
+        throw new HttpError(429, 'too many questions at once: wait for their answers')
+      }
       // The slot covers sending the response, too: a large one takes memory until it is written.
-      await person.turns.run(async () => {
+      await person.requests.run(async () => {
         if (request.method !== 'GET') fields = fieldsOf(await readFields(request, bodyBytesMax))
         const answer = await route.handle({
           request,

@@ -7,6 +7,7 @@ import { mkdir, readdir, rename, rm, stat, statfs } from 'node:fs/promises'
 import { sep } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { promisify } from 'node:util'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { native } from '@samsa/proto/record/native'
 import { cachedFile } from './cached-file.ts'
 import { lockDirectory } from './directory-lock.ts'
@@ -23,7 +24,6 @@ import type {
 import { isNotFound } from './disk-errors.ts'
 import { cachedLimits, ImmediateReads, StartReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
-import { LimitedTasks } from './limited-tasks.ts'
 import { hasZeroPage } from './missing-page.ts'
 
 const fstat = promisify(fs.fstat)

@@ -2,8 +2,8 @@
 // everything before succeeded: the next start relies on it.
 
 import { join } from 'node:path'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { replaceFile } from '../disk/atomic-file.ts'
-import { LimitedTasks } from '../disk/limited-tasks.ts'
 import { cleanShutdownFile } from './file-names.ts'
 import { closeLogsAtOnce } from './limits.ts'
 import type { LogDirectory } from './log-directory.ts'

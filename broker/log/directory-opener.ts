@@ -3,10 +3,10 @@
 // shutdown file is deleted first.
 
 import { join } from 'node:path'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { DirectoryLock, Disk } from '../disk/disk.ts'
 import { isNotDirectory, isNotFound, isSystemError } from '../disk/disk-errors.ts'
 import { KeyMissingError } from '../disk/encryption/encrypted-disk.ts'
-import { LimitedTasks } from '../disk/limited-tasks.ts'
 import { claimDirectory } from './checkpoint/meta-properties.ts'
 import { readPartitionMetadata } from './checkpoint/partition-metadata.ts'
 import { DiskPartitionLog } from './disk-partition-log.ts'

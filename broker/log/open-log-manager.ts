@@ -3,10 +3,10 @@
 // affect logs in others.
 
 import { dirname, join } from 'node:path'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { DirectoryLockedError } from '../disk/directory-lock.ts'
 import type { Disk } from '../disk/disk.ts'
 import { isDiskFull } from '../disk/disk-errors.ts'
-import { LimitedTasks } from '../disk/limited-tasks.ts'
 import { randomUuid } from '../uuid.ts'
 import { Background } from './background.ts'
 import { ForeignDirectoryError } from './checkpoint/meta-properties.ts'

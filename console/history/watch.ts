@@ -159,7 +159,10 @@ export class Watch {
       return { ...problem, sinceMs, isOlder }
     })
     if (before === null) return
-    const changes = [...this.#turnsFrom(lasting, survey.timeMs), ...changesBetween(before, survey)]
+    const changes = [
+      ...this.#problemChangesSince(lasting, survey.timeMs),
+      ...changesBetween(before, survey),
+    ]
     this.#measured = measure(before, survey)
     this.timeline.add(survey.timeMs, valuesOf(this.#measured, survey))
     const topics = new Set(survey.partitions.map(({ topic }) => topic))
@@ -172,7 +175,7 @@ export class Watch {
   }
 
   /** Problems that have appeared or been resolved. */
-  #turnsFrom(earlier: ReadonlyMap<string, LastingProblem>, timeMs: number): Event[] {
+  #problemChangesSince(earlier: ReadonlyMap<string, LastingProblem>, timeMs: number): Event[] {
     const now = new Set(this.#problems.map(({ key }) => key))
     const event = (kind: Event['kind'], text: string) => ({
       timeMs,

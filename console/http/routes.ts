@@ -3,10 +3,10 @@
 import type { IncomingMessage } from 'node:http'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import type { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
+import type { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Watch } from '../history/watch.ts'
 import type { Seen } from '../people/seen.ts'
 import type { Fields } from './fields.ts'
-import type { Turns } from './turns.ts'
 
 export interface Call {
   readonly request: IncomingMessage
@@ -15,7 +15,7 @@ export interface Call {
   /** The topics and groups that this user may see. */
   readonly seen: Seen
   /** Limits concurrent reads of records, across all users. */
-  readonly reading: Turns
+  readonly reading: LimitedTasks
   /** Null if no schema registry is configured. */
   readonly schemas: Schemas | null
   /** Null if the console has no user of its own to survey the cluster with. */

@@ -6,9 +6,9 @@ import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import type { ClientSecurity, PasswordLogIn } from '@samsa/kafka-client/security'
 import type { Address } from '@samsa/proto/address'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { setInterval } from '@samsa/proto/timers'
 import { HttpError } from '../http/errors.ts'
-import { Turns } from '../http/turns.ts'
 import {
   endIdleMs,
   idleMs,
@@ -25,7 +25,9 @@ export interface Person {
   readonly cluster: Cluster
   readonly seen: Seen
   /** Limits this user's concurrent requests, so that one user cannot take all memory and time. */
-  readonly turns: Turns
+  readonly requests: LimitedTasks
+  /** Further requests are refused while so many wait. */
+  readonly waitingMax: number
   /** CSRF token: sent with every change, and known only to the console's own pages. */
   readonly token: string
 }
@@ -142,7 +144,8 @@ function personOf(name: string | null, cluster: Cluster, listings: Listings, fac
     name,
     cluster,
     seen: new Seen(cluster, listings),
-    turns: new Turns(questionsAtOnce * factor, questionsWaitingMax * factor),
+    requests: new LimitedTasks(questionsAtOnce * factor),
+    waitingMax: questionsWaitingMax * factor,
     token: newSecret(),
   }
 }

@@ -3,9 +3,9 @@
 // interrupted by a shutdown starts again with the node.
 
 import { join } from 'node:path'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../../clock.ts'
-import { LimitedTasks } from '../../disk/limited-tasks.ts'
 import { writePartitionMetadata } from '../checkpoint/partition-metadata.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { futureDirectoryName, partitionDirectoryName } from '../file-names.ts'
@@ -49,14 +49,14 @@ interface Entry {
 export class ReplicaMoves {
   readonly #options: ReplicaMovesOptions
   readonly #entries = new Map<string, Entry>()
-  readonly #turns: LimitedTasks
+  readonly #copying: LimitedTasks
   readonly #throttle: Throttle
   readonly #pauses = new Set<() => void>()
   #isStopping = false
 
   constructor(options: ReplicaMovesOptions) {
     this.#options = options
-    this.#turns = new LimitedTasks(options.atOnceMax)
+    this.#copying = new LimitedTasks(options.atOnceMax)
     const isStopping = () => this.#isStopping
     const work: ThrottledWork = {
       get aborted() {
@@ -113,7 +113,7 @@ export class ReplicaMoves {
     const ending = Promise.withResolvers<void>()
     const entry: Entry = { move, hasBegun: false, isEnded: false, ending, done: Promise.resolve() }
     this.#entries.set(name, entry)
-    entry.done = this.#turns.run(() => this.#run(name, entry))
+    entry.done = this.#copying.run(() => this.#run(name, entry))
   }
 
   async #requireRoom(log: DiskPartitionLog, to: LogDirectory): Promise<void> {

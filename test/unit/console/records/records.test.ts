@@ -1,6 +1,5 @@
 // What lists show of keys and values, and where a next page begins.
 
-import { Turns } from '@samsa/console/http/turns'
 import { cursorOf, parseCursor } from '@samsa/console/records/cursor'
 import { partOf, previewOf } from '@samsa/console/records/preview'
 import * as fc from 'fast-check'
@@ -54,27 +53,5 @@ describe('a cursor', () => {
 
   it.each(['', '0', '0:x', '-1:5', '0:5;1:2'])("is refused as '%s'", (text) => {
     expect(() => parseCursor(text)).toThrow('another page')
-  })
-})
-
-describe('turns', () => {
-  it('are given to a few at once, in order, also after one has failed', async () => {
-    const turns = new Turns(2)
-    let [running, most] = [0, 0]
-    const done: number[] = []
-    const tasks = Array.from({ length: 7 }, (_, index) =>
-      turns.run(async () => {
-        running++
-        most = Math.max(most, running)
-        await Promise.resolve()
-        running--
-        done.push(index)
-        if (index === 1) throw new Error('failed')
-      }),
-    )
-    const results = await Promise.allSettled(tasks)
-    expect(results.filter(({ status }) => status === 'rejected')).toHaveLength(1)
-    expect(most).toBe(2)
-    expect(done).toEqual([0, 1, 2, 3, 4, 5, 6])
   })
 })

@@ -1,5 +1,5 @@
-// Runs a limited number of tasks at a time and queues the rest in order, so that other disk work
-// waits behind a few of them, not behind thousands.
+// Runs a limited number of tasks at a time and queues the rest in order, so that other work waits
+// behind a few of them, not behind thousands, and their memory does not add up.
 
 export class LimitedTasks {
   readonly #atOnceMax: number
@@ -8,6 +8,11 @@ export class LimitedTasks {
 
   constructor(atOnceMax: number) {
     this.#atOnceMax = atOnceMax
+  }
+
+  /** Tasks that have not started yet. */
+  get waiting(): number {
+    return this.#waiting.length
   }
 
   async run<T>(task: () => Promise<T>): Promise<T> {

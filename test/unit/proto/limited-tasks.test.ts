@@ -1,6 +1,6 @@
 // Tasks that wait for each other: one that fails gives its place back, too.
 
-import { LimitedTasks } from '@samsa/broker/disk/limited-tasks'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { expect, it } from 'vitest'
 
 it('runs so many at a time, in their order, whatever becomes of one', async () => {
