@@ -8,6 +8,7 @@ import type { MetadataImage } from '@samsa/controller/image'
 import {
   type ArgumentsOf,
   methods,
+  RemoteController,
   type RemoteMethod,
   type ResultOf,
 } from '@samsa/controller/remote/methods'
@@ -33,25 +34,12 @@ const tryTimeoutMs = 5_000
 /** Timeout for connecting. */
 const connectTimeoutMs = 1_000
 
-/** Requests that are safe to repeat: the second has no effect and gets the same answer. */
-const repeatable: ReadonlySet<RemoteMethod> = new Set<RemoteMethod>([
-  'describeQuorum',
-  'registerBroker',
-  'registerController',
-  'fenceBroker',
-  'unfenceBroker',
-  'beginControlledShutdown',
-  'assignDirectories',
-  'electLeaders',
-  'allocateProducerIds',
-])
-
 type Try<T> =
   | { readonly type: 'answered'; readonly result: T }
   /** The request was certainly not carried out, or is safe to repeat. */
   | { readonly type: 'again'; readonly reason: string }
 
-export class ControllerClient implements Controller {
+export class ControllerClient extends RemoteController implements Controller {
   readonly #options: ControllerClientOptions
   readonly #addresses: ControllerAddresses
   readonly follower: MetadataFollower
@@ -59,39 +47,11 @@ export class ControllerClient implements Controller {
   readonly #closing = new AbortController()
 
   constructor(options: ControllerClientOptions) {
+    super((name, args) => this.#ask(name, args))
     this.#options = options
     this.#addresses = options.addresses
     this.follower = new MetadataFollower(options)
   }
-
-  readonly describeQuorum = this.#method('describeQuorum')
-  readonly createTopics = this.#method('createTopics')
-  readonly deleteTopics = this.#method('deleteTopics')
-  readonly createPartitions = this.#method('createPartitions')
-  readonly incrementalAlterConfigs = this.#method('incrementalAlterConfigs')
-  readonly alterConfigs = this.#method('alterConfigs')
-  readonly registerBroker = this.#method('registerBroker')
-  readonly unregisterBroker = this.#method('unregisterBroker')
-  readonly unfenceBroker = this.#method('unfenceBroker')
-  readonly fenceBroker = this.#method('fenceBroker')
-  readonly beginControlledShutdown = this.#method('beginControlledShutdown')
-  readonly assignDirectories = this.#method('assignDirectories')
-  readonly alterPartition = this.#method('alterPartition')
-  readonly electLeaders = this.#method('electLeaders')
-  readonly alterReassignments = this.#method('alterReassignments')
-  readonly updateFeatures = this.#method('updateFeatures')
-  readonly createAcls = this.#method('createAcls')
-  readonly deleteAcls = this.#method('deleteAcls')
-  readonly alterScramCredentials = this.#method('alterScramCredentials')
-  readonly createDelegationToken = this.#method('createDelegationToken')
-  readonly renewDelegationToken = this.#method('renewDelegationToken')
-  readonly expireDelegationToken = this.#method('expireDelegationToken')
-  readonly alterClientQuotas = this.#method('alterClientQuotas')
-  readonly registerController = this.#method('registerController')
-  readonly addVoter = this.#method('addVoter')
-  readonly removeVoter = this.#method('removeVoter')
-  readonly transferLeadership = this.#method('transferLeadership')
-  readonly allocateProducerIds = this.#method('allocateProducerIds')
 
   /**
    * Resolves once the metadata committed before the start is applied. Waits for a quorum without a
@@ -114,10 +74,6 @@ export class ControllerClient implements Controller {
 
   subscribe(listener: MetadataListener): () => void {
     return this.follower.subscribe(listener)
-  }
-
-  #method<M extends RemoteMethod>(name: M) {
-    return (...args: ArgumentsOf<M>): Promise<ResultOf<M>> => this.#ask(name, args)
   }
 
   async #ask<M extends RemoteMethod>(name: M, args: ArgumentsOf<M>): Promise<ResultOf<M>> {
@@ -176,14 +132,14 @@ export class ControllerClient implements Controller {
     const error = errorOf(refusal)
     if (error.kafkaError !== 'NOT_CONTROLLER') throw error
     if (refusal.leader !== null) this.follower.hint(refusal.leader)
-    if (refusal.mayBeDone && !repeatable.has(name)) throw error
+    if (refusal.mayBeDone && !methods[name].isRepeatable) throw error
     return { type: 'again', reason: error.message }
   }
 
   /** The request was sent, so it may have been carried out. */
   #failed(name: RemoteMethod, error: unknown): Try<Buffer> {
     const message = messageOf(error)
-    if (repeatable.has(name)) return { type: 'again', reason: message }
+    if (methods[name].isRepeatable) return { type: 'again', reason: message }
     const isLate = (error as { readonly code?: number }).code === status.DEADLINE_EXCEEDED
     throw new ControllerError(
       isLate ? 'REQUEST_TIMED_OUT' : 'NETWORK_EXCEPTION',

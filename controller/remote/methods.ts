@@ -21,11 +21,11 @@ interface BytesCodec<T> {
   decode(bytes: Buffer): T
 }
 
-export interface MethodCodec<M extends RemoteMethod> {
-  readonly arguments: BytesCodec<ArgumentsOf<M>>
-  readonly result: BytesCodec<ResultOf<M>>
-  /** Decodes the arguments, calls the method, and encodes its result. */
-  serve(controller: Controller, args: Buffer): Promise<Buffer>
+interface MethodCodec<Arguments, Result> {
+  readonly arguments: BytesCodec<Arguments>
+  readonly result: BytesCodec<Result>
+  /** Safe to repeat: a second call has no effect and gets the same answer. */
+  readonly isRepeatable: boolean
 }
 
 const context = { version: 0, flexible: true }
@@ -54,132 +54,70 @@ function lazyCodec<T>(type: Type<T>): BytesCodec<T> {
   return { encode: (value) => codec().encode(value), decode: (bytes) => codec().decode(bytes) }
 }
 
-function method<M extends RemoteMethod>(
-  name: M,
-  argumentsType: Type<ArgumentsOf<M>>,
-  resultType: Type<ResultOf<M>>,
-): MethodCodec<M> {
-  const args = lazyCodec(argumentsType)
-  const result = lazyCodec(resultType)
-  return {
-    arguments: args,
-    result,
-    async serve(controller, bytes) {
-      const ask = controller[name] as (...given: ArgumentsOf<M>) => Promise<ResultOf<M>>
-      return result.encode(await ask.apply(controller, args.decode(bytes)))
-    },
-  }
+function method<A, R>(args: Type<A>, result: Type<R>): MethodCodec<A, R> {
+  return { arguments: lazyCodec(args), result: lazyCodec(result), isRepeatable: false }
 }
 
-export const methods: { readonly [M in RemoteMethod]: MethodCodec<M> } = {
-  describeQuorum: method('describeQuorum', noArguments, schemas.quorumStatus),
-  createTopics: method(
-    'createTopics',
-    singleArgument(schemas.createTopics),
-    schemas.createTopicResults,
-  ),
-  deleteTopics: method(
-    'deleteTopics',
-    singleArgument(schemas.deleteTopics),
-    schemas.deleteTopicResults,
-  ),
+function repeatable<A, R>(args: Type<A>, result: Type<R>): MethodCodec<A, R> {
+  return { ...method(args, result), isRepeatable: true }
+}
+
+export const methods: { readonly [M in RemoteMethod]: MethodCodec<ArgumentsOf<M>, ResultOf<M>> } = {
+  describeQuorum: repeatable(noArguments, schemas.quorumStatus),
+  createTopics: method(singleArgument(schemas.createTopics), schemas.createTopicResults),
+  deleteTopics: method(singleArgument(schemas.deleteTopics), schemas.deleteTopicResults),
   createPartitions: method(
-    'createPartitions',
     singleArgument(schemas.createPartitions),
     schemas.createPartitionsResults,
   ),
   incrementalAlterConfigs: method(
-    'incrementalAlterConfigs',
     singleArgument(schemas.incrementalAlterConfigs),
     schemas.alterConfigsResults,
   ),
-  alterConfigs: method(
-    'alterConfigs',
-    singleArgument(schemas.alterConfigs),
-    schemas.alterConfigsResults,
-  ),
-  registerBroker: method(
-    'registerBroker',
-    singleArgument(schemas.brokerRegistration),
-    schemas.brokerRegistered,
-  ),
-  unregisterBroker: method('unregisterBroker', singleArgument(schemas.brokerId), emptyResult),
-  unfenceBroker: method('unfenceBroker', schemas.brokerAndEpoch, emptyResult),
-  fenceBroker: method('fenceBroker', schemas.brokerAndEpoch, emptyResult),
-  beginControlledShutdown: method(
-    'beginControlledShutdown',
-    schemas.brokerAndEpoch,
-    schemas.controlledShutdown,
-  ),
-  assignDirectories: method(
-    'assignDirectories',
+  alterConfigs: method(singleArgument(schemas.alterConfigs), schemas.alterConfigsResults),
+  registerBroker: repeatable(singleArgument(schemas.brokerRegistration), schemas.brokerRegistered),
+  unregisterBroker: method(singleArgument(schemas.brokerId), emptyResult),
+  unfenceBroker: repeatable(schemas.brokerAndEpoch, emptyResult),
+  fenceBroker: repeatable(schemas.brokerAndEpoch, emptyResult),
+  beginControlledShutdown: repeatable(schemas.brokerAndEpoch, schemas.controlledShutdown),
+  assignDirectories: repeatable(
     singleArgument(schemas.assignDirectories),
     schemas.assignDirectoriesResults,
   ),
-  alterPartition: method(
-    'alterPartition',
-    singleArgument(schemas.alterPartition),
-    schemas.alterPartitionResults,
-  ),
-  electLeaders: method(
-    'electLeaders',
-    singleArgument(schemas.electLeaders),
-    schemas.electLeadersResults,
-  ),
+  alterPartition: method(singleArgument(schemas.alterPartition), schemas.alterPartitionResults),
+  electLeaders: repeatable(singleArgument(schemas.electLeaders), schemas.electLeadersResults),
   alterReassignments: method(
-    'alterReassignments',
     singleArgument(schemas.alterReassignments),
     schemas.alterReassignmentsResults,
   ),
-  updateFeatures: method(
-    'updateFeatures',
-    singleArgument(schemas.updateFeatures),
-    schemas.updateFeatureResults,
-  ),
-  createAcls: method('createAcls', singleArgument(schemas.createAcls), schemas.outcomes),
-  deleteAcls: method('deleteAcls', singleArgument(schemas.deleteAcls), schemas.deletedAcls),
+  updateFeatures: method(singleArgument(schemas.updateFeatures), schemas.updateFeatureResults),
+  createAcls: method(singleArgument(schemas.createAcls), schemas.outcomes),
+  deleteAcls: method(singleArgument(schemas.deleteAcls), schemas.deletedAcls),
   alterScramCredentials: method(
-    'alterScramCredentials',
     singleArgument(schemas.alterScramCredentials),
     schemas.alterScramCredentialsResults,
   ),
   createDelegationToken: method(
-    'createDelegationToken',
     singleArgument(schemas.createDelegationToken),
     schemas.delegationTokenResult,
   ),
   renewDelegationToken: method(
-    'renewDelegationToken',
     singleArgument(schemas.renewDelegationToken),
     schemas.delegationTokenResult,
   ),
   expireDelegationToken: method(
-    'expireDelegationToken',
     singleArgument(schemas.expireDelegationToken),
     schemas.delegationTokenResult,
   ),
   alterClientQuotas: method(
-    'alterClientQuotas',
     singleArgument(schemas.alterClientQuotas),
     schemas.alterClientQuotasResults,
   ),
-  registerController: method(
-    'registerController',
-    singleArgument(schemas.controllerRegistration),
-    emptyResult,
-  ),
-  addVoter: method('addVoter', singleArgument(schemas.addVoter), emptyResult),
-  removeVoter: method('removeVoter', singleArgument(schemas.voterReference), emptyResult),
-  transferLeadership: method(
-    'transferLeadership',
-    singleArgument(schemas.nodeIdOrNull),
-    emptyResult,
-  ),
-  allocateProducerIds: method(
-    'allocateProducerIds',
-    schemas.brokerAndEpoch,
-    schemas.producerIdBlock,
-  ),
+  registerController: repeatable(singleArgument(schemas.controllerRegistration), emptyResult),
+  addVoter: method(singleArgument(schemas.addVoter), emptyResult),
+  removeVoter: method(singleArgument(schemas.voterReference), emptyResult),
+  transferLeadership: method(singleArgument(schemas.nodeIdOrNull), emptyResult),
+  allocateProducerIds: repeatable(schemas.brokerAndEpoch, schemas.producerIdBlock),
 }
 
 export function isRemoteMethod(name: string): name is RemoteMethod {
@@ -193,5 +131,24 @@ export async function serveRemote(
   args: Buffer,
 ): Promise<Buffer> {
   if (!isRemoteMethod(name)) throw new DecodeError(`no method ${name}`, 0)
-  return methods[name].serve(controller, args)
+  return serve(controller, name, args)
 }
+
+async function serve<M extends RemoteMethod>(controller: Controller, name: M, bytes: Buffer) {
+  const codec = methods[name]
+  const call = controller[name] as (...given: ArgumentsOf<M>) => Promise<ResultOf<M>>
+  return codec.result.encode(await call.apply(controller, codec.arguments.decode(bytes)))
+}
+
+type Ask = <M extends RemoteMethod>(name: M, args: ArgumentsOf<M>) => Promise<ResultOf<M>>
+
+/** A base class with all methods of the table, each of which calls `ask`. */
+export const RemoteController = class {
+  constructor(ask: Ask) {
+    for (const name of Object.keys(methods) as RemoteMethod[]) {
+      Object.assign(this, { [name]: (...args: ArgumentsOf<RemoteMethod>) => ask(name, args) })
+    }
+  }
+} as unknown as new (
+  ask: Ask,
+) => { readonly [M in RemoteMethod]: Controller[M] }

@@ -4,7 +4,6 @@
 import {
   type ArgumentsOf,
   isRemoteMethod,
-  type MethodCodec,
   methods,
   type RemoteMethod,
   type ResultOf,
@@ -358,7 +357,7 @@ function checkRoundTrip<M extends RemoteMethod>(name: M): M {
   const [args, result] = cases[name]
   fc.assert(
     fc.property(args, result, (givenArgs, givenResult) => {
-      const codec: MethodCodec<M> = methods[name]
+      const codec = methods[name]
       expect(codec.arguments.decode(codec.arguments.encode(givenArgs))).toEqual(plain(givenArgs))
       expect(codec.result.decode(codec.result.encode(givenResult))).toEqual(plain(givenResult))
     }),
