@@ -51,6 +51,23 @@ export function removeGroup(state: ShardState, group: Group): Undo {
   return () => state.groups.set(group.groupId, group)
 }
 
+/** Sets these fields of a group. */
+export function applyFields<G extends object>(group: G, fields: Partial<G>): Undo {
+  const before = Object.keys(fields).map((name) => [name, group[name as keyof G]] as const)
+  Object.assign(group, fields)
+  return () => Object.assign(group, Object.fromEntries(before))
+}
+
+/** Applies the group's own record; null removes the group. */
+export function applyGroupEpoch(
+  state: ShardState,
+  group: Group & { groupEpoch: number; metadataHash: bigint },
+  value: { readonly epoch: number; readonly metadataHash: bigint } | null,
+): Undo {
+  if (value === null) return removeGroup(state, group)
+  return applyFields(group, { groupEpoch: value.epoch, metadataHash: value.metadataHash })
+}
+
 interface AssignedGroup {
   assignmentEpoch: number
   assignmentTimestampMs: number
@@ -60,10 +77,8 @@ export function applyTargetEpoch(
   group: AssignedGroup,
   value: { readonly epoch: number; readonly timestampMs: number } | null,
 ): Undo {
-  const { assignmentEpoch, assignmentTimestampMs } = group
-  group.assignmentEpoch = value?.epoch ?? -1
-  group.assignmentTimestampMs = value?.timestampMs ?? 0
-  return () => Object.assign(group, { assignmentEpoch, assignmentTimestampMs })
+  const assignmentTimestampMs = value?.timestampMs ?? 0
+  return applyFields(group, { assignmentEpoch: value?.epoch ?? -1, assignmentTimestampMs })
 }
 
 interface GroupOf<Member> {

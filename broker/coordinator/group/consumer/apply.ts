@@ -4,10 +4,11 @@
 import { assertNever } from '../../../assert.ts'
 import {
   applyEntry,
+  applyFields,
+  applyGroupEpoch,
   applyTargetEpoch,
   applyToGroup,
   nothing,
-  removeGroup,
   replaceMember,
   type Undo,
 } from '../apply-record.ts'
@@ -34,7 +35,7 @@ export function applyConsumerRecord(state: ShardState, record: ConsumerGroupReco
 function applyTo(state: ShardState, group: ConsumerGroup, record: ConsumerGroupRecord): Undo {
   switch (record.type) {
     case 'epoch':
-      return applyEpoch(state, group, record.value)
+      return applyGroupEpoch(state, group, record.value)
     case 'targetEpoch':
       return applyTargetEpoch(group, record.value)
     case 'member':
@@ -52,28 +53,11 @@ function applyTo(state: ShardState, group: ConsumerGroup, record: ConsumerGroupR
       group.setRegex(record.regex, record.value)
       return () => group.setRegex(record.regex, before)
     }
-    case 'partitionMetadata': {
-      const before = group.hasPartitionMetadata
-      group.hasPartitionMetadata = record.value !== null
-      return () => {
-        group.hasPartitionMetadata = before
-      }
-    }
+    case 'partitionMetadata':
+      return applyFields(group, { hasPartitionMetadata: record.value !== null })
     default:
       return assertNever(record)
   }
-}
-
-function applyEpoch(
-  state: ShardState,
-  group: ConsumerGroup,
-  value: { readonly epoch: number; readonly metadataHash: bigint } | null,
-): Undo {
-  if (value === null) return removeGroup(state, group)
-  const { groupEpoch, metadataHash } = group
-  group.groupEpoch = value.epoch
-  group.metadataHash = value.metadataHash
-  return () => Object.assign(group, { groupEpoch, metadataHash })
 }
 
 function applyCurrent(

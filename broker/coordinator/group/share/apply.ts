@@ -5,10 +5,11 @@
 import { assertNever } from '../../../assert.ts'
 import {
   applyEntry,
+  applyFields,
+  applyGroupEpoch,
   applyTargetEpoch,
   applyToGroup,
   nothing,
-  removeGroup,
   replaceMember,
   type Undo,
 } from '../apply-record.ts'
@@ -34,13 +35,8 @@ export function applyShareRecord(state: ShardState, record: ShareGroupRecord): U
 
 function applyTo(state: ShardState, group: ShareGroup, record: ShareGroupRecord): Undo {
   switch (record.type) {
-    case 'epoch': {
-      if (record.value === null) return removeGroup(state, group)
-      const { groupEpoch, metadataHash } = group
-      group.groupEpoch = record.value.epoch
-      group.metadataHash = record.value.metadataHash
-      return () => Object.assign(group, { groupEpoch, metadataHash })
-    }
+    case 'epoch':
+      return applyGroupEpoch(state, group, record.value)
     case 'targetEpoch':
       return applyTargetEpoch(group, record.value)
     case 'target':
@@ -59,13 +55,8 @@ function applyTo(state: ShardState, group: ShareGroup, record: ShareGroupRecord)
         ...(value ?? noCurrent),
       }))
     }
-    case 'statePartitions': {
-      const { statePartitions } = group
-      group.statePartitions = record.value ?? noState
-      return () => {
-        group.statePartitions = statePartitions
-      }
-    }
+    case 'statePartitions':
+      return applyFields(group, { statePartitions: record.value ?? noState })
     default:
       return assertNever(record)
   }

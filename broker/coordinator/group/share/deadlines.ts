@@ -5,7 +5,7 @@ import { Changes } from '../changes.ts'
 import { noDeadline } from '../classic/classic-member.ts'
 import { commitChanges } from '../commit-changes.ts'
 import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
+import { arm, armForMembers, overdueMembers } from '../timer.ts'
 import { removeShareMembers } from './leave.ts'
 import type { ShareGroup } from './share-group.ts'
 
@@ -25,18 +25,10 @@ export function onShareGroupLoaded(step: Step, group: ShareGroup): void {
 
 export function onShareTimeout(step: Step, group: ShareGroup): void {
   group.timerAtMs = noDeadline
-  const nowMs = step.now.monotonicMs
-  const overdue = [...group.members.keys()].filter(
-    (memberId) => (group.sessions.get(memberId) ?? noDeadline) <= nowMs,
-  )
+  const times = { members: group.members, deadlines: group.sessions, earliest: (ms: number) => ms }
+  const overdue = overdueMembers(step, times)
   const changes = new Changes(step.state, group.groupId)
   removeShareMembers(step, changes, { group, memberIds: overdue })
   commitChanges(step, changes, null)
-  let nextMs = noDeadline
-  for (const [memberId, deadlineMs] of group.sessions) {
-    // The member was removed by a failed write.
-    if (!group.members.has(memberId)) group.sessions.delete(memberId)
-    else nextMs = Math.min(nextMs, deadlineMs)
-  }
-  if (nextMs !== noDeadline) arm(step, group, nextMs)
+  armForMembers(step, group, times)
 }

@@ -5,6 +5,7 @@
 import { assertNever } from '../../../assert.ts'
 import {
   applyEntry,
+  applyFields,
   applyTargetEpoch,
   applyToGroup,
   nothing,
@@ -40,13 +41,8 @@ function applyTo(state: ShardState, group: StreamsGroup, record: StreamsGroupRec
   switch (record.type) {
     case 'metadata':
       return applyMetadata(state, group, record.value)
-    case 'topology': {
-      const { topology } = group
-      group.topology = record.value
-      return () => {
-        group.topology = topology
-      }
-    }
+    case 'topology':
+      return applyFields(group, { topology: record.value })
     case 'targetEpoch':
       return applyTargetEpoch(group, record.value)
     case 'target':
@@ -81,11 +77,6 @@ const noCurrent = {
 
 function applyMetadata(state: ShardState, group: StreamsGroup, value: GroupMetadata | null): Undo {
   if (value === null) return removeGroup(state, group)
-  const { groupEpoch, metadataHash, validatedTopologyEpoch, assignmentConfigs } = group
-  group.groupEpoch = value.epoch
-  group.metadataHash = value.metadataHash
-  group.validatedTopologyEpoch = value.validatedTopologyEpoch
-  group.assignmentConfigs = value.assignmentConfigs
-  return () =>
-    Object.assign(group, { groupEpoch, metadataHash, validatedTopologyEpoch, assignmentConfigs })
+  const { epoch: groupEpoch, metadataHash, validatedTopologyEpoch, assignmentConfigs } = value
+  return applyFields(group, { groupEpoch, metadataHash, validatedTopologyEpoch, assignmentConfigs })
 }

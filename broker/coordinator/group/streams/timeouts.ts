@@ -6,34 +6,25 @@ import { Changes } from '../changes.ts'
 import { noDeadline } from '../classic/classic-member.ts'
 import { commitChanges } from '../commit-changes.ts'
 import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
+import { armForMembers, overdueMembers } from '../timer.ts'
 import { removeStreamsMembers } from './leave.ts'
-import type { StreamsGroup } from './streams-group.ts'
+import type { StreamsDeadlines, StreamsGroup } from './streams-group.ts'
 import { refreshTarget } from './target.ts'
 
 export function onStreamsTimeout(step: Step, group: StreamsGroup): void {
   group.timerAtMs = noDeadline
-  const nowMs = step.now.monotonicMs
-  const overdue = [...group.members.keys()].filter((memberId) => {
-    const deadlines = group.deadlines.get(memberId)
-    return deadlines !== undefined && Math.min(deadlines.sessionMs, deadlines.rebalanceMs) <= nowMs
-  })
+  const times = { members: group.members, deadlines: group.deadlines, earliest }
+  const overdue = overdueMembers(step, times)
   const changes = new Changes(step.state, group.groupId)
-  if (group.initialDelayUntilMs <= nowMs) {
+  if (group.initialDelayUntilMs <= step.now.monotonicMs) {
     group.initialDelayUntilMs = noDeadline
     if (group.members.size > 0) refreshTarget(step, changes, group)
   }
   removeStreamsMembers(changes, group, overdue)
   commitChanges(step, changes, null)
-  armForNext(step, group)
+  armForMembers(step, group, times, group.initialDelayUntilMs)
 }
 
-function armForNext(step: Step, group: StreamsGroup): void {
-  let nextMs = group.initialDelayUntilMs
-  for (const [memberId, { sessionMs, rebalanceMs }] of group.deadlines) {
-    // The member was removed by a failed write.
-    if (!group.members.has(memberId)) group.deadlines.delete(memberId)
-    else nextMs = Math.min(nextMs, sessionMs, rebalanceMs)
-  }
-  if (nextMs !== noDeadline) arm(step, group, nextMs)
+function earliest({ sessionMs, rebalanceMs }: StreamsDeadlines): number {
+  return Math.min(sessionMs, rebalanceMs)
 }
