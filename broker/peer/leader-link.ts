@@ -286,8 +286,8 @@ export class LeaderLink implements PeerLink {
   }
 
   /**
-   * Call after a metadata change: the leader's address or this broker's registration may have
-   * changed.
+   * Call after a metadata change. Reopens the stream if this broker has registered anew, and
+   * reconnects at once to a leader that is unfenced.
    */
   refresh(): void {
     const { image, leaderId } = this.#options

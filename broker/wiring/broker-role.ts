@@ -78,11 +78,11 @@ import { type Traces, writeTraces } from './traces.ts'
 const drainGraceMs = 2_000
 /** How long a stopping broker waits for its leaderships to move to others. */
 const controlledShutdownMs = 5_000
-/** The same for a broker without others: it only reports its shutdown to the controller. */
+/** How long a broker without peers waits to report its shutdown to the controller. */
 const leaveMs = 500
 /** Short, because followers have already been told to disconnect. */
 const grpcGraceMs = 100
-/** When the start is considered over, so that garbage collection disturbs no client. */
+/** Delay before the start's garbage is collected, which is skipped if a client is connected. */
 const settledMs = 10_000
 
 export interface BrokerRoleOptions {
@@ -333,12 +333,12 @@ export class BrokerRole {
     return replication
   }
 
-  /** True also for the only broker of a cluster, as no other could become leader instead. */
+  /** Whether the controller counts this broker as alive. Always true for a cluster's only broker. */
   #inContact(): boolean {
     return this.#client.image().brokers.size <= 1 || !this.#session.isFencedFromCluster()
   }
 
-  /** Subscribes before the logs are open, so that no change of the metadata is missed. */
+  /** Subscribes before it waits for the replicas, so that no change of the metadata is missed. */
   async #startReplicas(replication: Replication): Promise<void> {
     this.#refreshConfig()
     this.#coordinators.start(this.#client.image())
@@ -453,7 +453,7 @@ export class BrokerRole {
     }
   }
 
-  /** Returns the function that stops it. */
+  /** Starts the delivery of delayed records; returns the function that stops it. */
   #holdRecords(services: Services, traces: Traces): () => Promise<void> {
     const { held, close } = holdRecords(services, {
       client: this.#client,

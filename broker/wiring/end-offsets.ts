@@ -1,4 +1,4 @@
-// Connects the lookup of end offsets with the partitions led here, and with the leaders of others.
+// Wires the lookup of end offsets: locally for partitions led here, otherwise at their leaders.
 
 import { BrokerError } from '../errors.ts'
 import type { BrokerClients } from '../peer/broker-clients.ts'

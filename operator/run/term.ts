@@ -36,7 +36,7 @@ export interface TermOptions {
 }
 
 const stepTimeoutMs = 20_000
-/** Short, because events may be lost. */
+/** Short: losing a Kubernetes event is better than delaying a pass. */
 const eventTimeoutMs = 3_000
 const clusterPassTimeoutMs = 120_000
 const topicPassTimeoutMs = 30_000

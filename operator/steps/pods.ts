@@ -18,7 +18,7 @@ import { keepServiceAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 import { type HeldBack, heldBack } from './update-policy.ts'
 
-/** During a rolling update, for changes that no watch reports: replicas and voters. */
+/** Polling interval of a rolling update: no watch reports replicas and voters catching up. */
 const rollingAgainMs = 1_000
 const parallelMax = 3
 /** Free room in a ResourceQuota is not watched. */
@@ -83,7 +83,10 @@ export const pods: Step = {
   },
 }
 
-/** Whether only the update policy or a missing address delays the update; watches report both. */
+/**
+ * Whether only the update policy or a missing address delays the update. That needs no polling: a
+ * watch or the timer of the window starts the next pass.
+ */
 function isHeld({ create, blockedBy }: RolloutDecision, held: HeldBack | null): held is HeldBack {
   return held !== null && create.length === 0 && blockedBy[0] === held.why
 }
@@ -132,7 +135,7 @@ async function createPod(
       return
     }
     const present = await client.get(kinds.pod, namespace, name, signal)
-    // The pod exists by now; the next pass reads it.
+    // The conflicting pod is ours, or gone already; the next pass handles it.
     if (present === null || isOwnedBy(cluster, present)) return
     problems.taken.push(takenText(cluster, kinds.pod, present))
   }
