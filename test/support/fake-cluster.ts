@@ -1,5 +1,5 @@
-// A cluster of canned answers, for tests of what asks one: no broker and no port. What has no
-// answer here is refused, as by a broker that does not serve it.
+// A fake cluster with canned responses, for testing clients without a broker or port. Requests
+// without a canned response are refused, as by a broker that does not serve the API.
 
 import { type Broker, Cluster, type Topic } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
@@ -7,7 +7,7 @@ import type { ApiName } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 
 export interface FakeAnswers {
-  /** What this user may see. */
+  /** Topics visible to this user. */
   readonly topics?: readonly Topic[]
   readonly answers?: { readonly [N in ApiName]?: (body: never) => object }
 }

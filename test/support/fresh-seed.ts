@@ -1,6 +1,6 @@
-// The seed of property tests, and of the simulations' runs beside their fixed seeds. It is new in each
-// run, so that everyday runs find new faults. SAMSA_TEST_SEED sets it: to repeat a run, and in CI,
-// whose result must depend on the change alone.
+// The seed for property tests and for the simulations' fresh runs. It differs in each run, so that
+// everyday runs find new bugs. SAMSA_TEST_SEED fixes it: to repeat a run, and in CI, whose result
+// must depend only on the change.
 
 import { configureGlobal } from 'fast-check'
 

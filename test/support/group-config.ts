@@ -1,4 +1,4 @@
-// The settings that tests of the group coordinator go by where they do not say otherwise.
+// Default settings for tests of the group coordinator.
 
 import type { GroupConfig } from '../../broker/coordinator/group/group-config.ts'
 

@@ -1,5 +1,5 @@
-// Batches whose only LZ4 block ends in all kinds of ways, and whether all of Java's decompressors
-// take it; test/conformance/java/lz4-blocks.test.ts asks them.
+// Batches with a single LZ4 block and various block endings, each with whether all of Java's
+// decompressors accept it. test/conformance/java/lz4-blocks.test.ts verifies that.
 
 import { batchField, batchHeaderBytes, updateCrc } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -9,7 +9,7 @@ export interface BlockEnd {
   readonly content: 'small' | 'as large as a block may be'
   /** Bytes of the last match. */
   readonly match: number
-  /** Literals behind it; null: the block ends with the match. */
+  /** Literals after the last match; null if the block ends with the match. */
   readonly literals: number | null
   readonly isTaken: boolean
 }
@@ -22,7 +22,7 @@ export const blockEnds: readonly BlockEnd[] = [
   { ...small, match: 4, literals: 0, isTaken: false },
   { ...small, match: 4, literals: 4, isTaken: false },
   { ...small, match: 4, literals: 5, isTaken: true },
-  // Its length takes a byte more.
+  // This match length needs an extra byte.
   { ...small, match: 20, literals: 3, isTaken: false },
   { ...small, match: 20, literals: 4, isTaken: true },
   { ...full, match: 4, literals: 7, isTaken: false },
@@ -31,12 +31,12 @@ export const blockEnds: readonly BlockEnd[] = [
   { ...full, match: 20, literals: 5, isTaken: true },
 ]
 
-/** Blocks of 64 KiB that stand alone, without checksums. */
+/** Independent blocks of 64 KiB, without checksums. */
 const frameHeader = Buffer.from('04224d18604082', 'hex')
 const blockBytesMax = 65_536
 const literalsBefore = 14
 
-/** Of one record, which has all but this many bytes of a large batch: its sizes and the rest. */
+/** Bytes of a large batch's single record besides its value: sizes and other fields. */
 const otherBytes = 11
 
 function plainBatch({ content }: BlockEnd): Buffer {
@@ -44,7 +44,7 @@ function plainBatch({ content }: BlockEnd): Buffer {
   return encodeBatch([{ key: null, value: Buffer.alloc(valueBytes) }])
 }
 
-/** Their end is all zeros, so that they can be divided anywhere. */
+/** The records end in zeros, so they can be split into matches and literals anywhere. */
 export function recordsOf(end: BlockEnd): Buffer {
   return plainBatch(end).subarray(batchHeaderBytes)
 }
@@ -59,7 +59,7 @@ export function blockOf(end: BlockEnd): Buffer {
   return Buffer.concat(parts)
 }
 
-/** Literals, fewer than 15, and a match of the byte before it. */
+/** An LZ4 sequence: fewer than 15 literals, then a match that repeats the previous byte. */
 function sequence(literals: Buffer, match: number): Buffer {
   const more = match - 19
   const matchEnd = more < 0 ? [] : [...Buffer.alloc(Math.floor(more / 255), 255), more % 255]

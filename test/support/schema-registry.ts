@@ -1,4 +1,4 @@
-// A schema registry in this process, with what tests put into it, by Confluent's API.
+// An in-process schema registry with Confluent's API, serving the schemas that tests add.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -18,10 +18,10 @@ export interface Registered {
 
 export class MockRegistry {
   readonly schemas: Registered[] = []
-  /** Paths that were asked for. */
+  /** Requested paths. */
   readonly asked: string[] = []
   readonly headers: IncomingMessage['headers'][] = []
-  /** In place of what it has. */
+  /** If set, overrides the normal response. */
   answer: ((response: ServerResponse) => void) | null = null
   readonly #server: Server
 

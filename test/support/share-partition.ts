@@ -1,5 +1,5 @@
-// Share partitions without a cluster: a real log on a disk in memory, a partition that is led as
-// long as the test says, and a store that keeps, holds back or refuses what it is told.
+// Share partitions without a cluster: a real log on a disk in memory, a partition whose leadership
+// the test controls, and a state store that can accept, delay or refuse writes.
 
 import type { ShareGroupSettings } from '@samsa/broker/config/share-groups'
 import type { QueueConfig } from '@samsa/broker/config/topic-configs'
@@ -45,7 +45,7 @@ export const shareSettings: ShareGroupSettings = {
   assignmentIntervalMs: 1000,
 }
 
-/** Lets everything happen that follows from what has just happened. */
+/** Yields to the event loop until pending work has run. */
 export async function settled(): Promise<void> {
   for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve))
 }
@@ -56,7 +56,7 @@ export class MemoryPersister implements Persister {
   readonly writes: StateWrite[] = []
   isInitialized = false
   deliveryCompleteCount = -1
-  /** Of the writes to come; null: they are stored. */
+  /** Error for subsequent writes; null stores them. */
   error: KafkaErrorName | null = null
   readonly #held: (() => void)[] = []
   isHolding = false
@@ -88,7 +88,7 @@ export class MemoryPersister implements Persister {
     return null
   }
 
-  /** Lets the write go on that was held back. */
+  /** Releases the oldest held write. */
   letGo(): void {
     this.#held.shift()?.()
   }
@@ -130,7 +130,7 @@ export class LedPartition {
     this.#listeners.delete(listener)
   }
 
-  /** Appends a batch of so many records, which everybody may see then. */
+  /** Appends and commits a batch with this many records. */
   async produce(records: number, batch = batchOf(Array.from({ length: records }, String))) {
     await appendAll(this.log, [batch], this.leaderEpoch)
     for (const listener of this.#listeners) listener.onAdvance(batch.length)
@@ -149,12 +149,12 @@ export class LedPartition {
 
 export const sharedTopic = { id: topicId, name: 'events', partitions: [{}] }
 
-/** A topic for dead letters with one partition, as its leader has it. */
+/** A dead-letter topic with one partition, as seen on its leader. */
 export class DeadLetterLog implements DeadLetterTopics {
   readonly batches: Buffer[] = []
   /** Why the topic cannot be used. */
   problem: string | null = null
-  /** Of appends: refused before, or without an answer after they are done. */
+  /** Fault for appends: refused before the write, or unanswered after it. */
   fault: 'refused' | 'unanswered' | null = null
   problems = 0
   #lastOffset = -1
@@ -182,7 +182,7 @@ export class DeadLetterLog implements DeadLetterTopics {
     this.problems++
   }
 
-  /** The headers of all that are there, as text. */
+  /** The headers of all dead letters, as text. */
   get letters(): Record<string, string>[] {
     return this.batches.flatMap((batch) => {
       return Array.from(decodeRecords(batch), ({ headers }) => {
@@ -244,7 +244,7 @@ export async function openSharePartitions(
   }
 }
 
-/** As a member that asks for so many records, and what it is given. */
+/** Acquires up to `recordsMax` records as a member and returns the result. */
 export async function takeFrom(partition: SharePartition, recordsMax = 500, owner = 1) {
   const { ranges, batches } = await partition.take({
     owner,
@@ -262,7 +262,7 @@ export async function takeFrom(partition: SharePartition, recordsMax = 500, owne
   return { offsets, batches }
 }
 
-/** A share partition of the topic, once its state is there. */
+/** Returns a share partition of the topic once its state is loaded. */
 export async function loaded(sharePartitions: SharePartitions, group = 'group') {
   const found = sharePartitions.find(group, sharedTopic as unknown as TopicImage, 0)
   if (typeof found === 'string') throw new Error(found)

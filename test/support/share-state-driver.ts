@@ -1,5 +1,5 @@
-// Drives the share coordinator's core on a log in memory: writes are appended when they are let,
-// and the log can be read again by another core.
+// Drives the share coordinator's core on a log in memory. The test decides when writes complete,
+// and can reload the log into a new core.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { KeyValueRecord } from '../../broker/coordinator/partition-writer.ts'
@@ -23,7 +23,7 @@ export class ShareStateDriver {
   readonly config: ShareStateConfig
   readonly log: { readonly offset: number; readonly record: KeyValueRecord }[] = []
   readonly problems: string[] = []
-  /** Partitions of the one topic that there is. */
+  /** Partitions of the only topic. */
   partitions = new Set([0, 1, 2])
   nowMs = 1_000_000
   #shard = new ShareStateShard()
@@ -50,14 +50,14 @@ export class ShareStateDriver {
     }
   }
 
-  /** The answer may wait for writes. */
+  /** Sends a request; returns a getter for its response, which may wait for writes. */
   begin(question: StateQuestion): () => StateAnswer | undefined {
     const token = this.#nextToken++
     this.feed({ ...question, token })
     return () => this.#answers.get(token)
   }
 
-  /** Ends all writes under way, and those that follow from them. */
+  /** Completes all pending writes, including those that they trigger. */
   settle(error: KafkaErrorName | null = null): void {
     while (this.#writes.length > 0) {
       const { writeId, records } = this.#writes.splice(0, 1)[0] as Write
@@ -76,14 +76,14 @@ export class ShareStateDriver {
     this.log.push({ offset: this.#nextOffset++, record })
   }
 
-  /** Deletes what the core says it does not need. */
+  /** Deletes the records that the core no longer needs. */
   prune(): void {
     const from = this.#shard.neededFrom() ?? 0
     const kept = this.log.filter(({ offset }) => offset >= from)
     this.log.splice(0, this.log.length, ...kept)
   }
 
-  /** Another core takes over from what the log says; writes under way are lost. */
+  /** Loads the log into a new core; pending writes are lost. */
   reload(): void {
     this.#writes = []
     this.#shard = new ShareStateShard()

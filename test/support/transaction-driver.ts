@@ -21,7 +21,7 @@ export interface Producer {
   readonly producerEpoch: number
 }
 
-/** An event without the fields that all events of its type have. */
+/** The event with the given type. */
 type EventOf<T extends TransactionEvent['type']> = Extract<TransactionEvent, { type: T }>
 
 const wallStartMs = 1_700_000_000_000

@@ -1,5 +1,5 @@
-// The model of a replicated hold log, for the product's own code above it: batches that the leader
-// appends are committed a little later, or lost with it.
+// Model of a replicated hold log, on which the product's code runs. Batches that the leader appends
+// are committed a little later, or lost with the leader.
 
 import { BrokerError } from '@samsa/broker/errors'
 import type { Append, LogRead, ReadOptions } from '@samsa/broker/log/partition-log'
@@ -24,18 +24,18 @@ export interface HoldLogOptions {
   readonly random: Random
   readonly isDiskFull: () => boolean
   readonly onCommit: (batch: Buffer) => void
-  /** Mistakes: says that a batch is committed before it is; shows what is committed too late. */
+  /** Injected bugs: report a commit too early (hasty), or move the high watermark late (slow). */
   readonly isHasty: boolean
   readonly isSlow: boolean
 }
 
 const slowMs = 500
 
-/** What the nodes share: one truth, which a leader may be ahead of. */
+/** The single log that all nodes share. Its end may be uncommitted. */
 export class HoldLogModel {
   readonly batches: Buffer[] = []
   epoch = 0
-  /** As nodes see it. */
+  /** The high watermark as the nodes see it. */
   highWatermark = 0
   #committed = 0
   readonly #options: HoldLogOptions
@@ -89,7 +89,7 @@ export class HoldLogModel {
     })
   }
 
-  /** The next leader has some of what the last one had not committed, and commits that. */
+  /** Elects a new leader, which keeps and commits part of the old leader's uncommitted batches. */
   elect(): void {
     const ended = this.#waiting.splice(0)
     const { random } = this.#options
@@ -100,13 +100,13 @@ export class HoldLogModel {
   }
 }
 
-/** One node's replica, as far as the code above it looks. */
+/** The parts of one node's replica that the product's code uses. */
 export interface ReplicaModel {
   readonly partition: Partition
   readonly directory: string
   lead(): void
   resign(): void
-  /** Something was committed. */
+  /** Notifies listeners of a commit. */
   advance(): void
 }
 

@@ -1,4 +1,4 @@
-// What nodes of the simulation do wrong on purpose, to see that the checks notice it.
+// Bugs injected into simulated nodes, to verify that the checks detect them.
 
 export const mistakes = [
   'does not wait for the journal',

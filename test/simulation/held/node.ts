@@ -1,5 +1,5 @@
-// A node with a replica of the hold log: the product's code and its index's files, with a clock of
-// its own, which may be wrong. It can be killed, and can lose power.
+// A node with a replica of the hold log. Runs the product's code with real index files and its own,
+// possibly wrong, clock. It can be killed or lose power.
 
 import { copyFileSync, existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -20,7 +20,7 @@ export interface World {
   readonly random: Random
   readonly log: HoldLogModel
   readonly mistake: Mistake | null
-  /** The right time, which is that of the controller. */
+  /** The true time, which is the controller's time. */
   readonly nowMs: () => number
   readonly isDiskFull: () => boolean
   readonly nextProducerId: () => number
@@ -33,10 +33,10 @@ export const targetTopic = {
   partitions: [0, 1, 2],
 } as unknown as TopicImage
 
-/** Small, so that much is in several parts. */
+/** Small, so that data is often split across several batches. */
 const batchBytesMax = 300
 
-/** What comes back after a while, up to `maxMs`. */
+/** Settles with the result of `answer` after a random delay of up to `maxMs`. */
 export function later<T>({ queue, random }: World, maxMs: number, answer: () => T): Promise<T> {
   return new Promise((resolve, reject) => {
     queue.after(random.integer(0, maxMs), () => {
@@ -86,7 +86,7 @@ export class HoldNode {
     return this.#running.close()
   }
 
-  /** Another process goes on with the files as they are; without power, they are not relied on. */
+  /** Restarts on a copy of the index files. After a power loss the files are not trusted. */
   kill(losesPower: boolean): void {
     const before = `${this.#replica.directory}/held.index`
     const dead = this.#running

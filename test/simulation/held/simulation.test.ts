@@ -1,5 +1,5 @@
-// Held records under faults arrive once, in time and in order: seeds that are always the same, and
-// some that no run has seen. What is done wrong on purpose is noticed.
+// Under faults, held records arrive once, on time and in order. Runs fixed and fresh seeds, and
+// verifies that injected bugs are detected.
 
 import { describe, expect, it } from 'vitest'
 import { freshSeed } from '../../support/fresh-seed.ts'

@@ -1,6 +1,6 @@
-// A hold log under faults: leaders are replaced, killed and lose power, disks are full, clocks are
-// wrong, requests and answers are lost; clients send, replace and cancel meanwhile. The product's
-// own code runs above models of the log and of the target, which check what arrives.
+// Simulates a hold log under faults: leader changes, kills, power loss, full disks, wrong clocks,
+// lost requests and responses. Meanwhile clients send, replace and cancel records. The product's
+// code runs on models of the log and of the target topic, which check the deliveries.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -28,7 +28,7 @@ export interface Report {
 
 const startMs = 1_000_000
 const busyMs = 10_000
-/** All that is due has arrived after this time without faults. */
+/** Every due record must have arrived after this long without faults. */
 const quietMs = 30_000
 const never = Number.POSITIVE_INFINITY
 
@@ -82,7 +82,7 @@ export class HeldSimulation {
     return startMs + this.#queue.nowMs
   }
 
-  /** Requests and answers may be lost; a request may arrive when its sender is long dead. */
+  /** Requests and responses may be lost; a request may arrive long after its sender died. */
   #deliver(request: AppendOnceRequest): Promise<AppendedOnce> {
     const [isLost, isAnswerLost] = [0, 0].map(() => !this.#isCalm && this.#random.chance(0.2))
     const given = { ...request, records: Buffer.from(request.records) }
@@ -132,12 +132,12 @@ export class HeldSimulation {
     try {
       this.#nodes[this.#leader]?.leading?.append(batch, 'client')
     } catch (error) {
-      // The disk is full: the client is told so.
+      // The disk is full: the client gets the error.
       if (!(error instanceof BrokerError)) throw error
     }
   }
 
-  /** From here on it counts: it waits, and what has its name does no longer. */
+  /** Marks the batch's records as committed; each cancels earlier records with the same name. */
   #committed(batch: Buffer): void {
     if (isControl(batch, 0)) return
     for (const { value, headers } of decodeRecords(batch)) {
@@ -156,7 +156,7 @@ export class HeldSimulation {
     })
   }
 
-  /** The leader dies, or only loses its partition; another one takes over, or the same. */
+  /** The leader dies or only loses leadership; then any node, possibly the same, takes over. */
   #elect(): void {
     const before = this.#nodes[this.#leader]
     before?.resign()
@@ -167,7 +167,7 @@ export class HeldSimulation {
     this.#nodes[this.#leader]?.lead()
   }
 
-  /** Calls it again and again while there are faults, from `fromMs` on. */
+  /** Calls `action` at random intervals from `fromMs` until the faults end. */
   #often(fromMs: number, pauseMsMax: number, action: () => void): void {
     for (let atMs = fromMs; atMs < busyMs; atMs += this.#random.integer(1, pauseMsMax)) {
       this.#queue.after(atMs, action)

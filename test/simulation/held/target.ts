@@ -1,18 +1,18 @@
-// The model of a topic that records are delivered to. Appends as append-once.ts does, and checks
-// each record as it arrives: not early, not twice, not cancelled, in the order of due times.
+// Model of the topic that records are delivered to. Appends like append-once.ts, and checks each
+// arriving record: not early, not duplicated, not cancelled, and ordered by due time.
 
 import type { AppendedOnce, AppendOnceRequest } from '@samsa/broker/partition-io/append-once'
 import { producerId } from '@samsa/proto/record/batch'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { Violation } from '../shared/violation.ts'
 
-/** What a client has sent. */
+/** A record sent by a client. */
 export interface Sent {
   readonly number: number
   readonly name: string | null
-  /** By the right clock; 0: at once. */
+  /** Due time by the true clock; 0 means immediately. */
   readonly dueMs: number
-  /** As the log tells: later, where the leader's clock was ahead. */
+  /** Due time according to the log; later than `dueMs` if the leader's clock was ahead. */
   orderMs: number
   /** When it was committed, and when it was cancelled or replaced. */
   committedMs: number
@@ -21,7 +21,7 @@ export interface Sent {
 }
 
 interface PartitionModel {
-  /** By producer. */
+  /** By producer id. */
   readonly lastOffsets: Map<number, number>
   count: number
   latest: Sent | null
@@ -63,7 +63,7 @@ function check(sent: Sent, before: Sent | null, nowMs: number): void {
   if (nowMs < dueMs) throw new Violation(`record ${number} is ${dueMs - nowMs} ms early`)
   if (deliveredMs >= 0) throw new Violation(`record ${number} comes twice`)
   if (cancelledMs < dueMs) throw new Violation(`record ${number} was cancelled in time`)
-  // One that came when the other was due already may be later.
+  // Order is not required if this record was committed after the previous one was due.
   if (before === null || committedMs >= before.orderMs || orderMs >= before.orderMs) return
   throw new Violation(`record ${number} was due before ${before.number}, and comes after it`)
 }

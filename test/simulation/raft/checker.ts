@@ -1,11 +1,9 @@
-// Watches a simulated quorum and says when something that must always hold does not. Sees every
-// effect, message and disk; knows nothing of how voters come to their decisions.
-//
-// The numbers are those of the invariants that the project's tests go by: 1 election safety; 2 log
-// matching, leader completeness, nothing committed is ever overwritten; 3 terms, commit and applied
-// indexes never fall and states are equal; 4 nothing is said before it is durable; 5 a leader
-// without a quorum steps down, one with a quorum is left alone; 6 changes of the quorum; 7 lost
-// disks; 8 snapshots are what the leader had; 9 damage; 10 pauses; 11 clocks.
+// Checks the invariants of a simulated quorum. Sees every effect, message and disk, but not the
+// voters' logic. Invariant numbers: 1 election safety; 2 log matching, leader completeness, no
+// committed entry overwritten; 3 terms, commit and applied indexes never decrease, and states are
+// equal; 4 nothing is sent before it is durable; 5 a leader without a quorum steps down, one with a
+// quorum is not disrupted; 6 membership changes; 7 lost disks; 8 snapshots match the leader's
+// state; 9 damage; 10 pauses; 11 clocks.
 
 import { hasQuorum } from '@samsa/raft/core/configuration'
 import type { Persist } from '@samsa/raft/core/effects'
@@ -17,7 +15,7 @@ import { entryDigest, type StateMachine } from './state-machine.ts'
 
 interface Committed {
   readonly term: number
-  /** When it was first known to be committed: leaders of later terms must have it. */
+  /** Term in which it was first known to be committed: leaders of later terms must have it. */
   readonly inTerm: number
   readonly digest: string
   hash: number | null
@@ -29,7 +27,7 @@ interface Written {
   readonly digest: string
 }
 
-/** A log as the persists so far have made it, durable or not. */
+/** A voter's log after all persist effects so far, durable or not. */
 export class LogMirror {
   base: LogPosition
   entries: Entry[]
@@ -68,7 +66,7 @@ export class LogMirror {
   }
 }
 
-/** What the checker looks at of a voter. */
+/** The parts of a voter that the checker inspects. */
 export interface Watched {
   readonly id: VoterId
   readonly disk: ModelDisk
@@ -81,11 +79,9 @@ export class Checker {
   readonly #leaders = new Map<number, VoterId>()
   readonly #committed: (Committed | undefined)[] = []
   readonly #written: Written[][] = []
-  /** The latest term that each voter has named. */
+  /** The latest term that each voter has sent in a message. */
   readonly #saidTerm = new Map<VoterId, number>()
-  /**
-   * Voters that have lost what they had acknowledged, by wiping or damage: they count as having it.
-   */
+  /** Voters that lost acknowledged entries to a wipe or damage. They still count as having them. */
   readonly #forgetful = new Set<VoterId>()
   committedMax = 0
 
@@ -116,7 +112,7 @@ export class Checker {
     }
   }
 
-  /** Log matching: the same index and term is the same entry, behind the same one. */
+  /** Log matching: entries with the same index and term have the same content and previous term. */
   #checkWritten(id: VoterId, entry: Entry, previousTerm: number): void {
     const { index, term } = entry
     this.#written[index] ??= []
@@ -142,7 +138,7 @@ export class Checker {
     }
   }
 
-  /** The voter says that entries up to `to` are committed. */
+  /** Called when the voter reports entries up to `to` as committed. */
   committed({ id, mirror, voter }: Watched, from: number, to: number): void {
     const inTerm = voter?.status.term ?? 0
     for (let index = Math.max(from + 1, mirror.base.index + 1); index <= to; index++) {
@@ -159,7 +155,7 @@ export class Checker {
     this.committedMax = Math.max(this.committedMax, to)
   }
 
-  /** A leader's commit rests on a quorum of disks. */
+  /** Checks that a leader's commit is durable on a quorum of disks. */
   committedDurably(
     leader: VoterId,
     position: LogPosition,
@@ -201,9 +197,9 @@ export class Checker {
     }
   }
 
-  /** A message leaves: what it promises is on the disk by now. */
+  /** Checks that the state an outgoing message promises is already on disk. */
   said({ id, disk }: Watched, to: VoterId, message: Message): void {
-    // A pre-vote speaks of a term that nobody has entered.
+    // A pre-vote carries a term that no voter has entered yet.
     if ((message.type === 'requestVote' || message.type === 'vote') && message.preVote) return
     const { term } = message
     const hardState = disk.hardState
@@ -227,7 +223,7 @@ export class Checker {
   }
 }
 
-/** Remembers a voter's indexes and says when one falls. */
+/** Tracks a voter's term and indexes, and reports a violation when one decreases. */
 export class Ratchet {
   #term = 0
   #commit = 0

@@ -1,6 +1,6 @@
-// Drivers on their files, whose power fails in the middle of any operation and whose logs rot one
-// at a time. Whatever was acknowledged is there in the end, once, in order, everywhere; what was
-// certainly refused is not.
+// Runs drivers on their files, with power loss during any operation and corruption of one log at a
+// time. In the end every acknowledged proposal is on all voters, once and in order, and no
+// definitely refused proposal is.
 
 import { NotLeaderError } from '@samsa/raft/driver/errors'
 import { describe, expect, it } from 'vitest'
@@ -37,7 +37,7 @@ class Life {
       directory.roomBytes = Number.POSITIVE_INFINITY
     }
     await this.#recover(1)
-    // One whose disk was full just now may be handing over, and takes no proposals meanwhile.
+    // A leader whose disk was just full may be transferring leadership and refusing proposals.
     await this.cluster.until('a leader that stays', () => {
       return this.cluster.leader?.running.status.transferTarget === null
     })
@@ -83,14 +83,14 @@ class Life {
 
   #takeSnapshot({ node, appliedIndex, texts }: Member): void {
     if (node === null) return
-    // The power may fail meanwhile; the voter then says so itself.
+    // The power may fail meanwhile; the voter reports that itself.
     const taken = node.takeSnapshot(appliedIndex, [Buffer.from(JSON.stringify(texts))])
     void taken.catch(() => undefined)
   }
 
   /**
-   * More than one damaged log at a time would prove nothing: two voters of three could lose the
-   * same entry.
+   * Corrupts at most one log at a time: otherwise two of three voters could lose the same entry,
+   * and a failure would prove nothing.
    */
   async #rot(member: Member): Promise<void> {
     const { members } = this.cluster

@@ -1,5 +1,5 @@
-// Which faults a seed plays with, and how hard. Each seed has some and not others: a run in which
-// everything fails at once reaches fewer states than many runs that each fail in their own way.
+// Chooses the faults of a seed and their intensity. Each seed enables only a subset: many runs with
+// different faults reach more states than one run in which everything fails at once.
 
 import type { Random } from '../shared/random.ts'
 
@@ -7,11 +7,11 @@ export interface Faults {
   readonly durationMs: number
   readonly nodeCount: number
   readonly voterCount: number
-  /** Of one message. */
+  /** Per message. */
   readonly lossChance: number
   readonly duplicateChance: number
   readonly delayMaxMs: number
-  /** Messages of a link overtake each other. */
+  /** Messages on a link may be reordered. */
   readonly reorders: boolean
   readonly chunkCorruptionChance: number
   /** Mean times between events; 0 for never. */
@@ -23,20 +23,20 @@ export interface Faults {
   readonly membershipEveryMs: number
   readonly damageEveryMs: number
   readonly wipeEveryMs: number
-  /** Voters are told that another is down, whether it is or not. */
+  /** Voters are told that a peer is down, whether it is or not. */
   readonly falseAlarmEveryMs: number
-  /** Voters are told of each crash, a little later and not always. */
+  /** Voters are notified of crashes, with a delay and not always. */
   readonly tellsOfCrashes: boolean
   readonly proposeEveryMs: number
   readonly readEveryMs: number
-  /** Between any two effects. */
+  /** Chance of a crash between any two effects. */
   readonly effectCrashChance: number
   readonly driftMax: number
   readonly diskMaxMs: number
   readonly slowDiskChance: number
   /** Several operations share a flush. */
   readonly groupsFlushes: boolean
-  /** Inputs gather and are stepped together. */
+  /** Inputs are queued and stepped as a batch. */
   readonly batchesInputs: boolean
   readonly snapshotEveryEntries: number
   readonly trailingEntries: number

@@ -1,7 +1,6 @@
-// A voter's disk as the core sees it: operations wait in a queue, become durable in order, and a
-// crash keeps some beginning of the queue, perhaps with its last operation torn. Bytes and
-// checksums of real files are tested with the storage; here it is about what may be missing after a
-// crash.
+// A voter's disk as the core sees it. Operations are queued and become durable in order; a crash
+// keeps a prefix of the queue, whose last operation may be torn. Models only what a crash can lose:
+// the storage tests cover the bytes and checksums of real files.
 
 import { crc32 } from 'node:zlib'
 import { assert, assertNever } from '@samsa/raft/core/assert'
@@ -39,11 +38,11 @@ export interface WrittenChunk {
 }
 
 export interface DiskFlaws {
-  /** Says of a received snapshot that it is what it should be, whatever it is. */
+  /** Accepts every received snapshot without verifying it. */
   readonly trustsSnapshots?: boolean
-  /** Says of the last operation that it is durable when it is not: a disk that ignores flushes. */
+  /** Reports the last operation as durable when it is not, like a disk that ignores flushes. */
   readonly lies?: boolean
-  /** A restart finds the term and vote as they were before they were last written. */
+  /** A restart loses the last write of term and vote. */
   readonly forgetsBallot?: boolean
 }
 
@@ -54,8 +53,8 @@ export class ModelDisk {
   entries: Entry[] = []
   commit = 0
   /**
-   * Entries that may have been acknowledged have been lost; known at every start until the voter
-   * has noted it.
+   * Possibly acknowledged entries were lost. Reported at every start until the voter persists its
+   * hard state.
    */
   isDamaged = false
   readonly #flaws: DiskFlaws
@@ -81,7 +80,7 @@ export class ModelDisk {
     return this.base.index + this.entries.length
   }
 
-  /** The durable term at an index: of an entry, or of where a snapshot ends. */
+  /** The durable term at an index, from an entry or from the end of a snapshot. */
   termAt(index: number): number | undefined {
     if (index === this.base.index) return this.base.term
     return this.entries[index - this.base.index - 1]?.term
@@ -120,7 +119,7 @@ export class ModelDisk {
     }
   }
 
-  /** The first `count` entries of a persist, and all that comes before entries. */
+  /** Applies a persist's hard state, snapshot and truncation, then its first `count` entries. */
   #persist(persist: Persist, count: number): void {
     const { hardState, snapshot, truncateFrom, entries } = persist
     if (hardState !== undefined) {
@@ -186,7 +185,7 @@ export class ModelDisk {
     return this.#snapshots.find((each) => sameSnapshot(each.descriptor, descriptor))?.bytes
   }
 
-  /** Snapshots that nobody needs go, but for the newest. */
+  /** Deletes unused snapshots, except the newest. */
   prune(inUse: readonly SnapshotDescriptor[]): void {
     const kept = this.#snapshots.filter(
       ({ descriptor }) =>
@@ -197,8 +196,8 @@ export class ModelDisk {
   }
 
   /**
-   * Power goes: `wholeCount` waiting operations got there, and of the next one the first
-   * `tornEntries` entries.
+   * Power loss: `wholeCount` queued operations complete, plus the first `tornEntries` entries of
+   * the next one.
    */
   crash(wholeCount: number, tornEntries: number | null): void {
     this.#lied = null
@@ -221,7 +220,7 @@ export class ModelDisk {
     this.isDamaged = true
   }
 
-  /** What a start finds. */
+  /** The hard state that a restart finds with the `forgetsBallot` flaw. */
   get #formerBallot(): HardState | null {
     if (this.hardState === null) return null
     const lastTerm = this.entries.at(-1)?.term ?? this.base.term

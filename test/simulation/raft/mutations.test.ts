@@ -1,5 +1,4 @@
-// The simulator notices when safety is broken on purpose, each way within 2,000 seeds; most take a
-// handful.
+// The simulator detects each injected safety bug within 2,000 seeds; most need only a few.
 
 import { describe, expect, it } from 'vitest'
 import { mutations } from './mutations.ts'

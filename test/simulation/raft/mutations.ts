@@ -1,5 +1,5 @@
-// Ways to break a voter, its driver or its disk on purpose. The simulator must notice each of them,
-// or it would not notice the same mistake made by accident.
+// Bugs to inject into a voter, its driver or its disk. The simulator must detect each one, or it
+// would also miss the same bug in the product.
 
 import { type Rules, rules } from '@samsa/raft/core/rules'
 import type { Configuration } from '@samsa/raft/core/types'
@@ -13,21 +13,18 @@ export interface Mutation {
   readonly ignoresAfter?: boolean
   /** A leader answers reads for as long as its own clock says that it leads. */
   readonly readsByTheClock?: boolean
-  /** A wiped disk comes back under its old name. */
+  /** A wiped disk comes back with its old identity. */
   readonly wipesKeepIdentity?: boolean
-  /** Faults among which it shows soonest, where the usual mixture is slow to find it. */
+  /** Faults that expose the bug fastest, for bugs that the default mix is slow to find. */
   readonly faults?: Partial<Faults>
 }
 
 export interface NumberedMutation extends Mutation {
-  /** Which of the invariants that the project's tests go by (see checker.ts). */
+  /** Number of the invariant that it breaks (see checker.ts). */
   readonly breaks: number
 }
 
-/**
- * Short appends and voters that die between any two effects: how figure 8 of the Raft paper comes
- * about.
- */
+/** Short appends and crashes between any two effects: produces figure 8 of the Raft paper. */
 const figureEight: Partial<Faults> = {
   nodeCount: 3,
   voterCount: 3,
@@ -52,9 +49,7 @@ const figureEight: Partial<Faults> = {
   snapshotEveryEntries: 0,
 }
 
-/**
- * Leaders that are stopped, and asked when they go on without having heard what happened meanwhile.
- */
+/** Leaders are paused, then get requests on resuming, before they learn what they missed. */
 const stalledLeaders: Partial<Faults> = {
   nodeCount: 3,
   voterCount: 3,
@@ -72,20 +67,20 @@ const stalledLeaders: Partial<Faults> = {
   wipeEveryMs: 0,
 }
 
-/** Clocks that jump, so that what was heard long ago seems to have been heard just now. */
+/** Clocks jump, so that old messages appear recent. */
 const wildClocks: Partial<Faults> = {
   ...stalledLeaders,
   pauseEveryMs: 0,
   partitionEveryMs: 700,
   clockJumpEveryMs: 300,
-  // Leases end early with these, also where clocks are right.
+  // Disabled because they end leases early even with correct clocks.
   falseAlarmEveryMs: 0,
   tellsOfCrashes: false,
   transferEveryMs: 0,
   driftMax: 0,
 }
 
-/** Disks that lose entries, again and again. */
+/** Disks lose entries repeatedly. */
 const bitRot: Partial<Faults> = {
   nodeCount: 3,
   voterCount: 3,
@@ -95,7 +90,7 @@ const bitRot: Partial<Faults> = {
   snapshotEveryEntries: 0,
 }
 
-/** Snapshots of one message, many of them and most of them late. */
+/** Many single-message snapshots, most of them delayed. */
 const lateSnapshots: Partial<Faults> = {
   snapshotEveryEntries: 5,
   trailingEntries: 0,
@@ -106,7 +101,7 @@ const lateSnapshots: Partial<Faults> = {
   delayMaxMs: 200,
 }
 
-/** As if the change were done when it has only begun. */
+/** Drops the outgoing voters, as if the membership change were already complete. */
 function onlyNew(configuration: Configuration): Configuration {
   return { ...configuration, outgoing: [] }
 }

@@ -1,5 +1,5 @@
-// Links between nodes: messages are lost, doubled, late, overtake each other, and stop at links
-// that are cut in one direction or both.
+// Links between nodes. Messages are lost, duplicated, delayed and reordered, and links are cut in
+// one direction or both.
 
 import type { Message } from '@samsa/raft/core/messages'
 import { nodeIdOf, type VoterId } from '@samsa/raft/core/types'
@@ -13,9 +13,7 @@ export class Network {
   readonly #faults: Faults
   readonly #deliver: (from: VoterId, to: VoterId, message: Message) => void
   readonly #cut = new Set<string>()
-  /**
-   * When the last message of a link arrives; the next one comes after it unless messages overtake.
-   */
+  /** Arrival time of each link's last message; the next arrives later unless reordering is on. */
   readonly #lastArrivalMs = new Map<string, number>()
   #isHealed = false
 
@@ -55,7 +53,7 @@ export class Network {
     })
   }
 
-  /** Chunks have checksums of their own; everything else is the transport's to protect. */
+  /** Corrupts only snapshot chunks, which have checksums; the transport protects the rest. */
   #corrupt(message: Message): Message {
     if (message.type !== 'snapshotChunk' || message.bytes.length === 0) return message
     if (!this.#random.chance(this.#faults.chunkCorruptionChance)) return message
@@ -65,7 +63,7 @@ export class Network {
     return { ...message, bytes }
   }
 
-  /** One of the ways in which networks fall apart. */
+  /** Creates a random kind of network partition. */
   partition(nodeIds: readonly number[], victim: number): string {
     const random = this.#random
     const cut = (from: number, to: number) => this.#cut.add(`${from}>${to}`)

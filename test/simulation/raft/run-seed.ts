@@ -1,4 +1,4 @@
-// Runs one seed and, when it breaks something, says how to see it again.
+// Runs one seed and, on failure, reports how to reproduce it.
 
 import { type Report, Simulation, type SimulationSetup } from './simulation.ts'
 

@@ -1,5 +1,5 @@
-// One machine of the simulation: a voter on its disk, its clock and its inbox. It carries out the
-// voter's effects one at a time, so that it can die between any two, and shows each to the checker.
+// One simulated machine: a voter with its disk, clock and inbox. Executes the voter's effects one
+// at a time, so that it can crash between any two, and passes each to the checker.
 
 import { crc32 } from 'node:zlib'
 import { hasQuorum } from '@samsa/raft/core/configuration'
@@ -19,7 +19,7 @@ import type { Faults } from './faults.ts'
 import { type DiskFlaws, ModelDisk } from './model-disk.ts'
 import { StateMachine } from './state-machine.ts'
 
-/** What a node needs of the world around it. */
+/** A node's dependencies on the simulation. */
 export interface Surroundings {
   readonly events: EventQueue
   readonly random: Random
@@ -28,13 +28,13 @@ export interface Surroundings {
   readonly rules: Rules
   readonly checker: Checker
   readonly flaws: DiskFlaws
-  /** No more faults: the quorum must come to rest. */
+  /** True once the faults have ended and the quorum must converge. */
   readonly isHealed: () => boolean
-  /** Counts the boundaries between effects, and says at which one a node dies. */
+  /** Counts boundaries between effects; true at the one where the node must crash. */
   readonly isLastEffect: () => boolean
-  /** Drivers that send without waiting for the disk are a fault of their own. */
+  /** Injected bug: the driver sends without waiting for the disk. */
   readonly ignoresAfter: boolean
-  /** So are those that answer reads without the core, while their clock says that they lead. */
+  /** Injected bug: the driver answers reads without the core while its clock says it leads. */
   readonly readsByTheClock: boolean
   send(from: VoterId, to: VoterId, message: Message): void
   diskOf(id: VoterId): ModelDisk | undefined
@@ -58,12 +58,12 @@ export class SimulatedNode {
   mirror = new LogMirror({ index: 0, term: 0 }, [])
   voter: Voter | null = null
   #isPaused = false
-  /** A timer went off while the process was stopped. */
+  /** A timer fired while the process was paused. */
   #isTickOwed = false
   readonly #world: Surroundings
   #bootstrap: Configuration
   #random: Random
-  /** Counts starts; what an earlier one had planned is void. */
+  /** Counts starts, to invalidate events scheduled before a restart. */
   #life = 0
   #inbox: Input[] = []
   #isDraining = false
@@ -73,12 +73,12 @@ export class SimulatedNode {
   #ratchet = new Ratchet()
   #clockRate = 1
   #clockOffsetMs = 0
-  /** What the clock has shown at most. Voters take no notice of one that goes back. */
+  /** Highest clock reading so far. Voters ignore a clock that goes backwards. */
   #clockMaxMs = 0
   #lastSnapshotIndex = 0
-  /** When, on its own clock, it last heard a leader that it has not been told is down. */
+  /** Local time of the last message from a leader that has not been reported down. */
   #heard: Heard = nobodyHeard
-  /** A leader's contacts by its own clock. */
+  /** On a leader: local time of the last contact with each voter. */
   #contacts = new Map<VoterId, number>()
 
   constructor(
@@ -108,7 +108,7 @@ export class SimulatedNode {
     this.#clockOffsetMs += byMs
   }
 
-  /** A clock that was put back runs on from where it was. */
+  /** Makes a clock that was set back continue from its highest reading. */
   mendClock(): void {
     this.#clockOffsetMs += this.#localMs - this.#rawMs
   }
@@ -136,9 +136,7 @@ export class SimulatedNode {
     this.give({ type: 'tick' })
   }
 
-  /**
-   * The power goes: what the disk has not finished may or may not be there, from some point on not.
-   */
+  /** Power loss: only a random prefix of the pending disk operations survives. */
   crash(): void {
     if (this.voter === null) return
     const random = this.#random
@@ -157,7 +155,7 @@ export class SimulatedNode {
     this.#world.log(() => `${this.id} crashes; ${whole} writes and ${torn} entries got there`)
   }
 
-  /** A new disk, and so a new voter. */
+  /** Replaces the disk, which makes the node a new voter. */
   wipe(id: VoterId, bootstrap: Configuration): void {
     this.crash()
     this.id = id
@@ -165,7 +163,7 @@ export class SimulatedNode {
     this.#bootstrap = bootstrap
   }
 
-  /** The process is stopped; its sockets go on taking what comes. */
+  /** Pauses the process; its sockets keep receiving. */
   pause(): void {
     this.#isPaused = true
   }
@@ -174,7 +172,7 @@ export class SimulatedNode {
     this.#isPaused = false
     this.#drainSoon()
     if (!this.#isTickOwed) return
-    // Timers go off before or after what has gathered is read: an event loop promises nothing.
+    // An event loop may fire timers before or after it reads the queued input.
     this.#isTickOwed = false
     this.#later(this.#random.between(0, 5), () => this.give({ type: 'tick' }))
   }
@@ -189,7 +187,7 @@ export class SimulatedNode {
     this.#drainSoon()
   }
 
-  /** It has been asked for another quorum and has not read that yet. */
+  /** Whether a membership change is waiting in the inbox. */
   get isToldToChange(): boolean {
     return this.#inbox.some(({ type }) => type === 'changeMembership')
   }
@@ -240,7 +238,7 @@ export class SimulatedNode {
     this.#maybeSnapshot()
   }
 
-  /** While it stood still a leader could hear nobody: that is not held against it. */
+  /** Excludes stalled time from a leader's contact check, since it could not receive then. */
   #excuseStall({ nextDeadlineMs }: Voter): void {
     const stalledMs = this.#localMs - nextDeadlineMs
     if (stalledMs < this.#world.options.heartbeatMs / 2) return
@@ -268,7 +266,7 @@ export class SimulatedNode {
     if (isLastEffect() || this.#random.chance(faults.effectCrashChance)) this.crash()
   }
 
-  /** A vote is given only where no leader's lease stands against it. */
+  /** Checks that no vote is granted during a leader's lease. */
   #checkLease(input: Input, termBefore: number, effects: readonly Effect[]): void {
     if (input.type !== 'message') return
     const { message } = input
@@ -425,7 +423,7 @@ export class SimulatedNode {
     }
   }
 
-  /** A leader that hears no quorum is none for long. */
+  /** Checks that a leader without contact to a quorum steps down soon. */
   #checkContact(status: Voter['status'], inputs: readonly Input[]): void {
     const nowMs = this.#localMs
     const { voters } = status.configuration
@@ -445,7 +443,7 @@ export class SimulatedNode {
     const { events } = this.#world
     const dueMs = Math.min(50, Math.max(1, this.voter.nextDeadlineMs - this.#localMs))
     const atMs = events.nowMs + dueMs
-    // One that is planned for about then will do.
+    // A tick already scheduled for about that time is enough.
     if (this.#tickPlannedMs >= events.nowMs && this.#tickPlannedMs <= atMs + 5) return
     this.#tickPlannedMs = atMs
     this.#later(dueMs + this.#random.between(0, 2), () => {

@@ -1,5 +1,5 @@
-// Quorums under faults hold their invariants and come together afterwards: seeds that are always
-// the same, and some that no run has seen. Thousands more with `npm run sim -- --seeds 5000`.
+// Quorums keep their invariants under faults and converge afterwards. Runs fixed and fresh seeds;
+// for thousands more, use `npm run sim -- --seeds 5000`.
 
 import { describe, expect, it } from 'vitest'
 import { freshSeed } from '../../support/fresh-seed.ts'

@@ -1,6 +1,6 @@
-// One seed: a quorum under faults, then healed. While the faults last nothing may break
-// (checker.ts); after they end everyone must come together again, in the quorum that the operator
-// wants, and go on.
+// Runs one seed: a quorum under faults, then healed. No invariant may break during the faults
+// (checker.ts). Afterwards all nodes must converge on the membership that the operator wants and
+// make progress.
 
 import { isJoint, isVoter, noVoters } from '@samsa/raft/core/configuration'
 import type { Effect } from '@samsa/raft/core/effects'
@@ -22,7 +22,7 @@ export interface SimulationSetup {
   readonly seed: number
   readonly mutation?: Mutation
   readonly faults?: Partial<Faults>
-  /** Whoever is at this boundary between two effects, counted over all nodes, dies there. */
+  /** Crashes the node that reaches this boundary between effects, counted across all nodes. */
   readonly crashAtBoundary?: number
   readonly log?: (line: string) => void
 }
@@ -30,7 +30,7 @@ export interface SimulationSetup {
 export interface Report {
   readonly seed: number
   readonly events: number
-  /** Between effects, before the faults ended. */
+  /** Number of boundaries between effects before the faults ended. */
   readonly boundaries: number
   readonly committed: number
   readonly elections: number
@@ -53,7 +53,7 @@ export class Simulation {
   #isHealed = false
   #requests = 0
   #wipes = 0
-  /** By request: what every read that begins now must see at least. */
+  /** By request id: the lowest index that the read must see. */
   readonly #reads = new Map<number, number>()
   readonly #proposals = new Map<number, { term: number; index: number }>()
   readonly #counts = {
@@ -88,7 +88,7 @@ export class Simulation {
     const { faults } = this
     const options: RaftOptions = {
       ...defaultRaftOptions,
-      // Times of their own, so that a seed plays the same way when the defaults change.
+      // Explicit timeouts, so that a seed replays the same way when the defaults change.
       heartbeatMs: 60,
       electionTimeoutMinMs: 300,
       electionTimeoutMaxMs: 600,
@@ -135,7 +135,7 @@ export class Simulation {
     this.#setup.log?.(`${this.#events.nowMs.toFixed(1).padStart(8)} ${line()}`)
   }
 
-  /** Throws what was broken. */
+  /** Throws if an invariant is violated. */
   run(): Report {
     for (const node of this.#nodes) node.start()
     this.#planFaults()
@@ -150,7 +150,7 @@ export class Simulation {
     while (this.#events.next(untilMs)) this.#counts.events++
   }
 
-  /** Calls `happen` now and again, on average every `meanMs`, for as long as faults last. */
+  /** Calls `happen` at random intervals averaging `meanMs` until the faults end. */
   #every(meanMs: number, happen: () => void): void {
     if (meanMs === 0) return
     const random = this.#random.fork()
@@ -168,7 +168,7 @@ export class Simulation {
     return this.#nodes.filter((node) => node.voter !== null)
   }
 
-  /** The node that leads the latest term, as far as anyone knows. */
+  /** The running leader with the highest term. */
   get #leader(): SimulatedNode | undefined {
     let leader: SimulatedNode | undefined
     for (const node of this.#running) {
@@ -178,7 +178,7 @@ export class Simulation {
     return leader
   }
 
-  /** Faults hit whoever leads more often than chance would have it. */
+  /** Picks a node for a fault, biased towards the leader. */
   #victim(random: Random): SimulatedNode {
     const leader = random.chance(0.5) ? this.#leader : undefined
     return leader ?? random.pick(this.#nodes)
@@ -198,7 +198,7 @@ export class Simulation {
       const peer = this.#victim(random).id
       for (const node of random.some(this.#nodes, 0.5)) node.give({ type: 'peerDown', peer })
     })
-    // Whoever is down comes back, whatever took it down.
+    // Restarts nodes that are down, whatever the cause.
     this.#every(300, () => {
       for (const node of random.some(this.#nodes)) if (node.voter === null) node.start()
     })
@@ -229,7 +229,7 @@ export class Simulation {
   }
 
   #changeMembership(random: Random): void {
-    // A quorum that is short of a disk must not be made to depend on it.
+    // A membership change must not make the quorum depend on a lost disk.
     if (this.#isShortOfDisks()) return
     const voters = random.some(this.#nodes, 0.6).map((node) => node.id)
     const learners = random.some(this.#nodes, 0.5).map((node) => node.id)
@@ -238,7 +238,7 @@ export class Simulation {
   }
 
   /**
-   * Whether some voter has lost what it had: more at a time than a quorum can bear would prove
+   * Whether a voter has lost data. More simultaneous losses than a quorum tolerates would prove
    * nothing.
    */
   #isShortOfDisks(): boolean {
@@ -252,11 +252,11 @@ export class Simulation {
     })
   }
 
-  /** The leader's quorum, if it has at least three voters, all up, whole and of one mind. */
+  /** The leader's voters, if at least three, all up, undamaged and on the same configuration. */
   #settledQuorum(): SimulatedNode[] | null {
     const status = this.#leader?.voter?.status
     if (status === undefined || this.#isShortOfDisks()) return null
-    // It could make the quorum depend on the disk that is about to be lost.
+    // A pending change could make the quorum depend on the disk that is about to be lost.
     if (this.#nodes.some((node) => node.isToldToChange)) return null
     const { configuration, configurationIndex } = status
     if (isJoint(configuration) || configurationIndex > status.commit) return null
@@ -297,7 +297,7 @@ export class Simulation {
       this.#propose(node, random.integer(1, 4))
     })
     this.#every(this.faults.readEveryMs, () => {
-      // Whoever thinks that it leads is asked, also one that others have deposed.
+      // Asks every node that believes it leads, including deposed leaders.
       for (const node of this.#running) {
         if (node.voter?.status.role !== 'leader') continue
         const requestId = ++this.#requests
@@ -359,10 +359,7 @@ export class Simulation {
     }
   }
 
-  /**
-   * The operator asks for all nodes as voters until that is so, and then a proposal reaches
-   * everyone.
-   */
+  /** Requests all nodes as voters until they are, then waits for a proposal to reach all nodes. */
   #comeTogether(): void {
     const deadlineMs = this.#events.nowMs + healWithinMs
     const wanted = this.#nodes.map((node) => node.id)

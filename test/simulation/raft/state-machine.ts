@@ -1,6 +1,5 @@
-// What the simulated voters replicate: a chain of checksums over all entries, so that two states
-// are equal only if they came from the same entries. Its snapshots are as long as a test wants
-// them.
+// The state machine that simulated voters replicate: a checksum chain over all entries, so two
+// states are equal only if they came from the same entries. Tests choose the snapshot size.
 
 import { crc32 } from 'node:zlib'
 import { assert, assertNever } from '@samsa/raft/core/assert'

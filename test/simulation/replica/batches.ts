@@ -1,5 +1,5 @@
-// Record batches of the simulation: real headers, so that the product's code can read and stamp
-// them, and for records nothing but a number that no other batch has.
+// Record batches for the simulation. Headers are real, so that the product's code can read and
+// stamp them; the payload is only a number unique to the batch.
 
 import {
   baseOffset,
@@ -24,7 +24,7 @@ const batchBytes = batchHeaderBytes + 4
 export interface NewBatch {
   readonly number: number
   readonly recordCount: number
-  /** Of an idempotent producer; -1 for none. */
+  /** Set for an idempotent producer; -1 for none. */
   readonly producerId?: number
   readonly baseSequence?: number
 }
@@ -45,7 +45,7 @@ export function newBatch({ number, recordCount, ...producer }: NewBatch): Buffer
   return batch
 }
 
-/** A batch in a log, with what the checker asks for again and again. */
+/** A batch in a log, with the fields that the checker reads often. */
 export interface LoggedBatch {
   readonly bytes: Buffer
   readonly number: number
@@ -56,7 +56,7 @@ export interface LoggedBatch {
   readonly baseSequence: number
 }
 
-/** The batch at a position of `buffer`, which is copied: memory may be used again. */
+/** Copies the batch at a position of `buffer`, because the buffer may be reused. */
 export function loggedBatch(buffer: Buffer, at: number): LoggedBatch {
   const bytes = Buffer.from(buffer.subarray(at, at + batchSize(buffer, at)))
   return {
@@ -74,7 +74,7 @@ export function* batchesOf(records: Buffer): Generator<LoggedBatch, void> {
   for (let at = 0; at < records.length; at += batchSize(records, at)) yield loggedBatch(records, at)
 }
 
-/** The same record at the same place, in the same leader epoch. */
+/** Whether both have the same number, offset and leader epoch. */
 export function isSame(a: LoggedBatch, b: LoggedBatch): boolean {
   return a.number === b.number && a.baseOffset === b.baseOffset && a.leaderEpoch === b.leaderEpoch
 }
@@ -84,7 +84,7 @@ export function describe(batch: LoggedBatch): string {
   return `batch ${number} (${first}-${last}, epoch ${epoch})`
 }
 
-/** The index of the batch that holds `offset` or, where none does, of the first one behind it. */
+/** Index of the batch that contains `offset` or, if none does, of the first batch after it. */
 export function indexOf(batches: readonly LoggedBatch[], offset: number): number {
   let low = 0
   let high = batches.length

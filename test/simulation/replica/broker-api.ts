@@ -1,5 +1,5 @@
-// What clients ask of a simulated broker, by the handlers of the product: Produce, Fetch and
-// ListOffsets, without sockets and codecs.
+// Client requests to a simulated broker: calls the product's Produce, Fetch and ListOffsets
+// handlers without sockets or codecs.
 
 import type { TrafficMetrics } from '@samsa/broker/admin/traffic-metrics'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
@@ -41,7 +41,7 @@ const produceTimeoutMs = 400
 const fetchWaitMs = 30
 const fetchBytes = 1_000
 
-/** What the handlers touch of a node; anything else would fail. */
+/** Only the services that the handlers use; accessing any other fails. */
 function servicesOf(run: BrokerRun): Services {
   const config: Partial<BrokerConfig> = { fetchMaxBytes: fetchBytes, replicaSelectorClass: '' }
   const metrics: Partial<TrafficMetrics> = { onFetched: () => {} }
@@ -67,7 +67,7 @@ function contextOf(apiVersion: number): RequestContext {
   const context: Partial<RequestContext> = {
     apiVersion,
     listener: 'PLAINTEXT',
-    // One for each request: waits of a killed broker never end, and one for all would keep them.
+    // One signal per request: a killed broker's waits never end, and a shared one would leak them.
     signal: new AbortController().signal,
     allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
     allocatableBytes: () => Number.POSITIVE_INFINITY,
@@ -88,7 +88,7 @@ export async function produce(
   return { error: errorByCode(result?.errorCode ?? -1).name, baseOffset: result?.baseOffset ?? -1 }
 }
 
-/** `currentLeaderEpoch` -1 asks for no check. */
+/** A `currentLeaderEpoch` of -1 disables the epoch check. */
 export async function fetch(
   run: BrokerRun,
   { topic, topicId, index: partition }: PartitionAddress,

@@ -1,6 +1,6 @@
-// A broker of the simulation: the product's replica manager over the model's logs, network and
-// controllers, with the life around it: it registers, beats, follows the metadata, dies anywhere,
-// and comes back with what its disk kept.
+// A simulated broker: the product's replica manager on model logs, network and controllers. It
+// registers, sends heartbeats, follows the metadata, can crash at any point, and restarts with the
+// data that its disk kept.
 
 import type { Clock } from '@samsa/broker/clock'
 import type { ReplicationClient } from '@samsa/broker/peer/replication-client'
@@ -42,7 +42,7 @@ export interface BrokerWorld extends ControllerWorld {
 const heartbeatMs = 200
 const sessionMs = 1_000
 const reconnectMs = 40
-/** A stop that takes longer is not waited for. */
+/** Longest wait for a shutdown. */
 const shutdownMaxMs = 2_000
 
 /** One process of a broker. */
@@ -55,12 +55,12 @@ export class BrokerRun {
   readonly #world: BrokerWorld
   readonly #client: ControllerClient
   readonly #previousBrokerEpoch: number
-  /** Where replication goes over the product's own streams. */
+  /** Set when replication uses the product's own streams. */
   readonly #wireLinks: ReplicationClient | null
   readonly #wireServer: WireServer | null
   readonly clock: Clock
   image: MetadataImage
-  /** The next step of the metadata to be taken. */
+  /** Index of the next metadata step to apply. */
   #nextStep: number
   #session: Stream<SessionMessage> | null = null
   #sessionId = 0
@@ -91,7 +91,7 @@ export class BrokerRun {
       effect,
     }
     this.logs = new ModelLogs(disk, logWorld, host.directoryId, logConfig)
-    // It begins with metadata that may be old.
+    // Starts with metadata that may be stale.
     this.#nextStep = Math.max(1, world.quorum.steps.length - random.integer(0, 5))
     const image = world.quorum.steps[this.#nextStep - 1]?.image ?? world.quorum.image
     this.image = flawedImage(image, world.flaws)
@@ -131,7 +131,7 @@ export class BrokerRun {
     })
   }
 
-  /** Something is about to leave the broker: the last chance to die before it does. */
+  /** Called before each outgoing effect; the broker may crash here. */
   effect(): void {
     if (this.process.isAlive) this.#world.effectCrash(this.host)
   }
@@ -151,7 +151,7 @@ export class BrokerRun {
     this.#beat()
   }
 
-  /** The metadata comes step by step, in order, for as long as some controller can be heard. */
+  /** Applies metadata steps in order while some controller is reachable. */
   #follow(): void {
     const { random, faults, quorum, network, controllers, isHealed } = this.#world
     const maxMs = isHealed() ? 5 : faults.metadataDelayMaxMs
@@ -163,7 +163,7 @@ export class BrokerRun {
     })
   }
 
-  /** False when there is none, or nobody to take it. */
+  /** Returns false if there is no step or the process is dead. */
   #takeStep(step: MetadataStep | undefined): boolean {
     if (step === undefined || !this.process.isAlive) return false
     this.#nextStep++
@@ -173,7 +173,7 @@ export class BrokerRun {
     return true
   }
 
-  /** Whether the metadata that it has is of this process, and not of a former one. */
+  /** Whether its metadata has the registration of this process rather than an earlier one. */
   #isRegistered(): boolean {
     if (this.#world.flaws.has('starts early')) return true
     return this.image.brokers.get(this.host.brokerId)?.incarnationId === this.incarnationId
@@ -346,7 +346,7 @@ export class BrokerHost {
     this.run.start()
   }
 
-  /** By kill -9, or by the loss of power, with what was not flushed. */
+  /** Simulates kill -9, or a power loss that drops unflushed data. */
   crash(losesUnflushed: boolean): void {
     const { run } = this
     if (run === null) return

@@ -1,12 +1,9 @@
-// Watches simulated brokers and the metadata, and says when something that must always hold does
-// not. Knows what is in every log and on every disk; knows nothing of how brokers decide.
-//
-// The numbers are those of the invariants that the project's tests go by: 12 what was acknowledged
-// is there, once, at its offset, on whoever may be elected; 13 high watermarks never go back and
-// what was visible stays as it was; 14 replicas are the same below the high watermark, and nothing
-// committed is cut; 15 no leader comes from outside the ISR and the eligible replicas; 17 nothing
-// is committed that fewer than min.insync.replicas hold; 18 one leader a leader epoch; 26 the
-// sequences of a producer have no gap; 19 after the faults all goes on.
+// Checks the invariants of simulated brokers and metadata. Sees every log and disk, but not the
+// brokers' logic. Invariant numbers: 12 an acknowledged record is on every electable replica, once,
+// at its offset; 13 high watermarks never decrease and visible records never change; 14 replicas
+// are equal below the high watermark, and nothing committed is truncated; 15 leaders come only from
+// the ISR or the eligible replicas; 17 a commit needs min.insync.replicas copies; 18 one leader per
+// leader epoch; 26 a producer's sequences have no gap; 19 progress resumes after faults.
 
 import type { MetadataImage, PartitionImage } from '@samsa/controller/image'
 import { noLeader } from '@samsa/controller/replication/partition-change'
@@ -21,12 +18,12 @@ interface Acknowledged {
   readonly baseOffset: number
 }
 
-/** One partition as it truly is. */
+/** The true state of one partition. */
 export class Truth {
   readonly key: string
   readonly topicId: string
   image: PartitionImage
-  /** What any broker has taken for committed; without gaps. */
+  /** Batches that any broker has treated as committed; without gaps. */
   readonly committed: LoggedBatch[] = []
   readonly acknowledged: Acknowledged[] = []
   /** By leader epoch. */
@@ -50,9 +47,7 @@ export class Truth {
 
 export interface CheckerWorld {
   readonly minInsyncReplicas: number
-  /**
-   * False where records are deleted: a replica that is made anew then does not know all producers.
-   */
+  /** False if records get deleted: a recreated replica then does not know all producers. */
   readonly keepsProducers: boolean
   readonly diskOf: (brokerId: number) => ModelDisk | undefined
 }
@@ -60,7 +55,6 @@ export interface CheckerWorld {
 export class Checker implements LogWatcher {
   readonly #world: CheckerWorld
   readonly #truths = new Map<string, Truth>()
-  /** The registration of each broker that its damage was told by. */
   elections = 0
   lastResorts = 0
   isrChanges = 0
@@ -77,14 +71,14 @@ export class Checker implements LogWatcher {
     return this.#truths.get(replicaKey(topicId, index))
   }
 
-  // What controllers decide.
+  // Controller decisions.
 
   stepped({ image, records }: MetadataStep, before: MetadataImage): void {
     const restarted: number[] = []
     for (const record of records) {
       if (record.type !== 'registerBroker') continue
       if (before.brokers.get(record.brokerId)?.incarnationId === record.incarnationId) continue
-      // From here on nobody may count on what it lost.
+      // From here on the cluster must not rely on the data that this broker lost.
       restarted.push(record.brokerId)
       for (const one of this.#replicasOf(record.brokerId)) one.isDamaged = false
     }
@@ -124,7 +118,7 @@ export class Checker implements LogWatcher {
     if (after.leader === noLeader) return
     this.elections++
     if (before.isr.includes(after.leader) || before.elr.includes(after.leader)) return
-    // A leader may have taken it into the ISR to be succeeded by it: see #checkCandidates.
+    // The old leader may have added its successor to the ISR: see #checkCandidates.
     if (after.isr.includes(after.leader) && !after.recovering) return
     const nobodyElse = before.isr.length === 0 && before.elr.length === 0
     const isLastResort =
@@ -137,7 +131,7 @@ export class Checker implements LogWatcher {
     this.lastResorts++
   }
 
-  /** Whoever has come to be electable has all that is committed. */
+  /** Checks that each newly electable replica has all committed batches. */
   #checkCandidates(truth: Truth, before: PartitionImage | undefined): void {
     const { isr, elr } = truth.image
     for (const brokerId of [...isr, ...elr]) {
@@ -170,7 +164,7 @@ export class Checker implements LogWatcher {
     )
   }
 
-  // What brokers do.
+  // Broker actions.
 
   #truthOf(log: ModelLog): Truth {
     const truth = this.truth(log.topicId, log.partition)
@@ -191,7 +185,7 @@ export class Checker implements LogWatcher {
   highWatermarkMoved(log: ModelLog, from: number): void {
     const truth = this.#truthOf(log)
     const { highWatermark, batches } = log
-    // A log that begins within a batch, from which on all is deleted, begins again at the batch.
+    // If the log start is inside a batch and the rest is deleted, the log restarts at that batch.
     if (highWatermark < from && from > truth.logStartMax) {
       violated(
         13,
@@ -201,7 +195,7 @@ export class Checker implements LogWatcher {
     for (let at = indexOf(batches, from); ; at++) {
       const batch = batches[at]
       if (batch === undefined || batch.lastOffset >= highWatermark) return
-      // Below the last log start nobody can tell any more whose records were the right ones.
+      // Below the highest log start offset, the correct records can no longer be determined.
       if (batch.lastOffset >= truth.logStartMax) this.#visible(truth, log, batch)
     }
   }
@@ -242,7 +236,7 @@ export class Checker implements LogWatcher {
       this.#world.minInsyncReplicas,
       image.replicas.length - image.removingReplicas.length,
     )
-    // Of replicas that are no more a leader that was deposed cannot know.
+    // A deposed leader cannot know about removed replicas.
     if (log.latestEpoch < image.leaderEpoch) return
     const holders = this.#holders(truth, batch)
     if (holders < needed) {
@@ -250,7 +244,7 @@ export class Checker implements LogWatcher {
     }
   }
 
-  /** Those who have lost it since count: the leader need not know. */
+  /** Counts replicas with the batch, including those that lost it later unknown to the leader. */
   #holders(truth: Truth, batch: LoggedBatch): number {
     let count = 0
     for (let brokerId = 1; ; brokerId++) {
@@ -279,7 +273,7 @@ export class Checker implements LogWatcher {
     }
   }
 
-  // What clients see.
+  // Client observations.
 
   acknowledged(truth: Truth, { number, baseOffset }: Acknowledged): void {
     const batch = truth.committed[indexOf(truth.committed, baseOffset)]
@@ -298,7 +292,7 @@ export class Checker implements LogWatcher {
 
   // After all faults.
 
-  /** Why replicas are not the same yet; null when they are. */
+  /** Describes how the replicas still differ; null if they are equal. */
   difference(truth: Truth): string | null {
     const { image, key } = truth
     if (image.leader === noLeader) return `${key} has no leader`
@@ -312,7 +306,7 @@ export class Checker implements LogWatcher {
     return null
   }
 
-  /** All replicas are the same, and what was acknowledged is in them once. */
+  /** Checks that all replicas are equal and contain each acknowledged batch once. */
   checkReplicas(truth: Truth, epochsOf: (brokerId: number) => string): void {
     const { image, key, committed, acknowledged } = truth
     const numbers = new Set<number>()
@@ -341,13 +335,13 @@ function partitionOf(image: MetadataImage, { topicId, image: known }: Truth): Pa
   return image.topicsById.get(topicId)?.partitions[known.index] ?? known
 }
 
-/** Brokers that have just come back are in sync with nothing. */
+/** Removes restarted brokers from the ISR and the eligible replicas. */
 function without(partition: PartitionImage, restarted: readonly number[]): PartitionImage {
   const stays = (id: number) => !restarted.includes(id)
   return { ...partition, isr: partition.isr.filter(stays), elr: partition.elr.filter(stays) }
 }
 
-/** What is below the log start was deleted, not lost. */
+/** A batch below the log start counts as held: it was deleted, not lost. */
 function holds(stored: StoredReplica | undefined, batch: LoggedBatch): boolean {
   if (stored === undefined) return false
   if (batch.lastOffset < stored.logStartOffset) return true

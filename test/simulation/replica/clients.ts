@@ -1,6 +1,6 @@
-// Producers and consumers of a simulation. Producers are idempotent and go on with a batch until it
-// is acknowledged, in order, some in flight; or they are content with the leader's word, and never
-// ask again. Consumers read on from where they are, at leaders and at followers.
+// Simulated producers and consumers. Idempotent producers retry each batch until it is
+// acknowledged, in order, with several in flight; the others use acks=1 and never retry. Consumers
+// read sequentially from leaders and followers.
 
 import type { EventQueue } from '../shared/event-queue.ts'
 import type { Random } from '../shared/random.ts'
@@ -43,13 +43,13 @@ const retryMs = 20
 
 interface Outgoing {
   readonly number: number
-  /** Counts this producer's batches. */
+  /** Position among this producer's batches. */
   readonly ordinal: number
   readonly baseSequence: number
   readonly recordCount: number
 }
 
-/** One idempotent producer's way to one partition. */
+/** An idempotent producer for one partition. */
 export class Producer {
   readonly name: string
   readonly address: PartitionAddress
@@ -59,10 +59,10 @@ export class Producer {
   readonly #inFlightMax: number
   #sequence = 0
   #ordinal = 0
-  /** Not acknowledged; the first ones are in flight. */
+  /** Unacknowledged batches; the first ones are in flight. */
   #queue: Outgoing[] = []
   #inFlight = 0
-  /** Since something failed nothing new is sent until all that is in flight has come back. */
+  /** After a failure, nothing is sent until all requests in flight have returned. */
   #isStalled = false
   #leader: { leader: number; leaderEpoch: number } | null = null
   acknowledgedCount = 0
@@ -95,13 +95,13 @@ export class Producer {
   }
 
   #sendMore(): void {
-    // A partition that knows nothing of a producer takes any sequence from it, as in Kafka: were
-    // the very first batch lost, it would take the second.
+    // As in Kafka, a partition accepts any sequence from an unknown producer: if the first batch
+    // were lost, it would accept the second.
     const inFlightMax = this.acknowledgedCount === 0 ? 1 : this.#inFlightMax
     while (!this.#isStalled && this.#inFlight < inFlightMax) {
       const next = this.#queue[this.#inFlight]
       if (next === undefined) return
-      // A log remembers five batches: what is not acknowledged must be among the last five sent.
+      // A log remembers five batches, so unacknowledged ones must be among the last five sent.
       if (next.ordinal - (this.#queue[0]?.ordinal ?? 0) >= inFlightMax) return
       this.#inFlight++
       this.#send(next)
@@ -150,7 +150,7 @@ export class Producer {
   }
 }
 
-/** Writes and forgets. */
+/** Produces one batch without retries. */
 export function produceOnce(world: ClientWorld, random: Random, address: PartitionAddress): void {
   const leader = world.lookUp(address)
   if (leader === null) return
@@ -166,7 +166,7 @@ export class Consumer {
   offset = 0
   #leader: { leader: number; leaderEpoch: number } | null = null
   #leaderEpochMax = -1
-  /** The largest high watermark that a leader has told. */
+  /** The highest high watermark that a leader has reported. */
   #latest = -1
 
   constructor(world: ClientWorld, random: Random, name: string, address: PartitionAddress) {
@@ -180,7 +180,7 @@ export class Consumer {
     this.#world.events.after(this.#random.between(0, 50), () => this.#poll())
   }
 
-  /** Never takes an older leader for a newer one (KIP-320). */
+  /** Ignores leaders with an older epoch than already seen (KIP-320). */
   #findLeader(): void {
     const found = this.#world.lookUp(this.address)
     if (found === null || found.leaderEpoch < this.#leaderEpochMax) return
@@ -231,7 +231,7 @@ export class Consumer {
     }
   }
 
-  /** Only what was deleted is passed over. */
+  /** Resets the offset, passing over deleted records only. */
   #reset(): void {
     this.offset = Math.max(this.offset, this.#world.truth(this.address).logStartMax)
     this.#leader = null

@@ -1,6 +1,6 @@
-// A controller of the simulation: the product's controller and its broker sessions over the model's
-// metadata log. Requests reach it late, and answers come back late, twice asked for, or not at all;
-// brokers talk to it over streams.
+// A simulated controller: the product's controller and broker sessions on the model metadata log.
+// Requests and responses are delayed or lost, and requests may be duplicated. Brokers hold their
+// sessions over streams.
 
 import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'
@@ -27,7 +27,7 @@ export interface ControllerWorld {
   readonly newUuid: () => string
   readonly minInsyncReplicas: number
   readonly flaws: Flaws
-  /** Whether nothing listens at the host any more, seen from `from`. */
+  /** Whether `host` refuses connections from `from`. */
   readonly isRefused: (from: string, host: string) => Promise<boolean>
   readonly log: (line: () => string) => void
 }
@@ -91,7 +91,7 @@ export class ControllerHost {
     return this.controller.start()
   }
 
-  /** A broker's session stream. */
+  /** Accepts a broker's session stream. */
   accept(answers: Stream<BrokerAnswerInit>): {
     process: SimulatedProcess
     end: StreamEnd<SessionMessage>
@@ -129,13 +129,13 @@ function text(fields: object): string {
 }
 
 export interface AskFaults {
-  /** Of one request, or one answer. */
+  /** Per request or response. */
   readonly askLossChance: number
   readonly askTwiceChance: number
   readonly askDelayMaxMs: number
 }
 
-/** What one broker asks of the controllers. */
+/** One broker's client for the controllers. */
 export class ControllerClient {
   readonly #world: ControllerWorld
   readonly #faults: () => AskFaults
@@ -156,7 +156,7 @@ export class ControllerClient {
     this.#hosts = hosts
   }
 
-  /** Asks the controller that is the active one as far as this broker knows. */
+  /** Sends a request to the controller that this broker believes is active. */
   ask<T>(activeId: number, ask: (controller: Controller) => Promise<T>): Promise<T> {
     const { random, network } = this.#world
     if (!this.#process.isAlive) return new Promise(() => {})

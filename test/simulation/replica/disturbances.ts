@@ -1,5 +1,5 @@
-// What goes wrong in a simulation, and what operators ask for meanwhile: plans both, now and again,
-// for as long as faults last. Takes no more than the design says that a cluster survives.
+// Schedules faults and operator requests at random intervals during the fault phase. Never injects
+// more than the cluster is designed to survive.
 
 import type { Controller } from '@samsa/controller/controller'
 import type { EventQueue } from '../shared/event-queue.ts'
@@ -19,13 +19,13 @@ export interface DisturbedWorld {
   readonly quorum: ModelQuorum
   readonly controllers: ReadonlyMap<number, ControllerHost>
   readonly brokers: ReadonlyMap<number, BrokerHost>
-  /** All partitions, once there are any. */
+  /** All partitions; empty until they are created. */
   readonly addresses: readonly PartitionAddress[]
   readonly isHealed: () => boolean
   readonly log: (line: () => string) => void
 }
 
-/** As many brokers as wanted, in any order. */
+/** Picks `count` brokers in random order. */
 export function someBrokers(random: Random, brokerIds: Iterable<number>, count: number): number[] {
   const left = [...brokerIds]
   const chosen: number[] = []
@@ -45,7 +45,7 @@ export class Disturbances {
     this.#world = world
   }
 
-  /** Calls `happen` now and again, on average every `meanMs`, for as long as faults last. */
+  /** Calls `happen` at random intervals averaging `meanMs` until the faults end. */
   every(meanMs: number, happen: () => void): void {
     if (meanMs === 0) return
     const random = this.#world.random.fork()
@@ -59,7 +59,7 @@ export class Disturbances {
     plan()
   }
 
-  /** Faults hit whoever leads something more often than chance would have it. */
+  /** Picks a broker for a fault, biased towards partition leaders. */
   #victim(random: Random): BrokerHost {
     const partition = this.#partition(random.pick(this.#world.addresses))
     const leader = random.chance(0.5) ? this.#world.brokers.get(partition?.leader ?? -1) : undefined
@@ -84,7 +84,7 @@ export class Disturbances {
     })
     this.every(faults.streamBreakEveryMs, () => this.#world.network.breakOne())
     this.every(faults.crashEveryMs, () => this.crash(this.#victim(random), random))
-    // Whoever is down comes back, whatever took it down.
+    // Restarts brokers that are down, whatever the cause.
     this.every(faults.restartEveryMs, () => {
       for (const broker of random.some([...this.#world.brokers.values()])) broker.start()
     })
@@ -125,7 +125,7 @@ export class Disturbances {
     })
   }
 
-  /** As a tool next to the active controller would; refusals are its business. */
+  /** Calls the active controller directly, like a local admin tool; ignores refusals. */
   #ask(ask: (controller: Controller) => Promise<unknown>): void {
     const host = this.#world.controllers.get(this.#world.quorum.leader.leaderId)
     host?.process.take(() => {
@@ -180,8 +180,8 @@ export class Disturbances {
   }
 
   /**
-   * Where unflushed records may be lost, only one broker at a time does: until it is in sync again
-   * wherever it has a replica, no other goes.
+   * If unflushed records can be lost, only one broker may lose them at a time: no other crashes
+   * until all replicas of that broker are in sync again.
    */
   #mayLose(broker: BrokerHost): boolean {
     if (this.#world.faults.lossMode !== 'power') return true

@@ -1,12 +1,12 @@
-// Which faults a seed plays with, and how hard. Each seed has some and not others: a run in which
-// everything fails at once reaches fewer states than many runs that each fail in their own way.
+// Chooses the faults of a seed and their intensity. Each seed enables only a subset: many runs with
+// different faults reach more states than one run in which everything fails at once.
 
 import type { Random } from '../shared/random.ts'
 
 /**
- * How brokers lose what they have. `kill`: never, any number of them is killed at any time.
- * `power`: what was not flushed, one broker at a time. `flushed`: what was not flushed, but every
- * write is before it counts, so that any number of them may.
+ * How brokers lose data. `kill`: no loss; any number of brokers may be killed at any time. `power`:
+ * unflushed data is lost, on one broker at a time. `flushed`: unflushed data is lost, but every
+ * write is flushed before it counts, so any number of brokers may lose power.
  */
 export type LossMode = 'kill' | 'power' | 'flushed'
 
@@ -25,33 +25,33 @@ export interface Faults {
   readonly partitionEveryMs: number
   readonly streamBreakEveryMs: number
   readonly crashEveryMs: number
-  /** Of brokers that are down. */
+  /** Applies to brokers that are down. */
   readonly restartEveryMs: number
   readonly pauseEveryMs: number
   readonly shutdownEveryMs: number
   readonly controllerChangeEveryMs: number
   readonly controllerPauseEveryMs: number
-  /** Brokers that live are fenced. */
+  /** Live brokers are fenced. */
   readonly wrongFenceEveryMs: number
   readonly reassignEveryMs: number
   readonly electEveryMs: number
   readonly deleteRecordsEveryMs: number
-  /** Up to offsets within batches, too. */
+  /** Records are also deleted up to offsets inside batches. */
   readonly deletesWithinBatches: boolean
   readonly silentDeathChance: number
-  /** Of one request to the controller, or one answer. */
+  /** Per controller request or response. */
   readonly askLossChance: number
   readonly askTwiceChance: number
   readonly askDelayMaxMs: number
-  /** At each thing that leaves a broker. */
+  /** Chance of a crash at each outgoing effect of a broker. */
   readonly effectCrashChance: number
   readonly producerCount: number
   readonly produceEveryMs: number
   readonly inFlightMax: number
-  /** Of producers that are content with the leader's word. */
+  /** Share of produce requests that use acks=1. */
   readonly leaderAcksShare: number
   readonly consumerCount: number
-  /** Brokers replicate over the product's own streams, not over those of the model. */
+  /** Brokers replicate over the product's streams instead of the model's. */
   readonly overWire: boolean
 }
 
@@ -67,7 +67,7 @@ export function drawFaults(random: Random): Faults {
     brokerCount,
     partitionCount: random.integer(1, 3),
     replicationFactor,
-    // A record on one disk does not outlive that disk's loss.
+    // A record with a single copy does not survive that disk's data loss.
     minInsyncReplicas: random.chance(0.9) || lossMode === 'power' ? 2 : 1,
     lossMode,
     lagTimeMaxMs: random.pick([150, 400, 1_500]),
@@ -94,8 +94,8 @@ export function drawFaults(random: Random): Faults {
     effectCrashChance: random.chance(0.4) ? random.between(0, 0.004) : 0,
     producerCount: random.integer(1, 3),
     produceEveryMs: random.between(5, 80),
-    // A replica that is made from a later log start on does not know who wrote before it, and takes
-    // any sequence from a producer that it does not know.
+    // A replica created from a later log start does not know earlier producers, and accepts any
+    // sequence from an unknown producer.
     inFlightMax: deleteRecordsEveryMs === 0 ? random.pick([1, 5]) : 1,
     leaderAcksShare: random.chance(0.4) ? 0.4 : 0,
     consumerCount: random.integer(1, 3),

@@ -1,23 +1,23 @@
-// Mistakes that the simulator can be told to make around the product's code, so that it behaves as
-// if the mistake were its own. What the product decides inside itself is broken by its rules.
+// Bugs that the simulator injects around the product's code, so that the product appears to have
+// them. Decisions inside the product are broken through its rules instead.
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage, PartitionImage } from '@samsa/controller/image'
 import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'
 
 export type Flaw =
-  /** Brokers take up their partitions by metadata that knows them as their former selves. */
+  /** Brokers start their partitions from metadata that still has their previous registration. */
   | 'starts early'
   | 'ignores min.insync.replicas'
-  /** A follower counts with what was sent to it. */
+  /** A leader counts records as replicated as soon as it sends them. */
   | 'counts what is sent'
-  /** A follower takes what is meant for a subscription before its present one. */
+  /** A follower accepts messages meant for an earlier subscription. */
   | 'takes old follows'
-  /** A leader lets replicas follow that know another leader epoch. */
+  /** A leader accepts followers with a different leader epoch. */
   | 'follows any epoch'
-  /** A leader does not wait for replicas that it has asked the controller to take in. */
+  /** A leader does not wait for replicas that it has asked the controller to add to the ISR. */
   | 'drops additions'
-  /** A leader asks for replicas that are behind to be taken in. */
+  /** A leader asks to add lagging replicas to the ISR. */
   | 'adds every replica'
   | 'one leader epoch'
   | 'acks early'
@@ -25,23 +25,23 @@ export type Flaw =
   | 'logs always agree'
   /** As before KIP-101. */
   | 'cuts to the high watermark'
-  /** A log that is cut still knows the producers of what was cut off. */
+  /** A truncated log keeps the producer state of the removed batches. */
   | 'keeps producers of what is cut'
   /** Appends count as written before they are. */
   | 'acks unwritten'
   | 'flushes nothing'
   | 'shows the log end'
-  /** The controller lets any process of a broker into an ISR (before KIP-903). */
+  /** The controller admits a broker to an ISR with any broker epoch (before KIP-903). */
   | 'any broker epoch'
-  /** The controller changes ISRs whatever they were changed from. */
+  /** The controller accepts ISR changes with any partition epoch. */
   | 'any partition epoch'
-  /** The controller takes every restart for one after a clean stop. */
+  /** The controller treats every restart as following a clean shutdown. */
   | 'clean restarts'
   | 'unclean elections'
 
 export type Flaws = ReadonlySet<Flaw>
 
-/** A controller with the flaws that are a controller's. */
+/** Wraps a controller with the enabled controller flaws. */
 export function flawedController(controller: Controller, flaws: Flaws): Controller {
   if (!flaws.has('any broker epoch') && !flaws.has('any partition epoch')) {
     if (!flaws.has('clean restarts')) return controller
@@ -91,7 +91,7 @@ export interface Asking {
   readonly alterPartition: (request: AlterPartition) => Promise<AlterPartitionResult[]>
 }
 
-/** A leader's way to the controller with the flaws that are a leader's. */
+/** Sends a leader's AlterPartition with the enabled leader flaws. */
 export function flawedAlterPartition(
   request: AlterPartition,
   { flaws, image, alterPartition }: Asking,
@@ -113,7 +113,7 @@ export function flawedAlterPartition(
   )
 }
 
-/** The metadata as a broker gets it. */
+/** The metadata that a broker receives, with the enabled flaws. */
 export function flawedImage(image: MetadataImage, flaws: Flaws): MetadataImage {
   if (!flaws.has('one leader epoch')) return image
   const sameEpoch = (partition: PartitionImage) => ({ ...partition, leaderEpoch: 0 })

@@ -1,6 +1,6 @@
-// A broker's disk as far as replication depends on it. What is written is in the page cache, and
-// outlives a killed process; what is flushed outlives a power cut, and so does some of the rest. A
-// cut of a log is durable once it is done.
+// The parts of a broker's disk that replication depends on. Written data is in the page cache and
+// survives a process kill. Flushed data, and some of the rest, survives a power loss. A truncation
+// is durable once it completes.
 
 import type { PartitionIdentity } from '@samsa/broker/replica/partition'
 import type { Random } from '../shared/random.ts'
@@ -19,13 +19,13 @@ export class StoredReplica {
   /** One past the last batch; where the next one goes in an empty log. */
   endOffset = 0
   flushedEnd = 0
-  /** The file of leader epochs; what has begun since it was written is not in it. */
+  /** The leader epoch file; lacks epochs that began after it was written. */
   epochs: readonly EpochStart[] = []
-  /** The checkpoint. */
+  /** The checkpointed high watermark. */
   highWatermark = 0
-  /** It lost records by a power cut, and whoever counts on it has not been told yet. */
+  /** It lost records in a power loss, and the controller does not know yet. */
   isDamaged = false
-  /** Numbers of the batches that power cuts took from it. */
+  /** Numbers of the batches lost in power losses. */
   readonly lost = new Set<number>()
 
   constructor(identity: PartitionIdentity) {
@@ -58,7 +58,7 @@ export class StoredReplica {
     this.batches.splice(0, indexOf(this.batches, offset))
   }
 
-  /** Of what was not flushed, the first part stays. */
+  /** Keeps a random prefix of the unflushed batches. */
   cutPower(random: Random): void {
     const unflushed = this.batches.slice(indexOf(this.batches, this.flushedEnd))
     const lost = unflushed[random.integer(0, unflushed.length)]
@@ -67,7 +67,7 @@ export class StoredReplica {
       this.cut(Math.max(lost.baseOffset, this.logStartOffset))
       this.isDamaged = true
     }
-    // Recovery makes the file anew from the batches where it is damaged.
+    // Recovery rebuilds a damaged epoch file from the batches.
     if (random.chance(0.5)) this.epochs = []
     this.flushedEnd = this.endOffset
   }
@@ -75,7 +75,7 @@ export class StoredReplica {
 
 export class ModelDisk {
   readonly replicas = new Map<string, StoredReplica>()
-  /** The epoch of the broker that stopped cleanly; -1 while one runs, or did not stop so. */
+  /** Broker epoch of the last clean shutdown; -1 while running or after an unclean one. */
   cleanBrokerEpoch = -1
 
   replica(topicId: string, partition: number): StoredReplica | undefined {

@@ -1,7 +1,7 @@
-// One partition's log for the product's replica layer: the interface of the real one over the
-// model's disk. Appends get their offsets at once and are written later, a cycle of them at a time;
-// cuts and reads take their time. Epochs and producers are the product's own. Dies with its
-// process: what it has not written by then is not written.
+// One partition's log for the product's replica layer: the real log's interface on the model disk.
+// Appends get offsets immediately and are written later, one cycle at a time; truncations and reads
+// take time. Epochs and producer state use the product's code. Unwritten appends are lost when the
+// process dies.
 
 import { BrokerError } from '@samsa/broker/errors'
 import { Appended } from '@samsa/broker/log/appended'
@@ -28,12 +28,12 @@ import { batchesOf, indexOf, type LoggedBatch, loggedBatch } from './batches.ts'
 import type { Flaws } from './flaws.ts'
 import type { EpochStart, StoredReplica } from './model-disk.ts'
 
-/** Hears what happens to logs, before anybody else does. */
+/** Notified of log events before any other listener. */
 export interface LogWatcher {
   led(log: ModelLog, batch: LoggedBatch): void
   highWatermarkMoved(log: ModelLog, from: number): void
   startMoved(log: ModelLog): void
-  /** The log is about to lose what is at `offset` and behind it. */
+  /** The log is about to be truncated from `offset`. */
   cut(log: ModelLog, offset: number): void
 }
 
@@ -42,11 +42,11 @@ export interface ModelLogWorld {
   readonly process: SimulatedProcess
   readonly random: Random
   readonly watcher: LogWatcher
-  /** Longest time of one write, cut or read. */
+  /** Longest duration of one write, truncation or read. */
   readonly diskMaxMs: number
   readonly flushesWrites: boolean
   readonly flaws: Flaws
-  /** Something leaves the process for the disk: it may die before it does. */
+  /** Called before each disk operation; the process may crash here. */
   effect(): void
 }
 
@@ -65,7 +65,7 @@ export class ModelLog implements PartitionLog {
   readonly directoryId: string
   readonly #epochs = new LeaderEpochs()
   readonly #producers = new ProducerState()
-  /** With those that are not written yet. */
+  /** Includes batches that are not written yet. */
   #batches: LoggedBatch[]
   #logStartOffset: number
   #highWatermark: number
@@ -75,7 +75,7 @@ export class ModelLog implements PartitionLog {
   #cycles: Cycle[] = []
   #blocked: string | null = null
   #cuts = 0
-  /** Cuts follow each other. */
+  /** Serializes truncations. */
   #lastCut: Promise<void> = done
 
   constructor(
@@ -154,7 +154,7 @@ export class ModelLog implements PartitionLog {
   get online(): boolean {
     return true
   }
-  /** With those that are not written yet. */
+  /** Includes batches that are not written yet. */
   get batches(): readonly LoggedBatch[] {
     return this.#batches
   }
@@ -227,7 +227,7 @@ export class ModelLog implements PartitionLog {
     return this.#open.write
   }
 
-  /** What gathers until the write begins goes down with it. */
+  /** Appends that arrive before the write begins join its cycle. */
   #write(cycle: Cycle): void {
     const { process, diskMaxMs, random } = this.world
     process.after(0, () => {
@@ -298,7 +298,7 @@ export class ModelLog implements PartitionLog {
     return { records, nextOffset, abortedTransactions: [] }
   }
 
-  /** The disk takes its time; a process that dies meanwhile never hears of it. */
+  /** Simulates disk latency; never resolves if the process dies meanwhile. */
   #pause(): Promise<void> {
     const { process, random, diskMaxMs } = this.world
     this.world.effect()
@@ -374,7 +374,7 @@ export class ModelLog implements PartitionLog {
     })
   }
 
-  /** Nothing is appended meanwhile, and what was is written first. */
+  /** Blocks appends during the truncation, and writes pending ones first. */
   #cut(cut: () => void): Promise<void> {
     const cutting = this.#lastCut.then(async () => {
       this.#blocked = `${this.directory} is being cut`
@@ -397,7 +397,7 @@ export class ModelLog implements PartitionLog {
     this.updateHighWatermark(this.#highWatermark)
   }
 
-  /** Bits do not flip here. */
+  /** The model has no corruption. */
   check(): LogCheck {
     return { next: async () => ({ bytes: 0, isLast: true, damage: null }) }
   }
@@ -421,13 +421,13 @@ export class ModelLog implements PartitionLog {
     this.stored.epochs = [...this.#epochs.starts]
   }
 
-  /** Where the last batch ends that is wholly below `offset`. */
+  /** End of the last batch that is entirely below `offset`. */
   batchEndAt(offset: number): number {
     const holding = this.#batches[indexOf(this.#batches, offset)]
     return holding === undefined ? offset : Math.min(offset, holding.baseOffset)
   }
 
-  /** What the broker notes now and then, and when it stops. */
+  /** Stores the high watermark; the broker does this periodically and at shutdown. */
   checkpoint(): void {
     this.stored.highWatermark = this.#highWatermark
   }

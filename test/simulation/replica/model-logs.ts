@@ -1,4 +1,4 @@
-// All logs of a simulated broker: opens what its disk has, makes what it is asked for.
+// All logs of a simulated broker: opens those on its disk and creates others on request.
 
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { LogDirectoryDescription, LogManager } from '@samsa/broker/log/log-manager'
@@ -17,7 +17,7 @@ export class ModelLogs implements LogManager {
   readonly #disk: ModelDisk
   readonly #world: ModelLogWorld
   readonly #logs = new Map<string, ModelLog>()
-  /** Creations and deletions of one partition follow each other. */
+  /** Serializes the creations and deletions of each partition. */
   readonly #changes = new Map<string, SerialTasks>()
 
   constructor(disk: ModelDisk, world: ModelLogWorld, directoryId: string, config: LogConfig) {

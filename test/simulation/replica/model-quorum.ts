@@ -1,7 +1,6 @@
-// The metadata log of the controllers, without the consensus under it: one log, of which the leader
-// of the latest epoch appends; what it had not committed when another was elected is committed or
-// lost. Every controller gets the log in order and late. Keeps all images, for the brokers that
-// follow and for the checker.
+// The controllers' metadata log without consensus: a single log, appended to by the leader of the
+// latest epoch. At an election, uncommitted batches are either committed or lost. Each controller
+// receives the log in order, with a delay. Keeps all images for the brokers and the checker.
 
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import { emptyImage, MetadataDraft } from '@samsa/controller/image/draft'
@@ -20,7 +19,7 @@ import type { EventQueue } from '../shared/event-queue.ts'
 import type { Random } from '../shared/random.ts'
 import type { SimulatedProcess } from '../shared/simulated-process.ts'
 
-/** One step of the cluster's metadata, as brokers come to see it. */
+/** One metadata change, as brokers receive it. */
 export interface MetadataStep {
   readonly image: MetadataImage
   readonly delta: MetadataDelta
@@ -33,14 +32,14 @@ interface Pending {
   readonly settled: PromiseWithResolvers<number>
 }
 
-/** What a node gets of the log, in order. */
+/** An item delivered to a node, in order: a committed batch or a leader change. */
 type Feed = { readonly batch: CommittedBatch; readonly pending: Pending } | QuorumLeader
 
 export interface QuorumWorld {
   readonly events: EventQueue
   readonly random: Random
   readonly delayMaxMs: () => number
-  /** Called for each step, before anyone else hears of it. */
+  /** Called for each step, before any other listener. */
   readonly onStep: (step: MetadataStep, before: MetadataImage) => void
 }
 
@@ -78,7 +77,7 @@ export class ModelQuorum {
 
   append(nodeId: number, pending: Pending): void {
     const { events, random, delayMaxMs } = this.#world
-    // Whoever was deposed and has not heard of it hears nothing of what it appends either.
+    // Appends by a leader that does not yet know it was deposed get no result.
     if (nodeId !== this.#leader.leaderId || pending.epoch !== this.#leader.epoch) return
     this.#pending.push(pending)
     this.#commitMs = Math.max(this.#commitMs, events.nowMs + random.between(0.2, delayMaxMs()))
@@ -108,7 +107,7 @@ export class ModelQuorum {
     for (const node of this.#nodes.values()) node.wake()
   }
 
-  /** Of what the leader so far had appended, the first `committedCount` batches made it. */
+  /** Elects a leader; the old leader's first `committedCount` pending batches are committed. */
   elect(leaderId: number, committedCount: number): void {
     for (let count = 0; count < committedCount; count++) this.#commitFirst()
     this.#pending = []
@@ -122,7 +121,7 @@ export class ModelQuorum {
   }
 }
 
-/** The log as one controller has it. */
+/** One controller's view of the log. */
 export class ModelMetadataLog implements MetadataLog {
   readonly #quorum: ModelQuorum
   readonly #nodeId: number
@@ -133,7 +132,7 @@ export class ModelMetadataLog implements MetadataLog {
   #next = 0
   #isAwaiting = false
   #started: PromiseWithResolvers<void> | null = null
-  /** Hears who leads after the controller has. */
+  /** Called on a leader change, after the controller was notified. */
   onLeader: (leader: QuorumLeader) => void = () => undefined
 
   constructor(quorum: ModelQuorum, nodeId: number, process: SimulatedProcess, world: QuorumWorld) {
@@ -162,7 +161,7 @@ export class ModelMetadataLog implements MetadataLog {
     })
   }
 
-  /** One at a time, or all that there is. */
+  /** Delivers either the next item or all available items, at random. */
   #take(): void {
     const { feed } = this.#quorum
     const end = this.#world.random.chance(0.5) ? feed.length : this.#next + 1

@@ -1,12 +1,11 @@
-// The simulator notices when replication is broken on purpose, each way within 2,000 seeds; most
-// take a handful.
+// The simulator detects each injected replication bug within 2,000 seeds; most need only a few.
 
 import { describe, expect, it } from 'vitest'
 import { type Mutation, mutations } from './mutations.ts'
 import { runSeed } from './run-seed.ts'
 
 const seedsMax = 2_000
-/** Most take a second; the machine may have other things to do. */
+/** Most take a second, but the machine may be busy. */
 const timeoutMs = 120_000
 
 describe('the simulator notices that', () => {

@@ -1,18 +1,18 @@
-// Ways to break the replication of partitions on purpose. The simulator must notice each of them,
-// or it would not notice the same mistake made by accident.
+// Bugs to inject into partition replication. The simulator must detect each one, or it would also
+// miss the same bug in the product.
 
 import type { Faults } from './faults.ts'
 import type { Flaw } from './flaws.ts'
 
 export interface Mutation {
   readonly flaws: readonly Flaw[]
-  /** Faults among which it shows soonest, where the usual mixture is slow to find it. */
+  /** Faults that expose the bug fastest, for bugs that the default mix is slow to find. */
   readonly faults?: Partial<Faults>
-  /** Seeds before it did not show it when it was last looked at, 2026-11-21: to save their time. */
+  /** Seed to start from, to save time: earlier seeds did not expose the bug when tried. */
   readonly firstSeed?: number
 }
 
-/** Nothing goes wrong but what a mutation needs. */
+/** Baseline to which a mutation adds only the faults that it needs. */
 const calm: Partial<Faults> = {
   durationMs: 5_000,
   delayMaxMs: 1,
@@ -45,13 +45,13 @@ const powerCuts: Partial<Faults> = {
   diskMaxMs: 15,
 }
 
-/** A process that asks the controller is gone, and another in its place, when it hears of it. */
+/** A broker may have restarted by the time its request reaches the controller. */
 const slowController: Partial<Faults> = { ...powerCuts, askDelayMaxMs: 950 }
 
-/** With one copy less there are too few in sync. */
+/** Losing one replica leaves too few in sync. */
 const twoReplicas: Partial<Faults> = { ...powerCuts, brokerCount: 3, replicationFactor: 2 }
 
-/** Leaders come and go, and not everybody knows at once; some records are only on the leader. */
+/** Frequent leader changes that brokers learn of late; some records are only on the leader. */
 const manyElections: Partial<Faults> = {
   ...calm,
   electEveryMs: 60,

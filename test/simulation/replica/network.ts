@@ -1,6 +1,6 @@
-// Links between the nodes of a simulation, and streams over them. Within a stream nothing is lost
-// or overtaken; streams are late, stand still while a link is cut, and break: then what was on its
-// way is lost, and each end hears of it in its own time.
+// Links between simulated nodes, and streams over them. A stream never drops or reorders messages,
+// but it has latency, stalls while its link is cut, and can break. A break loses the messages in
+// flight, and each end is notified after its own delay.
 
 import type { EventQueue } from '../shared/event-queue.ts'
 import type { Random } from '../shared/random.ts'
@@ -11,7 +11,7 @@ export interface StreamEnd<In> {
   onClosed(): void
 }
 
-/** What one end does with a stream. */
+/** One end's handle on a stream. */
 export interface Stream<Out> {
   send(message: Out): void
   close(): void
@@ -19,7 +19,7 @@ export interface Stream<Out> {
 
 export interface NetworkFaults {
   readonly delayMaxMs: number
-  /** A process that dies closes its connections; a host that vanishes does not. */
+  /** Chance that a host vanishes with its dying process, leaving its connections unclosed. */
   readonly silentDeathChance: number
 }
 
@@ -30,9 +30,9 @@ const retransmitMs = 40
 
 /** One direction of a stream. */
 class Lane {
-  /** The next message arrives no earlier. */
+  /** Earliest arrival time of the next message. */
   arrivalMs = 0
-  /** What came to a link that is cut, in order. */
+  /** Messages waiting at a cut link, in order. */
   held: (() => void)[] = []
 }
 
@@ -47,7 +47,7 @@ export class Network {
   readonly #events: EventQueue
   readonly #random: Random
   readonly #faults: NetworkFaults
-  /** `from>to`, with the time since when. */
+  /** Cut links as `from>to`, with the time of the cut. */
   readonly #cut = new Map<string, number>()
   readonly #connections = new Set<Connection>()
   #isHealed = false
@@ -71,7 +71,7 @@ export class Network {
     return this.#random.between(0.1, this.#isHealed ? 2 : this.#faults.delayMaxMs)
   }
 
-  /** A single message, which a link that is cut loses. */
+  /** Sends a single message, which is lost if the link is cut. */
   send(from: string, to: string, arrive: () => void): void {
     this.#events.after(this.delayMs(from, to), () => {
       if (!this.isCut(from, to)) arrive()
@@ -79,8 +79,8 @@ export class Network {
   }
 
   /**
-   * Opens a stream to whoever `accept` gives, once the first packets have crossed; a host without
-   * that process refuses, which the caller hears as a close.
+   * Opens a stream to the process that `accept` returns once the first packets have arrived. If
+   * there is none, the connection is refused, which the caller sees as a close.
    */
   connect<In, Out>(
     from: { host: string; process: SimulatedProcess },
@@ -119,7 +119,7 @@ export class Network {
     if (from !== to) this.#cut.set(`${from}>${to}`, this.#events.nowMs)
   }
 
-  /** One of the ways in which networks fall apart. */
+  /** Creates a random kind of network partition. */
   partition(hosts: readonly string[], victim: string): string {
     const random = this.#random
     const kind = random.pick(['isolate', 'inbound', 'outbound', 'halves', 'links', 'link'] as const)
@@ -159,7 +159,7 @@ export class Network {
     if (all.length > 0) this.#random.pick(all).breakUp()
   }
 
-  /** The other ends of a process that died hear of it, unless its host went with it. */
+  /** Notifies the peers of a dead process, unless its host vanished too. */
   died(process: SimulatedProcess): void {
     const isSilent = this.#random.chance(this.#isHealed ? 0 : this.#faults.silentDeathChance)
     for (const connection of this.#connections) connection.died(process, isSilent)
@@ -173,7 +173,7 @@ export class Connection {
   readonly #network: Network
   readonly #events: EventQueue
   readonly #lanes = { client: new Lane(), server: new Lane() }
-  /** What the client said before the server took the stream. */
+  /** Messages that the client sent before the server accepted the stream. */
   #early: unknown[] = []
   #isBroken = false
 
@@ -233,7 +233,7 @@ export class Connection {
     this.#events.after(lane.arrivalMs - this.#events.nowMs, () => this.#arrive(side, to, message))
   }
 
-  /** What comes to a cut link waits there, and so does what is behind it. */
+  /** A message waits at a cut link, and so do the messages after it. */
   #arrive(side: 'client' | 'server', to: End, message: unknown): void {
     if (this.#isBroken) return
     const lane = this.#lanes[side]
@@ -261,7 +261,7 @@ export class Connection {
     this.breakUp()
   }
 
-  /** Both ends hear of it, each in its own time. */
+  /** Breaks the stream; each end is notified after its own delay. */
   breakUp(): void {
     if (this.#isBroken) return
     this.#isBroken = true
@@ -271,7 +271,7 @@ export class Connection {
     this.#hears(this.client, this.#delayOf(back))
   }
 
-  /** Over a link that is cut nobody hears anything before the keepalive tells. */
+  /** On a cut link, the notification waits for the keepalive timeout. */
   #delayOf([from, to]: [string, string]): number {
     const delayMs = this.#network.delayMs(from, to)
     return this.#network.isCut(from, to) ? delayMs + keepaliveMs : delayMs

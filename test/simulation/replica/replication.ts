@@ -1,6 +1,5 @@
-// Replication streams between simulated brokers: the followed partitions' links on one side, the
-// leader's feeds on the other, in plain messages over the model's network. What the product does
-// over gRPC, without gRPC.
+// Replication streams between simulated brokers: follower links on one side and leader feeds on the
+// other. Models the product's gRPC replication with plain messages on the model network.
 
 import type { LogRead } from '@samsa/broker/log/partition-log'
 import type { FollowerFeed, Leading } from '@samsa/broker/replica/leading'
@@ -47,12 +46,12 @@ export interface LinkWorld {
   readonly brokerId: number
   readonly brokerEpoch: () => number
   readonly connect: (to: number, end: StreamEnd<LeaderMessage>) => Stream<FollowerMessage>
-  /** Something leaves the broker: it may die before it does. */
+  /** Called before each outgoing effect; the broker may crash here. */
   readonly effect: () => void
   readonly flaws: Flaws
 }
 
-/** The connections of one broker to those that it follows. */
+/** One broker's connections to the leaders that it follows. */
 export class ModelLinks implements PeerLinks {
   readonly #world: LinkWorld
   readonly #links = new Map<number, ModelLink>()
@@ -93,7 +92,7 @@ class ModelLink implements PeerLink {
 
   #connect(): void {
     if (this.#stream !== null || this.#isReconnecting || this.#subscribers.size === 0) return
-    // Before it is registered its former self's epoch would be taken for its own (KIP-903).
+    // Wait for registration, or the previous process's broker epoch would be used (KIP-903).
     if (this.#world.brokerEpoch() < 0) return this.#connectLater()
     const stream = this.#world.connect(this.#to, {
       onMessage: (message) => this.#take(message),
@@ -193,10 +192,10 @@ class ModelLink implements PeerLink {
 }
 
 const readBytesMax = 700
-/** Records on their way to a follower. */
+/** Limit on records in flight to a follower. */
 const windowRecords = 12
 
-/** What one follower's broker gets of all that this broker leads. */
+/** Serves the partitions that this broker leads to one follower broker. */
 export class FeedServer implements StreamEnd<FollowerMessage> {
   readonly #replicas: ReplicaManager
   readonly #stream: Stream<LeaderMessage>

@@ -1,4 +1,4 @@
-// Runs one seed and, when it breaks something, says how to see it again.
+// Runs one seed and, on failure, reports how to reproduce it.
 
 import { type Report, Simulation, type SimulationSetup } from './simulation.ts'
 
@@ -7,8 +7,8 @@ export type Outcome =
   | { readonly type: 'broken'; readonly error: Error; readonly replay: string }
 
 export async function runSeed(setup: SimulationSetup): Promise<Outcome> {
-  // Handlers let others have their turn once they took long: here nothing does, however busy the
-  // machine is, or no seed would go the same way twice.
+  // Handlers yield after running for a while. Freeze their clock so that a seed replays the same
+  // way however busy the machine is.
   performance.now = () => 0
   try {
     return { type: 'held', report: await new Simulation(setup).run() }
@@ -17,7 +17,7 @@ export async function runSeed(setup: SimulationSetup): Promise<Outcome> {
     const error = new Error(`seed ${setup.seed}: ${String(cause)}\nreplay: ${replay}`, { cause })
     return { type: 'broken', error, replay }
   } finally {
-    // That of the prototype shows again.
+    // Restores the prototype's method.
     Reflect.deleteProperty(performance, 'now')
   }
 }

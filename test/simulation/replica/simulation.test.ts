@@ -1,6 +1,5 @@
-// Replicated partitions under faults hold their invariants and come together afterwards: seeds that
-// are always the same, and some that no run has seen. Thousands more with
-// `npm run sim -- --what replica --seeds 5000`.
+// Replicated partitions keep their invariants under faults and converge afterwards. Runs fixed and
+// fresh seeds; for thousands more, use `npm run sim -- --what replica --seeds 5000`.
 
 import { describe, expect, it } from 'vitest'
 import { freshSeed } from '../../support/fresh-seed.ts'

@@ -1,5 +1,5 @@
-// One seed: brokers with replicated partitions under faults, then healed. While the faults last
-// nothing may break (checker.ts); after they end all must come together again and go on.
+// Runs one seed: brokers with replicated partitions under faults, then healed. No invariant may
+// break during the faults (checker.ts). Afterwards all replicas must converge and make progress.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { drain } from '../shared/drain.ts'
@@ -63,12 +63,12 @@ export class Simulation {
   readonly #producers: Producer[] = []
   readonly #consumers: Consumer[] = []
   readonly #addresses: PartitionAddress[] = []
-  /** When the last request of a client to a broker arrives: their order is kept. */
+  /** Arrival time of the last request from each client to each broker, to keep them in order. */
   readonly #lastArrivalMs = new Map<string, number>()
   #isHealed = false
   #uuids = 0
   #numbers = 0
-  /** What went wrong outside of the event that is under way. */
+  /** A failure raised outside the current event. */
   #failure: Error | null = null
   readonly #disturbances: Disturbances
   #eventCount = 0
@@ -159,8 +159,7 @@ export class Simulation {
   }
 
   /**
-   * What the checker finds in the middle of the product's code must not be taken for the product's
-   * own error.
+   * Keeps violations found inside the product's code from being handled as the product's errors.
    */
   #reporting(watcher: LogWatcher): LogWatcher {
     return {
@@ -177,7 +176,7 @@ export class Simulation {
         const isDown = ![...this.#brokers.values()].some((one) => one.name === host && one.isUp)
         this.#network.send(host, from, () => resolve(isDown))
       })
-      // A link that is cut tells nothing.
+      // A probe over a cut link is inconclusive.
       this.#events.after(300, () => resolve(false))
     })
   }
@@ -230,7 +229,7 @@ export class Simulation {
     return [...this.#brokers.values()].flatMap(({ run }) => run ?? [])
   }
 
-  /** A client's request: lost with its answer where the link is cut or the broker down. */
+  /** Sends a client request; it or its response is lost if the link is cut or the broker down. */
   #request<T>(
     client: string,
     brokerId: number,
@@ -250,7 +249,7 @@ export class Simulation {
         serve(run).then(
           (answer) => {
             if (!run.process.isAlive) return
-            // What the broker has said cannot be taken back.
+            // A response that was sent arrives even if the broker dies afterwards.
             this.#network.send(broker.name, client, () => this.#guard(() => answered(answer)))
           },
           (error: Error) => {
@@ -273,7 +272,7 @@ export class Simulation {
     this.#setup.log?.(`${this.#events.nowMs.toFixed(1).padStart(8)} ${line()}`)
   }
 
-  /** Throws what was broken. */
+  /** Throws if an invariant is violated. */
   async run(): Promise<Report> {
     await this.#found()
     this.#disturbances.plan()
@@ -299,7 +298,7 @@ export class Simulation {
     }
   }
 
-  /** Lets things happen until `isDone`, or until it is too late; false when it is. */
+  /** Runs events until `isDone`; returns false if `untilMs` is reached first. */
   async #runUntil(untilMs: number, isDone: () => boolean): Promise<boolean> {
     for (;;) {
       if (isDone()) return true
@@ -310,7 +309,7 @@ export class Simulation {
     }
   }
 
-  /** A cluster with its topic, before anything fails. */
+  /** Creates the cluster and its topic before the faults begin. */
   async #found(): Promise<void> {
     const { faults } = this
     this.#quorum.elect(101, 0)
@@ -407,8 +406,8 @@ export class Simulation {
   }
 
   /**
-   * The leader epochs of what all replicas have: one in which nothing was written is known to
-   * nobody but its leader, and logs that begin at different offsets agree from the last such on.
+   * The leader epochs that all replicas must agree on. Omits empty epochs, which only their leader
+   * knows, and starts at the highest log start offset, since logs may start at different offsets.
    */
   #epochs(truth: Truth, brokerId: number): string {
     const log = this.#brokers.get(brokerId)?.run?.logs.get(topicName, truth.image.index)
@@ -420,7 +419,7 @@ export class Simulation {
     return [...byStart].map(([startOffset, epoch]) => `${epoch}@${startOffset}`).join(' ')
   }
 
-  /** What is still missing. */
+  /** Describes what has not converged yet; null if everything has. */
   #apart(): string | null {
     for (const truth of this.#checker.truths) {
       const difference = this.#checker.difference(truth)

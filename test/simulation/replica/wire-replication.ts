@@ -1,6 +1,5 @@
-// Replication between simulated brokers by the product's own ends of the stream, leader's and
-// follower's, with messages as bytes. Only gRPC itself is left out: its calls are stood in for by
-// streams of the model's network.
+// Replication between simulated brokers with the product's leader and follower stream code and
+// encoded messages. Only gRPC itself is replaced, by streams of the model network.
 
 import { EventEmitter } from 'node:events'
 import type { LeaderStream } from '@samsa/broker/peer/leader-link'
@@ -23,7 +22,7 @@ export interface WireWorld {
   readonly brokerEpoch: () => number
   readonly image: () => MetadataImage
   readonly connect: (host: string, end: StreamEnd<Buffer>) => Stream<Buffer>
-  /** Something leaves the broker: it may die before it does. */
+  /** Called before each outgoing effect; the broker may crash here. */
   readonly effect: () => void
 }
 
@@ -77,7 +76,7 @@ export class WireServer {
     this.#server = new ReplicationServer({ ...shared(world), replicas })
   }
 
-  /** A follower's stream. */
+  /** Accepts a follower's stream. */
   accept(stream: Stream<Buffer>): StreamEnd<Buffer> {
     const events = new EventEmitter()
     const call = Object.assign(events, {
@@ -88,7 +87,7 @@ export class WireServer {
       },
       end: () => stream.close(),
     })
-    // A call that is refused is told so by an error.
+    // The server refuses a call by emitting an error.
     events.on('error', () => stream.close())
     const follow = this.#server.handlers['follow'] as (call: unknown) => void
     follow(call)

@@ -1,6 +1,5 @@
-// Lets everything happen that follows from what has just happened: promises that are settled and
-// what waits for them. Nothing in a simulation waits for the real world, so that one turn of the
-// event loop does it, in an order that is always the same.
+// Runs all pending promise continuations. A simulation never waits for real I/O, so one turn of the
+// event loop is enough and the order is deterministic.
 
 export function drain(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))

@@ -1,5 +1,4 @@
-// What will happen, in order of time; of two things at the same time, the one that was planned
-// first. A binary heap.
+// Scheduled events in a binary heap, ordered by time and then by order of scheduling.
 
 interface Planned {
   readonly atMs: number
@@ -35,7 +34,7 @@ export class EventQueue {
     heap[at] = planned
   }
 
-  /** Lets the next thing happen; false when there is none before `untilMs`. */
+  /** Runs the next event; returns false if there is none before `untilMs`. */
   next(untilMs: number): boolean {
     const first = this.#heap[0]
     if (first === undefined || first.atMs > untilMs) return false

@@ -1,11 +1,10 @@
-// Random numbers that come again with their seed (mulberry32). Every choice of a simulation is
-// drawn from one of these.
+// Seeded random numbers (mulberry32). Every random choice of a simulation comes from here.
 
 export class Random {
   #state: number
 
   constructor(seed: number) {
-    // Neighbouring seeds must not begin alike.
+    // Scrambles the seed, so that adjacent seeds start differently.
     this.#state = Math.imul(seed ^ 0x9e3779b9, 0x85ebca6b) >>> 0
   }
 
@@ -37,12 +36,12 @@ export class Random {
     return picked
   }
 
-  /** Those of `from` that a coin chooses, in order. */
+  /** Keeps each element with the given probability, in order. */
   some<T>(from: readonly T[], probability = 0.5): T[] {
     return from.filter(() => this.chance(probability))
   }
 
-  /** A generator of its own, so that what one part draws does not shift another. */
+  /** An independent generator, so that draws in one component do not affect another. */
   fork(): Random {
     return new Random(Math.floor(this.next() * 4_294_967_296))
   }

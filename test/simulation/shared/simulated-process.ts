@@ -1,6 +1,6 @@
-// A process of a simulation: what reaches it, its own timers included, comes by here, so that it
-// can be stopped for a while or killed at any moment. What a killed process still says or does is
-// nobody's business any more: whoever carries out its effects asks whether it is alive.
+// A simulated process. All its inputs, including timers, pass through here, so that it can be
+// paused or killed at any moment. A killed process's code may still run, so code that executes its
+// effects must check that it is alive.
 
 import type { EventQueue } from './event-queue.ts'
 
@@ -8,7 +8,7 @@ export class SimulatedProcess {
   readonly name: string
   readonly #events: EventQueue
   #isAlive = true
-  /** What comes while it is stopped; null while it runs. */
+  /** Inputs queued while paused; null while running. */
   #held: (() => void)[] | null = null
 
   constructor(name: string, events: EventQueue) {
@@ -28,14 +28,14 @@ export class SimulatedProcess {
     return this.#events.nowMs
   }
 
-  /** Something reaches the process now. */
+  /** Delivers an input now. */
   take(happen: () => void): void {
     if (!this.#isAlive) return
     if (this.#held !== null) this.#held.push(happen)
     else happen()
   }
 
-  /** Something reaches the process later. */
+  /** Delivers an input after a delay. */
   after(delayMs: number, happen: () => void): { cancel(): void } {
     const planned = { isCancelled: false }
     const unlessCancelled = () => {
@@ -49,7 +49,7 @@ export class SimulatedProcess {
     }
   }
 
-  /** For whoever takes timers of the product's own kind. */
+  /** Implements the product's timer interface. */
   schedule(delayMs: number, action: () => void): { cancel(): void } {
     return this.after(delayMs, action)
   }

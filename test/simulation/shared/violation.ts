@@ -1,10 +1,10 @@
-// What a checker throws: something that must always hold does not.
+// The error that a checker throws when an invariant is violated.
 
 export class Violation extends Error {
   override readonly name = 'Violation'
 }
 
-/** The number is that of the invariant in the list that the project's tests go by. */
+/** The invariant numbers are listed in the headers of the checkers. */
 export function violated(invariant: number, what: string): never {
   throw new Violation(`invariant ${invariant}: ${what}`)
 }

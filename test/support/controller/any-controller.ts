@@ -1,4 +1,4 @@
-// A controller of which a test gives the methods that it expects to be called; any other fails.
+// A stub controller with only the methods that a test provides; calling any other fails.
 
 import type { Controller } from '@samsa/controller/controller'
 

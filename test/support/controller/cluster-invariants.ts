@@ -1,6 +1,6 @@
-// What must hold of a cluster's partitions whatever happens, looked at after every single record.
-// Besides the image there is a model of the data: which replicas surely hold every committed
-// record. Whoever is elected without recovering must be one of them.
+// Partition invariants of a cluster, checked after every record. Besides the image, it models which
+// replicas are certain to hold every committed record. A leader elected without recovery must be
+// one of them.
 
 import type { MetadataImage, PartitionImage, TopicImage } from '@samsa/controller/image'
 import type { NewRecord } from '@samsa/controller/records/record'
@@ -29,7 +29,7 @@ export class ClusterInvariants {
     this.#commit(image)
   }
 
-  /** Applies what was asked, record by record; returns the image that comes of it. */
+  /** Applies the request's records one by one and returns the resulting image. */
   advance(image: MetadataImage, asked: Asked): MetadataImage {
     this.#lose(image, asked)
     let now = image
@@ -44,20 +44,20 @@ export class ClusterInvariants {
     return now
   }
 
-  /** Data is gone before the controller hears of it. */
+  /** Applies data loss, which happens before the controller learns of it. */
   #lose(image: MetadataImage, { lost, lostDirectory }: Asked): void {
     for (const [topic, partition] of partitionsOf(image)) {
       for (const [index, brokerId] of partition.replicas.entries()) {
         const directoryLost = partition.directories[index] === lostDirectory
         if (brokerId !== lost && !directoryLost) continue
-        // Without eligible leader replicas the last in-sync replica is trusted as it comes back.
+        // Without eligible leader replicas, the last in-sync replica is trusted when it returns.
         const trusts = !topicRules(image, topic.name, defaults).eligibleLeaders
         if (!trusts) this.#holders.get(keyOf(topic, partition))?.delete(brokerId)
       }
     }
   }
 
-  /** Where enough replicas are in sync the high watermark moves on, and leaves all others behind. */
+  /** With enough in-sync replicas the high watermark advances, so only the ISR has all records. */
   #commit(image: MetadataImage): void {
     for (const [topic, partition] of partitionsOf(image)) {
       const key = keyOf(topic, partition)
@@ -66,7 +66,7 @@ export class ClusterInvariants {
       if (partition.isr.length >= minIsr(image, topic, partition)) {
         this.#holders.set(key, new Set(partition.isr))
       } else {
-        // A member of the ISR has caught up with the leader, which has them all.
+        // An ISR member has caught up with the leader, which has all committed records.
         for (const id of partition.isr) this.#holders.get(key)?.add(id)
       }
     }
@@ -93,12 +93,12 @@ export class ClusterInvariants {
     const holders = this.#holders.get(keyOf(topic, after)) ?? new Set<number>()
     for (const id of asked.caughtUp ?? []) holders.add(id)
     const holdsSome = ({ replicas }: PartitionImage) => replicas.some((id) => holders.has(id))
-    // Taking replicas away never takes the last copy away, but where the loss was accepted.
+    // Removing replicas never removes the last copy, unless the loss was accepted.
     if (holdsSome(before) && !(after.recovering && led)) expect(holdsSome(after)).toBe(true)
     if (led && after.leader !== -1) this.#checkElection(next, { topic, before, after }, asked)
     const ends = isReassigning(before) && !isReassigning(after)
     if (ends && asked.reassigns !== true) {
-      // Who was there before may be out of order, unless fewer came than went.
+      // Existing replicas may be out of sync, unless fewer were added than removed.
       const { addingReplicas: added, removingReplicas: removed } = before
       const awaited = added.length < removed.length ? after.replicas : added
       expect(after.isr).toEqual(expect.arrayContaining([...awaited]))
@@ -132,7 +132,7 @@ export class ClusterInvariants {
     if (lastKnown) this.elections.lastKnown++
     else this.elections.unclean++
     expect(lastKnown || rules.uncleanElection || asked.uncleanAsked === true).toBe(true)
-    // What others held beyond it is given up.
+    // Records that only other replicas had are discarded.
     this.#holders.set(keyOf(topic, after), new Set([leader]))
   }
 }
@@ -178,7 +178,7 @@ function checkState(image: MetadataImage, topic: TopicImage, partition: Partitio
   if (!rules.eligibleLeaders) expect(elr).toEqual([])
   if (leader === -1) {
     const candidates = isr.length > 0 ? isr : elr.length > 0 ? elr : lastKnownElr
-    // Nobody able is left waiting.
+    // A partition without a leader has no candidate that could lead.
     const able = rules.uncleanElection ? replicas : candidates.filter((id) => replicas.includes(id))
     expect(able.filter((id) => mayLead(image, partition, id))).toEqual([])
     return

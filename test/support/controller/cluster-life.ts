@@ -1,6 +1,6 @@
-// Random lives of a cluster: every request and every fate of a broker, in any order, each made of a
-// few numbers, so that a failing life shrinks and can be played again. What a number means is
-// picked from the image as it is then: most requests make sense, and some are out of date.
+// Random cluster histories: all requests and broker failures, in any order. Each step is a few
+// numbers, so that a failing history can be shrunk and replayed. The numbers select from the
+// current image, so most requests are valid and some are stale.
 
 import {
   beginControlledShutdown,
@@ -61,21 +61,21 @@ export const kinds = [
 
 export interface Step {
   readonly kind: (typeof kinds)[number]
-  /** What is picked from, each by the remainder of its length. */
+  /** Each number selects from a list, modulo its length. */
   readonly picks: readonly number[]
 }
 
 export interface Asked {
   readonly records: readonly NewRecord[]
-  /** A broker whose process came anew without having stopped cleanly. */
+  /** A broker that restarted after an unclean shutdown. */
   readonly lost?: number
   /** Replicas that the leader found to have caught up. */
   readonly caughtUp?: readonly number[]
   /** A directory whose contents are gone. */
   readonly lostDirectory?: string
-  /** Elections from outside were asked for by name. */
+  /** An unclean election was explicitly requested. */
   readonly uncleanAsked?: boolean
-  /** Replicas were asked to change. */
+  /** A reassignment was requested. */
   readonly reassigns?: boolean
 }
 
@@ -105,7 +105,7 @@ export class ClusterLife {
     this.image = applied(this.image, records)
   }
 
-  /** What the step comes to; nothing, where it is refused as a whole. */
+  /** The outcome of the step; empty if the whole request is refused. */
   ask(step: Step): Asked {
     try {
       return this.#ask(step.kind, new Picks(step.picks))
@@ -119,7 +119,7 @@ export class ClusterLife {
     const { image, context } = this
     const brokerId = picks.of(brokerIds) ?? 0
     const known = image.brokers.get(brokerId)
-    // Now and then somebody from the past asks.
+    // Occasionally uses a stale broker epoch.
     const epoch = (known?.epoch ?? 0) - (picks.oneIn(8) ? 1 : 0)
     const broker = { brokerId, epoch }
     switch (kind) {
@@ -182,7 +182,7 @@ export class ClusterLife {
     return registerBroker(this.image, registration(given), this.context)
   }
 
-  /** The process goes on with the disks that it has left. */
+  /** The process continues with its remaining disks. */
   #withoutDirectory(broker: BrokerImage | undefined, lost: string): Asked {
     if (broker === undefined) return nothing
     const { id: brokerId, incarnationId } = broker
@@ -194,7 +194,7 @@ export class ClusterLife {
   #restart(brokerId: number, picks: Picks): Asked {
     const known = this.image.brokers.get(brokerId)
     const cleanly = picks.oneIn(2)
-    // Its disks may have been replaced, which no process that stops cleanly lives to see.
+    // Disks may have been replaced, but only after an unclean shutdown.
     const generation = !cleanly && picks.oneIn(4) ? this.#incarnations : 0
     const previousEpoch = cleanly ? (known?.epoch ?? -1) : -1
     const asked = this.#register(brokerId, picks.oneIn(2), previousEpoch, generation)
@@ -229,7 +229,7 @@ export class ClusterLife {
     const { image, context } = this
     const { leader } = partition
     const epochs = (brokerId: number) => image.brokers.get(brokerId)?.epoch ?? -1
-    // Mostly those that are able, so that ISRs grow again.
+    // Often all unfenced replicas, so that ISRs grow again.
     const active = partition.replicas.filter((each) => image.brokers.get(each)?.fenced === false)
     const isr = picks.oneIn(2) ? active : [leader, ...picks.some(partition.replicas)]
     const newIsr = [...new Set(isr)].map((brokerId) => ({
@@ -251,7 +251,7 @@ export class ClusterLife {
   #elect(picks: Picks): Asked {
     const electionType = picks.oneIn(2) ? 'preferred' : 'unclean'
     const unclean = electionType === 'unclean'
-    // Unclean elections of everything at once would leave little to look at.
+    // Unclean elections of all partitions at once would leave little to check.
     const topic = picks.of([...this.image.topicsById.values()])
     const partition = picks.of(topic?.partitions ?? [])
     const one = [{ topic: topic?.name ?? '', partitionIndex: partition?.index ?? 0 }]
@@ -287,7 +287,7 @@ export class ClusterLife {
   }
 }
 
-/** Numbers that are used up one after the other, and begin anew. */
+/** A cyclic sequence of numbers to make choices with. */
 class Picks {
   readonly #numbers: readonly number[]
   #next = 0
@@ -298,7 +298,7 @@ class Picks {
 
   #number(): number {
     const index = this.#next++
-    // Another turn goes by other digits of the same numbers.
+    // Each further cycle uses other digits of the same numbers.
     const number = this.#numbers[index % this.#numbers.length] ?? 0
     return Math.floor(number / 7 ** Math.floor(index / this.#numbers.length))
   }
@@ -311,7 +311,7 @@ class Picks {
     return this.#number() % count === count - 1
   }
 
-  /** One to four of them, without repetition. */
+  /** One to four distinct items. */
   some<T>(items: readonly T[]): T[] {
     const left = [...items]
     const count = 1 + (this.#number() % Math.min(4, left.length))

@@ -1,6 +1,5 @@
-// A process that is nothing but a controller on a real directory: it makes topics as fast as it can
-// and prints the name of each once it has been answered. Made to be killed. Arguments: directory,
-// first number.
+// A process for kill tests that runs only a controller, on a real directory. Creates topics as fast
+// as it can and prints each name once acknowledged. Arguments: directory, first number.
 
 import { randomBytes } from 'node:crypto'
 import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'
@@ -21,7 +20,7 @@ await controller.registerBroker(
 )
 process.stdout.write(`ready ${(performance.now() - startedAtMs).toFixed(1)}\n`)
 
-/** Several at a time, so that a kill finds appends in every state. */
+/** Runs in several lanes at once, so that a kill hits appends in every state. */
 async function createTopics(lane: number): Promise<void> {
   for (let count = 0; ; count++) {
     const name = `topic-${Number(first) + count * 8 + lane}`

@@ -1,5 +1,5 @@
-// Controllers for tests: on a log in memory, with counted ids and no chance, and two config rules:
-// any name but `bad`.
+// Controllers for tests, with a log in memory, sequential ids and no randomness. Both config rules
+// accept any name except `bad`.
 
 import { credentials } from '@grpc/grpc-js'
 import type { ConfigRules, DecideContext } from '@samsa/controller/decision'
@@ -17,7 +17,7 @@ import { systemClock } from '@samsa/raft/driver/system-clock'
 
 export const nodeId = 1
 
-/** Ids that differ and can be told apart: the count, in 16 bytes. */
+/** Generates distinct, recognizable ids: a counter in 16 bytes. */
 export function uuidCounter(): () => string {
   let count = 0
   return () => {
@@ -52,7 +52,7 @@ export const configRules: ConfigRules = {
 export function decideContext(overrides: Partial<DecideContext> = {}): DecideContext {
   return {
     newUuid: uuidCounter(),
-    // A shuffle by it leaves the order as it is.
+    // Makes shuffles keep the order.
     random: (bound) => bound - 1,
     configRules,
     firstLeaderEpoch: () => 0,
@@ -63,7 +63,7 @@ export function decideContext(overrides: Partial<DecideContext> = {}): DecideCon
   }
 }
 
-/** The image that the records make of another one, through bytes as in the log. */
+/** Applies records to an image, encoding and decoding them as the log does. */
 export function applied(image: MetadataImage, records: readonly NewRecord[]): MetadataImage {
   const draft = new MetadataDraft(image)
   for (const record of records) replay(draft, decodeRecord(encodeRecord(record)))
@@ -78,7 +78,7 @@ export interface BrokerSketch {
   readonly features?: readonly FeatureRange[]
 }
 
-/** The one log directory that a broker has unless a test says otherwise. */
+/** A broker's default log directory. */
 export function directoryOf(brokerId: number): string {
   return `directory-of-broker-${brokerId}`.padEnd(22, 'A')
 }
@@ -149,7 +149,7 @@ export function makeController(options: ControllerOptions): QuorumController {
     log: options.log,
     newUuid: options.newUuid ?? uuidCounter(),
     nowMs: options.nowMs ?? (() => 0),
-    // A shuffle by it leaves the order as it is.
+    // Makes shuffles keep the order.
     random: (bound) => bound - 1,
     configRules,
     numPartitionsDefault: 1,
@@ -164,7 +164,7 @@ export function makeController(options: ControllerOptions): QuorumController {
   })
 }
 
-/** The metadata log of a node that is alone, on that directory. */
+/** The metadata log of a single-voter quorum in that directory. */
 export function soleVoterLog(directory: RaftDirectory): RaftMetadataLog {
   return new RaftMetadataLog({
     nodeId,
@@ -194,5 +194,5 @@ export function soleVoterLog(directory: RaftDirectory): RaftMetadataLog {
 }
 
 function ignore(): void {
-  // These tests look at the log itself.
+  // These tests inspect the log instead of its events.
 }

@@ -1,5 +1,5 @@
-// One topic `t` on brokers 1 to 4 for tests of what happens to its partitions: images are sketched,
-// decisions are applied, and what became of partition 0 is looked at.
+// Helpers for partition tests with one topic `t` on brokers 1 to 4: build an image, apply
+// decisions, and inspect partition 0.
 
 import {
   beginControlledShutdown,
@@ -111,7 +111,7 @@ export function unregister(image: MetadataImage, brokerId: number): MetadataImag
   return applied(image, unregisterBroker(image, brokerId, context).records)
 }
 
-/** Another process takes the broker's place; uncleanly, unless the options say otherwise. */
+/** Restarts the broker; uncleanly, unless the options say otherwise. */
 export function restart(
   image: MetadataImage,
   brokerId: number,

@@ -1,8 +1,8 @@
-// Images as plain data, for comparing them: maps may hold the same in another order.
+// Converts images to plain data for comparison, since equal maps may differ in order.
 
 import type { MetadataImage } from '@samsa/controller/image'
 
-/** The image as plain data without an order of its own. */
+/** The image as plain data in a canonical order. */
 export function plainImage(image: MetadataImage): unknown {
   const entries = (map: ReadonlyMap<string | number, unknown>) =>
     [...map]

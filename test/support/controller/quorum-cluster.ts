@@ -1,6 +1,5 @@
-// Controllers' metadata logs as a quorum over loopback gRPC, on real files, all in one process. A
-// member can be killed: its server and its sockets go at once, and nothing it still has to say
-// leaves.
+// A quorum of controller metadata logs in one process, over loopback gRPC and on real files.
+// Killing a member closes its server and sockets at once and drops its unsent messages.
 
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -22,7 +21,7 @@ import { systemClock } from '@samsa/raft/driver/system-clock'
 
 const stepMs = 2
 
-/** Waits for what must come true. */
+/** Polls until `look` returns a result. */
 export async function until<T>(
   what: string,
   look: () => T | undefined | null | false,
@@ -37,7 +36,7 @@ export async function until<T>(
   }
 }
 
-/** What a log delivers: the replicated state is the list of its records' texts. */
+/** Records a log's deliveries; the replicated state is the list of record texts. */
 export class Recorder implements MetadataLogListener {
   texts: string[] = []
   lastOffset = -1
@@ -94,7 +93,7 @@ export class Member {
   directoryId: string
   recorder = new Recorder()
   readonly events: string[] = []
-  /** How often another has asked who this is. */
+  /** Number of identity requests from peers. */
   askedCount = 0
   /** Called when this node is told that it leads. */
   onLead: (recorder: Recorder) => void = () => undefined
@@ -167,7 +166,7 @@ export class Member {
     await log.start(recorder)
   }
 
-  /** As if the process had died: sockets first, all at once. */
+  /** Simulates a process death: closes all sockets first. */
   async kill(): Promise<void> {
     const { log } = this
     this.log = null
@@ -223,7 +222,7 @@ export class QuorumCluster {
     })
   }
 
-  /** All configured voters, and waits until they are a quorum. */
+  /** Starts all configured voters and waits until they form a quorum. */
   async form(): Promise<Member> {
     await Promise.all(this.members.map((member) => this.start(member)))
     const voters = this.members.map(({ nodeId, directoryId }) => `${nodeId}@${directoryId}`)

@@ -1,4 +1,4 @@
-// Numbers from 0 to 1 that follow from a seed (mulberry32), so that a run can be played again.
+// Seeded random numbers from 0 to 1 (mulberry32), so that a run can be replayed.
 
 export function seededRandom(seed: number): () => number {
   let state = seed >>> 0

@@ -1,4 +1,4 @@
-// A MetadataLog that commits when the test says so, and changes leaders when the test says so.
+// A MetadataLog whose commits and leader changes the test controls.
 
 import {
   LostLeadershipError,
@@ -23,7 +23,7 @@ export class ScriptedLog implements MetadataLog {
   offset = -1
   pending: Pending[] = []
   snapshots: MetadataSnapshot[] = []
-  /** Whether appends commit by themselves. */
+  /** Whether appends commit automatically. */
   commits = true
 
   async start(listener: MetadataLogListener): Promise<void> {
@@ -54,7 +54,7 @@ export class ScriptedLog implements MetadataLog {
     while (this.pending.length > 0) this.commitNext()
   }
 
-  /** As if another node had led and appended them. */
+  /** Commits records as if another leader had appended them. */
   commitForeign(records: readonly NewRecord[]): void {
     this.#commit(records.map(encodeRecord))
   }
@@ -66,7 +66,7 @@ export class ScriptedLog implements MetadataLog {
     return this.offset
   }
 
-  /** Leadership goes to another node; what waits is lost. */
+  /** Moves leadership to another node; pending appends are lost. */
   depose(leaderId = nodeId + 1): void {
     this.elect(leaderId)
     const lost = this.pending

@@ -1,6 +1,5 @@
-// A cluster around the session tracker, moved by hand: brokers that send heartbeats unless they are
-// silenced, a controller whose clock a test pauses, and metadata that commits at once what the
-// tracker asks for.
+// A test-driven cluster around the session tracker: brokers that send heartbeats unless silenced, a
+// controller that the test can pause, and metadata that commits the tracker's requests at once.
 
 import {
   defaultSessionOptions,
@@ -20,7 +19,7 @@ interface Broker {
   appliedOffset: number
   wantsShutdown: boolean
   nextHeartbeatMs: number
-  /** What a connection to its address gives. */
+  /** Whether its address refuses connections. */
   refuses: boolean
 }
 
@@ -40,7 +39,7 @@ export class SessionCluster {
   readonly effects: SessionEffect[] = []
   nowMs = 10_000
   offset = 100
-  /** Whether the controller commits what the tracker asks for; else it has failed. */
+  /** Whether the controller commits the tracker's requests; false simulates a failure. */
   commits = true
   remainingLeaders = 0
 
@@ -62,7 +61,7 @@ export class SessionCluster {
     for (const id of this.brokers.keys()) this.connect(id)
   }
 
-  /** What the tracker wanted done, but for probes, which change nothing. */
+  /** The tracker's effects, except probes, which change nothing. */
   get asked(): SessionEffect[] {
     return this.effects.filter(({ type }) => type !== 'probe')
   }
@@ -73,7 +72,7 @@ export class SessionCluster {
     return broker
   }
 
-  /** The tracker starts over, as that of another controller would. */
+  /** Restarts the tracker, as after a controller failover. */
   activate(predecessor: SilentLeader | null = null): void {
     for (const broker of this.brokers.values()) broker.connected = false
     const brokers = this.#standings()
@@ -97,12 +96,12 @@ export class SessionCluster {
     this.breakStream(id)
   }
 
-  /** Time passes for everyone. */
+  /** Advances the time for the controller and the brokers. */
   run(ms: number): void {
     this.#pass(ms, true)
   }
 
-  /** Time passes, but the controller does not run; what brokers sent meanwhile comes behind it. */
+  /** Advances the time with the controller paused; it then gets a tick before the heartbeats. */
   pauseController(ms: number): void {
     this.#pass(ms, false)
   }

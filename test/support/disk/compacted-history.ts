@@ -1,5 +1,5 @@
-// What was written to a compacted topic of a real node, and whether what a consumer reads of it is
-// what compaction may have left: for tests that kill the node.
+// Tracks the writes to a compacted topic on a real node, and checks that a consumer reads a valid
+// compaction of them. For tests that kill the node.
 
 import { lastOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -23,10 +23,10 @@ export class CompactedHistory {
   readonly #random = seededRandom(11)
   /** By offset. */
   readonly #written: Written[] = []
-  /** A batch that the node may have taken before it was killed. */
+  /** A batch that the node may have appended before it was killed. */
   #inDoubt: readonly Written[] = []
 
-  /** Writes one batch; throws when the node goes meanwhile. */
+  /** Writes one batch; throws if the node dies meanwhile. */
   async append(client: KafkaClient, topic: string): Promise<void> {
     const records = Array.from({ length: recordsPerBatch }, () => this.#record())
     this.#inDoubt = records
@@ -60,7 +60,7 @@ export class CompactedHistory {
     return { key, value: text.padEnd(Math.floor(this.#random() * valueBytesMax), 'x') }
   }
 
-  /** `cleanTo`: up to there each key must be there no more than once. */
+  /** Lists the violations found. Below offset `cleanTo`, each key may appear at most once. */
   async faults(client: KafkaClient, topic: string, cleanTo = 0): Promise<string[]> {
     const found = await readAll(client, topic)
     await this.#settleDoubt(client, topic)
@@ -83,7 +83,7 @@ export class CompactedHistory {
     return faults
   }
 
-  /** The end of the log tells whether the last batch is in it. */
+  /** Uses the log end offset to decide whether the batch in doubt was appended. */
   async #settleDoubt(client: KafkaClient, topic: string): Promise<void> {
     const end = await endOffset(client, topic)
     if (end === this.#written.length + this.#inDoubt.length) this.#written.push(...this.#inDoubt)
@@ -126,7 +126,7 @@ async function readAll(client: KafkaClient, topic: string): Promise<Found[]> {
     const partition = responses[0]?.partitions[0]
     if (partition?.errorCode !== 0) throw new Error(`fetch failed: ${partition?.errorCode}`)
     const records = partition.records ?? Buffer.alloc(0)
-    // A batch may be empty, whose offsets only its header tells.
+    // A batch may be empty; then only its header has its offsets.
     for (const at of batchPositions(records)) {
       for (const { offset, key, value } of batchRecords(records, at)) {
         if (offset < next) continue

@@ -1,5 +1,4 @@
-// What tests of compaction share: a log with a small segment size, batches with keys, and what a
-// reader finds in it.
+// Helpers for compaction tests: a log with small segments, batches with keys, and readers.
 
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { LogManager } from '@samsa/broker/log/log-manager'
@@ -51,7 +50,7 @@ export interface FoundBatch {
   readonly records: readonly FoundRecord[]
 }
 
-/** Every batch, as a consumer that reads from the start is given them. */
+/** All batches, as a consumer reading from the start receives them. */
 export async function batchesOf(log: PartitionLog): Promise<FoundBatch[]> {
   const found: FoundBatch[] = []
   for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
@@ -75,19 +74,19 @@ export async function batchesOf(log: PartitionLog): Promise<FoundBatch[]> {
   return found
 }
 
-/** The records that are no markers. */
+/** All records except transaction markers. */
 export async function recordsOf(log: PartitionLog): Promise<FoundRecord[]> {
   const batches = await batchesOf(log)
   return batches.filter((batch) => !batch.isControl).flatMap((batch) => batch.records)
 }
 
-/** `offset key=value` of each. */
+/** Each record as `offset key=value`. */
 export async function textOf(log: PartitionLog): Promise<string[]> {
   const records = await recordsOf(log)
   return records.map(({ offset, key, value }) => `${offset} ${key}=${value ?? '(gone)'}`)
 }
 
-/** Begins a new segment, so that everything before may be cleaned, and has it on the device. */
+/** Rolls a new segment, so that all earlier ones can be cleaned, and flushes the log. */
 export async function roll(log: PartitionLog): Promise<void> {
   const filler = keyed([['filler', 'x'.repeat(900)]])
   const before = log.segmentCount

@@ -1,5 +1,5 @@
-// A random history of a compacted log, and what a reader of it must find however often it was
-// cleaned. Keys, tombstones, codecs, idempotent producers, transactions that commit and abort.
+// A random history of a compacted log, and the records that a reader must find after any number of
+// cleanings. Covers keys, tombstones, codecs, idempotent producers, commits and aborts.
 
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import { isTransactional, lastOffset, producerId } from '@samsa/proto/record/batch'
@@ -19,7 +19,7 @@ export interface ModelStep {
   readonly compression: CompressionType
   /** 0: no producer id; 1 and 2 idempotent; 3 and 4 transactional. */
   readonly producer: number
-  /** What ends an open transaction before the step. */
+  /** How to end an open transaction before the step. */
   readonly end: 'commit' | 'abort' | 'none'
   readonly timestampMs: number
 }
@@ -74,7 +74,7 @@ export class CompactionModel {
     for (const producer of this.#open.keys()) await this.#end(log, producer, 'abort')
   }
 
-  /** What is wrong with what a reader finds; empty where nothing is. */
+  /** Lists the violations that a reader finds; empty if there are none. */
   async faults(log: PartitionLog): Promise<string[]> {
     const faults: string[] = []
     const known = new Map(this.written.map((record) => [record.offset, record]))
@@ -110,7 +110,7 @@ function stateOf(records: readonly FoundRecord[]): Map<string, string> {
   return state
 }
 
-/** As a consumer with read_committed takes them, told of aborted transactions by the log. */
+/** The records that a read_committed consumer sees, using the log's aborted transactions. */
 async function committedRecords(log: PartitionLog): Promise<FoundRecord[]> {
   const { abortedTransactions } = await log.read({
     offset: log.logStartOffset,
@@ -136,7 +136,7 @@ async function committedRecords(log: PartitionLog): Promise<FoundRecord[]> {
   return records
 }
 
-/** Reads segment by segment, since each read tells of the aborts of its own range. */
+/** Reads segment by segment, since each read reports only the aborts in its own range. */
 async function allBatches(log: PartitionLog, told: { producerId: number; firstOffset: number }[]) {
   for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
     const read = await log.read({

@@ -1,4 +1,4 @@
-// Keys for tests of encrypted logs; and the switch by which suites of logs run on encrypted ones.
+// Keys for tests of encrypted logs, and the switch that runs the log suites with encryption.
 
 import { createHash } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import type { Disk } from '@samsa/broker/disk/disk'
 import { EncryptedDisk } from '@samsa/broker/disk/encryption/encrypted-disk'
 import { MasterKeys } from '@samsa/broker/disk/encryption/master-keys'
 
-/** A file of keys: each is made from its id. */
+/** Contents of a key file; each key is derived from its id. */
 export function keyFile(...ids: readonly string[]): string {
   const keyOf = (id: string) => createHash('sha256').update(id).digest('base64')
   return ids.map((id) => `${id} = ${keyOf(id)}\n`).join('')
@@ -24,7 +24,7 @@ export async function encrypted(disk: Disk, ...ids: readonly string[]): Promise<
   return new EncryptedDisk(disk, { keys: await keysOf(...ids, 'only'), isOn: true })
 }
 
-/** Set by `npm run test:encryption`, which runs suites of logs once more, on encrypted segments. */
+/** Set by `npm run test:encryption`, which reruns the log suites on encrypted segments. */
 const isEncrypted = process.env.SAMSA_TEST_ENCRYPTION === '1'
 
 /** The disk that a suite keeps its logs on. */
@@ -32,7 +32,7 @@ export async function suiteDisk(disk: Disk): Promise<Disk> {
   return isEncrypted ? encrypted(disk) : disk
 }
 
-/** What a suite's node has in its server.properties for it; `directory` takes the keys. */
+/** Encryption lines for a node's server.properties; writes the keys to `directory`. */
 export function suiteSettings(directory: string): string[] {
   if (!isEncrypted) return []
   const file = join(directory, 'keys')

@@ -1,6 +1,5 @@
-// A process of a test that writes records to the log directory it is given, one after the other,
-// and names each on stdout once the log has it. The lock that processes of one machine see is left
-// out, as between two pods.
+// A test process that writes records one by one to the given log directory and prints each on
+// stdout once appended. The machine-local lock is disabled, as between two pods.
 
 import { LeasedDisk } from '@samsa/broker/disk/lease/leased-disk'
 import { nodeDisk } from '@samsa/broker/disk/node-disk'

@@ -1,4 +1,4 @@
-// Leases that tests can wait for, on a disk whose lock nobody sees.
+// Lease times short enough for tests, and a disk wrapper that disables the lock.
 
 import type { Disk } from '@samsa/broker/disk/disk'
 import type { LeaseTimes } from '@samsa/broker/disk/lease/lease-core'

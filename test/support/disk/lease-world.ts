@@ -1,6 +1,6 @@
-// Claimants of one directory on a simulated network file system: clocks that run unevenly, disks
-// that hang, processes that stand still, are killed or stop in order. Each writes all the time; the
-// world judges whether what it acknowledged was its to write.
+// Simulates processes competing for one directory on a network file system, with clock drift,
+// hanging disks, pauses, kills and clean shutdowns. Each process writes continuously; the
+// simulation checks that it owned the directory for every write that it acknowledged.
 
 import { LeaseCore, type LeaseOutcome, type LeaseTimes } from '@samsa/broker/disk/lease/lease-core'
 
@@ -9,7 +9,7 @@ export interface WorldOptions {
   readonly times: LeaseTimes
   readonly claimants: number
   readonly untilMs: number
-  /** How often disks hang and processes stand still: 0 is never. */
+  /** How often disks hang and processes pause; 0 for never. */
   readonly trouble: number
 }
 
@@ -21,7 +21,7 @@ interface StoredFile {
 }
 
 export interface History {
-  /** Takings that succeeded, by when their file came to be. */
+  /** Successful acquisitions, with the creation time of their lease file. */
   readonly takings: readonly { readonly atMs: number; readonly by: number }[]
   readonly acknowledged: readonly { readonly atMs: number; readonly by: number }[]
 }
@@ -29,12 +29,12 @@ export interface History {
 class Process {
   readonly core: LeaseCore
   readonly machine: number
-  /** Local milliseconds a true one. */
+  /** Local milliseconds per true millisecond. */
   readonly rate: number
   readonly offsetMs: number
   frozenUntilMs = 0
   isDead = false
-  /** When writes that ended out of our time reached the disk. */
+  /** Times at which writes reached the disk; they are acknowledged once the lease is held. */
   waiting: number[] = []
 
   constructor(machine: number, times: LeaseTimes, random: () => number) {
@@ -77,7 +77,7 @@ export class LeaseWorld {
     this.#events.push({ atMs: this.#nowMs + delayMs, order: this.#order++, run })
   }
 
-  /** What a process does, when it runs. */
+  /** Runs `run` after a delay, once the process is not paused; never if it is dead. */
   #wake(process: Process, delayMs: number, run: () => void): void {
     this.#after(delayMs, () => {
       if (process.isDead) return
@@ -120,7 +120,7 @@ export class LeaseWorld {
     })
   }
 
-  /** Another process of its machine comes after it. */
+  /** Ends the process and schedules a new one on the same machine. */
   #end(process: Process, inOrder: boolean): void {
     process.isDead = true
     const file = this.#files.get(process.core.generation)
@@ -163,7 +163,7 @@ export class LeaseWorld {
     return { kind: 'seen', lease }
   }
 
-  /** As lease-files.ts does it, any time apart. */
+  /** Takes the lease in the same steps as lease-files.ts, with arbitrary delays between them. */
   #take(
     process: Process,
     { generation }: { readonly generation: number },
@@ -223,7 +223,7 @@ export class LeaseWorld {
   }
 }
 
-/** What was acknowledged though another process had taken the directory before it was written. */
+/** Counts acknowledged writes that reached the disk after another process took the directory. */
 export function strayWrites({ takings, acknowledged }: History): number {
   const inOrder = [...takings].sort((a, b) => a.atMs - b.atMs)
   return acknowledged.filter(({ atMs, by }) => {

@@ -1,4 +1,4 @@
-// What tests of the log layer share: a config, a fake clock and timers, events that are kept, and
+// Helpers for tests of the log layer: a config, a fake clock and timers, recorded events, and
 // batches.
 
 import type { Clock, Timers } from '@samsa/broker/clock'
@@ -72,7 +72,7 @@ export function cleanWorkerOn(disk: Disk): CleanWorker {
   return { run: (job, host) => cleanLog(disk, job, host), close: async () => undefined }
 }
 
-/** A clock that stands still and timers that fire when told. */
+/** A clock and timers that only the test advances. */
 export class FakeTime implements Clock, Timers {
   now = 1_700_000_000_000
   #timers: { at: number; action: () => void }[] = []

@@ -1,6 +1,6 @@
-// A random but repeatable run over one log, and the model that says what must be found after a
-// crash at any point of it. What was acknowledged must survive kill -9; what was acknowledged and
-// flushed, or closed cleanly, power loss too.
+// A seeded random workload on one log, with a model of what must survive a crash at any point.
+// Acknowledged records must survive kill -9; those also flushed or closed cleanly must survive
+// power loss.
 
 import type { Disk } from '@samsa/broker/disk/disk'
 import type { LogManager } from '@samsa/broker/log/log-manager'
@@ -26,16 +26,16 @@ export function seededRandom(seed: number): () => number {
 }
 
 export interface Expectation {
-  /** Value of each offset that was ever assigned and not cut off again on purpose. */
+  /** Value at each offset that was assigned and not deliberately truncated. */
   readonly values: ReadonlyMap<number, string>
   /** Everything below was acknowledged. */
   readonly acknowledgedEnd: number
   /** Everything below was acknowledged and forced to the device. */
   readonly durableEnd: number
-  /** The log may start anywhere between: a deletion was under way. */
+  /** Range of valid log start offsets, since a deletion may have been in progress. */
   readonly startMin: number
   readonly startMax: number
-  /** A cut was under way: the log may end anywhere from here on. */
+  /** A truncation was in progress: the log may end at or after this offset. */
   readonly cutTo: number
   /** Sequences of the idempotent producer that were acknowledged, by base offset. */
   readonly sequences: ReadonlyMap<number, { sequence: number; count: number }>
@@ -91,7 +91,7 @@ export class LogWorkload {
     return openManager(this.#disk, { time: this.#time, events, topicConfig: this.#topicConfig })
   }
 
-  /** Rejects where the disk crashes on the way. */
+  /** Rejects if the disk crashes during the run. */
   async run(): Promise<void> {
     let manager = await this.open()
     let log = await openLog(manager, this.#topicConfig)
@@ -119,7 +119,9 @@ export class LogWorkload {
     await this.#close(manager, log)
   }
 
-  /** Closing tells of a failure by an event only: a stopping node has nobody left to tell. */
+  /**
+   * close() reports failures only as events, since a stopping node has no caller to handle them.
+   */
   async #close(manager: LogManager, log: PartitionLog): Promise<void> {
     const end = log.logEndOffset
     await manager.close()
@@ -174,7 +176,7 @@ export class LogWorkload {
     this.#time.advance(310_000)
   }
 
-  /** As a follower does that learns of a new leader: back to some point, losing what is behind. */
+  /** Truncates to a random offset, like a follower that learns of a new leader. */
   async #truncate(log: PartitionLog): Promise<void> {
     const { logStartOffset, logEndOffset } = log
     const keep = Math.floor((logEndOffset - logStartOffset) * (0.7 + this.#random() * 0.3))
@@ -192,7 +194,7 @@ export class LogWorkload {
   }
 }
 
-/** The first offset of the batch that holds `offset`: leaders cut between batches. */
+/** First offset of the batch that contains `offset`: leaders truncate at batch boundaries. */
 async function batchStart(log: PartitionLog, offset: number): Promise<number> {
   if (offset >= log.logEndOffset) return log.logEndOffset
   const { records } = await log.read({

@@ -1,7 +1,6 @@
-// A disk in memory that fails as told: an operation can be refused with an error, be done in part,
-// or be the last one before a crash. After a crash the disk's state is what a killed process or a
-// power loss leaves behind. Directory entries reach the device in the order of the operations, and
-// surely only by syncDirectory.
+// A disk in memory with fault injection: an operation can fail, complete partially, or be the last
+// before a crash. After a crash the disk has the state that a process kill or a power loss would
+// leave. Directory entries become durable in operation order, and only syncDirectory guarantees it.
 
 import { dirname } from 'node:path'
 import { DirectoryLockedError } from '@samsa/broker/disk/directory-lock'
@@ -34,7 +33,7 @@ export interface Operation {
   readonly index: number
   readonly kind: OperationKind
   readonly path: string
-  /** Of a write. */
+  /** Size of a write. */
   readonly bytes: number
 }
 
@@ -63,16 +62,16 @@ interface TreeChange {
 export class MemoryDisk implements Disk {
   operations = 0
   capacityBytes = Number.MAX_SAFE_INTEGER
-  /** Whether writes that may go down at once do. */
+  /** Whether writeNow() writes; if false, it declines. */
   writesNow = false
-  /** What the next lock says of the process before. */
+  /** Reported by the next lock: whether the previous process may still write. */
   formerMayWrite = false
-  /** Decides the fate of each operation as it starts. */
+  /** Called as each operation starts; returns the fault to inject, if any. */
   onOperation: (operation: Operation) => Fault | undefined = () => undefined
-  /** What happens between a look at a file and its answer. */
+  /** Hook that runs after a file is read or its status taken, before the result is returned. */
   beforeAnswer: (kind: 'read' | 'status', path: string) => Promise<unknown> | undefined = () =>
     undefined
-  /** Every file operation goes through here: for tests that count or watch. */
+  /** Clock for file modification times. */
   nowMs: () => number = () => 0
   openFiles = 0
   #crashed = false
@@ -86,8 +85,8 @@ export class MemoryDisk implements Disk {
   }
 
   /**
-   * What a new process finds: after kill -9 everything that was written, after power loss what the
-   * device had.
+   * The disk that a new process finds: all written data after kill -9, only the data on the device
+   * after a power loss.
    */
   afterCrash(kind: 'process' | 'power', random: () => number): MemoryDisk {
     this.#crashed = true
@@ -114,7 +113,7 @@ export class MemoryDisk implements Disk {
     return next
   }
 
-  /** The bytes of a file as processes see it, for looking and for damaging. */
+  /** A file's contents as processes see them, for tests to inspect or corrupt. */
   inode(path: string): MemoryInode {
     const entry = this.#tree.get(path)
     if (entry === undefined || entry === 'directory') throw new DiskFault('ENOENT', path)
@@ -155,7 +154,7 @@ export class MemoryDisk implements Disk {
     return Buffer.from(this.inode(path).bytes())
   }
 
-  /** Few bytes count as small, so that tests of small logs also take the ordinary way. */
+  /** The size limit is low, so that tests with small logs also use the ordinary read path. */
   async readSmallFiles(directory: string, names: readonly string[]): Promise<Map<string, Buffer>> {
     const contents = new Map<string, Buffer>()
     for (const name of names) {
@@ -245,8 +244,8 @@ export class MemoryDisk implements Disk {
   }
 
   /**
-   * One operation: takes a turn of the event loop, and may be refused or be the last. Returns bytes
-   * to write.
+   * Starts one operation: yields to the event loop, then may fail or crash. Returns the fault, if
+   * any, that a write must apply.
    */
   async step(kind: OperationKind, path: string, bytes = 0): Promise<Fault | undefined> {
     await new Promise((resolve) => setImmediate(resolve))
@@ -314,7 +313,7 @@ class MemoryFile implements DiskFile {
     const fault = this.#disk.begin('write', this.#path, bytes.length)
     if (fault?.kind === 'wait') return false
     const count = this.#take(bytes, position, fault)
-    // A system tells of an error only where nothing was written.
+    // The operating system reports an error only if nothing was written.
     const isShort = count > 0 && (count < bytes.length || fault !== undefined)
     if (isShort && fault?.kind !== 'crash') return false
     this.#failIfShort(bytes.length - count, fault)
@@ -330,7 +329,7 @@ class MemoryFile implements DiskFile {
     if (missingBytes > 0) throw new DiskFault('ENOSPC', `write ${this.#path}`)
   }
 
-  /** Writes what there is room for, or what the fault leaves, and gives how much that is. */
+  /** Writes as much as free space and the fault allow; returns the byte count. */
   #take(bytes: Buffer, position: number, fault: Fault | undefined): number {
     const free = this.#disk.capacityBytes - this.#disk.usedBytes
     const room = Math.max(0, free + Math.max(0, this.#inode.sizeBytes - position))

@@ -1,5 +1,5 @@
-// A file's content in memory, in two states: what processes see (the page cache) and what the
-// device holds. Power loss keeps the second, and any of the pages that were on their way.
+// A file's content in memory, in two states: the page cache, which processes see, and the device. A
+// power loss keeps the device's state plus any subset of the dirty pages.
 
 const pageBytes = 4096
 
@@ -37,7 +37,7 @@ export class MemoryInode {
     return this.content.subarray(0, this.sizeBytes)
   }
 
-  /** As a crash of the process alone leaves it. */
+  /** The file after a process crash. */
   copy(): MemoryInode {
     const copy = new MemoryInode()
     copy.write(this.bytes(), 0)
@@ -46,7 +46,7 @@ export class MemoryInode {
     return copy
   }
 
-  /** As power loss leaves it: each page, and the size, is the old one or the new one. */
+  /** The file after a power loss: each page, and the size, is either old or new. */
   afterPowerLoss(random: () => number): MemoryInode {
     const copy = new MemoryInode()
     const low = Math.min(this.#durable.length, this.sizeBytes)

@@ -1,5 +1,5 @@
-// The group coordinator behind the handlers of a local node, its topic kept in memory: what
-// node.ts does when partitions of `__consumer_offsets` get a leader, and when topics go.
+// The group coordinator behind a local node's handlers, with its topic in memory. Does what node.ts
+// does when partitions of `__consumer_offsets` get a leader and when topics are deleted.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import {

@@ -14,7 +14,7 @@ interface Stored extends SharePartitionState {
 export class MemoryPersister implements Persister {
   /** By `group:topic id:partition`. */
   readonly states = new Map<string, Stored>()
-  /** What every request gets instead, while it is set. */
+  /** While set, every request fails with this error. */
   error: KafkaErrorName | null = null
 
   async initialize(

@@ -1,5 +1,5 @@
-// Plays the scenario of groups against anything that answers requests, and makes the answers
-// comparable: ids become names, and lists without an order of their own are sorted.
+// Runs the group scenario against any broker and makes the responses comparable: replaces ids by
+// names and sorts lists without a defined order.
 
 import { setTimeout } from 'node:timers/promises'
 import type { ApiName } from '@samsa/proto/kafka/apis'
@@ -18,7 +18,7 @@ export interface GroupAnswer extends GroupStep {
 
 export interface PlayOptions {
   readonly brokerPort: number
-  /** Called after each request was sent: its answer may be there then, or take other requests. */
+  /** Called after each request is sent; its response may arrive then or after later requests. */
   readonly settle: () => Promise<void>
 }
 
@@ -35,14 +35,14 @@ export async function playGroups(ask: Ask, options: PlayOptions): Promise<GroupA
     answers.push(Promise.race([answered, patience()]).then((answer) => ({ ...step, answer })))
     await options.settle()
   }
-  // Named only now, since a request that waited may have been answered with ids learned later.
+  // Replace ids only now: a delayed response may contain ids that were learned later.
   const played = await Promise.all(answers)
   return played.map((step) => ({ ...step, answer: plain(step.answer, names, options.brokerPort) }))
 }
 
 const patienceMs = 20_000
 
-/** No answer waits for longer than the scenario takes. */
+/** Timeout for a response; none should take longer than the whole scenario. */
 async function patience(): Promise<string> {
   await setTimeout(patienceMs, undefined, { ref: false })
   return 'no answer'
@@ -87,7 +87,7 @@ class Names {
   }
 }
 
-/** Lists that Kafka answers in any order, and what tells their elements apart. */
+/** Lists that Kafka returns in any order, with the key to sort them by. */
 const unordered: Readonly<Record<string, (element: Record<string, unknown>) => string>> = {
   groups: ({ groupId }) => String(groupId),
   results: ({ groupId }) => String(groupId),

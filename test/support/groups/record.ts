@@ -1,12 +1,12 @@
-// Records vectors/ anew: node test/support/groups/record.ts PORT, with a fresh Apache Kafka of one
-// node at that port, with offsets.topic.replication.factor=1 and the scenario's settings.
+// Records vectors/: node test/support/groups/record.ts PORT. Needs a new Apache Kafka with one node
+// at that port, with offsets.topic.replication.factor=1 and the scenario's settings.
 
 import { writeFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 import { KafkaClient } from '../kafka-client.ts'
 import { playGroups } from './player.ts'
 
-/** Time for a request that will wait to be taken in; nothing tells when it was. */
+/** Time for Kafka to process a request whose response is delayed; nothing reports that. */
 const settleMs = 200
 const coordinatorErrors = [14, 15, 16]
 
@@ -19,7 +19,7 @@ async function connected(name: string): Promise<KafkaClient> {
   return client
 }
 
-/** Kafka makes __consumer_offsets when it is first asked for a coordinator, and says so later. */
+/** Waits for __consumer_offsets, which Kafka creates on the first coordinator lookup. */
 async function coordinatorIsThere(): Promise<void> {
   const client = await connected('admin')
   for (;;) {

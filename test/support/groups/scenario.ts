@@ -1,7 +1,6 @@
-// What consumers and admins ask of groups, rightly and wrongly, one request after the other. Played
-// against Apache Kafka it gives the golden answers in vectors/; our handlers must give the same.
-// Member ids are written as `<member a#1>`, the first id that client a was given, topic ids as
-// `<id NAME>`.
+// A sequence of valid and invalid group requests from consumers and admins. The expected responses
+// in vectors/ were recorded from Apache Kafka; our handlers must return the same. `<member a#1>`
+// stands for the first member id given to client a, and `<id NAME>` for a topic id.
 
 import type { ApiName, apis } from '@samsa/proto/kafka/apis'
 import type { Encodable } from '@samsa/proto/wire/message'
@@ -13,12 +12,12 @@ export interface GroupStep {
   readonly title: string
   readonly api: ApiName
   readonly version: number
-  /** Each client has a connection of its own, since a waiting request holds up those behind it. */
+  /** Each client has its own connection, since a waiting request blocks later ones. */
   readonly client: string
   readonly request: unknown
 }
 
-/** The broker's settings that the scenario counts on. */
+/** Broker settings that the scenario requires. */
 export const scenarioSettings = [
   'group.initial.rebalance.delay.ms=0',
   'group.min.session.timeout.ms=1000',
@@ -42,7 +41,7 @@ function ask<N extends ApiName>(
 const subscriptionToT = 'AAAAAAABAAF0/////w=='
 const otherSubscription = 'AAAAAAABAAF1/////w=='
 
-/** The player makes a buffer of it. */
+/** A placeholder that the player converts to a buffer. */
 function bytes(base64: string): Buffer {
   return { base64 } as unknown as Buffer
 }
@@ -223,7 +222,7 @@ ask('a share group in an old version', 'admin', 'findCoordinator', 5, {
   coordinatorKeys: ['x'],
 })
 
-// --- JoinGroup: who is let in
+// --- JoinGroup: admission
 join('no group id', 'a', { group: '' })
 join('no group id and a bad session', 'a', { group: '', sessionTimeoutMs: 1 })
 join('session too short', 'a', { group: 'j', sessionTimeoutMs: 999 })
@@ -435,7 +434,7 @@ deleteOffsets('without a group id', '', { t: [0] })
 deleteOffsets('some there, some not', 'o', { t: [0, 9], nope: [0] })
 fetch('what is left', 9, 'o', null)
 
-// --- A topic goes
+// --- Topic deletion
 commit('for a topic that will go', { group: 'o' }, { doomed: [[0, 7, '']] })
 ask('the topic goes', 'admin', 'deleteTopics', 6, {
   topics: [{ name: 'doomed', topicId: zeroUuid }],

@@ -1,4 +1,4 @@
-// A client of the API server in memory, with real time.
+// A client for the in-memory API server, using the real clock.
 
 import { KubeClient } from '../../../operator/kube/client.ts'
 import { NodeTransport } from '../../../operator/kube/node-transport.ts'

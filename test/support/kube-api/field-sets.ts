@@ -1,11 +1,11 @@
-// Server-side apply, as far as tests need it: which leaf fields a manager gave, merging what it
-// gives now and removing what it gave before and does not any more. Lists are whole values, except
-// those that Kubernetes merges by a key.
+// The part of server-side apply that tests need: tracks the leaf fields that a manager applied,
+// merges new ones and removes those it no longer sends. Lists are atomic, except those that
+// Kubernetes merges by key.
 
 export type Json = null | boolean | number | string | Json[] | { [key: string]: Json }
 type JsonObject = { [key: string]: Json }
 
-/** Lists that are merged item by item, by the name of their field: by which key. */
+/** Merge key of each list that is merged item by item, by field name. */
 const mergeKeys: Readonly<Record<string, string>> = {
   conditions: 'type',
   ownerReferences: 'uid',
@@ -42,7 +42,7 @@ export function leafPaths(value: Json, path: readonly string[] = []): string[] {
   return [JSON.stringify(path)]
 }
 
-/** `base` with all that `given` says on top. Neither is changed. */
+/** Merges `given` over `base` without changing either. */
 export function merge(base: Json | undefined, given: Json, field = ''): Json {
   const items = keyedItems(field, given)
   const before = keyedItems(field, base ?? [])
@@ -59,7 +59,7 @@ export function merge(base: Json | undefined, given: Json, field = ''): Json {
   return result
 }
 
-/** `value` without the leaf at `path`, and without what becomes empty by that. */
+/** `value` without the leaf at `path` and without any parents that become empty. */
 export function without(value: Json, path: readonly string[], field = ''): Json | undefined {
   const [step, ...rest] = path
   if (step === undefined) return undefined

@@ -1,5 +1,5 @@
-// Gives out node ports as the API server does: one to each port of a Service that names none,
-// the one that is named where it is free, 422 where it is not. Never chooses the same one twice.
+// Allocates node ports like the API server: a Service port gets the requested node port if it is
+// free (else 422), or a new one if it requests none. Never chooses the same port twice.
 
 import { ApiError, type ObjectStore, type StoredObject } from './store.ts'
 

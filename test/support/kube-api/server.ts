@@ -1,6 +1,6 @@
 // An API server in memory, behind real HTTP: list (paged), watch (with bookmarks), get, create,
-// replace, patches, server-side apply, delete. Tests break it on purpose: `fault` answers a request
-// instead of it, `dropWatches` and `compact` do to watches what happens to them in real clusters.
+// replace, patches, server-side apply, delete. For fault injection, `fault` overrides a response,
+// and `dropWatches` and `compact` disrupt watches as real clusters do.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
@@ -23,7 +23,7 @@ interface Target {
 
 export class KubeApiServer {
   readonly store = new ObjectStore()
-  /** Decides each request's fate; undefined lets it through. */
+  /** Returns the fault to inject for a request, or undefined to serve it normally. */
   fault: (request: { method: string; path: string; query: URLSearchParams }) => Fault | undefined =
     () => undefined
   readonly requests: string[] = []
@@ -54,7 +54,7 @@ export class KubeApiServer {
     return this.#watches.size
   }
 
-  /** In order, as at their timeout, or broken off in the middle. */
+  /** Ends all watches, either cleanly as on a timeout or by breaking the connection. */
   dropWatches(how: 'end' | 'break'): void {
     for (const watch of this.#watches) {
       this.#watches.delete(watch)
@@ -63,7 +63,7 @@ export class KubeApiServer {
     }
   }
 
-  /** Watches that are open stay so and tell nothing, as behind a gateway that lost the other side. */
+  /** Open watches stay open but get no events, as behind a gateway that lost its upstream. */
   deafenWatches(): void {
     for (const watch of this.#watches) this.#deaf.add(watch)
   }

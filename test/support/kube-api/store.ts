@@ -1,6 +1,6 @@
-// The objects of an API server in memory: versions, generations, conflicts, finalizers, owners,
-// status apart from spec, and the history that watches go on from. Behaves as Kubernetes documents
-// it; what it does not know it does not pretend to.
+// Object store of the in-memory API server: versions, generations, conflicts, finalizers, owners,
+// status separate from spec, and the history that watches resume from. Follows the Kubernetes
+// documentation and does not fake unsupported features.
 
 import { randomUUID } from 'node:crypto'
 import { isObject, type Json, leafPaths, merge, mergePatch, without } from './field-sets.ts'
@@ -51,7 +51,7 @@ export interface Place {
 
 interface Entry {
   object: StoredObject
-  /** Leaves that each field manager has applied, main resource and status apart. */
+  /** Leaf fields applied by each field manager, separately for the main resource and status. */
   readonly applied: Map<string, Set<string>>
 }
 
@@ -62,10 +62,10 @@ export class ObjectStore {
   readonly #history: Change[] = []
   readonly #listeners = new Set<(change: Change) => void>()
   #version = 1
-  /** Changes up to this version are forgotten: watches from before get 410. */
+  /** Changes up to this version are discarded: watches from before it get 410. */
   #compactedVersion = 0
 
-  /** What it makes of an object before it is kept; throws ApiError for what it does not take. */
+  /** Admission hook: returns the object to store, or throws ApiError to reject it. */
   admit: (collection: string, object: StoredObject, before?: StoredObject) => StoredObject = (
     _collection,
     object,
@@ -150,7 +150,7 @@ export class ObjectStore {
     return this.#update(place, known, next as unknown as StoredObject)
   }
 
-  /** Marks what has finalizers, removes what has none, and takes along what it owns. */
+  /** Marks an object with finalizers as deleted; removes one without, and its dependents. */
   delete(place: Place, preconditionUid?: string): void {
     const entry = this.#entry(place)
     const { metadata } = entry.object
@@ -166,7 +166,7 @@ export class ObjectStore {
     this.#remove(place, entry)
   }
 
-  /** Changes of a collection after `version`. Throws 410 when they are not known any more. */
+  /** Changes of a collection after `version`. Throws 410 if they were compacted. */
   since(collection: string, version: number): Change[] {
     if (version < this.#compactedVersion) {
       throw new ApiError(410, 'Expired', `too old resource version: ${version}`)
@@ -279,7 +279,7 @@ function withoutStatus(value: Json): Json {
   return rest
 }
 
-/** What tells the object apart belongs to no manager. */
+/** Strips the identifying fields, which no field manager owns. */
 function ownable(value: Json): Json {
   if (!isObject(value)) return value
   const { apiVersion: _a, kind: _k, metadata, ...rest } = value

@@ -1,6 +1,6 @@
-// An issuer of tokens for tests: makes keys, serves them as a JWKS over https (with the certificate
-// of test/support/tls) or http, signs tokens, and gives them to who knows a client's secret. Counts
-// how often it was asked.
+// A token issuer for tests. Generates keys, serves them as a JWKS over https (with the certificate
+// of test/support/tls) or http, signs tokens, and issues them to clients with the right secret.
+// Counts its requests.
 
 import { readFileSync } from 'node:fs'
 import { createServer as createPlain, type ServerResponse } from 'node:http'
@@ -31,7 +31,7 @@ export async function jwksOf(keys: readonly SigningKey[]): Promise<string> {
   return JSON.stringify({ keys: await Promise.all(jwks) })
 }
 
-/** Of `claims` over those that every token needs: an hour from now on, for `alice`. */
+/** Signs a token. `claims` override the defaults: subject `alice`, valid for an hour. */
 export function signed(
   { kid, alg, pair }: SigningKey,
   claims: Record<string, unknown> = {},
@@ -52,11 +52,11 @@ export interface Client {
 export interface Issuer {
   readonly url: string
   readonly requests: number
-  /** What it answers from now on; null is a failure. */
+  /** Sets the JWKS document to serve; null makes requests fail. */
   serve(document: string | null): void
   readonly tokenUrl: string
   readonly tokenRequests: number
-  /** Whom it gives tokens, and which: RFC 6749, section 4.4. */
+  /** Registers a client for the client credentials grant (RFC 6749, section 4.4). */
   grant(client: Client): void
   close(): Promise<void>
 }

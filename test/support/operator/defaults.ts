@@ -1,5 +1,4 @@
-// Fills in what a resource's schema gives where nothing is said, as the API server does at
-// admission.
+// Fills in a resource's schema defaults, as the API server does at admission.
 
 import { type Schema, schemaOf } from '../../../operator/resources/schema.ts'
 

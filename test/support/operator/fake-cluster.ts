@@ -1,5 +1,5 @@
-// A Samsa cluster as the operator sees one: brokers and voters are the pods that are ready, and
-// what the operator asks for happens at once or in the next look.
+// A fake Samsa cluster for the operator. Its brokers and voters are the ready pods, and the
+// operator's requests take effect at once or by its next query.
 
 import type { Acl } from '@samsa/kafka-client/acls'
 import type {
@@ -25,9 +25,9 @@ export class FakeCluster implements ClusterAdmin {
   readonly calls: string[] = []
   /** Voters that are behind the leader. */
   readonly lagging = new Set<number>()
-  /** What describe says is being moved. */
+  /** Number of reassignments that describe reports. */
   reassigning = 0
-  /** Bytes a second, as reassign was last told. */
+  /** Bytes per second, from the last reassign call. */
   throttle: number | null = null
   defaults: Record<string, string> = {}
   /** By user and mechanism. */
@@ -40,7 +40,7 @@ export class FakeCluster implements ClusterAdmin {
     this.#store = store
   }
 
-  /** Nodes whose pods are ready; of one role where it is named. */
+  /** Nodes whose pods are ready, optionally filtered by role. */
   alive(role?: 'broker' | 'controller'): Set<number> {
     const ready = new Set<number>()
     for (const pod of this.#store.list('v1/pods')) {

@@ -1,13 +1,13 @@
-// Plays the kubelet, the volume provisioner and the controller of Deployments over the API server
-// in memory: pods become ready, deleted ones go, claims are bound and grow, Deployments roll out.
-// What a test wants broken it says by `isBad`.
+// Fakes the kubelet, the volume provisioner and the Deployment controller on the in-memory API
+// server: pods become ready, deleted pods disappear, claims are bound and resized, Deployments roll
+// out. Tests select failing pods with `isBad`.
 
 import type { ObjectStore, StoredObject } from '../kube-api/store.ts'
 
 export interface FakeKubelet {
-  /** Pods whose spec is so that they never become ready. */
+  /** Selects pods that never become ready because of their spec. */
   isBad: (pod: StoredObject) => boolean
-  /** Pods that wait for something that never comes, such as a Secret. */
+  /** Selects pods that wait forever, for example for a missing Secret. */
   isHanging: (pod: StoredObject) => boolean
   /** Names of the pods that became ready, in order. */
   readonly started: string[]

@@ -1,5 +1,5 @@
-// A KafkaCluster on a stage: the API server in memory, a kubelet and a Samsa cluster that are
-// played, and passes over the cluster by hand. For tests of steps and of whole stories.
+// A KafkaCluster with the in-memory API server, a fake kubelet and a fake Samsa cluster; the test
+// triggers each reconcile pass. For tests of single steps and of whole scenarios.
 
 import type { NodeImage } from '../../../operator/desired/image.ts'
 import type { KubeClient } from '../../../operator/kube/client.ts'
@@ -34,7 +34,7 @@ export const specOf = (over: object = {}) => ({
   ...over,
 })
 
-/** Long, as certificates are made meanwhile, and the machine may be busy. */
+/** Long, because certificates are generated and the machine may be busy. */
 const timeoutMs = 20_000
 
 type Status = NonNullable<KafkaCluster['status']>
@@ -46,13 +46,13 @@ export class Stage {
   readonly client: KubeClient
   /** Steps that threw, and events that could not be written. */
   readonly failures: unknown[] = []
-  /** As the operator was told. */
+  /** The node image that the operator is configured with. */
   image: NodeImage = {
     name: 'registry:5000/samsa:test',
     pullPolicy: 'IfNotPresent',
     pullSecrets: [],
   }
-  /** Of the operator's clock. */
+  /** The operator's clock. */
   nowMs = Date.now()
 
   private constructor(server: KubeApiServer) {
@@ -80,7 +80,7 @@ export class Stage {
     })
   }
 
-  /** The spec as a whole, as `kubectl apply` gives it. */
+  /** Replaces the whole spec, like `kubectl apply`. */
   change(spec: object): void {
     const now = this.server.store.get(clusterPlace) as unknown as { [field: string]: Json }
     const next = withDefaults(kafkaCluster.spec, spec) as Json
@@ -109,7 +109,7 @@ export class Stage {
     return reconcileCluster(options, 'ns', 'c', new AbortController().signal)
   }
 
-  /** Passes until the cluster is ready; the count of them. */
+  /** Runs passes until the cluster is ready; returns their count. */
   async settle(passesMax = 40): Promise<number> {
     for (let count = 1; count <= passesMax; count++) {
       await this.pass()

@@ -1,5 +1,5 @@
-// Controllers of one quorum inside the test's process, each with its gRPC server and files, and
-// brokers' links to them: everything of a cluster but the brokers' data.
+// A controller quorum in the test's process, each controller with its gRPC server and files, plus
+// the brokers' links to it. A whole cluster except for the brokers' data.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -87,7 +87,7 @@ export class ControllersInProcess {
     await node?.close()
   }
 
-  /** The controller that leads, of those that run. */
+  /** The id of the running controller that is active. */
   active(): number | undefined {
     for (const [id, node] of this.#running) if (node.status().isActive) return id
     return undefined

@@ -52,7 +52,7 @@ export interface Home {
 
 type Listener = (image: MetadataImage, delta: MetadataDelta) => void
 
-/** Decides at once; a broker that is cut off hears of nothing. */
+/** A controller that decides immediately; a disconnected broker gets no updates. */
 export class FakeController {
   image: MetadataImage = emptyImage
   readonly #listeners = new Map<number, Listener>()
@@ -104,7 +104,7 @@ export class FakeController {
 export class TestBroker {
   readonly id: number
   readonly events = new RecordedEvents()
-  /** Whether the controller hears of it. */
+  /** Whether the broker is in contact with the controller. */
   inContact = true
   readonly #logDir: string
   #disk: Disk
@@ -234,7 +234,7 @@ export class TestBroker {
     ])
   }
 
-  /** Looks at all logs at once, as a node does slowly. */
+  /** Starts a scrubber without the rate limit and initial delay of a real node. */
   scrub(): Scrubber {
     const scrubber = new Scrubber({
       partitions: () => this.replicas.all(),
@@ -249,14 +249,14 @@ export class TestBroker {
     return scrubber
   }
 
-  /** Ends as by kill -9: what was written is there, and nobody marks the stop as clean. */
+  /** Simulates kill -9: written data survives, and the shutdown is not marked clean. */
   async crash(): Promise<void> {
     const left = this.disk.afterCrash('process', () => 0.5)
     await this.stop()
     this.#disk = left
   }
 
-  /** Ends without a word to the controller; what is not synced stays, as at a kill -9. */
+  /** Stops without notifying the controller; unsynced data survives, as after kill -9. */
   async stop(): Promise<void> {
     this.#controller.unfollow(this.id)
     this.#directories?.close()
@@ -264,7 +264,7 @@ export class TestBroker {
     await this.#server?.close(100)
     await this.#replicas?.close()
     this.#links?.close()
-    // The disk of a killed process takes nothing more.
+    // The disk of a killed process rejects further operations.
     await this.#logs?.close().catch(() => undefined)
     this.#replicas = null
     this.#server = null
@@ -278,7 +278,7 @@ export interface ReplicaCluster {
   close(): Promise<void>
 }
 
-/** Brokers 1, 2, … that are registered, and a topic of one partition on all of them, led by 1. */
+/** Starts and registers brokers 1, 2, …, with one partition on all of them, led by 1. */
 export async function startReplicaCluster(
   size: number,
   settings: Partial<TopicSettings> = {},
@@ -322,7 +322,7 @@ export async function startReplicaCluster(
   }
 }
 
-/** Looks until it is so; throws when it is not so in time. */
+/** Polls until `look` returns true; throws on timeout. */
 export async function until(what: string, look: () => boolean): Promise<void> {
   const deadlineMs = performance.now() + 10_000
   while (!look()) {

@@ -13,7 +13,7 @@ const silent = { debug() {}, info() {}, warn() {}, error() {} }
 
 export interface ThreeNodes {
   readonly ids: readonly number[]
-  /** Of the Kafka listener. */
+  /** Port of the Kafka listener. */
   port(id: number): number
   httpPort(id: number): number
   /** A connection to that node; it is closed with the nodes. */
@@ -29,7 +29,7 @@ export async function startThreeNodes(configs: readonly string[] = []): Promise<
   const clients: KafkaClient[] = []
   const close = async () => {
     for (const client of clients.splice(0)) await client.close()
-    // The controller last: the others leave in order.
+    // Stop the controller last, so that the others can shut down cleanly.
     for (const id of ids.toReversed()) await nodes.get(id)?.close()
     rmSync(dir, { recursive: true })
   }

@@ -1,14 +1,13 @@
-// What an answer says of rights: every error code, the elements that carry them or are shown, and
-// the operations that somebody may do. An element that is refused is kept as it is, so that
-// nothing of it can tell what it should not; of others the rest is left out, since it is no matter
-// of rights.
+// Reduces a response to the parts relevant to authorization: error codes, the elements that carry
+// them or are listed, and authorized operations. A refused element is kept whole, so that any leak
+// in it is detected; other elements lose their irrelevant fields.
 
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 
-/** How long a client is held back, and sentences, are no part of a decision. */
+/** Throttle times and messages are not part of an authorization decision. */
 const never = new Set(['throttleTimeMs', 'errorMessage'])
-/** What an element is about. */
+/** Fields that identify an element. */
 const names = new Set([
   'groupId',
   'key',
@@ -23,7 +22,7 @@ const names = new Set([
   'transactionalId',
   'user',
 ])
-/** Lists whose elements are no matter of rights. */
+/** Lists that are irrelevant to authorization. */
 const unseen = new Set([
   'apiKeys',
   'brokers',
@@ -46,7 +45,7 @@ export type Told =
   | readonly Told[]
   | { readonly [key: string]: Told }
 
-/** Topics' ids differ from cluster to cluster: their names take their place. */
+/** Reduces a response. Replaces topic ids, which differ between clusters, by names. */
 export function toldBy(answer: unknown, topicIds: ReadonlyMap<string, string>): Told {
   const topicsById = new Map([...topicIds].map(([name, id]) => [id, `id of ${name}`]))
   return told(answer, { topicsById: topicsById.set(zeroUuid, 'no id'), isWhole: false }) ?? {}

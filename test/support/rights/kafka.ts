@@ -1,4 +1,4 @@
-// Apache Kafka with the world of the matrix in it: the oracle of who may do what.
+// Apache Kafka with the resources of the rights matrix: the reference for authorization.
 
 import { startCluster } from '../conformance/cluster.ts'
 import { freePort } from '../conformance/ports.ts'

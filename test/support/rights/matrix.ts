@@ -1,5 +1,5 @@
-// Asks every API in every version as every principal, and says who is told what. The same for Samsa
-// and for Apache Kafka, whose answers are in test/vectors.
+// Sends every API in every version as every principal and collects the responses. Runs against
+// Samsa and against Apache Kafka, whose responses are in test/vectors.
 
 import { handlers } from '@samsa/broker/handlers/registry'
 import { type ApiName, apis } from '@samsa/proto/kafka/apis'
@@ -14,7 +14,7 @@ import { doomedTopics, logIn, makeTopics, type World } from './world.ts'
 
 const asks: Asks = { ...ofRecords, ...ofGroups, ...ofCluster }
 
-/** Topics are made again for each of these, which takes a while: those whose answers may differ. */
+/** Only principals whose responses may differ, since recreating the topics for each is slow. */
 const deleters: ReadonlySet<string> = new Set([
   'none',
   'all',
@@ -25,7 +25,7 @@ const deleters: ReadonlySet<string> = new Set([
   'all but TOPIC DESCRIBE',
 ])
 
-/** One request of one version, and who is told what. */
+/** One request in one version, with the responses by principal. */
 export interface Row {
   readonly api: ApiName
   readonly version: number
@@ -33,11 +33,11 @@ export interface Row {
   readonly answers: readonly { readonly to: readonly string[]; readonly told: Told }[]
 }
 
-/** A node with the world in it. */
+/** A node with the resources of the matrix. */
 export interface RightsTarget {
   readonly world: World
   readonly matrix: Matrix
-  /** To the listener with log-ins. */
+  /** Connects to the SASL listener. */
   readonly connect: () => Promise<KafkaClient>
   close(): Promise<void>
 }
@@ -103,7 +103,7 @@ export class Matrix {
     this.#clients.set(user, client)
     const answer = client.send(api, version, request as never)
     const isUnanswered = api === 'produce' && (request as { readonly acks: number }).acks === 0
-    // What comes after a request without an answer shows whether the connection was kept.
+    // If no response is expected, a follow-up request shows whether the connection stayed open.
     const seen = isUnanswered ? Promise.race([answer, client.send('apiVersions', 0, {})]) : answer
     try {
       const said = await seen

@@ -1,4 +1,4 @@
-// What a member of a consumer group is given that subscribes by a pattern (KIP-848).
+// Finds the topics assigned to a consumer group member that subscribes by pattern (KIP-848).
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RightsTarget } from './matrix.ts'
@@ -7,7 +7,7 @@ import { consumerJoin, logIn, topics } from './world.ts'
 const deadlineMs = 120_000
 const intervalMs = 50
 
-/** The topics of the first assignment that has any. */
+/** The topics of the first non-empty assignment. */
 export async function topicsOfPattern(
   { world, connect }: RightsTarget,
   user: string,

@@ -1,7 +1,6 @@
-// Who asks in the matrix of rights: users with nothing, with everything, with one right alone,
-// with everything but one, and with what a reader and a writer need. What is said of one right is
-// said of the resources whose names begin with `mine`, so that a request that names others, too,
-// is refused in part.
+// The principals of the rights matrix: users with no rights, all rights, a single right, all but
+// one, and the rights of a reader and of a writer. A single right is allowed or denied on resources
+// whose names begin with `mine`, so a request that also names others is partly refused.
 
 import {
   clusterResource,
@@ -16,7 +15,7 @@ import {
 
 export const password = 'x'
 
-/** What there is to do with each type of resource. */
+/** The operations on each resource type. */
 const rights: Readonly<Record<ResourceType, readonly Operation[]>> = {
   TOPIC: [
     'READ',
@@ -44,10 +43,10 @@ const rights: Readonly<Record<ResourceType, readonly Operation[]>> = {
 }
 const types = Object.keys(rights) as ResourceType[]
 
-/** `TOPIC READ` */
+/** For example `TOPIC READ`. */
 type Right = `${ResourceType} ${Operation}`
 
-/** What clients need, and no more. */
+/** The minimal rights of typical clients. */
 const roles: Readonly<Record<string, readonly Right[]>> = {
   reader: ['TOPIC READ', 'GROUP READ'],
   writer: ['TOPIC WRITE', 'TRANSACTIONAL_ID WRITE'],
@@ -61,7 +60,7 @@ interface Said {
 
 export interface Principal {
   readonly name: string
-  /** Whether all else is allowed. */
+  /** Whether everything else is allowed. */
   readonly hasAll: boolean
   readonly said: readonly Said[]
 }
@@ -90,12 +89,12 @@ export const principals: readonly Principal[] = [
   })),
 ]
 
-/** As it logs in: a name without spaces. */
+/** The principal's log-in name, without spaces. */
 export function userOf({ name }: Principal): string {
   return name.replaceAll(' ', '-')
 }
 
-/** Their entries, for CreateAcls. */
+/** The principal's ACL entries, for CreateAcls. */
 export function aclsOf(principal: Principal, tokenId: string) {
   const common = { principal: `User:${userOf(principal)}`, host: wildcard }
   const everything = types.map((type) => ({

@@ -1,4 +1,4 @@
-// A node of Samsa, in the process of the test, with the world of the matrix in it.
+// A Samsa node in the test's process, with the resources of the rights matrix.
 
 import { KafkaClient } from '../kafka-client.ts'
 import { startTestNode } from '../node.ts'

@@ -1,6 +1,6 @@
-// What the requests of the matrix are about: topics, groups, transactions and tokens, each kind
-// with some whose names begin with `mine` and some whose do not. Made once; the requests change
-// nothing of it that an answer shows.
+// The resources that the rights matrix uses: topics, groups, transactions and tokens. Of each kind,
+// some have names that begin with `mine` and some do not. Created once; the requests change nothing
+// that is visible in a response.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { errorByCode } from '@samsa/proto/kafka/errors'
@@ -9,9 +9,9 @@ import type { KafkaClient } from '../kafka-client.ts'
 import { aclsOf, password, principals, userOf } from './principals.ts'
 
 export const topics = ['mine', 'theirs']
-/** Made again before each request that deletes them. */
+/** Recreated before each request that deletes them. */
 export const doomedTopics = ['mine-doomed', 'theirs-doomed']
-/** Groups by the topic that their member reads. */
+/** Maps each group to the topic that its member reads. */
 export const groupsOfMembers = {
   'mine-of-mine': 'mine',
   'mine-of-theirs': 'theirs',
@@ -19,7 +19,7 @@ export const groupsOfMembers = {
 }
 /** Transactions that stay open, each with a record in every topic. */
 export const openTransactions = ['mine-open', 'theirs-open']
-/** Offsets of the first of them are pending in this group. */
+/** The first open transaction has pending offsets in this group. */
 export const pendingGroup = 'mine-pending'
 
 const deadlineMs = 60_000
@@ -32,7 +32,7 @@ export interface Producer {
 export interface World {
   readonly admin: KafkaClient
   readonly topicIds: Map<string, string>
-  /** Of the open transactions. */
+  /** Producers of the open transactions. */
   readonly producers: Map<string, Producer>
 }
 
@@ -40,7 +40,7 @@ const plainModule = 'org.apache.kafka.common.security.plain.PlainLoginModule'
 const users = ['mine', 'theirs', ...principals.map(userOf)]
 const patienceMs = '1800000'
 
-/** Of the node, beside its listeners: PLAINTEXT for the administrator, SASL_PLAINTEXT for all. */
+/** Node configs, except the listeners: PLAINTEXT for the admin, SASL_PLAINTEXT for users. */
 export const worldConfigs: Readonly<Record<string, string>> = {
   'sasl.enabled.mechanisms': 'PLAIN',
   'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${plainModule} required ${users
@@ -49,15 +49,15 @@ export const worldConfigs: Readonly<Record<string, string>> = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
   'delegation.token.secret.key': 'a secret',
-  // Whoever may make a topic is told that it cannot be made, and nothing changes.
+  // Makes topic creation fail after authorization, so that nothing changes.
   'default.replication.factor': '3',
-  // Topics are shown with their partitions.
+  // Responses list every partition of a topic, so keep them few.
   'offsets.topic.num.partitions': '1',
   'transaction.state.log.num.partitions': '1',
   'share.coordinator.state.topic.num.partitions': '1',
   'share.coordinator.state.topic.replication.factor': '1',
   'share.coordinator.state.topic.min.isr': '1',
-  // Members do not have to say that they are alive.
+  // Long timeouts, so that members need no heartbeats.
   'group.consumer.max.session.timeout.ms': patienceMs,
   'group.consumer.session.timeout.ms': patienceMs,
   'group.streams.max.session.timeout.ms': patienceMs,
@@ -74,7 +74,7 @@ export async function logIn(client: KafkaClient, user: string): Promise<KafkaCli
   return client
 }
 
-/** `connect` is to the listener with log-ins. */
+/** `connect` must connect to the SASL listener. */
 export async function makeWorld(
   admin: KafkaClient,
   connect: () => Promise<KafkaClient>,
@@ -89,7 +89,7 @@ export async function makeWorld(
     await joins(`${groupId}-streams`, () =>
       admin.send('streamsGroupHeartbeat', 0, streamsJoin(`${groupId}-streams`, topic)),
     )
-    // Its topics are assigned with a later heartbeat, once their state is there.
+    // Its topics are assigned in a later heartbeat, once their state is initialized.
     await until(`a share of ${topic}`, async () => {
       const request = shareJoin(`${groupId}-share`, topic)
       const { assignment } = await admin.send('shareGroupHeartbeat', 1, request)
@@ -112,7 +112,7 @@ async function giveRights(
   const creations = principals.flatMap((principal) => aclsOf(principal, tokenId))
   const { results } = await admin.send('createAcls', 3, { creations })
   for (const { errorCode } of results) succeeded('createAcls', errorCode)
-  // The broker learns of them a little later, all at once.
+  // The broker applies the ACLs a little later, all at once.
   const last = principals.at(-1)
   if (last === undefined) throw new Error('there are no principals')
   const client = await logIn(await connect(), userOf(last))
@@ -131,7 +131,7 @@ export async function makeTopics(world: World, names: readonly string[]): Promis
       numPartitions: 2,
       replicationFactor: 1,
       assignments: [],
-      // Records may be of any time.
+      // Records may have any timestamp.
       configs: [{ name: 'retention.ms', value: '-1' }],
     })),
     timeoutMs: deadlineMs,
@@ -141,7 +141,7 @@ export async function makeTopics(world: World, names: readonly string[]): Promis
     succeeded(`createTopics of ${name}`, errorCode)
     topicIds.set(name, topicId)
   }
-  // Known to the broker, too, and led by somebody.
+  // Wait until the broker knows the topics and they have leaders.
   await until('topics that are led', async () => {
     const told = await admin.send('metadata', 12, {
       topics: names.map((name) => ({ name })),
@@ -176,7 +176,7 @@ async function joins(
   await until(`a member of ${groupId}`, async () => (await join()).errorCode === 0)
 }
 
-/** The one member of a group of the new protocol; whoever asks it again joins as the same. */
+/** Join request of a KIP-848 group's only member; repeating it rejoins as the same member. */
 export function consumerJoin(groupId: string, topic: string) {
   return {
     groupId,
@@ -242,7 +242,7 @@ export function producerOf({ producers }: World, transactionalId: string): Produ
   return producer
 }
 
-/** The first record of a transaction, which is written once however often it is sent. */
+/** The first record of a transaction; written only once, however often it is sent. */
 function transactionalRecords(producer: Producer) {
   const records = encodeBatch([{ key: null, value: Buffer.from('v'), timestampMs: 1 }], {
     ...producer,

@@ -1,4 +1,4 @@
-// Where the certificates that tests use are: see make.sh beside this file.
+// Paths of the test certificates; see make.sh beside this file.
 
 import { fileURLToPath } from 'node:url'
 

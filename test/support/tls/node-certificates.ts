@@ -1,4 +1,5 @@
-// Authorities and certificates of nodes, made for a test, and the files that nodes read them from.
+// Generates certificate authorities and node certificates for a test, and the files that nodes read
+// them from.
 
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -22,7 +23,7 @@ export class Authority {
     this.#untilMs = untilMs
   }
 
-  /** For node names, or for anybody else. */
+  /** Issues a certificate for a node or any other name. */
   sign(commonName: string, hosts: readonly string[] = [commonName]): Promise<KeyPair> {
     const untilMs = this.#untilMs
     const request = { commonName, hosts, fromMs: Date.now(), untilMs }
@@ -30,7 +31,7 @@ export class Authority {
   }
 }
 
-/** What one node reads: its key with its certificate, and whom it trusts. */
+/** One node's TLS files: its key and certificate, and the authorities that it trusts. */
 export class NodeFiles {
   readonly keyPath: string
   readonly trustedPath: string
@@ -49,7 +50,7 @@ export class NodeFiles {
     replace(this.trustedPath, authorities.map(({ certificate }) => certificate).join(''))
   }
 
-  /** Names these files to one listener. */
+  /** Configs that make one listener use these files. */
   configsOf(listener: string): Record<string, string> {
     const prefix = `listener.name.${listener.toLowerCase()}.ssl`
     return {
@@ -61,7 +62,7 @@ export class NodeFiles {
   }
 }
 
-/** As a careful administrator would: never half a file. */
+/** Replaces the file atomically, so that a reader never sees part of it. */
 function replace(path: string, text: string): void {
   writeFileSync(`${path}.new`, text)
   renameSync(`${path}.new`, path)

@@ -23,7 +23,7 @@ interface Line {
 
 export class TlsNodes {
   readonly authority: Authority
-  /** What nodes said, from warnings on the bad side down to information. */
+  /** The nodes' log lines at level info and above. */
   readonly lines: Line[] = []
   readonly #dir = mkdtempSync(join(tmpdir(), 'samsa-node-tls-'))
   readonly #ports = new Map<number, number>()
@@ -32,7 +32,7 @@ export class TlsNodes {
   readonly #clients: KafkaClient[] = []
   readonly #settings: readonly string[]
 
-  /** `settings` go into the configuration of each. */
+  /** `settings` are added to every node's configuration. */
   static async start(settings: readonly string[] = []): Promise<TlsNodes> {
     const nodes = new TlsNodes(await Authority.make('nodes'), settings)
     try {
@@ -99,7 +99,7 @@ export class TlsNodes {
     return client
   }
 
-  /** Calls to that node's controller as node 1 makes them, meaning to reach some node. */
+  /** Opens clients to node `id`'s controller as node 1; `meant` is the expected peer's id. */
   async callerOf(id: number): Promise<{ open(meant: number): Client; close(): void }> {
     const { config } = loadBrokerConfig({ text: this.#configOf(1).join('\n') })
     const keys = await openKeys(config, { debug() {}, info() {}, warn() {}, error() {} })

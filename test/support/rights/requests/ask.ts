@@ -1,5 +1,5 @@
-// What an API is asked in the matrix of rights: by the name of what is special about it, a request
-// in a version, or undefined where that version cannot say it.
+// The type of an API's requests in the rights matrix: by case name, a function that returns the
+// request for a version, or undefined if that version cannot express it.
 
 import type { ApiName, apis } from '@samsa/proto/kafka/apis'
 import type { Encodable } from '@samsa/proto/wire/message'

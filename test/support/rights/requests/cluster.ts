@@ -1,5 +1,5 @@
-// Topics, configs and what concerns the whole cluster. Where a request may change something it is
-// only checked, or about what there is not.
+// Requests about topics, configs and the whole cluster. Those that could change something are
+// validate-only or name resources that do not exist.
 
 import { randomBytes } from 'node:crypto'
 import { zeroUuid } from '@samsa/proto/wire/types'
@@ -14,7 +14,7 @@ const resources = [
   { resourceType: 32, resourceName: 'mine' },
   { resourceType: 32, resourceName: 'theirs' },
 ]
-/** Of a principal that there is not. */
+/** An ACL for a principal that does not exist. */
 const acl = { resourceType: 2, resourceName: 'none', principal: 'User:nobody', host: '*' }
 const aclFilter = {
   resourceTypeFilter: 2,
@@ -171,7 +171,7 @@ const ofUsers: Asks = {
     plain: () => ({ deletions: [{ name: 'nobody', mechanism: 1 }], upsertions: [] }),
   },
   createDelegationToken: {
-    // Nobody can renew it: refused whoever asks, after the question of rights.
+    // The renewer is invalid, so every principal is refused, but only after authorization.
     'for another': (version) =>
       version < 3
         ? undefined
@@ -212,7 +212,7 @@ export const ofCluster: Asks = {
   },
   updateFeatures: { plain: () => ({ timeoutMs, featureUpdates: [] }) },
   unregisterBroker: { plain: () => ({ brokerId: 99 }) },
-  // Of another cluster.
+  // Names another cluster.
   addRaftVoter: {
     plain: () => ({
       clusterId: 'another',

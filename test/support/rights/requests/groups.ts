@@ -1,4 +1,4 @@
-// Groups of all kinds. Members are ones that nobody knows, so that no group changes.
+// Requests about all group types. They use unknown members, so that no group changes.
 
 import { consumerJoin, shareJoin, streamsJoin, topics, type World } from '../world.ts'
 import { type Asks, idOf } from './ask.ts'
@@ -153,7 +153,7 @@ export const ofGroups: Asks = {
       })),
     }),
   },
-  // Of a session that nobody has.
+  // Uses a share session that does not exist.
   shareFetch: {
     plain: () => ({ ...noShareSession('mine-share'), ...nothingToFetch }),
     'of others': () => ({ ...noShareSession('theirs-share'), ...nothingToFetch }),

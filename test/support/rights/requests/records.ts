@@ -1,4 +1,4 @@
-// Produce, Fetch and what else is about records, producers and transactions.
+// Produce, Fetch and other requests about records, producers and transactions.
 
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { pendingOffsets, producerOf, topics, type World } from '../world.ts'
@@ -8,7 +8,7 @@ import { type Asks, idOf } from './ask.ts'
 const idsFrom = { produce: 13, fetch: 13 }
 const replicaStateFrom = 15
 const manyTransactionsFrom = 4
-/** That nobody was given. */
+/** A producer id that was never assigned. */
 const producerId = 1_000_000_000
 
 function produce(
@@ -30,7 +30,7 @@ function produce(
   }
 }
 
-/** What was written already, for its sequence. */
+/** Reuses a sequence that was already written, so the batch is a duplicate. */
 function transactional(world: World, transactionalId: string) {
   return { ...producerOf(world, transactionalId), baseSequence: 0, isTransactional: true }
 }
