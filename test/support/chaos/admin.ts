@@ -1,5 +1,5 @@
 // Admin requests of the chaos harness: creates topics, finds leaders, moves replicas. Tries all
-// nodes in turn until one succeeds or time is over.
+// nodes in turn until one succeeds or the timeout expires.
 
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
 import type { ClusterNode } from '../conformance/cluster-node.ts'
@@ -205,9 +205,7 @@ export class Admin {
     })
   }
 
-  /**
-   * The group's committed offsets by partition; undefined while its coordinator does not respond.
-   */
+  /** The group's committed offsets by partition; retries while its coordinator does not respond. */
   committed(group: string, topic: string, partitions: readonly number[], patienceMs = 30_000) {
     return this.#ask(patienceMs, `the offsets of ${group}`, async (client) => {
       const answer = await client.send('offsetFetch', 7, {

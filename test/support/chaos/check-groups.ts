@@ -100,7 +100,7 @@ function readAnomalies(owner: Ownership, { offset }: MemberEvent): Omit<Anomaly,
     const detail = `began at ${offset}, ${committed} was committed`
     return [{ kind: 'committed offset went back', detail }]
   }
-  // Nobody may commit an offset that was not read.
+  // No member may have committed an offset that was not read.
   if (last < 0 && offset > Math.max(readTo, committed)) {
     const detail = `began at ${offset}, nobody had read beyond ${readTo}`
     return [{ kind: 'poll skipped', detail }]
@@ -108,7 +108,7 @@ function readAnomalies(owner: Ownership, { offset }: MemberEvent): Omit<Anomaly,
   return []
 }
 
-/** An expelled member does not know about it, but its commits must be refused. */
+/** An expelled member does not know that it was expelled, but its commits must be refused. */
 function checkCommit(state: PartitionState, event: MemberEvent): Anomaly[] {
   const { group, member, partition, offset, atMs } = event
   state.committed = Math.max(state.committed, offset)

@@ -4,7 +4,7 @@
 import type { Anomaly, AnomalyKind } from './anomaly.ts'
 import { type EventOf, type HistoryEvent, parseValue, valueOf } from './history.ts'
 
-/** A record with an offset that a producer or consumer was told. */
+/** A record and its offset, as reported to a producer or consumer. */
 interface Sighting {
   readonly offset: number
   readonly value: string

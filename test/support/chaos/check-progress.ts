@@ -70,7 +70,7 @@ export function eventsOf<T extends HistoryEvent['type']>(
   return events.filter((event): event is EventOf<T> => event.type === type)
 }
 
-/** The smallest value that is greater than or equal to this share of all values. */
+/** The smallest value that is greater than or equal to the given fraction of all values. */
 export function quantile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b)
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN

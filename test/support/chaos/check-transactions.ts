@@ -116,8 +116,8 @@ function* checkWhole(transaction: Transaction, read: ReadonlySet<number>): Gener
 }
 
 /**
- * The group's offset belongs to the last committed transaction. If the outcome of one is unknown,
- * its records decide.
+ * The group's offset must match the last committed transaction. A transaction with an unknown
+ * outcome counts as committed if its records are visible.
  */
 function* checkOffsets(
   events: readonly HistoryEvent[],

@@ -1,5 +1,5 @@
-// Judges the history of a run, in the manner of Jepsen's Kafka workload: what was lost, written
-// twice, reordered, invented, read out of order, or took back what it had said.
+// Checks the history of a run, like Jepsen's Kafka workload: finds lost, duplicate, reordered and
+// phantom records, reads out of order, and offsets that went backwards.
 
 import type { Anomaly } from './anomaly.ts'
 import { checkGroups } from './check-groups.ts'

@@ -17,7 +17,7 @@ export class ClientScript {
   #stderr = ''
   #hasEnded = false
 
-  /** Calls `take` for each line of the output, with its first word and the others. */
+  /** Calls `take` for each output line, with its first word and the remaining words. */
   constructor(
     name: string,
     args: readonly string[],
@@ -38,7 +38,7 @@ export class ClientScript {
     })
   }
 
-  /** Throws if the script has failed, or does not end; then with the stacks of its threads. */
+  /** Throws if the script ended early or does not exit; the latter error has its thread stacks. */
   async stop(): Promise<void> {
     if (this.#hasEnded) throw new Error(`${this.#name} ended early: ${this.#stderr}`)
     this.#child.stdin?.end()
@@ -48,7 +48,7 @@ export class ClientScript {
     })
   }
 
-  /** The script's faulthandler writes them on SIGUSR1. */
+  /** The script's faulthandler prints the thread stacks on SIGUSR1. */
   async #stacks(): Promise<string> {
     const before = this.#stderr
     this.#child.kill('SIGUSR1')

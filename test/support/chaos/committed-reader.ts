@@ -88,8 +88,8 @@ export async function fetchCommitted(
 }
 
 /**
- * Reads all committed records of a partition without further writes. Throws if its last stable
- * offset does not reach the high watermark in time, because then a transaction hangs.
+ * Reads all committed records of a partition once writes have stopped. Throws if its last stable
+ * offset does not reach the high watermark in time, which means that a transaction hangs.
  */
 export async function readAllCommitted(
   view: ClusterView,

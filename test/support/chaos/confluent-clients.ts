@@ -1,6 +1,6 @@
-// A producer and a consumer group of confluent-kafka in their own process
-// (python/chaos_clients.py). They add real clients with their own retries to those of the harness,
-// which report exactly what they do.
+// A confluent-kafka producer and consumer group in a separate process (python/chaos_clients.py).
+// These real clients, with their own retry logic, complement the harness's clients, which report
+// every request.
 
 import { ClientScript } from './client-script.ts'
 import type { History } from './history.ts'

@@ -76,7 +76,7 @@ export class FaultDisks {
     this.#frozen.delete(id)
   }
 
-  /** Unmounts all disks; one with open files exists until they are closed. */
+  /** Unmounts all disks lazily: a disk with open files remains until they are closed. */
   close(ids: readonly number[]): void {
     for (const id of ids) {
       this.thaw(id)

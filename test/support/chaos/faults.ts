@@ -234,7 +234,8 @@ const otherFaults = {
         detail: `the clock of node ${id} is off by ${offsetMs / 1_000} s`,
         async heal() {
           context.bed.shiftClock(id, 0)
-          // Delays allow for one wrong clock at a time, and nodes remember a few heartbeats.
+          // Delayed delivery tolerates one wrong clock at a time, and nodes remember the last few
+          // heartbeats.
           await delay(2_000)
         },
       }

@@ -10,12 +10,12 @@ import type { History, SeenRecord } from './history.ts'
 import { LeaderLink } from './leader-link.ts'
 import { fetchFrom, recordsOf } from './raw-poller.ts'
 
-/** Without new records; enough for all records of half an hour. */
+/** Timeout while no new records arrive; long enough for the records of a half-hour run. */
 const patienceMs = 30_000
 
 /**
  * Reads each partition from its leader, once the high watermark includes all acknowledged records:
- * a new leader knows it a moment after its election.
+ * a new leader learns the high watermark shortly after its election.
  */
 export async function readLeaders(
   history: History,

@@ -137,7 +137,7 @@ export type HistoryEvent = { readonly atMs: number } & (
       readonly isLost: boolean
     }
   | {
-      /** All offsets from the first to the last. */
+      /** The member read all offsets from `offset` to `last`. */
       readonly type: 'memberRead'
       readonly group: string
       readonly member: number

@@ -31,7 +31,7 @@ export async function produceJobs(options: JobProducerOptions): Promise<void> {
       producer ??= await Producer.open(client, settings)
       await sendRound(producer, `${topic}:${round}`, options)
     } catch {
-      // Nothing more is promised for the jobs of this round.
+      // The remaining jobs of this round are not recorded as promised.
       producer = undefined
     }
     await delay(pauseMs)

@@ -7,7 +7,7 @@ import { runTool, toolWorks } from './run-tool.ts'
 const subnet = '10.77.0'
 const hubAddress = `${subnet}.254`
 const bridge = 'chaos0'
-// Without netem in the kernel, such a slow link causes a delay by its queue.
+// Fallback if the kernel lacks netem: a rate limit this low delays packets by queueing them.
 const slowRate = '8mbit'
 const delayMs = 40
 
@@ -81,7 +81,7 @@ export class FaultNetwork {
   }
 
   /**
-   * Removes the network, as far as it exists. Links are deleted explicitly, because a namespace
+   * Removes the parts of the network that exist. Links are deleted explicitly, because a namespace
    * exists as long as a process uses it.
    */
   close(): void {

@@ -1,4 +1,4 @@
-// The part of a history that is about queues. A job is a record with a unique key.
+// The queue events of a history. A job is a record with a unique key.
 
 export type Acknowledgement = 'accept' | 'release' | 'reject'
 
@@ -45,7 +45,7 @@ export type QueueHappening =
       readonly isConfirmed: boolean
     }
   | {
-      /** A member of the second share group, which accepts everything, has got the job. */
+      /** A member of the second share group, which accepts everything, has received the job. */
       readonly type: 'jobAudited'
       readonly job: string
     }

@@ -1,6 +1,6 @@
-// The queue clients of a run. Jobs go to a topic with queue.enable, directly and by a topic with
-// delivery.target. One share group works on them and leaves dead letters; a second one, whose
-// members come and go, accepts them all. Plain consumers read the jobs and the dead letters.
+// The queue clients of a run. Jobs go to a topic with queue.enable, directly and through a topic
+// with delivery.target. One share group processes them and produces dead letters; a second one,
+// with changing members, accepts them all. Plain consumers read the jobs and the dead letters.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
@@ -62,7 +62,7 @@ export class QueueWorkload {
     this.#client = this.#connect()
   }
 
-  /** Resolves with the first dead letter, when every part has worked once. */
+  /** Resolves after the first dead letter, which shows that every part has worked once. */
   static async start(history: History, bed: TestBed, seed: number): Promise<QueueWorkload> {
     const workload = new QueueWorkload(history, bed)
     await workload.#setUp()
@@ -98,7 +98,7 @@ export class QueueWorkload {
       const { signal } = this.#producing
       this.#producers.push(produceJobs({ history, client, topic, random, signal }))
     }
-    // Leaders do not check membership, so one member keeps the group for all raw workers.
+    // Leaders do not check membership, so one member keeps the group alive for all raw workers.
     const member = new ShareMember(client, {
       groupId,
       topics: [jobs],
@@ -163,7 +163,7 @@ export class QueueWorkload {
         if (!isRetriable(error) && !(error instanceof UnreachableError)) this.#complain(error)
         await delay(100)
       }
-      // The coordinator may be away; the member's session then runs out.
+      // The coordinator may be unavailable; the member's session then expires.
       await consumer.close().catch(() => {})
       client.close()
     }
@@ -173,7 +173,7 @@ export class QueueWorkload {
     this.#history.add({ type: 'complaint', partition: -1, detail: `queues: ${String(error)}` })
   }
 
-  /** Stops the producers, and the others when all jobs are done. */
+  /** Stops the producers, then the other clients once all jobs are done. */
   async stop(): Promise<void> {
     this.#producing.abort()
     await Promise.all(this.#producers)

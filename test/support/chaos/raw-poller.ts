@@ -71,7 +71,7 @@ export class RawPoller {
   }
 }
 
-/** A response that is wrong under all circumstances. */
+/** A response that a correct broker never sends. */
 class Complaint extends Error {}
 
 export interface FetchTarget {
@@ -87,8 +87,8 @@ export interface Fetched {
 }
 
 /**
- * Sends one fetch. Throws if a client would retry, and a Complaint if the response must never
- * occur.
+ * Sends one fetch. Throws an Error where a client would retry, and a Complaint if the response must
+ * never occur.
  */
 export async function fetchFrom(
   client: KafkaClient,

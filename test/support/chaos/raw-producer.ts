@@ -34,7 +34,7 @@ interface PartitionState {
   number: number
 }
 
-/** Errors after which the batch may have been written, or may still be. */
+/** Errors that end the retries; the batch may have been written, or may still be. */
 const fatal = new Set<number>([
   errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER,
   errorCodes.UNKNOWN_PRODUCER_ID,

@@ -1,4 +1,4 @@
-// A transactional producer of the second protocol (KIP-890) that reports exactly what it wrote, how
+// A producer using transaction protocol version 2 (KIP-890) that reports exactly what it wrote, how
 // it ended each transaction, and the responses. It aborts some transactions, and abandons others
 // like a crashed process, before EndTxn or right after sending it. Each transaction writes to
 // several partitions and commits its number as an offset of the producer's own group.
@@ -196,7 +196,7 @@ export class RawTransactions {
     return { producerId, producerEpoch }
   }
 
-  /** The committed offset: the number of the next transaction, or an earlier one. */
+  /** Records the committed offset: the number of the next transaction, or an earlier one. */
   async #tellOffset(): Promise<void> {
     const asked = { topic: this.#view.topic, group: this.#group }
     const { row } = await this.#persist(async () => {

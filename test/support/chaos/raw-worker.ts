@@ -1,5 +1,5 @@
 // A worker of a share group on one partition, which accepts, releases, rejects and abandons jobs at
-// random. It fetches nothing ahead, so it knows exactly when it asked for a job and when it had it.
+// random. It does not prefetch, so it knows exactly when it requested and acquired each job.
 
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -15,7 +15,7 @@ import type { Acknowledgement } from './queue-events.ts'
 
 export interface RawWorkerOptions {
   readonly history: History
-  /** Shared by all workers, so that none asks a leader that another knows to be replaced. */
+  /** Shared by all workers, so that a leader change seen by one applies to all. */
   readonly view: ClusterView
   readonly groupId: string
   readonly topicId: string

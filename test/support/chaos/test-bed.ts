@@ -14,7 +14,7 @@ import { isInSandbox } from './sandbox.ts'
 
 const clockPreload = fileURLToPath(new URL('./clock-preload.js', import.meta.url))
 const sandboxPort = 9_092
-// Sparse files. Must be enough for half an hour of writes and the reserve that a node keeps.
+// Disks are sparse files. Must hold half an hour of writes plus a node's reserved space.
 const diskMegabytesDefault = 8_192
 
 export interface TestBedOptions {

@@ -1,5 +1,5 @@
-// Frame for tests with faults under load: starts a cluster with producers, a poller and a watcher,
-// and finally checks the history and all replicas.
+// Fixture for tests with faults under load: starts a cluster with producers, a poller and a
+// watcher, and finally checks the history and all replicas.
 
 import { type Anomaly, anomalyLines } from './anomaly.ts'
 import { eventsOf } from './check-progress.ts'
@@ -32,7 +32,7 @@ export class UnderLoad {
       readonly load?: Partial<WorkloadOptions>
       /** Called before the topic is created. */
       readonly before?: (bed: TestBed) => Promise<void>
-      /** The condition for the start of the test; if it fails, everything is cleaned up. */
+      /** Awaited before the test starts; if it fails, everything is cleaned up. */
       readonly until?: (load: UnderLoad) => Promise<unknown>
     },
   ): Promise<UnderLoad> {

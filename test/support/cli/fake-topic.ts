@@ -1,5 +1,5 @@
 // Handlers for a fake broker with one topic in memory: metadata, producer ids, produce, offsets and
-// fetch. Tests can replace single ones.
+// fetch. Tests can replace individual handlers.
 
 import {
   addToSequence,

@@ -1,5 +1,5 @@
-// A confluent-kafka process that continuously produces and commits (python/produce_and_commit.py),
-// and everything that the broker has acknowledged to it. No crash may lose that.
+// A confluent-kafka process that continuously produces and commits (python/produce_and_commit.py).
+// Tracks the records and commits that the broker has acknowledged, which must survive any crash.
 
 import type { ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
@@ -16,7 +16,7 @@ export interface AcknowledgedWorkOptions {
 }
 
 export class AcknowledgedWork {
-  /** By partition and number of the record: its acknowledged offset. */
+  /** Acknowledged offsets, by partition and record number. */
   readonly offsets: Map<number, number>[]
   /** By partition: the last acknowledged commit. */
   readonly committed: number[]
@@ -41,9 +41,7 @@ export class AcknowledgedWork {
     })
   }
 
-  /**
-   * Waits for `count` more acknowledgements, so that the following fault hits it while it works.
-   */
+  /** Waits for `count` more acknowledgements, so that the next fault hits an active producer. */
   async acknowledges(count: number, timeoutMs: number): Promise<void> {
     const wanted = this.acknowledgedRecords + count
     await waitFor(

@@ -15,7 +15,7 @@ import { figuresAreJudged, sizeFromEnvironment } from './target.ts'
 import { waitFor } from './wait.ts'
 
 const topic = 'honest'
-/** Minimum duration: long enough for some hundred sends, so that the p99 is not a single one. */
+/** Minimum duration: enough for a few hundred sends, so that the p99 is not a single sample. */
 const attackMs = 4_000
 /** With few sends, the p99 of a single attack differs between runs by a factor of two or three. */
 const repeats = sizeFromEnvironment('SAMSA_HOSTILE_REPEATS', 1)

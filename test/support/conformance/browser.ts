@@ -1,5 +1,5 @@
-// Debian's Chromium with one page. Collects what no page may do: throw, log an error (violations of
-// its Content-Security-Policy are such), open an alert, or ask another site for anything.
+// Debian's Chromium with one page. Records as faults: uncaught exceptions, logged errors (including
+// Content-Security-Policy violations), alerts, and requests to other origins.
 
 import { existsSync } from 'node:fs'
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core'
@@ -11,14 +11,14 @@ export function chromiumIsThere(): boolean {
   return existsSync(chromiumPath)
 }
 
-/** For every condition of a page; the suites also run on machines that are busy with other work. */
+/** Timeout for every page condition; generous, because the suites also run on busy machines. */
 export const patienceMs = 90_000
 export const wide = { width: 1280, height: 800 }
 export const narrow = { width: 390, height: 844 }
 
 /**
- * When another suite adds a network to the machine, Chromium drops the requests that still wait for
- * a connection. Nothing of them was sent, so they are made once more.
+ * When another suite adds a network to the machine, Chromium drops requests that are still waiting
+ * for a connection. They were never sent, so it is safe to retry them once.
  */
 const repeatDroppedRequests = `{
   const once = fetch
@@ -42,11 +42,11 @@ export class TestBrowser {
     page.on('pageerror', (error) => this.faults.push(error.message))
     page.on('dialog', (dialog) => {
       this.faults.push(`a script has opened "${dialog.message()}"`)
-      // The fault is noted; the page must not stay blocked.
+      // The fault is recorded; dismiss the dialog so that it does not block the page.
       void dialog.dismiss()
     })
     page.on('console', (message) => {
-      // The page shows a refused request itself, where the tests look for it.
+      // The page itself displays failed requests, and the tests check them there.
       const isOfRequest = message.text().startsWith('Failed to load resource')
       if (message.type() === 'error' && !isOfRequest) this.faults.push(message.text())
     })
@@ -72,8 +72,8 @@ export class TestBrowser {
   }
 
   /**
-   * Shows an address. Within one console it is reached as by the back button, which is much faster
-   * than loading; by way of an empty view, so that nothing of the previous one remains.
+   * Opens a URL. Within the same console it navigates through the history API, which is much faster
+   * than a page load, and passes through an empty view to clear the previous one.
    */
   async open(url: string | URL): Promise<Page> {
     const { origin, href } = new URL(url)
@@ -87,10 +87,10 @@ export class TestBrowser {
     return this.page
   }
 
-  /** Loads an address, and again if Chromium has dropped one of its files. */
+  /** Loads a URL, and reloads it if Chromium dropped one of its requests. */
   async load(url: string | URL): Promise<Page> {
     const { origin, href } = new URL(url)
-    // The previous page must not go on asking its own site.
+    // Stop the previous page from sending more requests to its origin.
     if (origin !== this.#origin) await this.page.goto('about:blank')
     this.#origin = origin
     do {
@@ -150,8 +150,8 @@ export class TestBrowser {
   }
 
   /**
-   * Opens the page again until it has so many of these elements: a broker that the console asks may
-   * learn of a change later than the one that made it.
+   * Reopens the page until it has `count` of these elements: the broker that the console queries
+   * may learn of a change later than the broker that made it.
    */
   async reloadUntil(elements: Locator, count = 1): Promise<void> {
     const isThere = async () => {

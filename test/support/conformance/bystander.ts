@@ -15,7 +15,7 @@ export class Bystander {
       process.once('error', reject)
       process.once('exit', (code) => reject(new Error(`the honest client ended with ${code}`)))
     })
-    // Other calls race against it.
+    // Avoids an unhandled rejection; #answer() reports the error.
     this.#ended.catch(() => {})
   }
 

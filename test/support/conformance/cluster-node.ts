@@ -30,7 +30,7 @@ export class ClusterNode {
     return this.#plan.port
   }
 
-  /** Bootstrap address of another listener than the plain one. */
+  /** Bootstrap address of a listener other than PLAINTEXT. */
   bootstrapOf(listener: string): string {
     const port = this.#plan.listenerPorts[listener]
     if (port === undefined) throw new Error(`node ${this.id} has no listener ${listener}`)

@@ -36,7 +36,7 @@ export interface ClusterOptions {
   ) => Partial<Pick<NodePlan, 'host' | 'dataDir' | 'launcher' | 'env' | 'configs'>>
 }
 
-/** Distance to the ports of the servers themselves. */
+/** Offsets from a node's own port. */
 const doorOffset = 100
 const listenerOffset = 200
 const listenersApart = 20

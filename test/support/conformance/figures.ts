@@ -1,5 +1,5 @@
-// Times and memory are printed by the suites that measure them, and only checked with
-// SAMSA_TEST_FIGURES=check: on a busy machine they say nothing about a change.
+// Suites always print the times and memory they measure, but assert on them only with
+// SAMSA_TEST_FIGURES=check, because they are unreliable on a busy machine.
 
 import { expect } from 'vitest'
 import { figuresAreJudged } from './target.ts'

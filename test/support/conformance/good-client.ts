@@ -1,5 +1,5 @@
-// An honest client (kafkajs) that produces and consumes continuously. If the broker is harmed by
-// others, it gets errors or slow responses, or misses or repeats records.
+// An honest client (kafkajs) that produces and consumes continuously. If other clients harm the
+// broker, this one sees errors, slow responses, or missing or duplicate records.
 
 import type { Consumer, Producer } from 'kafkajs'
 import { kafkaJs } from './kafkajs-client.ts'
@@ -8,7 +8,7 @@ import { waitFor } from './wait.ts'
 const recordsPerSend = 20
 
 export class GoodClient {
-  /** Number of acknowledged values, which count from 0, and the values read. */
+  /** `sent` counts the acknowledged values, which start at 0; `read` holds the values read. */
   sent = 0
   readonly read = new Set<number>()
   /** Duration of each send. */

@@ -22,7 +22,8 @@ import { waitFor } from './wait.ts'
 const clusterId = 'c2Ftc2EtY29uZm9ybWFuYw'
 const controllerPortOffset = 10_000
 const brokerFlags = ['-Xms256m', '-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
-// Nodes that stop together have no quorum left for their handover, and would wait for minutes.
+// When all nodes stop together, no quorum remains for a controlled shutdown, which would then wait
+// for minutes.
 const stopPatienceMs = 10_000
 
 export const kafkaProgram: ServerProgram = {

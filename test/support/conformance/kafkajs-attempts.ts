@@ -1,4 +1,4 @@
-// The attempts of log-ins.ts with kafkajs.
+// Runs the `attempts` of log-ins.ts with kafkajs.
 
 import { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
 import { elsewhere, type Outcomes } from './log-ins.ts'
@@ -29,7 +29,7 @@ export async function attemptWithKafkaJs(config: KafkaConfig, prefix: string): P
     outcomeOf(admin.createTopics({ topics: [{ topic }], waitForLeaders: true }))
   const configure = (name: string) => {
     const configEntries = [{ name: 'retention.ms', value: '3600000' }]
-    // 2: a topic.
+    // Resource type 2 is a topic.
     return outcomeOf(
       admin.alterConfigs({ validateOnly: false, resources: [{ type: 2, name, configEntries }] }),
     )

@@ -7,7 +7,7 @@ import { compressFrame, decompressFrame } from 'lz4-napi'
 import { compress as compressSnappy, uncompress as uncompressSnappy } from 'snappy'
 import type { ReadRecord } from './records.ts'
 
-// kafkajs is CommonJS, whose names cannot be imported here.
+// kafkajs is CommonJS, so these cannot be named imports.
 const { CompressionCodecs, CompressionTypes, logLevel } = kafkajs
 
 interface Encoder {

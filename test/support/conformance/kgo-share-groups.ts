@@ -1,5 +1,5 @@
-// franz-go's own tests of share groups: chains of groups that accept, release and reject records
-// while members come and go, acknowledgements on close, and offsets by an administrator. More:
+// franz-go's own share group tests: chains of groups that accept, release and reject records while
+// members join and leave, acknowledgements on close, and offset administration. For a larger run:
 // SAMSA_KGO_RUNS=5 SAMSA_KGO_RECORDS=50000.
 
 import { expect } from 'vitest'
@@ -34,6 +34,6 @@ export async function expectKgoShareGroupsToPass(cluster: Cluster): Promise<void
     timeoutMs: 240_000,
   })
   expect(results.failed, results.failureText).toEqual([])
-  // They skip themselves where ShareFetch is not served.
+  // These tests would skip themselves if the broker did not serve ShareFetch.
   expect(results.passed).toEqual(expect.arrayContaining(expected))
 }

@@ -1,5 +1,5 @@
-// The ways to log in, for the suites of all clients: the user, and the connection settings of each
-// kind of client. `attempts` has what they do then.
+// The log-in methods that all client suites test: the user, and the connection settings for each
+// kind of client. `attempts` lists the operations to try after logging in.
 
 import { readFileSync } from 'node:fs'
 import type { KafkaConfig, SASLOptions } from 'kafkajs'
@@ -93,7 +93,7 @@ export function propertiesOf(logIn: LogIn, credentials: Credentials): string[] {
   ]
 }
 
-/** librdkafka has its own names. */
+/** The same settings under librdkafka's property names. */
 export function librdkafkaOf(logIn: LogIn, credentials: Credentials): Record<string, string> {
   const { listener, mechanism, name } = logIn
   const { bootstrap, trustedPath, keyPath, tokenUrl, issuerTrustedPath } = credentials

@@ -5,11 +5,11 @@ import { createServer } from 'node:net'
 // Below the kernel's ephemeral range (32768 and up), also for the HTTP port 20,000 above, so that
 // no client socket uses them meanwhile.
 const portsFrom = 11_000
-/** Maximum number of ports of a cluster, after its first one. */
+/** Maximum number of ports that a cluster uses after its first one. */
 const clusterPorts = 250
 /** Test files that run in parallel search different halves. */
 const half = Number(process.env['VITEST_POOL_ID'] ?? 0) % 2
-/** For parallel suites, with 500 ports each: the port of a killed node must stay free. */
+/** Gives parallel suites 500 ports each, because the port of a killed node must stay free. */
 const given = Number(process.env['SAMSA_TEST_PORTS_FROM'] ?? 0)
 const firstPort = given > 0 ? given : portsFrom + half * 2 * clusterPorts
 const lastPort = firstPort + clusterPorts - 1

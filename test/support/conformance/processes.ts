@@ -1,6 +1,6 @@
-// Runs other programs for the suites: to their end (`run`) or in the background (`start`).
-// Owns every child it starts and ends those still alive when the test process goes.
-// Signals only its own children, by id.
+// Runs external programs for the suites: to completion (`run`) or in the background (`start`). Owns
+// every child it starts and kills those still running when the test process exits. Signals only its
+// own children, by id.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 
@@ -17,7 +17,7 @@ export interface Finished {
   code: number | null
   stdout: Buffer
   stderr: string
-  /** Both streams as text, for assertions on what a tool says on either. */
+  /** stdout and stderr as one string, for assertions on output that may be on either. */
   readonly text: string
 }
 
@@ -29,7 +29,7 @@ process.once('exit', () => {
 const runTimeoutMsDefault = 180_000
 const shownTailChars = 4_000
 
-/** Runs a program to its end and returns what it wrote; throws when it fails or takes too long. */
+/** Runs a program to completion and returns its output; throws if it fails or times out. */
 export async function run(
   command: string,
   args: readonly string[],
@@ -67,7 +67,7 @@ export async function run(
     code,
     stdout: out,
     stderr: errorText,
-    // Made only when asked for: some outputs are large.
+    // Built lazily, because some outputs are large.
     get text() {
       return `${out.toString()}${errorText}`
     },
@@ -91,7 +91,7 @@ export function start(
   return child
 }
 
-/** Resolves when the child has ended and its streams are read; never rejects. */
+/** Resolves when the child has exited and its streams are drained; never rejects. */
 export function exitOf(child: ChildProcess): Promise<{ code: number | null; error?: Error }> {
   return new Promise((resolve) => {
     child.once('error', (error) => resolve({ code: null, error }))

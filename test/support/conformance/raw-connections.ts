@@ -92,8 +92,8 @@ export function openRaw(port: number, bytes: Buffer): Promise<Socket> {
 }
 
 /**
- * The queue of connections to accept is short (50 in Kafka), and a connection that does not fit is
- * retried after a second.
+ * The accept backlog is short (50 in Kafka), and a connection that does not fit is retried after a
+ * second.
  */
 const openedAtOnce = 40
 

@@ -1,4 +1,4 @@
-// Starts Samsa like a user. A single node starts with `samsa dev`, and after it was killed with
+// Starts Samsa as a user would. A single node first starts with `samsa dev`, and after a kill with
 // `samsa node --config`; nodes of larger clusters always start with the latter.
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -22,8 +22,8 @@ export const samsaMain = join(repositoryDir, 'cli/from-source.js')
 /** The same flags as `npm start` and the image. */
 const nodeFlags = ['--expose-gc']
 
-// The offsets of `samsa dev`, except for the controllers': 15,000 would be in the kernel's range
-// for client sockets.
+// The port offsets of `samsa dev`, except for the controller's: its 15,000 would fall in the
+// kernel's ephemeral port range.
 const grpcPortOffset = 10_000
 const httpPortOffset = 20_000
 const controllerPortOffset = 5_000
@@ -73,7 +73,7 @@ export function samsaHttpPort(port: number): number {
   return port + httpPortOffset
 }
 
-/** The port of a node's gRPC: replication, the storage API. */
+/** The gRPC port of a node, for replication and the storage API. */
 export function samsaGrpcPort(port: number): number {
   return port + grpcPortOffset
 }
@@ -149,7 +149,7 @@ function nodePid({ dir }: NodePlan, launchedPid: number): number {
   const file = join(dir, 'pid')
   if (!existsSync(file)) return launchedPid
   const pid = Number(readFileSync(file, 'utf8').trim())
-  // Never send a signal because of an outdated file.
+  // Never signal a pid from a stale file.
   return Number.isInteger(pid) && pid > 1 && isAlive(pid) ? pid : launchedPid
 }
 

@@ -44,7 +44,7 @@ export class ServerProcess {
     return this.#exit !== undefined
   }
 
-  /** Waits for `isReady`; throws the end of the log if the process exits before. */
+  /** Waits for `isReady`; throws with the end of the log if the process exits first. */
   async ready(
     isReady: () => boolean | Promise<boolean>,
     options: { what: string; timeoutMs: number },

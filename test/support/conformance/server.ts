@@ -1,58 +1,58 @@
-// What the suites need to know of a server program: how to lay a cluster out, how to start a node
-// of it, and its process. The two implementations are samsa-server.ts and kafka-server.ts;
-// cluster.ts picks one.
+// The interface between the suites and a server program: how to configure a cluster, start a node
+// and control its process. Implemented by samsa-server.ts and kafka-server.ts; cluster.ts picks
+// one.
 
 export interface NodePlan {
   /** 1, 2, 3... */
   id: number
   host: string
   port: number
-  /** Where clients are told to find it, when not where it listens. */
+  /** The port advertised to clients, if it differs from `port`. */
   advertisedPort?: number
-  /** Ports of the listeners beside the plain one, by their names. */
+  /** Ports of the listeners other than PLAINTEXT, by name. */
   listenerPorts: Readonly<Record<string, number>>
-  /** A directory of this node's own; the server may lay it out as it likes. */
+  /** This node's own directory; the server chooses its layout. */
   dir: string
-  /** Where the data goes, when not into `dir`: a small or slow disk. */
+  /** Data directory, if not inside `dir`: for example on a small or slow disk. */
   dataDir?: string | undefined
-  /** Put before the server's command: it makes the node run in a network of its own. */
+  /** Prefix for the server's command that runs the node in its own network namespace. */
   launcher: readonly string[]
   env: Readonly<Record<string, string>>
-  /** Lines for the server.properties of this node alone. */
+  /** server.properties settings for this node only. */
   configs: Readonly<Record<string, string>>
-  /** Not a voter of the first quorum: it starts later and joins. */
+  /** Not an initial voter: the node starts later and joins the quorum. */
   joins: boolean
 }
 
 export interface ClusterPlan {
   nodes: readonly NodePlan[]
-  /** What the listeners beside the plain one speak, by their names: SSL, SASL_SSL. */
+  /** Security protocols of the listeners other than PLAINTEXT, by name: SSL, SASL_SSL. */
   listeners: Readonly<Record<string, string>>
-  /** Lines for the server.properties of every node, beyond what makes it a cluster. */
+  /** Additional server.properties settings for every node. */
   configs: Readonly<Record<string, string>>
 }
 
 export interface RunningServer {
-  /** The process that serves; the one that kill -9 hits. */
+  /** The server's process, which kill9() targets. */
   pid: number
-  /** Ends the server at once, with no chance to write anything. */
+  /** Kills the server immediately, with no chance to write anything. */
   kill9(): Promise<void>
   /** Asks the server to stop and returns its exit code. */
   stop(): Promise<number | null>
 }
 
 export interface ServerProgram {
-  /** Ports beside the listener's own, as distances from it. */
+  /** The node's other ports, as offsets from its listener port. */
   portOffsets: readonly number[]
-  /** Writes the configuration of every node, and what else its first start needs. */
+  /** Writes each node's configuration and anything else that its first start needs. */
   prepare(plan: ClusterPlan): Promise<void>
   /** Resolves when the node serves. */
   start(node: NodePlan, plan: ClusterPlan): Promise<RunningServer>
   /** The directory that holds the `topic-partition` directories. */
   logDir(node: NodePlan): string
-  /** Where others reach the node's controller. */
+  /** The port of the node's controller listener. */
   controllerPort(node: NodePlan): number
-  /** Takes everything from a stopped node but its configuration: a new disk in its place. */
+  /** Deletes a stopped node's data but keeps its configuration, as if its disk were replaced. */
   wipe(node: NodePlan): Promise<void>
 }
 
@@ -60,12 +60,12 @@ export interface ServerProgram {
 export const readyTimeoutMs = 120_000
 export const stopTimeoutMs = 60_000
 
-/** Replicas of a topic in a cluster of so many nodes. */
+/** Replication factor for a cluster of this size. */
 export function replicasIn(nodes: number): number {
   return Math.min(nodes, 3)
 }
 
-/** Where a node listens, and what is spoken there; `controller` is the address of its own. */
+/** A node's listeners and their protocols; `controller` is its controller listener's address. */
 export function listenerConfigs(
   { host, port, advertisedPort = port, listenerPorts }: NodePlan,
   { listeners }: ClusterPlan,
@@ -83,7 +83,7 @@ export function listenerConfigs(
   }
 }
 
-/** What the internal topics and new topics need to live in a cluster of this size. */
+/** Replication settings for internal and new topics in a cluster of this size. */
 export function replicationConfigs(nodes: number): Record<string, string> {
   const replicas = String(replicasIn(nodes))
   const inSync = String(Math.max(1, replicasIn(nodes) - 1))

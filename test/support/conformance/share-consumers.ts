@@ -1,5 +1,5 @@
-// Runs test/java/share/ShareConsumers.java: Kafka's own share consumers, as many as a test needs,
-// in one process that does what it is told. Owns the process.
+// Runs test/java/share/ShareConsumers.java: any number of Kafka's own share consumers in one
+// process, controlled by commands on its standard input. Owns the process.
 
 import type { ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
@@ -17,7 +17,7 @@ const collectTimeoutMs = 60_000
 export interface SharedRecord {
   /** topic:partition:offset */
   readonly place: string
-  /** Its first 40 characters. */
+  /** The first 40 characters of the value. */
   readonly value: string
   readonly length: number
   readonly deliveries: number
@@ -57,7 +57,7 @@ export class ShareConsumers {
     })
   }
 
-  /** Carries out one command; throws the name of the exception that it fails with. */
+  /** Runs one command; if it fails, throws an error with the name of the Java exception. */
   async tell(...words: (string | number)[]): Promise<unknown> {
     const id = ++this.#ids
     const reply = await new Promise<Reply>((resolve) => {
@@ -94,7 +94,7 @@ export class ShareMember {
     this.#name = name
   }
 
-  /** Any other command of a member. */
+  /** Sends any other command to this member. */
   tell(command: string, ...words: readonly string[]): Promise<unknown> {
     return this.#process.tell(command, this.#name, ...words)
   }
@@ -103,7 +103,7 @@ export class ShareMember {
     return (await this.#process.tell('poll', this.#name, forMs)) as SharedRecord[]
   }
 
-  /** Polls until there were so many records in all. */
+  /** Polls until at least `count` records have arrived. */
   async collect(count: number, onPoll?: (records: SharedRecord[]) => Promise<unknown>) {
     const records: SharedRecord[] = []
     const isDone = async () => {
@@ -121,12 +121,12 @@ export class ShareMember {
     return this.#process.tell('acknowledge', this.#name, type, ...places)
   }
 
-  /** What became of it, a partition each. */
+  /** Commits and returns one result per partition: 'done' or the name of an exception. */
   async commit(): Promise<string[]> {
     return (await this.#process.tell('commit', this.#name)) as string[]
   }
 
-  /** Resolves with what the commit callback was told since `tell('watch')`. */
+  /** Resolves with the results passed to the commit callback since `tell('watch')`. */
   close(): Promise<unknown> {
     return this.#process.tell('close', this.#name)
   }

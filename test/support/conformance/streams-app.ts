@@ -1,5 +1,5 @@
-// Runs test/java/streams/WordCount.java, an application of Kafka Streams, as one process: a member
-// for each of its threads. Owns the process and its folder.
+// Runs test/java/streams/WordCount.java, a Kafka Streams application, as one process in which each
+// thread is a group member. Owns the process and its folder.
 
 import type { ChildProcess } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -56,7 +56,7 @@ export class StreamsApp {
     }
   }
 
-  /** Has its tasks, and works. */
+  /** Waits until the application is in state RUNNING. */
   async running(): Promise<void> {
     const isRunning = () => {
       if (this.#child.exitCode !== null || /^state ERROR/m.test(this.#text)) {
@@ -76,7 +76,7 @@ export class StreamsApp {
     }
   }
 
-  /** In order: its members leave the group. */
+  /** Shuts down cleanly, so that its members leave the group. */
   async stop(): Promise<void> {
     this.#child.kill('SIGTERM')
     await this.#exit

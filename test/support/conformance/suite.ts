@@ -1,5 +1,5 @@
-// Declares a conformance suite that needs tools from outside npm. Where a tool is missing the suite
-// says loudly that it skips; in CI it fails instead, so that nothing is left out unseen.
+// Declares a conformance suite that needs tools from outside npm. If a tool is missing, the suite
+// is skipped with a warning; in CI it fails instead, so that the gap cannot go unnoticed.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -65,6 +65,6 @@ function runs(command: string, args: readonly string[]): boolean {
 
 function packageIndexIsThere(): boolean {
   const stats = spawnSync('apt-cache', ['stats'], { encoding: 'utf8' })
-  // Without package lists the index holds the installed packages alone, if any.
+  // Without package lists, the index holds at most the installed packages.
   return /Normal packages: [1-9]\d{4}/.test(stats.stdout ?? '')
 }

@@ -1,5 +1,5 @@
-// Where the conformance suites run and against what: the repository's paths, the broker under test
-// and whether this is CI. The only file of the suites that reads the environment.
+// The environment of the conformance suites: repository paths, the broker under test and whether
+// whether this is CI. Environment variables are read here, except those for ports (ports.ts).
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -12,7 +12,7 @@ export const kafkaLibsDir = join(cacheDir, 'kafka/libs')
 export const newestClientsDir = join(cacheDir, 'kafka/newest-clients')
 export const streamsDir = join(cacheDir, 'kafka/streams')
 export const pythonPath = join(cacheDir, 'venv/bin/python')
-/** Put there by `npm run setup:clients`. */
+/** Installed by `npm run setup:clients`. */
 export const grpcurlPath = join(repositoryDir, '.cache/bin/grpcurl')
 export const pythonScriptsDir = join(repositoryDir, 'test/support/conformance/python')
 export const goModuleDir = join(repositoryDir, 'test/go')
@@ -28,17 +28,17 @@ export function targetKind(): TargetKind {
   return wanted
 }
 
-/** Nodes of the clusters that the suites start where they do not say it themselves. */
+/** Cluster size for suites that do not specify one. */
 export function nodeCount(): number {
   return sizeFromEnvironment('SAMSA_TEST_NODES', 1)
 }
 
-/** Where the logs of closed clusters go; without it they are gone with the cluster. */
+/** Folder that keeps the logs of closed clusters; if unset, they are deleted with the cluster. */
 export function keptLogsDir(): string | undefined {
   return process.env.SAMSA_TEST_KEEP_LOGS
 }
 
-/** Whether times and memory fail a suite; they are printed anyway. */
+/** Whether time and memory limits can fail a suite; the figures are printed either way. */
 export function figuresAreJudged(): boolean {
   return process.env.SAMSA_TEST_FIGURES === 'check'
 }
@@ -48,9 +48,7 @@ export function isCi(): boolean {
   return process.env.CI === 'true' || process.env.CI === '1'
 }
 
-/**
- * A whole number from the environment, for the sizes that a developer may want smaller or larger.
- */
+/** Reads a whole number from the environment, for sizes that a developer may want to change. */
 export function sizeFromEnvironment(name: string, fallback: number): number {
   const text = process.env[name]
   if (text === undefined) return fallback

@@ -1,5 +1,5 @@
-// Kafka's VerifiableConsumer and VerifiableProducer as processes that run until they are told to
-// end, with what they say of themselves on the way.
+// Runs Kafka's VerifiableConsumer and VerifiableProducer as processes until they are stopped, and
+// collects the events that they print.
 
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
@@ -10,10 +10,10 @@ import { waitFor } from './wait.ts'
 
 const stopTimeoutMs = 60_000
 const classicSessionMs = '10000'
-// Several of them stand beside three nodes: small, and compiled no further than they need be.
+// A small heap and only the first JIT tier, because several run alongside three nodes.
 const memberFlags = ['-Xms16m', '-Xmx96m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
 
-/** One line of the tools. */
+/** One JSON line of the tools' output. */
 interface Said {
   readonly timestamp: number
   readonly name: string
@@ -55,7 +55,7 @@ class ToolProcess {
     return this.#stderr
   }
 
-  /** Resolves when all that it said has been read. */
+  /** Resolves when the process has exited and all its output has been read. */
   async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
     if (this.#hasEnded) return
     this.#child.kill(signal)
@@ -70,7 +70,7 @@ export interface MemberOptions {
   readonly group: string
   readonly protocol: 'CLASSIC' | 'CONSUMER'
   readonly name: string
-  /** Of all members, in the order that they are read. */
+  /** Events of all members, in the order in which they are read. */
   readonly history: GroupEvent[]
 }
 
@@ -85,7 +85,7 @@ export class VerifiableMember {
     this.name = name
     this.#history = history
     const args = ['--bootstrap-server', bootstrap, '--topic', topic, '--group-id', group]
-    // Groups of the new protocol have their session timeout from the brokers.
+    // With the consumer protocol, the brokers set the session timeout.
     const session = protocol === 'CLASSIC' ? ['--session-timeout', classicSessionMs] : []
     this.#process = new ToolProcess(
       'org.apache.kafka.tools.VerifiableConsumer',
@@ -94,19 +94,19 @@ export class VerifiableMember {
     )
   }
 
-  /** What it owns by its own account. */
+  /** The partitions that the member reports as assigned. */
   get owned(): OwnedPartition[] {
     return [...this.#owned.keys()]
   }
 
-  /** Throws when it ended by itself. */
+  /** Throws if the process exited unexpectedly. */
   check(): void {
     if (this.#process.hasEnded && !this.#ended) {
       throw new Error(`member ${this.name} ended by itself: ${this.#process.stderr}`)
     }
   }
 
-  /** Leaves in order, or is killed and never heard of again. */
+  /** Stops the member: it either leaves the group cleanly or is killed without leaving. */
   async end(how: 'leaves' | 'killed'): Promise<void> {
     this.#ended = true
     await this.#process.end(how === 'leaves' ? 'SIGTERM' : 'SIGKILL')
@@ -138,7 +138,7 @@ export class VerifiableMember {
   }
 }
 
-/** Writes without end; counts what was acknowledged. */
+/** Produces until stopped, and counts acknowledged and failed records. */
 export class EndlessProducer {
   acknowledged = 0
   failed = 0

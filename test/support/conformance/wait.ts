@@ -1,11 +1,11 @@
-// Waiting on a condition with a deadline: what the suites use in place of sleeps.
+// Waits for a condition with a deadline; the suites use this instead of sleeps.
 
 import { setTimeout as delay } from 'node:timers/promises'
 
 export interface WaitOptions {
   what: string
   timeoutMs: number
-  /** Between two looks; longer where a look costs whoever is tested. */
+  /** Polling interval; use a longer one if polling puts load on the system under test. */
   everyMs?: number
 }
 

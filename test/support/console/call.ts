@@ -1,4 +1,4 @@
-// What a route is called with, for tests: whatever they leave out is empty.
+// Builds the argument of a route for tests; omitted fields are empty.
 
 import type { Call } from '@samsa/console/http/routes'
 import { Seen } from '@samsa/console/people/seen'

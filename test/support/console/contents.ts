@@ -1,5 +1,5 @@
-// What the cluster of the browser tests holds: many topics and groups, hostile text wherever a
-// client can put it, records by schemas, groups of all kinds, transactions, users and rights.
+// Test data for the cluster of the browser tests: many topics and groups, hostile text wherever a
+// client can put it, records with schemas, groups of all kinds, transactions, users and ACLs.
 
 import { addAcls } from '@samsa/kafka-client/acls'
 import type { Cluster } from '@samsa/kafka-client/cluster'
@@ -40,7 +40,10 @@ export const password = 'a long password'
 const minuteMs = 60_000
 const firstOrderMs = Math.floor(Date.now() / minuteMs - 2 * orderCount) * minuteMs
 
-/** Order n is in partition n % 3, a minute after the one before; as a time field takes it. */
+/**
+ * The time of order n, formatted for a time field. Orders are a minute apart, and order n is in
+ * partition n % 3.
+ */
 export function timeOfOrder(n: number): string {
   return new Date(firstOrderMs + n * minuteMs).toISOString().slice(0, 16)
 }
@@ -71,7 +74,7 @@ export interface Closable {
   close(): Promise<void>
 }
 
-/** `opened` gets the connections and members that must stay while the tests run. */
+/** Adds to `opened` the connections and members that must stay open while the tests run. */
 export async function fill(client: Cluster, opened: Closable[]): Promise<void> {
   await addRecords(client)
   await addGroups(client, opened)
@@ -100,10 +103,10 @@ export async function addTopics(
   }
   const wanted = names.map((name) => ({ ...one, name }))
   for (const { error } of await createTopics(client, wanted, false)) {
-    // A request that was sent again finds the topic of its first attempt.
+    // A retried request finds the topic that its first attempt created.
     if (error !== undefined && error.kafkaError !== 'TOPIC_ALREADY_EXISTS') throw error
   }
-  // The console may ask any broker.
+  // Wait for all brokers, because the console may query any of them.
   const isKnownTo = async (id: number) => {
     const body = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false }
     const { response } = await client.toBroker(id, 'metadata', body)
@@ -172,7 +175,7 @@ async function addRecords(client: Cluster): Promise<void> {
 /** topic-0, topic-1... and group-0, group-1..., each of which has read the topic of its number. */
 async function addMany(client: Cluster): Promise<void> {
   const atOnce = 100
-  // One copy each, as three would triple the time of the start and show nothing new.
+  // One replica each: three would triple the start-up time and test nothing new.
   const shape = { copies: 1, configs: { 'min.insync.replicas': '1' } }
   for (let from = 0; from < scale.topics; from += atOnce) {
     const names = Array.from({ length: atOnce }, (_, n) => `topic-${from + n}`)
@@ -235,7 +238,7 @@ async function addQueues(client: Cluster): Promise<void> {
   await waitFor(isDead, { what: 'the dead letter', timeoutMs: patienceMs })
 }
 
-/** One that is under way in `payments`, and one that no coordinator knows of in `stuck`. */
+/** Adds an open transaction in `payments`, and one unknown to any coordinator in `stuck`. */
 async function addTransactions(client: Cluster, opened: Closable[]): Promise<void> {
   await addTopics(client, ['payments', 'stuck'])
   const connect = async (id: number) => {

@@ -1,4 +1,4 @@
-// What a newcomer does in the console of an empty cluster: makes a topic and sends a record to it.
+// A new user's first steps in the console of an empty cluster: create a topic and send a record.
 
 import type { TestBrowser } from '../conformance/browser.ts'
 

@@ -1,4 +1,4 @@
-// Text that would run, break an address or turn a line around if a page took it for more than text.
+// Text that would run a script, break a URL or reverse a line if a page did not escape it.
 
 export const markup =
   '<script>alert("script")</script><img src=x onerror="alert(\'image\')"><b id=injected>'
@@ -9,11 +9,11 @@ export const controls = {
   shown: 'null ⟨00⟩ red ⟨1B⟩[31m backwards ⟨202E⟩ end',
 }
 
-/** A name for a group, client, user or transactional id, and how the pages write it. */
+/** A name for a group, client, user or transactional id, and how the pages display it. */
 export function hostile(what: string): { readonly text: string; readonly shown: string } {
   const begin = `${what} <img src=x onerror=alert(1)>/../?a=1&b#%2F"'`
   return { text: `${begin}\u001b\u202e.js`, shown: `${begin}⟨1B⟩⟨202E⟩.js` }
 }
 
-/** Finds the elements that these texts would become. */
+/** Selector for the elements that these texts would create if not escaped. */
 export const injected = 'script:not([src]), img[onerror], #injected'

@@ -1,5 +1,5 @@
-// What the browser tests of the console share: three nodes with `contents.ts` in them, a schema
-// registry, a console and a browser. Tests that change something use names of their own.
+// Shared fixture of the console's browser tests: three nodes filled by `contents.ts`, a schema
+// registry, a console and a browser. Tests that change something use their own names.
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster as Client } from '@samsa/kafka-client/cluster'
@@ -31,7 +31,7 @@ const configs = {
   // Members and a transaction stay idle while the tests run.
   'connections.max.idle.ms': '3600000',
   'transaction.max.timeout.ms': '3600000',
-  // So that a transaction can hang at all.
+  // With verification, a hanging transaction could not be created.
   'transaction.partition.verification.enable': 'false',
   // Fewer partitions and no delays make the start shorter.
   'offsets.topic.num.partitions': '6',
@@ -41,7 +41,7 @@ const configs = {
   'group.streams.initial.rebalance.delay.ms': '0',
 }
 
-/** `expect.poll` with the patience of the pages. */
+/** `expect.poll` with the timeout used for pages. */
 export function eventually<T>(look: () => T | Promise<T>) {
   return expect.poll(look, { timeout: patienceMs, interval: 100 })
 }
@@ -104,7 +104,7 @@ export class Stage {
     return this.#started.cluster
   }
 
-  /** Asks the cluster itself, without the console. */
+  /** A client that queries the cluster directly, without the console. */
   get client(): Client {
     return this.#started.client
   }
@@ -126,7 +126,7 @@ export class Stage {
     return await consoleUrlOf(server)
   }
 
-  /** What the consoles have written to standard error. */
+  /** The standard error output of all consoles. */
   get log(): string {
     return this.#consoles.map(({ stderr }) => stderr).join('')
   }
@@ -159,7 +159,7 @@ export class Stage {
     return (await describeConfigs(this.client, resource, [name]))[0]?.value
   }
 
-  /** Closes everything, also if something fails to. */
+  /** Closes everything, even if some parts fail to close. */
   async close(): Promise<void> {
     const failures: unknown[] = []
     for (const one of this.#opened.splice(0).toReversed()) {

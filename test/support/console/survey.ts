@@ -1,4 +1,4 @@
-// A look at a cluster, for tests of the console.
+// Builds a Survey (a snapshot of a cluster) for tests of the console.
 
 import type { Survey } from '@samsa/console/history/survey'
 
@@ -7,7 +7,7 @@ const partitionOf = (topic: string) => {
   return { topic, index: 0, ...base, replicas: [1], isr: [1] }
 }
 
-/** `committed`: by group, offsets in partition 0 of these topics. */
+/** `committed`: for each group, the topics in whose partition 0 it has a committed offset. */
 export function surveyOf(
   topics: readonly string[],
   committed: Readonly<Record<string, readonly string[]>> = {},

@@ -1,5 +1,5 @@
-// Begins a transaction with the id that it is given, writes a record to `orders` in it, and ends
-// without a word, as a program that crashes. For pages that tell what to do then.
+// Begins a transaction with the given id, writes a record to `orders`, and exits without ending it,
+// like a crashed program. For the pages that explain how to recover from that.
 
 import { Kafka, logLevel } from 'kafkajs'
 

@@ -1,5 +1,5 @@
-// The code blocks of the pages, and the comments in the pages that say how to run their commands.
-// Readers do not see these comments.
+// Parses the code blocks of the documentation pages, and the HTML comments, invisible to readers,
+// that say how to run their commands.
 
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -19,14 +19,14 @@ export interface CodeBlock {
 }
 
 /**
- * The comments, each right before its block:
+ * The supported comments, each placed right before its block:
  *
  *     <!-- not run: REASON -->        it needs more than Node; names a test that runs it, if any
- *     <!-- run first: COMMANDS -->    what readers have already, such as a topic
+ *     <!-- run first: COMMANDS -->    sets up what readers already have, such as a topic
  *     <!-- run until: TEXT -->        the command runs until Ctrl-C, and prints TEXT
  *     <!-- prints: TEXT -->           the block prints TEXT
  *
- * With an empty line after it, `not run` is for all blocks of its section.
+ * With an empty line after it, `not run` applies to all blocks of its section.
  */
 const marks = new Set(['not run', 'run first', 'run until', 'prints'])
 /** A heading, a comment with the line after it, a code block, or a line of text. */

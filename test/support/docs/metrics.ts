@@ -1,9 +1,9 @@
-// Compares metrics, as Prometheus is served them, with the tables of a page.
+// Compares the metrics served to Prometheus with the tables of a documentation page.
 
 import { readFileSync } from 'node:fs'
 import { checkout } from './code-blocks.ts'
 
-/** Those that no row of the page, or more than one, begins with. */
+/** The metrics that do not appear in the first column of exactly one row of the page. */
 export function notExplainedOnce(served: string, page: string): string[] {
   const rows = readFileSync(`${checkout}/${page}`, 'utf8').match(/^\| `(samsa|process)_.*$/gm) ?? []
   const explained = rows.flatMap((row) => row.split(' | ')[0]?.match(/\w+_\w+/g) ?? [])

@@ -21,13 +21,13 @@ exit "$code"
 `
 
 export interface ShellSamsa {
-  /** For the PATH. */
+  /** The folder to add to PATH. */
   readonly folder: string
   close(): void
 }
 
 export async function startShellSamsa(folder: string): Promise<ShellSamsa> {
-  // One after another, because the folder is that of the whole process.
+  // Commands run one at a time, because the working directory is shared by the whole process.
   let last: Promise<void> = Promise.resolve()
   const server = createServer((socket) => {
     socket.on('error', () => {})

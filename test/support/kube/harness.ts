@@ -1,20 +1,20 @@
-// What only the tests' own Kubernetes can do: nodes that die and come back, an API server that is
-// away, pods that are frozen, killed or cut off. `npm run test:kube` leaves out what needs it where
-// KUBECONFIG names another one.
+// Faults that only the tests' own Kubernetes supports: killing and restarting nodes, stopping the
+// API server, and freezing, killing or isolating pods. `npm run test:kube` leaves out the tests
+// that need them if KUBECONFIG names another cluster.
 
 import { run } from '../conformance/processes.ts'
 
 const path = new URL('../../kube/kube', import.meta.url).pathname
 
-/** A pod by the node that it runs on. */
+/** A pod and the node that it runs on. */
 export interface PlacedPod {
   readonly metadata: { readonly uid?: string }
   readonly spec: { readonly nodeName?: string }
 }
 
 /**
- * Kills the kubelet and every container of a node, with no good-bye on their connections, as a
- * machine that dies. Returns when that was, by Date.now().
+ * Kills the kubelet and every container of a node without closing their connections, like a machine
+ * crash. Returns the time of the kill, on the scale of Date.now().
  */
 export async function killNode(node: string): Promise<number> {
   const { stdout } = await run(path, ['node-kill', node.replace('node-', '')])
@@ -25,7 +25,7 @@ export async function startNode(node: string): Promise<void> {
   await run(path, ['node-start', node.replace('node-', '')])
 }
 
-/** All of a node stands still, as a machine that hangs, and later goes on where it was. */
+/** Freezes all processes of a node, like a hung machine, until thawNode(). */
 export async function freezeNode(node: string): Promise<void> {
   await run(path, ['node-freeze', node.replace('node-', '')])
 }
@@ -38,7 +38,7 @@ export async function apiServer(what: 'stop' | 'start'): Promise<void> {
   await run(path, [`api-${what}`])
 }
 
-/** Freezes the processes of a pod where they are, or lets them go on. */
+/** Freezes the processes of a pod until thaw(). */
 export function freeze(pod: PlacedPod): Promise<void> {
   return ofPod('freeze', pod)
 }
@@ -47,12 +47,12 @@ export function thaw(pod: PlacedPod): Promise<void> {
   return ofPod('thaw', pod)
 }
 
-/** SIGKILL to the programs of a pod. */
+/** Sends SIGKILL to the processes of a pod. */
 export function killPrograms(pod: PlacedPod): Promise<void> {
   return ofPod('kill', pod)
 }
 
-/** From now on nothing reaches the pod nor leaves it, and nobody is told; or only of one port. */
+/** Silently drops all packets to and from the pod, or only those of one TCP port. */
 export function cutOff(pod: PlacedPod, port?: number): Promise<void> {
   return ofPod('cut', pod, ...(port === undefined ? [] : [String(port)]))
 }

@@ -1,5 +1,5 @@
-// Producers with acks=all and a consumer outside of Kubernetes, by the node ports, while a cluster
-// is changed: what was acknowledged must be there at the end, and was acknowledged in time.
+// Runs a producer with acks=all and a consumer outside Kubernetes, through node ports, while a
+// cluster is changed. Checks that no acknowledged record is lost, and measures the latencies.
 
 import { type Anomaly, anomalyLines } from '../chaos/anomaly.ts'
 import { checkLog } from '../chaos/check-log.ts'
@@ -17,7 +17,7 @@ const partitionCount = 6
 let count = 0
 
 export class KubeLoad {
-  /** Of its own: its records are told from those of nobody else. */
+  /** Each load has its own topic, so that its records do not mix with others. */
   readonly topic = `loaded-${++count}`
   readonly history = new History()
   readonly view: ClusterView
@@ -40,7 +40,7 @@ export class KubeLoad {
     this.#poller = new RawPoller(this.history, this.view, { name: 'consumer', partitions })
   }
 
-  /** Makes the topic and resolves once every partition acknowledges. */
+  /** Creates the topic and resolves once every partition has acknowledged a batch. */
   static async start(cluster: TestCluster, replicas = 3): Promise<KubeLoad> {
     const config = { 'min.insync.replicas': Math.max(1, replicas - 1) }
     const load = new KubeLoad(cluster)
@@ -53,7 +53,7 @@ export class KubeLoad {
     return load
   }
 
-  /** From here on the latencies count. */
+  /** Starts the period in which latencies are measured. */
   mark(): void {
     this.#fromMs = this.history.nowMs()
   }
@@ -71,7 +71,7 @@ export class KubeLoad {
     await waitFor(isDone, { what: 'an acknowledgement of every partition', timeoutMs })
   }
 
-  /** Ends the load; how it went since the mark, and what is wrong with what was written and read. */
+  /** Stops the load; reports the latencies since mark(), and anomalies in writes and reads. */
   async judge(what: string): Promise<LoadReport> {
     const toMs = this.history.nowMs()
     await this.goesOn()
@@ -104,7 +104,7 @@ export class KubeLoad {
     return report
   }
 
-  /** Reads everything once more, from a cluster that may have been made anew; for its checks. */
+  /** Reads and checks all records again, from a cluster that may have been recreated. */
   async readAgain(cluster: TestCluster): Promise<{ anomalies: Anomaly[]; records: number }> {
     const view = new ClusterView(this.topic, cluster.addresses)
     await view.refresh()
@@ -118,7 +118,7 @@ export class KubeLoad {
     }
   }
 
-  /** From the first try of a batch to its acknowledgement, tries in between included. */
+  /** Time from a batch's first attempt to its acknowledgement, including retries. */
   #latenciesMs(toMs: number): number[] {
     const sent = new Map<string, number>()
     const latencies: number[] = []

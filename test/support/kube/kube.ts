@@ -1,5 +1,5 @@
-// The real Kubernetes that KUBECONFIG names, as tests see it: objects by the project's own client,
-// and kubectl where what kubectl does is what is tested.
+// Access to the real Kubernetes cluster that KUBECONFIG names: through the project's own client, or
+// through kubectl where its behaviour is under test.
 
 import { KubeClient } from '../../../operator/kube/client.ts'
 import { kubeAccess } from '../../../operator/kube/kube-config.ts'
@@ -34,13 +34,13 @@ export async function kubectl(...args: readonly string[]): Promise<string> {
   return stdout.toString()
 }
 
-/** Applies by kubectl, as people do; the answer tells whether it was refused. */
+/** Applies objects with kubectl, as a user would; the result shows whether they were refused. */
 export function kubectlApply(namespace: string, objects: readonly object[]): Promise<Finished> {
   const input = objects.map((one) => JSON.stringify(one)).join('\n---\n')
   return run('kubectl', ['-n', namespace, 'apply', '-f', '-'], { input, allowFailure: true })
 }
 
-/** An object as it is now, by whatever fields the caller knows it to have. */
+/** Reads an object; `T` declares the fields that the caller expects. */
 export async function read<T extends object>(
   kind: Kind,
   namespace: string | undefined,
@@ -49,7 +49,7 @@ export async function read<T extends object>(
   return kubeClient().get<T & KubeObject>(kind, namespace, name)
 }
 
-/** A namespace in which only pods of the restricted standard may run. */
+/** Creates a namespace that enforces the restricted Pod Security Standard. */
 export async function makeNamespace(name: string): Promise<void> {
   await kubeClient().apply(namespaceKind, {
     apiVersion: 'v1',
@@ -64,7 +64,7 @@ export async function dropNamespace(name: string, timeoutMs = 90_000): Promise<v
   await waitFor(isGone, { what: `namespace ${name} to be gone`, timeoutMs })
 }
 
-/** The address of some node, by which node ports are reached. */
+/** The address of any node, for reaching node ports. */
 export async function nodeAddress(): Promise<string> {
   interface Node {
     readonly status: { readonly addresses: readonly { type: string; address: string }[] }

@@ -1,5 +1,5 @@
-// Looks at the pods of a cluster again and again while something else is done: which were replaced
-// and how often, and how many were away at once.
+// Polls the pods of a cluster during an operation, and records which were replaced, how often, and
+// how many were unavailable at once.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { waitFor } from '../conformance/wait.ts'
@@ -10,7 +10,7 @@ const lookMs = 100
 export class PodWatch {
   /** Names in the order of their first replacement, and how often each was replaced. */
   readonly replaced = new Map<string, number>()
-  /** Of the pods that were there at the start, the most that were not ready at one time. */
+  /** The largest number of the initial pods that were not ready at the same time. */
   awayMax = 0
   readonly #cluster: TestCluster
   readonly #uids: Map<string, string>
@@ -37,14 +37,14 @@ export class PodWatch {
     return waitFor(isSo, { what, timeoutMs })
   }
 
-  /** Looks on for a while, for what must not happen. */
+  /** Keeps watching for a while, to check that something does not happen. */
   forSoLong(timeMs: number): Promise<void> {
     return delay(timeMs)
   }
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
-      // While the API server does not answer there is nothing to see.
+      // Skip this poll if the API server does not respond.
       const pods = await this.#cluster.pods().catch(() => undefined)
       if (pods !== undefined) this.#look(pods)
       await delay(lookMs)

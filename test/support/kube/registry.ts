@@ -1,4 +1,4 @@
-// A registry that pods pull from: the images of an OCI layout, for those that show the password.
+// A password-protected registry from which pods pull the images of an OCI layout.
 
 import { createReadStream } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
@@ -10,7 +10,7 @@ import { addressText } from '@samsa/proto/address'
 export interface RegistryOptions {
   readonly host: string
   readonly port: number
-  /** Where the layout is, or will be. */
+  /** Path of the OCI layout; it need not exist yet. */
   readonly layout: string
   readonly username: string
   readonly password: string
@@ -18,7 +18,7 @@ export interface RegistryOptions {
 
 export interface Registry {
   readonly url: string
-  /** Manifests that were asked for with the password. */
+  /** Manifests that were requested with the correct password. */
   readonly pulled: ReadonlySet<string>
   close(): Promise<void>
 }

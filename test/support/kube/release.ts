@@ -1,5 +1,5 @@
-// The chart as a release in the cluster: what most scenarios stand on. Installed by whoever comes
-// first, and left for the others.
+// The chart's Helm release, which most scenarios need. The first test to need it installs it, and
+// leaves it for the others.
 
 import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
 import { run } from '../conformance/processes.ts'
@@ -17,12 +17,12 @@ export function image(): { repository: string; tag: string } {
 
 export interface Release {
   readonly namespace?: string
-  /** Another chart than that of the project. */
+  /** A chart to use instead of the project's. */
   readonly from?: string
   readonly values?: readonly string[]
 }
 
-/** Makes the release what it should be, whatever it was. */
+/** Installs the release, or upgrades an existing one to these settings. */
 export async function helmInstall({
   namespace = releaseNamespace,
   from = chart,
@@ -60,7 +60,7 @@ export async function operatorPods(): Promise<readonly OperatorPod[]> {
   return items.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
 }
 
-/** Who holds the lease: `<pod>_<start>`, another one for each start of a process. */
+/** The lease holder, `<pod>_<start>`, which differs for each start of a process. */
 export async function holder(): Promise<string | undefined> {
   interface Lease extends KubeObject {
     readonly spec?: { readonly holderIdentity?: string }
@@ -84,13 +84,13 @@ export async function leadingPod(timeoutMs = 60_000): Promise<OperatorPod> {
   return waitFor(probe, { what: 'an operator to lead', timeoutMs })
 }
 
-/** Deletes the pod without the time to stop in order. */
+/** Deletes the pod with no grace period. */
 export async function killPod(namespace: string, name: string): Promise<void> {
   const metadata = { namespace, name }
   await kubeClient().delete(kinds.pod, { metadata }, { gracePeriodSeconds: 0 })
 }
 
-/** Resolves when another process than `before` holds the lease. */
+/** Resolves when a process other than `before` holds the lease. */
 export async function newHolder(before: string, timeoutMs: number): Promise<string> {
   const isOther = async () => {
     const now = await holder()

@@ -1,4 +1,4 @@
-// A program in a pod of its own, to its end: clients as they run inside of Kubernetes.
+// Runs a program to completion in its own pod, to test clients inside Kubernetes.
 
 import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
 import { waitFor } from '../conformance/wait.ts'
@@ -16,7 +16,7 @@ export interface PodProgram {
 
 let count = 0
 
-/** What it printed. Throws with that when it fails. */
+/** Returns the program's output; if it fails, throws an error with the output. */
 export async function runInPod(namespace: string, program: PodProgram): Promise<string> {
   const name = `client-${process.pid}-${++count}`
   const metadata = { name, namespace }

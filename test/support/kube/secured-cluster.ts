@@ -1,5 +1,5 @@
-// A closed KafkaCluster: every listener asks for TLS and credentials, users need rights, and
-// volumes are encrypted. And its clients (kafkajs), each by what its KafkaUser's Secret holds then.
+// A secured KafkaCluster: every listener requires TLS and credentials, users need ACLs, and volumes
+// are encrypted. Also creates kafkajs clients from the current Secret of each KafkaUser.
 
 import { randomBytes } from 'node:crypto'
 import { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
@@ -69,7 +69,7 @@ export class SecuredCluster {
     await waitFor(probe, { what: `user ${name} to be Ready`, timeoutMs: 30_000 })
   }
 
-  /** As text; empty when it is not there. */
+  /** The decoded data of a Secret; empty if it does not exist. */
   async secret(name: string): Promise<Record<string, string>> {
     const found = await read<{ data?: Record<string, string> }>(kinds.secret, this.namespace, name)
     const entries = Object.entries(found?.data ?? {})
@@ -77,7 +77,7 @@ export class SecuredCluster {
     return Object.fromEntries(entries.map(([key, value]) => [key, text(value)]))
   }
 
-  /** What clients trust now. */
+  /** The CA certificates that clients currently trust. */
   async authorities(): Promise<string[]> {
     return [(await this.secret('samsa-cluster-ca-cert'))['ca.crt'] ?? '']
   }
@@ -99,7 +99,7 @@ export class SecuredCluster {
   }
 }
 
-/** Rejects where the client may not come in. */
+/** Sends one record; rejects if the client is refused. */
 export async function sendOne(kafka: Kafka, topic = 'orders'): Promise<void> {
   const producer = kafka.producer()
   try {

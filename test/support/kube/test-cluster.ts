@@ -1,4 +1,4 @@
-// One KafkaCluster under test, in a namespace of its own, with a listener for the tests outside.
+// A KafkaCluster under test, in its own namespace, with an external listener for the tests.
 
 import { type Kind, type KubeObject, kinds } from '../../../operator/kube/objects.ts'
 import type { KafkaCluster } from '../../../operator/resources/kafka-cluster.ts'
@@ -33,7 +33,7 @@ export const separate = (controllers: number, brokers: number) => [
   { ...combined(brokers), name: 'brokers', roles: ['broker'] },
 ]
 
-/** There before the cluster is. */
+/** A Secret that is created before the cluster. */
 export interface GivenSecret {
   readonly name: string
   readonly labels?: Readonly<Record<string, string>>
@@ -42,20 +42,20 @@ export interface GivenSecret {
 
 const name = 'samsa'
 const readyMs = 90_000
-/** The API server shares its processors with the nodes: looks every 50 ms cost it 0.3 of one. */
+/** The API server shares its CPUs with the nodes; polling every 50 ms costs it 0.3 of a CPU. */
 const lookMs = 400
 
 export class TestCluster {
   readonly namespace: string
   readonly name = name
-  /** Of brokers from outside; grows as brokers do. */
+  /** External addresses of the brokers; updated by findBrokers(). */
   readonly addresses: NodeAddress[] = []
 
   constructor(namespace: string) {
     this.namespace = namespace
   }
 
-  /** Makes the namespace, `secrets` and the cluster, and waits until it is Ready. */
+  /** Creates the namespace, `secrets` and the cluster, and waits until it is Ready. */
   static async start(
     namespace: string,
     spec: object = {},
@@ -74,7 +74,7 @@ export class TestCluster {
       await cluster.findBrokers()
       return cluster
     } catch (error) {
-      // Whoever comes next needs the place, and another try the name.
+      // Frees the resources for the next test, and the namespace name for a retry.
       await cluster.close()
       throw error
     }
@@ -123,7 +123,7 @@ export class TestCluster {
     await this.change({}, { 'samsa.io/restart-at': new Date().toISOString() })
   }
 
-  /** Waits until Ready is said of the spec as it is now. */
+  /** Waits until the status reports Ready for the current spec. */
   async ready(timeoutMs = readyMs): Promise<KafkaCluster> {
     return this.until((one) => isReady(one), 'the cluster to be Ready', timeoutMs)
   }
@@ -151,7 +151,7 @@ export class TestCluster {
     return items.toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
   }
 
-  /** By name; what is the same later was not replaced, nor its container restarted. */
+  /** Uid and restart count by pod name; unchanged if the pod was neither replaced nor restarted. */
   async incarnations(): Promise<ReadonlyMap<string, string>> {
     const all = await this.pods()
     return new Map(
@@ -194,7 +194,7 @@ export class TestCluster {
     await waitFor(probe, { what: `topic ${topic} to be Ready`, timeoutMs, everyMs: lookMs })
   }
 
-  /** Looks up which brokers there are now, and at which node ports. */
+  /** Looks up the current brokers and their node ports. */
   async findBrokers(): Promise<void> {
     interface Service extends KubeObject {
       readonly spec: { readonly ports: readonly { nodePort?: number }[] }
@@ -205,18 +205,18 @@ export class TestCluster {
       const id = Number(/-outside-(\d+)$/.exec(metadata.name)?.[1] ?? Number.NaN)
       const port = spec.ports[0]?.nodePort
       if (Number.isNaN(id) || port === undefined) return []
-      // A broker that went and came back has another port.
+      // A broker that was removed and added again has a different port.
       return this.addresses.find((one) => one.id === id && one.port === port) ?? { id, host, port }
     })
     this.addresses.splice(0, this.addresses.length, ...found)
   }
 
-  /** Asks brokers as clients outside do. */
+  /** An admin client that connects like an external client. */
   get admin(): Admin {
     return new Admin(this.addresses.map((address) => ({ ...address, isRunning: true })))
   }
 
-  /** The same cluster, asked of all brokers but this one. */
+  /** The same cluster, without this broker's address. */
   without(id: number): TestCluster {
     const others = new TestCluster(this.namespace)
     others.addresses.push(...this.addresses.filter((address) => address.id !== id))
@@ -230,7 +230,7 @@ export class TestCluster {
     )
   }
 
-  /** A config as the broker itself tells it. */
+  /** A config value as reported by the broker itself. */
   async brokerConfig(id: number, config: string): Promise<string | null> {
     const address = this.addresses.find((one) => one.id === id)
     if (address === undefined) throw new Error(`broker ${id} has no address`)

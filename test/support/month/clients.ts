@@ -1,5 +1,5 @@
-// The everyday clients of four languages (librdkafka from Python, kafkajs, franz-go and Java) at
-// work on the same topics, and the judgement of what they saw.
+// Runs the everyday clients of four languages (librdkafka from Python, kafkajs, franz-go and Java)
+// on the same topics, and checks what they wrote and read.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -19,21 +19,21 @@ import { waitFor } from '../conformance/wait.ts'
 import { type Entry, EverydayClient } from './everyday-client.ts'
 import { faultsOfCompacted, faultsOfPlain, newestOfEachKey, unread } from './judge.ts'
 
-/** What the clients write to and read from. */
+/** The topics that the clients write and read. */
 export const topics = {
   /** Keeps all records. */
   plain: 'orders',
-  /** Has keys, of which the newest record stays. */
+  /** Keeps the newest record of each key. */
   compacted: 'state',
-  /** May be deleted and made again, and may lose what was sent meanwhile. */
+  /** May be deleted and recreated, and may lose records sent meanwhile. */
   recreated: 'drafts',
 }
 export const topicNames = Object.values(topics)
 
 const progressTimeoutMs = 120_000
-/** What each client has to write and to read of each topic to be called alive. */
+/** Records that each client must write and read per topic to count as alive. */
 const progressRecords = 20
-/** Small, and compiled no further than needed: they stand beside the nodes for minutes. */
+/** A small heap and only the first JIT tier, because it runs alongside the nodes for minutes. */
 const javaFlags = ['-Xms16m', '-Xmx96m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
 
 export class EverydayClients {
@@ -57,7 +57,7 @@ export class EverydayClients {
     ])
     const java = javaArguments('Everyday', [], { flags: javaFlags, logLevel: 'info' })
     const classPath = java.indexOf('-cp') + 1
-    // Behind the jars: the JVM's shared classes are for a class path that begins with them.
+    // Append after the jars: the JVM's class archive needs a class path that starts with them.
     java[classPath] = `${java[classPath]}:${buildDir}`
     const commands: Record<string, readonly string[]> = {
       librdkafka: [pythonPath, join(pythonScriptsDir, 'everyday.py')],
@@ -76,7 +76,7 @@ export class EverydayClients {
     await Promise.all(this.#all.map(goesOn))
   }
 
-  /** Ends the writing, and tells what was lost, doubled, out of order or never read. */
+  /** Stops the writers and reports lost, duplicate, reordered and unread records. */
   async faults(): Promise<string[]> {
     await Promise.all(this.#all.map((client) => client.stopWriting()))
     const log = await readWithSamsa(this.#bootstrap, topics.plain)
@@ -106,7 +106,7 @@ export class EverydayClients {
     return left()
   }
 
-  /** Closes them, as their programs do at their end. */
+  /** Closes the clients cleanly, as on a normal program exit. */
   async end(): Promise<void> {
     await Promise.all(this.#all.map((client) => client.end()))
   }

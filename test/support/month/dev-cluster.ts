@@ -1,5 +1,5 @@
-// A cluster as `samsa dev` makes it, which grows, is restarted node by node, and changes its
-// program, by what README.md and OPERATIONS.md tell people to do.
+// A cluster created by `samsa dev` that can be grown, restarted node by node and switched to
+// another version, following the instructions in README.md and OPERATIONS.md.
 
 import { appendFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -20,9 +20,9 @@ export class DevCluster {
   readonly #dir: string
   /** `samsa dev`, while it runs. */
   #dev: ServerProcess | null = null
-  /** Nodes that were started by themselves. */
+  /** Nodes started individually with `samsa node`. */
   readonly #nodes = new Map<number, ServerProcess>()
-  /** What each program that was started has written. */
+  /** The log file of each started process. */
   readonly #logs: { readonly file: string; readonly program: Program }[] = []
 
   private constructor(port: number, dir: string) {
@@ -30,7 +30,7 @@ export class DevCluster {
     this.#dir = dir
   }
 
-  /** `dir`: where its logs and `data` are, which may be there already; a new one if left out. */
+  /** `dir` holds the logs and `data` and may already exist; defaults to a new temporary folder. */
   static async make(nodesMax: number, dir?: string): Promise<DevCluster> {
     const ids = Array.from({ length: nodesMax }, (_, index) => index)
     const offsets = [0, grpcPortOffset, controllerPortOffset, httpPortOffset]
@@ -51,7 +51,7 @@ export class DevCluster {
     return join(this.#dir, 'data')
   }
 
-  /** Of all nodes that there have been. */
+  /** Configuration files of all nodes, including stopped ones. */
   get configFiles(): string[] {
     const nodes = readdirSync(this.dataDir).filter((name) => name.startsWith('node-'))
     return nodes.map((name) => join(this.dataDir, name, 'server.properties'))
@@ -62,7 +62,7 @@ export class DevCluster {
     for (const file of this.configFiles) appendFileSync(file, `${lines.join('\n')}\n`)
   }
 
-  /** `samsa dev --nodes N`: as `npm start`. */
+  /** Runs `samsa dev --nodes N`, like `npm start`. */
   async start(program: Program, nodes: number): Promise<void> {
     const place = ['--port', String(this.port), '--data-dir', this.dataDir]
     const args = [program.main, 'dev', '--nodes', String(nodes), ...place]
@@ -76,13 +76,13 @@ export class DevCluster {
     await Promise.all(nodes.map((node) => node.stop()))
     const dev = this.#dev
     this.#dev = null
-    // It has ended by itself where each of its nodes was restarted, in 269dc6f with an error.
+    // `samsa dev` exits by itself once all its nodes were restarted; in 269dc6f with an error.
     if (dev === null || dev.hasEnded) return
     const code = await dev.stop()
     if (code !== 0) throw new Error(`samsa dev stopped with ${code}`)
   }
 
-  /** Ends all nodes at once. */
+  /** Kills all nodes with SIGKILL. */
   async kill9(): Promise<void> {
     for (const file of this.configFiles) {
       const pid = readPid(join(dirname(file), 'pid'))
@@ -94,7 +94,7 @@ export class DevCluster {
     this.#dev = null
   }
 
-  /** Stops one node in order and starts it again, maybe by another program. */
+  /** Stops one node cleanly and restarts it, possibly with another version. */
   async restartNode(id: number, program: Program): Promise<void> {
     await this.stopNode(id)
     await this.startNode(id, program)
@@ -115,8 +115,7 @@ export class DevCluster {
   }
 
   /**
-   * What nodes of the program logged above `info`, but for what a machine that has no time for them
-   * brings.
+   * Log lines above `info` from this program's nodes, except those caused by an overloaded machine.
    */
   warnings(of: Program): LogLine[] {
     const isStarved = ({ msg, reason }: LogLine) =>

@@ -1,20 +1,20 @@
-// A client of a language of its own that lives as long as its cluster: it writes numbered records
-// to three topics and reads them in a group of its own, and never restarts. The programs take
-// `BOOTSTRAP NAME PLAIN COMPACTED RECREATED`, and print a line each:
-//   A topic partition offset number   record `number` is acknowledged at the offset
-//   F topic reason                    a record was given up
+// Runs a client program, in any language, for the lifetime of its cluster: it writes numbered
+// records to three topics, reads them in its own group, and never restarts. The programs take
+// `BOOTSTRAP NAME PLAIN COMPACTED RECREATED`, and print one line per event:
+//   A topic partition offset number   record `number` was acknowledged at the offset
+//   F topic reason                    the client gave up on a record
 //   R topic partition offset text     a record was read; the text is `NAME number` of its writer
-//   W reason                          the consumer told its program of an error and goes on
-//   Q count                           it writes no more; so many records are still unacknowledged
-//   E                                 it has closed
-// An empty line on standard input ends the writing, its end ends the program.
+//   W reason                          the consumer reported an error and continues
+//   Q count                           writing has stopped; `count` records are unacknowledged
+//   E                                 the client has closed
+// An empty line on standard input stops the writing; closing standard input ends the program.
 
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { exitOf, start, tail } from '../conformance/processes.ts'
 import { waitFor } from '../conformance/wait.ts'
 
-/** A record as it was acknowledged or read. */
+/** An acknowledged or read record. */
 export interface Entry {
   readonly topic: string
   readonly partition: number
@@ -29,7 +29,7 @@ export class EverydayClient {
   readonly name: string
   readonly acknowledged: Entry[] = []
   readonly read: Entry[] = []
-  /** By topic. */
+  /** Records that the client gave up on, with their topics. */
   readonly givenUp: { readonly topic: string; readonly reason: string }[] = []
   readonly warnings: string[] = []
   readonly #child: ChildProcess
@@ -51,18 +51,18 @@ export class EverydayClient {
     })
   }
 
-  /** The end of what it wrote there. */
+  /** The end of its standard error output. */
   get stderr(): string {
     return this.#stderr
   }
 
-  /** Throws when it has ended by itself. */
+  /** Throws if the process has exited. */
   check(): void {
     if (this.#exitCode === undefined) return
     throw new Error(`${this.name} ended with ${this.#exitCode}: ${this.#stderr}`)
   }
 
-  /** Resolves when all that it has sent is acknowledged. */
+  /** Stops writing; resolves when all sent records are acknowledged. */
   async stopWriting(): Promise<void> {
     this.#child.stdin?.write('\n')
     const unacknowledged = await waitFor(() => (this.check(), this.#unacknowledged), {

@@ -1,5 +1,5 @@
-// What must be true of a topic after everything that its cluster went through: nothing lost,
-// doubled or out of order, and read whole by every client.
+// Checks a topic at the end of a run: no record is lost, duplicated or out of order, and every
+// client has read all records.
 
 import type { ReadRecord } from '../conformance/records.ts'
 import type { EverydayClient } from './everyday-client.ts'
@@ -7,7 +7,7 @@ import type { EverydayClient } from './everyday-client.ts'
 /** Record n has key n modulo this. */
 const keysOfCompacted = 7
 
-/** What is wrong with what a client wrote to a topic whose records all stay. */
+/** Faults in the records that a client wrote to a topic that keeps all records. */
 export function faultsOfPlain(
   topic: string,
   log: readonly ReadRecord[],
@@ -50,7 +50,7 @@ function givenUp(topic: string, writer: EverydayClient): string[] {
     .map(({ reason }) => `gave up a record of ${topic}: ${reason}`)
 }
 
-/** Each number once, and those of one partition in the order in which they were sent. */
+/** Each number must occur once, and in send order within its partition. */
 function faultsOfOrder(log: readonly ReadRecord[], { name }: EverydayClient): string[] {
   const seen = new Set<number>()
   const last = new Map<number, number>()
@@ -80,7 +80,7 @@ export function newestOfEachKey(log: readonly ReadRecord[]): ReadRecord[] {
   return [...new Map(log.map((one) => [`${one.partition}:${one.key}`, one])).values()]
 }
 
-/** Of the records that are in the log, those that the client has not read. */
+/** The records in the log that the client has not read. */
 export function unread(
   topic: string,
   log: readonly ReadRecord[],

@@ -1,5 +1,5 @@
-// A client that lives as long as its cluster (kafkajs): writes and reads all the time and never
-// restarts. What it says and is told is described in everyday-client.ts.
+// A kafkajs client that runs as long as its cluster: writes and reads continuously and never
+// restarts. everyday-client.ts describes its input and output.
 // Usage: kafkajs-everyday.ts BOOTSTRAP NAME PLAIN_TOPIC COMPACTED_TOPIC RECREATED_TOPIC
 
 import { createInterface } from 'node:readline'
@@ -18,7 +18,7 @@ const [bootstrap = '', name = '', plain = '', compacted = '', recreated = ''] =
 const msBetweenRecords = 100
 const closeTimeoutMs = 20_000
 
-// With the patience that it has by itself.
+// Uses the default retry settings of kafkajs.
 const kafka = kafkaJs(bootstrap, { clientId: name, retry: {} })
 const quiet = new AbortController()
 
@@ -27,9 +27,9 @@ function tell(...words: (string | number)[]): void {
 }
 
 /**
- * The default partitioner, but that a record which is sent again goes where it went before: kafkajs
- * would number the next record of that partition like the first attempt, and lose it as a
- * duplicate.
+ * The default partitioner, except that a resent record goes to the same partition as before.
+ * Otherwise kafkajs would reuse the first attempt's sequence number for that partition's next
+ * record, which would be dropped as a duplicate.
  */
 function steadyPartitioner(): ICustomPartitioner {
   return () => {
@@ -46,8 +46,8 @@ function steadyPartitioner(): ICustomPartitioner {
 }
 
 /**
- * kafkajs gives up when no broker takes a connection, as while the only one restarts; its users
- * send again. The record keeps its sequence number, so that it is written once.
+ * kafkajs gives up when no broker accepts connections, for example while the only one restarts, so
+ * applications resend. The record keeps its sequence number and is written only once.
  */
 async function sendAgain(producer: Producer, record: ProducerRecord): Promise<RecordMetadata[]> {
   for (;;) {
@@ -61,7 +61,7 @@ async function sendAgain(producer: Producer, record: ProducerRecord): Promise<Re
 }
 
 async function produce(): Promise<void> {
-  // One each: a topic that is gone must not hold up the others.
+  // One producer per topic, so that a deleted topic does not block the others.
   const producers = await Promise.all(
     [plain, compacted, recreated].map(async (topic) => {
       const producer = kafka.producer({
@@ -94,7 +94,7 @@ async function produce(): Promise<void> {
 
 const consumer = kafka.consumer({
   groupId: `${name}-group`,
-  // The default of 5 min would have it find new partitions after the month is over.
+  // With the default of 5 min, new partitions would be found only after the test has ended.
   metadataMaxAge: 5_000,
 })
 
@@ -119,6 +119,6 @@ input.once('line', () => {
 await new Promise((resolve) => input.once('close', resolve))
 await producing
 await consuming
-// kafkajs waits for ever where it was about to restart its consumer by itself.
+// disconnect() hangs forever if kafkajs was about to restart the consumer.
 await Promise.race([consumer.disconnect(), delay(closeTimeoutMs)])
 process.stdout.write('E\n', () => process.exit())

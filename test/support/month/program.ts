@@ -1,12 +1,12 @@
-// The programs that a month's nodes run: this checkout, and the released commit that users upgrade
-// from, taken out of this repository's history once and kept in .cache.
+// The Samsa versions that the month tests run: this checkout, and the released commit that users
+// upgrade from, which is extracted from the git history once and kept in .cache.
 
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { run } from '../conformance/processes.ts'
 import { cacheDir, repositoryDir } from '../conformance/target.ts'
 
-/** Whose data and programs every later release goes on with. */
+/** Every later release must stay compatible with this commit's data and programs. */
 export const releasedCommit = '269dc6f'
 
 export interface Program {

@@ -1,5 +1,4 @@
-// Steps of a suite that each begin where the one before ended: after a failure the others fail at
-// once.
+// Declares tests that each build on the previous one: after a failure, the rest fail immediately.
 
 import { it } from 'vitest'
 

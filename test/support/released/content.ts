@@ -1,4 +1,5 @@
-// All that users have stored in a cluster, by the commands' JSON: the same in every release.
+// Reads all user data of a cluster from the commands' JSON output, which is the same in every
+// release.
 
 import { runSamsa } from '../cli/run-cli.ts'
 
@@ -6,7 +7,7 @@ export interface Content {
   readonly topics: unknown
   /** By topic. */
   readonly configs: Record<string, unknown>
-  /** By topic: a line of JSON each, by partition and offset. */
+  /** By topic: one JSON line per record, sorted by partition and offset. */
   readonly records: Record<string, string[]>
   /** Committed offsets, by group. */
   readonly groups: Record<string, unknown>
@@ -62,7 +63,7 @@ export async function contentOf(bootstrap: string): Promise<Content> {
     groups: offsets,
     users: await json('user', 'list'),
     quotas: await json('quota', 'list'),
-    // Refused where the cluster has no authorizer.
+    // The command fails if the cluster has no authorizer.
     acls: acls.code === 0 ? (JSON.parse(acls.stdout) as unknown) : null,
   }
 }

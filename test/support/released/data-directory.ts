@@ -1,5 +1,5 @@
-// Data directories that `samsa dev` of a released commit left behind, as archives in test/released:
-// NAME.tar.gz is the directory, NAME.json.br what was in it (content.ts).
+// Data directories written by `samsa dev` of a released commit, archived in test/released:
+// NAME.tar.gz is the directory, and NAME.json.br its expected content (content.ts).
 
 import { spawnSync } from 'node:child_process'
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -11,7 +11,7 @@ import type { Content } from './content.ts'
 
 export const releasedDataDir = fileURLToPath(new URL('../../released', import.meta.url))
 
-/** In the configuration of an archive, where the directory with the nodes is on this machine. */
+/** Stands for the local path of the data directory in an archive's configuration files. */
 export const placeholder = '@DATA@'
 
 export interface ReleasedData {
@@ -45,7 +45,7 @@ export function unpack({ archive }: ReleasedData): { dataDir: string; nodes: num
   for (const node of nodes) {
     const properties = join(dataDir, node, 'server.properties')
     replaceIn(properties, placeholder, dataDir)
-    // Offsets of groups without members go a week after their commit by default.
+    // By default, the offsets of an empty group expire a week after their commit.
     appendFileSync(properties, 'offsets.retention.minutes=2147483647\n')
   }
   return { dataDir, nodes: nodes.length }

@@ -1,4 +1,4 @@
-// Stores something of everything that users store, by clients and commands.
+// Fills a cluster with every kind of user data, using clients and commands.
 
 import kafkajs from 'kafkajs'
 import { runSamsa } from '../cli/run-cli.ts'
@@ -36,7 +36,7 @@ export async function fill(bootstrap: string): Promise<void> {
   await samsa(['user', 'add', 'alice', '--mechanism', 'SCRAM-SHA-256'], 'the password of alice\n')
   await samsa(['quota', 'set', '--user', 'alice', 'producer_byte_rate=5MB'])
   await samsa(['config', 'set', '--topic', topic, 'max.message.bytes=2000000'])
-  // Refused where there is no authorizer.
+  // The command fails if the cluster has no authorizer.
   const acl = ['--principal', 'User:alice', '--topic', topic, '--operation', 'Read']
   await runSamsa(['acl', 'add', ...acl, '--bootstrap-server', bootstrap])
 }

@@ -1,5 +1,5 @@
-// The storage API called by hand, method by method: for tests of what the broker answers. It never
-// retries and knows no cluster.
+// A low-level client of the storage API, for tests of the broker's responses. It talks to one node
+// and never retries.
 
 import { Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js'
 import { callUnary, openBidiStream, openServerStream } from '@samsa/proto/grpc/calls'
@@ -59,7 +59,7 @@ export class ReadCall {
     this.stream = stream
   }
 
-  /** Responses until `isEnough`, or the end of the stream; then the call is cancelled. */
+  /** Collects responses until `isEnough` or the end of the stream, then cancels the call. */
   async take(isEnough: (responses: readonly ReadResponse[]) => boolean): Promise<ReadResponse[]> {
     const responses: ReadResponse[] = []
     for await (const response of this.stream) {
@@ -84,7 +84,7 @@ export class AppendCall {
     this.stream.on('data', ({ results }: AppendStreamResponse) => {
       for (const result of results) this.#waiting.get(result.id)?.(result)
     })
-    // Whoever looks for the failure listens, too.
+    // Tests that expect an error add their own listener.
     this.stream.on('error', () => undefined)
   }
 
@@ -97,7 +97,7 @@ export class AppendCall {
   }
 }
 
-/** The failure that a call ended with: its status and what is in the details. */
+/** The gRPC status code of a failed call, and the Failure in its details. */
 export async function failureOf(
   call: Promise<unknown>,
 ): Promise<{ code: number; failure: Failure | undefined }> {

@@ -1,4 +1,5 @@
-// Makes topics for tests of the storage API, by the Kafka protocol: it has no method for that.
+// Creates topics for tests of the storage API through the Kafka protocol, because the storage API
+// has no method for that.
 
 import { KafkaClient } from '../kafka-client.ts'
 
@@ -8,7 +9,7 @@ export interface TopicShape {
   readonly configs?: Readonly<Record<string, string>>
 }
 
-/** Resolves with the name. */
+/** Resolves with the topic's name. */
 export async function createTopic(
   port: number,
   name: string,

@@ -83,7 +83,7 @@ export const broker: readonly Layer[] = [
     types: ['broker/config', ...commonTypes],
     packages: ['node:path'],
   },
-  // Keys are told apart by a digest, which is pure.
+  // Keys are compared by digest; hashing is pure.
   {
     path: 'broker/log/cleaner',
     values: ['broker/disk', 'broker/log', 'proto/record', ...common],
@@ -104,7 +104,7 @@ export const broker: readonly Layer[] = [
     types: commonTypes,
     packages: ['node:worker_threads'],
   },
-  // Checks of batches and patterns, also in their own threads.
+  // Batch and pattern checks, also in their own threads.
   { path: 'broker/on-demand-thread.ts', types: commonTypes, packages: ['node:worker_threads'] },
   {
     path: 'broker/unpacking-thread',
@@ -187,7 +187,7 @@ export const broker: readonly Layer[] = [
       ...commonTypes,
     ],
   },
-  // The id of its producer is a digest.
+  // Needs node:crypto because its producer id is a digest.
   {
     path: 'broker/share-partition/dead-letters',
     values: ['broker/share-partition', 'proto/record', ...common],
@@ -387,7 +387,7 @@ export const broker: readonly Layer[] = [
     types: ['broker/log', 'broker/coordinator', 'broker/services.ts', ...commonTypes],
     packages: ['@grpc/grpc-js'],
   },
-  // This node's end of the links to other nodes; knows nothing of clients.
+  // This node's side of the connections to other nodes; independent of clients.
   {
     path: 'broker/peer',
     values: [
@@ -412,7 +412,7 @@ export const broker: readonly Layer[] = [
     ],
     packages: ['@grpc/grpc-js', 'node:net', 'node:tls'],
   },
-  // Mutual TLS to other nodes; loaded where it is configured.
+  // Mutual TLS to other nodes; loaded only if configured.
   {
     path: 'broker/peer/node-credentials.ts',
     values: ['proto/grpc', 'broker/address.ts', 'broker/security/tls/node-names.ts'],

@@ -24,7 +24,7 @@ interface Step {
   readonly targets: Iterator<string>
 }
 
-/** Depth first, with a stack of its own: import chains may be long. */
+/** Depth-first search with an explicit stack, because import chains may be long. */
 function walk(
   start: string,
   edges: ReadonlyMap<string, readonly string[]>,

@@ -1,4 +1,4 @@
-// Judges an import by the table in import-rules.ts.
+// Checks an import against the table in import-rules.ts.
 
 import { layers } from './import-rules.ts'
 import type { Layer } from './layer.ts'
@@ -23,7 +23,7 @@ export function forbidden(
   if (layer === undefined) return 'its folder has no entry in import-rules.ts'
   const { values = [], types = [], packages = [] } = layer
   if (!imported.isOwn) {
-    // A type costs nothing at run time and opens nothing.
+    // Type imports have no run-time cost and grant no access.
     if (imported.isType || packages.includes('*') || packages.includes(imported.target)) {
       return undefined
     }

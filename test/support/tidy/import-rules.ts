@@ -64,7 +64,8 @@ const controller: readonly Layer[] = [
 ]
 
 const kafkaClient: readonly Layer[] = [
-  // Any Kafka cluster, by the protocol alone: for the commands, the operator and the console.
+  // A client for any Kafka cluster, using only the protocol: for the commands, the operator and the
+  // console.
   { path: 'kafka-client', values: ['proto'], packages: ['node:net', 'node:tls'] },
   { path: 'kafka-client/version.ts', packages: ['node:fs'] },
   {
@@ -77,7 +78,7 @@ const kafkaClient: readonly Layer[] = [
     values: ['kafka-client'],
     packages: ['node:crypto', 'node:util'],
   },
-  // Tokens of OAUTHBEARER: from a file, or from the server that issues them.
+  // OAUTHBEARER tokens, from a file or from the issuing server.
   {
     path: 'kafka-client/bearer-tokens.ts',
     values: ['kafka-client'],
@@ -101,7 +102,7 @@ const kafkaClient: readonly Layer[] = [
     values: ['kafka-client/client-error.ts'],
     packages: ['node:http', 'node:https', 'node:tls', 'avsc', 'protobufjs'],
   },
-  // Pure: plans are computed from what is given.
+  // Pure: plans depend only on their inputs.
   { path: 'kafka-client/plan', values: ['kafka-client/client-error.ts'] },
 ]
 
@@ -182,7 +183,7 @@ const cli: readonly Layer[] = [
     values: ['operator/pki/issue.ts', 'cli/command', 'cli/errors.ts'],
     packages: ['node:crypto', 'node:fs', 'node:path'],
   },
-  // Segments as files, read as the node reads them.
+  // Reads segment files with the same code as the node.
   {
     path: 'cli/logs',
     values: ['broker/disk'],
@@ -235,7 +236,7 @@ const client: readonly Layer[] = [
   },
 ]
 
-/** Nothing that ships imports these; they may use all that Node has and all of the product. */
+/** No shipped code imports these; they may use any package and any part of the product. */
 const tools: readonly Layer[] = [
   { path: 'scripts', values: productFolders, packages: ['*'] },
   // Runs the tests' chaos simulation for any length of time.

@@ -2,10 +2,10 @@
 
 export interface Layer {
   readonly path: string
-  /** What it may import at run time, besides itself. */
+  /** Paths that it may import at run time, besides its own. */
   readonly values?: readonly string[]
-  /** What it may import types of, besides `values`. */
+  /** Paths that it may import types from, besides `values`. */
   readonly types?: readonly string[]
-  /** Modules of Node and packages. */
+  /** Node modules and packages that it may import. */
   readonly packages?: readonly string[]
 }

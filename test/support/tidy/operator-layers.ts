@@ -5,9 +5,9 @@ import type { Layer } from './layer.ts'
 export const operator: readonly Layer[] = [
   { path: 'operator' },
   { path: 'operator/system-timers.ts', values: ['proto/timers.ts'], types: ['operator/timers.ts'] },
-  // One source of the resources' types, definitions and docs.
+  // The single source of the resources' types, definitions and docs.
   { path: 'operator/resources' },
-  // The only one that talks to the API server of Kubernetes.
+  // The only layer that talks to the Kubernetes API server.
   {
     path: 'operator/kube',
     values: ['proto/timers.ts'],
@@ -42,14 +42,14 @@ export const operator: readonly Layer[] = [
     values: ['operator/desired/names.ts'],
     types: ['operator/kube/objects.ts', 'operator/rollout'],
   },
-  // Plans are pure wherever they are made.
+  // The planning code that it shares with the client is pure too.
   {
     path: 'operator/rollout',
     values: ['kafka-client/plan', 'controller/topic-names.ts'],
     types: ['operator/cluster/admin.ts'],
   },
   { path: 'operator/status', types: ['operator/resources'] },
-  // Certificates and passwords: read and decided without a clock, made by one file.
+  // Certificates and passwords: parsing and decisions use no clock; one file creates them.
   { path: 'operator/pki', packages: ['node:crypto', 'node:util'] },
   {
     path: 'operator/pki/issue.ts',

@@ -1,5 +1,5 @@
-// The source files that the tidy test looks at, with their text and what they import. Found by
-// walking the folders, so that it works in a copy without git.
+// The source files that the tidy test checks, with their text and imports. Found by walking the
+// folders, so that it works in a copy without git.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
@@ -23,14 +23,14 @@ export const codeFolders = [...productFolders, 'scripts', 'bench', 'test']
 const skippedFolders: ReadonlySet<string> = new Set(['node_modules', 'dist', 'gen', 'vectors'])
 
 export interface Import {
-  /** A path from the repository for own files ('broker/errors.ts'), else the package's name. */
+  /** A repository-relative path for project files ('broker/errors.ts'), else the package name. */
   readonly target: string
   readonly isOwn: boolean
   readonly isType: boolean
 }
 
 export interface SourceFile {
-  /** From the repository, with '/'. */
+  /** Relative to the repository root, with '/' as separator. */
   readonly path: string
   readonly text: string
   readonly lines: readonly string[]
