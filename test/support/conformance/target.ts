@@ -1,5 +1,5 @@
 // The environment of the conformance suites: repository paths, the broker under test and whether
-// whether this is CI. Environment variables are read here, except those for ports (ports.ts).
+// this is CI. Environment variables are read here, except those for ports (ports.ts).
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
