@@ -84,7 +84,7 @@ export class EncryptedDisk implements Disk {
     // A file with an incomplete header has no data yet, so it can get a new key.
     const fileKey = isWhole ? await this.#keyOf(start, path) : await this.#newKey(mode)
     if (fileKey === null) return file
-    const encrypted = new EncryptedFile(file, fileKey, this.#memory)
+    const encrypted = new EncryptedFile(file, fileKey, this.#memory, () => this.#newKey(mode))
     await encrypted.load(count === 0 ? 0 : await file.sizeBytes())
     return encrypted
   }

@@ -31,9 +31,11 @@ export interface FileKey {
 
 export class EncryptedFile implements DiskFile {
   readonly #file: DiskFile
-  readonly #key: KeyObject
-  readonly #header: Buffer
-  readonly #reader: FrameReader
+  readonly #memory: ScratchMemory
+  readonly #newKey: () => Promise<FileKey | null>
+  #key: KeyObject
+  #header: Buffer
+  #reader: FrameReader
   /** End of the last frame; 0 until the header is written. */
   #end: Place = { position: 0, at: 0 }
   /** An incomplete write may have left bytes after `#end`. */
@@ -41,8 +43,16 @@ export class EncryptedFile implements DiskFile {
   /** Frames that the last `writeNow` encrypted but did not write; `write` reuses them. */
   #made: { readonly buffers: readonly Buffer[]; readonly frames: Frames } | null = null
 
-  constructor(file: DiskFile, { key, header }: FileKey, memory: ScratchMemory) {
+  /** `newKey` is asked before the header is written; null keeps the given key. */
+  constructor(
+    file: DiskFile,
+    { key, header }: FileKey,
+    memory: ScratchMemory,
+    newKey: () => Promise<FileKey | null>,
+  ) {
     this.#file = file
+    this.#memory = memory
+    this.#newKey = newKey
     this.#key = key
     this.#header = header
     this.#reader = new FrameReader(file, key, memory)
@@ -87,6 +97,7 @@ export class EncryptedFile implements DiskFile {
     const made = this.#made
     this.#made = null
     if (this.#hasRest) await this.#file.truncate(this.#end.at)
+    if (this.#end.at === 0) await this.#renewKey()
     this.#hasRest = true
     const plain = new PlainBytes(made?.buffers === buffers ? [] : buffers)
     if (made?.buffers === buffers) await this.#append(made.frames)
@@ -96,10 +107,22 @@ export class EncryptedFile implements DiskFile {
     this.#hasRest = false
   }
 
+  /**
+   * An empty file does not name its key, so nothing tells the operator to keep the key that was the
+   * newest when the file was opened.
+   */
+  async #renewKey(): Promise<void> {
+    const fileKey = await this.#newKey()
+    if (fileKey === null) return
+    this.#key = fileKey.key
+    this.#header = fileKey.header
+    this.#reader = new FrameReader(this.#file, fileKey.key, this.#memory)
+  }
+
   writeNow(buffers: readonly Buffer[], position: number): boolean {
     assert(position === this.#end.position, `a write at ${position} of ${this.#end.position} bytes`)
     const plain = new PlainBytes(buffers)
-    if (this.#hasRest || plain.leftBytes > immediateBytesMax) return false
+    if (this.#hasRest || this.#end.at === 0 || plain.leftBytes > immediateBytesMax) return false
     const frames = encryptFrames(this.#key, this.#end, plain, immediateBytesMax)
     this.#hasRest = true
     const isWritten = this.#file.writeNow(this.#withHeader(frames), this.#end.at)

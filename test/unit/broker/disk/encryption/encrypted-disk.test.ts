@@ -114,6 +114,25 @@ describe('keys', () => {
     )
   })
 
+  it('are chosen at the first write, also of a segment that has long been open', async () => {
+    const below = new MemoryDisk()
+    below.writesNow = true
+    let content = keyFile('old')
+    const readFile = async () => Buffer.from(content)
+    const keys = await MasterKeys.open({ readFile }, '/keys', (error) => {
+      throw error
+    })
+    const file = await new EncryptedDisk(below, { keys, isOn: true }).open(path, 'create')
+    content = keyFile('new')
+    const buffers = [Buffer.from(secret)]
+    if (!file.writeNow(buffers, 0)) await file.write(buffers, 0)
+    const read = Buffer.alloc(secret.length)
+    await file.read(read, 0, read.length, 0)
+    expect(String(read)).toBe(secret)
+    const withNew = new EncryptedDisk(below, { keys: await keysOf('new'), isOn: true })
+    expect(await contentOf(withNew)).toBe(secret)
+  })
+
   it('are told by name where one is missing, or another has its name', async () => {
     const below = new MemoryDisk()
     await append(await encrypted(below, 'a'), secret)
