@@ -117,8 +117,12 @@ function readSmallFile(path: string): Buffer | null {
   let descriptor: number | undefined
   try {
     descriptor = fs.openSync(path, openFlags.read)
-    const count = fs.readSync(descriptor, smallFile, 0, smallFile.length, 0)
-    return count < smallFile.length ? Buffer.from(smallFile.subarray(0, count)) : null
+    for (let size = 0; size < smallFile.length; ) {
+      const count = fs.readSync(descriptor, smallFile, size, smallFile.length - size, size)
+      if (count === 0) return Buffer.from(smallFile.subarray(0, size))
+      size += count
+    }
+    return null
   } catch {
     return null
   } finally {

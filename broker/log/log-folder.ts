@@ -12,7 +12,8 @@ export interface LogFolder {
 
 export async function readLogFolder(disk: Disk, directory: string): Promise<LogFolder> {
   const names = (await disk.list(directory)).sort()
-  const newest = (suffix: string) => names.findLast((name) => name.endsWith(suffix))
+  const newest = (suffix: string) =>
+    names.findLast((name) => name.endsWith(suffix) && /^\d/.test(name))
   const wanted = [
     partitionMetadataFile,
     leaderEpochFile,

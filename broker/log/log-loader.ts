@@ -61,11 +61,20 @@ export interface LoadedLog {
   readonly cleanedTo: number
 }
 
-export function loadLog(options: LoadOptions): Promise<LoadedLog> {
-  return new LogLoader(options).load()
+export async function loadLog(options: LoadOptions): Promise<LoadedLog> {
+  const loader = new LogLoader(options)
+  try {
+    return await loader.load()
+  } catch (error) {
+    // Open files would keep their space when the damaged log is replaced.
+    await Promise.allSettled(loader.made.map((segment) => segment.retire()))
+    throw error
+  }
 }
 
 class LogLoader {
+  /** All segments so far. */
+  readonly made: Segment[] = []
   readonly #options: LoadOptions
   readonly #producers = new ProducerState()
   #epochs = new LeaderEpochs()
@@ -154,7 +163,12 @@ class LogLoader {
 
   #newSegment(base: number): Segment {
     const { context, directory, nowMs, jitterMs } = this.#options
-    return new Segment(context, directory, base, { createdMs: nowMs, jitterMs: jitterMs() })
+    const segment = new Segment(context, directory, base, {
+      createdMs: nowMs,
+      jitterMs: jitterMs(),
+    })
+    this.made.push(segment)
+    return segment
   }
 
   async #readEpochs(): Promise<void> {

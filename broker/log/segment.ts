@@ -122,7 +122,10 @@ export class Segment {
     const has = (suffix: FileSuffix) => folder?.names.has(nameOf(suffix)) ?? true
     const contentOf = (suffix: FileSuffix) => folder?.contents.get(nameOf(suffix))
     const { offsetIndex, timeIndex } = fileSuffix
-    this.sizeBytes = await this.file.use((file) => file.sizeBytes())
+    // A start reads the file next, so opening it here saves a call. The cleaner may not keep it.
+    this.sizeBytes = await (folder === undefined
+      ? this.file.sizeBytes()
+      : this.file.use((file) => file.sizeBytes()))
     this.writtenBytes = this.sizeBytes
     this.syncedBytes = this.sizeBytes
     if (has(offsetIndex)) await this.offsetIndex.entries.load(contentOf(offsetIndex))

@@ -99,6 +99,7 @@ describe('damage in the middle', () => {
     expect(events.messages('error').length).toBe(1)
     await expect(openLog(manager)).rejects.toMatchObject({ kafkaError: 'KAFKA_STORAGE_ERROR' })
     expect(disk.inode(firstLog).bytes().equals(before)).toBe(true)
+    expect(disk.openFiles, 'open files would keep their space after a repair').toBe(0)
   })
 
   it('in the base offset, which no checksum covers, is seen by what follows', async () => {
