@@ -52,6 +52,8 @@ const never = Number.POSITIVE_INFINITY
 const noTimeoutMs = 2 ** 31
 /** Fraction of a batch for records; the rest is for added headers and the batch header. */
 const spareShare = 0.8
+/** How long a plan waits for a batch, so that a slow read does not delay the other targets. */
+const buildWaitMsMax = 20
 const partBytesMax = 1024 * 1024
 
 export class HoldLeader {
@@ -64,7 +66,7 @@ export class HoldLeader {
   /** Rotates the partition for records without a key. */
   #turn = 0
   /** Batches that are being read and built. */
-  readonly #building = new Set<Promise<unknown>>()
+  readonly #building = new Set<Promise<void>>()
 
   constructor(options: HoldLeaderOptions) {
     this.leading = options.leading
@@ -134,7 +136,7 @@ export class HoldLeader {
   async #plan(given: Constraints): Promise<void> {
     const { reachedMs } = this.#options
     // Batches need the index's thread first; it can plan while the targets append them.
-    await Promise.allSettled(this.#building)
+    await Promise.all(this.#building)
     const plan = await this.#untilDone(async () => {
       // Read the time before catching up, so that all cancels committed by then are applied.
       const nowMs = reachedMs()
@@ -245,10 +247,17 @@ export class HoldLeader {
   }
 
   #batchOf(part: SentPart): Promise<Buffer | null> {
-    const { feed, reachedMs } = this.#options
+    const { feed, reachedMs, timers } = this.#options
     const { log, index } = this.leading
-    const built = readPart(part, { log, index, feed, nowMs: reachedMs(), signal: this.#end.signal })
-    this.#building.add(built)
-    return built.finally(() => this.#building.delete(built))
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const letPlan = () => {
+      timer.cancel()
+      this.#building.delete(promise)
+      resolve()
+    }
+    const timer = timers.schedule(buildWaitMsMax, letPlan)
+    this.#building.add(promise)
+    const source = { log, index, feed, nowMs: reachedMs(), signal: this.#end.signal }
+    return readPart(part, source).finally(letPlan)
   }
 }

@@ -44,6 +44,8 @@ function lead(indexes: HoldIndexes) {
     if (request.type === 'parts') return [underWay]
     return indexes.answer(request)
   }
+  const timers = new Set<() => void>()
+  const destinations = vi.fn(() => [])
   const leader = new HoldLeader({
     leading: {
       index: 0,
@@ -57,10 +59,15 @@ function lead(indexes: HoldIndexes) {
         return { lastOffset: 1 }
       },
     },
-    destinations: () => [],
+    destinations,
     nextProducerId: async () => 2,
     reachedMs: () => 0,
-    timers: { schedule: () => ({ cancel: () => undefined }) },
+    timers: {
+      schedule: (_ms: number, fire: () => void) => {
+        timers.add(fire)
+        return { cancel: () => timers.delete(fire) }
+      },
+    },
     onFault: (error: unknown) => expect.fail(String(error)),
     onRefused: (error: string) => expect.fail(error),
   } as unknown as HoldLeaderOptions)
@@ -69,7 +76,7 @@ function lead(indexes: HoldIndexes) {
     reads.get(offset)?.()
     for (let turn = 0; turn < 20; turn++) await Promise.resolve()
   }
-  return { leader, delivered, finishRead }
+  return { leader, delivered, finishRead, timers, destinations }
 }
 
 it('delivers all of a part that the leadership before was still reading', async () => {
@@ -83,6 +90,15 @@ it('delivers all of a part that the leadership before was still reading', async 
   await next.finishRead(1_000)
   await vi.waitFor(() => expect(next.delivered).toEqual(['0', '1000']))
   next.leader.end()
+})
+
+it('plans for other targets while the read of one part hangs', async () => {
+  const { leader, finishRead, timers, destinations } = lead(new HoldIndexes('boot'))
+  await finishRead(0)
+  expect(destinations).not.toHaveBeenCalled()
+  for (const fire of [...timers]) fire()
+  await vi.waitFor(() => expect(destinations).toHaveBeenCalled())
+  leader.end()
 })
 
 it('refuses to finish a batch whose first records were lost with a thread', () => {
