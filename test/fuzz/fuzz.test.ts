@@ -1,5 +1,5 @@
-// Each fuzz target for a few seconds, from a fixed seed: `npm run fuzz` does the same for as long
-// as one likes, from other seeds. What broke here is printed with the command that replays it.
+// Runs each fuzz target for a few seconds from a fixed seed; `npm run fuzz` runs them for any
+// duration from other seeds. A failure is printed with the command that replays it.
 
 import { describe, expect, it } from 'vitest'
 import { describeFinding, runTarget } from './engine/run-target.ts'

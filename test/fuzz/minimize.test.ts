@@ -1,4 +1,4 @@
-// An input that broke something is made smaller, and that ends.
+// The minimizer shrinks a failing input and terminates.
 
 import { expect, it } from 'vitest'
 import { minimize } from './engine/minimize.ts'

@@ -1,5 +1,5 @@
-// The chart as Helm renders it: lint, values that are refused, both ways of installing, and the
-// plain manifests. Needs helm, which test/kube builds.
+// The chart as Helm renders it: lint, rejected values, both install modes, and the plain manifests.
+// Needs helm, which test/kube builds.
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
@@ -16,7 +16,7 @@ const render = (...set: string[]) =>
     ...set.flatMap((one) => ['--set', one]),
   ])
 
-/** As Argo CD does for a cluster that has the definitions: it names them, and looks nothing up. */
+/** Renders as Argo CD does when the CRDs are installed: with --api-versions and no lookups. */
 const renderAgain = (...set: string[]) => {
   const known = ['--api-versions', 'samsa.io/v1/KafkaCluster', ...kubeVersion]
   return helm([
@@ -28,7 +28,7 @@ const renderAgain = (...set: string[]) => {
   ])
 }
 
-/** Documents of a kind. */
+/** The YAML documents of the given kind. */
 function kindsOf(text: string, kind: string): string[] {
   return text.split(/^---$/m).filter((part) => new RegExp(`^kind: ${kind}$`, 'm').test(part))
 }
@@ -85,7 +85,7 @@ describe('the chart', () => {
     }
     const others = renderAgain('clusterWide=false', 'crds.install=false')
     expect(kindsOf(others.stdout, 'CustomResourceDefinition')).toEqual([])
-    // It may be there with them already.
+    // The release may already be installed with the CRDs.
     expect(renderAgain('namespaces={a,b}').status).toBe(0)
   })
 
@@ -129,7 +129,7 @@ describe('the chart', () => {
       )
     }
     expect(rolesFor('clusterWide=false')).toEqual(['view', 'edit', 'admin'])
-    // Beside an operator for all namespaces nobody else writes a status.
+    // With a cluster-wide operator, no other role may write a status.
     expect(rolesFor()).toEqual(['view', 'edit'])
   })
 

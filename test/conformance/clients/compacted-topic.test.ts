@@ -1,5 +1,5 @@
-// A compacted topic as clients see it that only records move on: where compaction has emptied the
-// end of a segment, they come through to the next.
+// Clients that advance only on records can read a compacted topic: where compaction has emptied the
+// end of a segment, they continue with the next segment.
 
 import { batchSize, lastOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -38,7 +38,7 @@ conformanceSuite('a compacted topic', ['go'], () => {
 
   const startMs = Date.now() - 60_000
 
-  /** Records of different segments are further apart than a segment may be long. */
+  /** Spaces timestamps by twice `segmentMs`, so that each `segment` rolls a new segment. */
   async function write(segment: number, key: string, value: string): Promise<void> {
     const timestampMs = startMs + segment * 2 * segmentMs
     const record = { key: Buffer.from(key), value: Buffer.from(value), timestampMs }
@@ -62,7 +62,7 @@ conformanceSuite('a compacted topic', ['go'], () => {
   }
 
   it('is read to its end by kafkajs, Sarama and kafka-go', async () => {
-    // Each segment ends with a key that the next one supersedes, and is too large to be joined.
+    // Each segment ends with a key that the next one supersedes, and is too large to be merged.
     for (let segment = 0; segment < 4; segment++) {
       await write(segment, `kept-${segment}`, 'x'.repeat(600_000))
       await write(segment, 'changing', `${segment}`)

@@ -1,4 +1,4 @@
-// Users, rights and quotas in the console, and people who log in to it as users of the cluster.
+// Users, ACLs and quotas in the console, and logging in to it as a cluster user.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -114,7 +114,7 @@ function logInTests(stage: Stage): void {
     rmSync(folder, { recursive: true })
   })
 
-  /** The status of a log-in without the browser. */
+  /** The HTTP status of a log-in made without the browser. */
   const statusOf = async (user: string, secret: string) => {
     const headers = { 'content-type': 'application/json' }
     const body = JSON.stringify({ user, password: secret })
@@ -151,7 +151,7 @@ function logInTests(stage: Stage): void {
 
   it('lets in a new user, then by its new password alone, and not once it is removed', async () => {
     const { browser, client } = stage
-    // Apache Kafka lets only names in ASCII log in.
+    // Apache Kafka accepts log-ins only for ASCII user names.
     const name = '<img src=x onerror=alert(1)>'
     await stage.open('/access/users')
     await browser.press('New user')

@@ -1,5 +1,5 @@
-// The cluster as a whole in the console: the first record on `samsa dev`, transactions, a broker's
-// settings, and the overview while all is well and when a node has gone.
+// Cluster-wide console pages: the first record on `samsa dev`, transactions, broker settings, and
+// the overview of a healthy cluster and of one with a node down.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -78,7 +78,7 @@ export function clusterTests(stage: Stage): void {
       return client.brokers.map(({ id }) => id)
     }
     await eventually(brokers).toEqual([1, 2])
-    // After a change of its own the console looks at the cluster at once.
+    // The console refreshes its view of the cluster right after making a change.
     const page = await stage.open('/topics')
     await browser.press('New topic')
     await browser.enter({ Name: 'meanwhile', Copies: '2' })

@@ -1,4 +1,4 @@
-// Groups of all kinds in the console: members, lag, offsets and settings, and what queues add.
+// All group types in the console: members, lag, offsets, settings and queue features.
 
 import { fetchOffsets, listGroups } from '@samsa/kafka-client/groups'
 import { heldRecords } from '@samsa/kafka-client/held'

@@ -1,5 +1,5 @@
-// Opens each page of the console, wide and narrow. With SAMSA_TEST_SCREENSHOTS=DIR it also writes
-// pictures of each, light and dark.
+// Opens each console page, wide and narrow. With SAMSA_TEST_SCREENSHOTS=DIR it also writes light
+// and dark screenshots of each.
 
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -47,7 +47,7 @@ const pages: readonly Visit[] = [
   ['no-such-page', '/nowhere', 'There is no such page.'],
 ]
 
-/** Checks that what the browser shows now fits a phone, and takes its pictures if asked to. */
+/** Checks that the current page fits a phone screen, and takes screenshots if enabled. */
 export async function inspect({ page }: TestBrowser, name: string): Promise<void> {
   try {
     for (const [size, viewport] of Object.entries({ wide, narrow })) {

@@ -1,4 +1,4 @@
-// Records in the console: finding, reading, copying and sending them, also by schemas.
+// Records in the console: searching, reading, copying and sending, with and without schemas.
 
 import { buffer } from 'node:stream/consumers'
 import type { Locator } from 'playwright-core'

@@ -1,5 +1,5 @@
-// What the console refuses: requests of other pages, inline scripts, framing, changes when it is
-// read-only, and listening beyond this machine without a log-in.
+// The console refuses cross-origin requests, inline scripts, framing, changes in read-only mode,
+// and listening on a non-local address without a log-in.
 
 import { expect, it } from 'vitest'
 import { routes } from '../../../console/routes.ts'
@@ -89,7 +89,7 @@ export function safetyTests(stage: Stage): void {
   })
 
   it.each(['0.0.0.0', '[::]'])('does not listen on %s without --log-in', async (host) => {
-    // On a port in use and already stopped, so that nothing listens even if this test fails.
+    // The port is in use and the signal already aborted, so nothing listens even if this fails.
     const listen = `${host}:${new URL(stage.url).port}`
     const args = ['console', '-b', stage.cluster.bootstrap, '--listen', listen]
     const { code, stdout, stderr } = await runSamsa(args, { signal: AbortSignal.abort() })

@@ -1,4 +1,4 @@
-// The console's list of topics, a topic's tabs, and the changes of a topic.
+// The console's topic list, topic tabs and topic changes.
 
 import { expect, it } from 'vitest'
 import { addTopics, scale } from '../../support/console/contents.ts'

@@ -1,5 +1,5 @@
-// Records that wait on the topic itself, by the producers and consumers of others: a batch that is
-// partly held back, and one that is wholly, come through to the record that follows.
+// Records delayed on the topic itself, with third-party clients: consumers get past a partly and a
+// fully withheld batch to the next record.
 
 import { Producer, stringSerializers } from '@platformatic/kafka'
 import kafkajs from 'kafkajs'

@@ -1,6 +1,6 @@
-// A service keeps orders in a table of its own and sends a message about each, by an ordinary Kafka
-// client. It sends the message first, as half of one, and often dies before it can say what became
-// of the order: it is asked. Table and topic agree in the end, though the node is killed meanwhile.
+// A service stores orders in its own table and sends a message for each with an ordinary Kafka
+// client. It first sends a half message and often dies before reporting the order's outcome, so the
+// broker asks for it. Table and topic agree in the end, although the node is killed meanwhile.
 
 import { DatabaseSync } from 'node:sqlite'
 import type { Consumer, Producer } from 'kafkajs'
@@ -15,7 +15,7 @@ const rounds = 3
 const ordersPerRound = 60
 const patience = { timeoutMs: 300_000, everyMs: 200 }
 
-/** The service's own database: an order is placed, and then paid for, or given up. */
+/** The service's own database: an order is placed, then paid or abandoned. */
 class Orders {
   readonly #db = new DatabaseSync(':memory:')
 
@@ -68,7 +68,7 @@ conformanceSuite('half messages', [], () => {
       await read('orders.questions', async (id) => {
         asked.add(id)
         const state = orders.stateOf(id)
-        // One that is still under way is asked about again.
+        // An order that is still undecided is checked again later.
         if (state !== 'placed') await decide(id, state === 'paid')
       }),
     ]
@@ -90,8 +90,8 @@ conformanceSuite('half messages', [], () => {
   }
 
   /**
-   * The key takes the decision to the partition of the message. What is sent twice, as an answer
-   * was lost, counts once.
+   * The key routes the decision to the message's partition. A record that is resent after a lost
+   * response counts once.
    */
   async function send(id: string, headers: Record<string, string>): Promise<void> {
     const messages = [{ key: id, value: id, headers }]
@@ -132,7 +132,7 @@ conformanceSuite('half messages', [], () => {
     }
     await waitFor(isDecided, { what: 'all decisions', ...patience })
     await waitFor(() => delivered.length >= orders.paid.length, { what: 'messages', ...patience })
-    // The consumer may read again what it had no time to commit.
+    // The consumer may reread records it had not yet committed.
     expect([...new Set(delivered)].toSorted()).toEqual(orders.paid)
     expect(asked.size).toBeGreaterThanOrEqual((rounds * ordersPerRound) / 3)
     const admin = kafkaJs(cluster.bootstrap).admin()

@@ -95,7 +95,7 @@ conformanceSuite('kafkajs', [], () => {
         validateOnly: false,
         resources: [{ ...resource, configEntries }],
       })
-      // Another broker may answer, and hear of it a moment later.
+      // Another broker may answer, and it may learn of the change a moment later.
       await expect.poll(describeRetention, { timeout: 10_000 }).toEqual(['7000'])
     })
 
@@ -246,7 +246,7 @@ conformanceSuite('kafkajs', [], () => {
 
     beforeAll(() => createTopic(cluster.bootstrap, topic, 4))
 
-    /** A member that counts what it reads and knows the partitions it was given. */
+    /** A group member that counts the records it reads and tracks its assigned partitions. */
     async function member(groupId: string, seen: Map<string, number>) {
       const consumer = kafka.consumer({ groupId, sessionTimeout: 10_000, heartbeatInterval: 500 })
       const state = { consumer, partitions: [] as number[] }
@@ -340,10 +340,7 @@ conformanceSuite('kafkajs', [], () => {
   })
 })
 
-/**
- * Joins a group and then neither polls nor sends a heartbeat: its first record is never finished
- * with.
- */
+/** Joins a group, then neither polls nor heartbeats: it never finishes its first record. */
 async function joinAndGoSilent(consumer: Consumer, topic: string): Promise<void> {
   const joined = Promise.withResolvers<undefined>()
   consumer.on('consumer.group_join', () => joined.resolve(undefined))

@@ -37,7 +37,7 @@ conformanceSuite('kill -9 in the middle of a produce', ['python'], () => {
   it.each(Array.from({ length: kills }, (_, index) => index + 1))(
     'loses, repeats and reorders nothing at kill %i',
     async (kill) => {
-      // A different amount of work before each kill, so that they fall at different points of it.
+      // Vary the amount of work before each kill, so that the kills hit different points.
       await work.acknowledges(700 * kill, ackTimeoutMs)
       await cluster.kill9()
       const acknowledged = work.offsets.map((offsets) => new Map(offsets))
@@ -55,13 +55,13 @@ conformanceSuite('kill -9 in the middle of a produce', ['python'], () => {
     expectHolds(log, work.offsets)
     const read = log.reduce((sum, numbers) => sum + numbers.length, 0)
     expect(read).toBe(work.acknowledgedRecords)
-    // Commits must have gone through all the while, or the checks above have checked nothing.
+    // Commits must have succeeded throughout, or the checks above prove nothing.
     expect(Math.min(...work.committed)).toBeGreaterThan(kills)
     await expectCommittedAtLeast(cluster.bootstrap, work.committed)
   })
 })
 
-/** The numbers of the records of each partition, as they lie at offsets 0, 1, 2... */
+/** The record numbers of each partition, in offset order. */
 async function readNumbers(bootstrap: string): Promise<number[][]> {
   const { stdout } = await python('read_keys.py', [bootstrap, topic, String(partitions)])
   const log: number[][] = Array.from({ length: partitions }, () => [])
@@ -115,7 +115,7 @@ async function fetchCommitted(bootstrap: string): Promise<Map<number, number> | 
     const [fetched] = await admin.fetchOffsets({ groupId: group, topics: [topic] })
     return new Map(fetched?.partitions.map(({ partition, offset }) => [partition, Number(offset)]))
   } catch (error) {
-    // kafkajs does not itself try again after these two in an admin request.
+    // kafkajs does not retry admin requests after these two errors.
     const { type } = error as { type?: string }
     if (type === 'NOT_COORDINATOR_FOR_GROUP' || type === 'GROUP_LOAD_IN_PROGRESS') return undefined
     throw error

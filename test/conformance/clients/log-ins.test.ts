@@ -1,5 +1,5 @@
-// kafkajs, confluent-kafka and `samsa` by every way to log in: each does what its user may do, and
-// is refused what it may not, by the error that Kafka has for it.
+// kafkajs, confluent-kafka and `samsa` with every authentication method: permitted operations
+// succeed, and the others fail with Kafka's error code.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { python } from '../../support/conformance/confluent-client.ts'
@@ -25,7 +25,7 @@ conformanceSuite('Clients by every way to log in', ['python'], () => {
   })
   afterAll(() => cluster?.close())
 
-  // It has an error of its own for whatever an answer to FindCoordinator says.
+  // kafkajs reports its own error for any error in a FindCoordinator response.
   const ofKafkaJs = {
     ...attempts,
     'consume in a group elsewhere': 'Failed to find group coordinator',

@@ -62,7 +62,7 @@ conformanceSuite('@platformatic/kafka', [], () => {
       expect(made?.id).toMatch(/^[0-9a-f-]{36}$/)
       expect(made?.configuration['cleanup.policy']).toBe('delete')
       expect(await admin.listTopics()).toContain('made')
-      // An empty list of assignments is a wrong one; null leaves the placement to the broker.
+      // An empty assignment list is invalid; null leaves the placement to the broker.
       const unplaced = [{ name: 'made', count: 5, assignments: [] }]
       await expect(admin.createPartitions({ topics: unplaced })).rejects.toThrow()
       const wider = [{ name: 'made', count: 5, assignments: null }]
@@ -93,7 +93,7 @@ conformanceSuite('@platformatic/kafka', [], () => {
       expect(await value('retention.ms')).toBe('604800000')
       const set = [{ name: 'retention.ms', configOperation: 0, value: '1234567' }] as const
       await admin.incrementalAlterConfigs({ resources: [{ ...resource, configs: [...set] }] })
-      // Another broker may answer, and hear of a change a moment later.
+      // Another broker may answer, and it may learn of a change a moment later.
       await expect.poll(() => value('retention.ms'), patience).toBe('1234567')
       const append = [{ name: 'cleanup.policy', configOperation: 2, value: 'compact' }] as const
       await admin.incrementalAlterConfigs({ resources: [{ ...resource, configs: [...append] }] })
@@ -101,7 +101,7 @@ conformanceSuite('@platformatic/kafka', [], () => {
       const whole = [{ name: 'retention.ms', value: '7654321' }]
       await admin.alterConfigs({ resources: [{ ...resource, configs: whole }] })
       await expect.poll(() => value('retention.ms'), patience).toBe('7654321')
-      // The old request replaces all that was set.
+      // The legacy AlterConfigs request replaces all earlier overrides.
       await expect.poll(() => value('cleanup.policy'), patience).toBe('delete')
     })
 
@@ -274,8 +274,8 @@ conformanceSuite('@platformatic/kafka', [], () => {
       await waitFor(() => later.size > 0, { what: 'the new record', timeoutMs: 30_000 })
       await third.consumer.close(true)
       expect([...later.keys()]).toEqual(['2@3'])
-      // With several brokers this client hands records over twice around a rebalance: with Apache
-      // Kafka, too.
+      // With several brokers this client delivers records twice around a rebalance, as it does with
+      // Apache Kafka.
       const mostTimes = cluster.nodes.length === 1 ? 1 : 2
       expect(Math.max(...seen.values())).toBeLessThanOrEqual(mostTimes)
     })

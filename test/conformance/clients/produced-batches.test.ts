@@ -1,5 +1,5 @@
-// What a broker makes of batches as real clients write them, odd ones among them: which records it
-// names when it refuses one (KIP-467), and that it goes by the records where the header is wrong.
+// How the broker handles batches from real clients, including unusual ones: which records it names
+// when it rejects a batch (KIP-467), and that it trusts the records over a wrong header.
 
 import * as batch from '@samsa/proto/record/batch'
 import { encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder'

@@ -1,5 +1,5 @@
-// docs/QUEUES.md: its commands and programs run as they stand there, but for addresses, names, and
-// an hour that takes seconds. Always against Samsa: Kafka delays nothing.
+// Runs the commands and programs of docs/QUEUES.md as written, except for addresses, names and a
+// one-hour delay shortened to seconds. Always against Samsa: Kafka has no delayed delivery.
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -23,7 +23,7 @@ const languages = {
   python: { file: 'page.py', command: (file: string) => [pythonPath, file] },
   java: { file: 'Page.java', command: (file: string) => ['java', ...javaArguments(file, [])] },
   js: { file: 'page.mjs', command: (file: string) => [nodePath, file] },
-  // `go run` would leave the program running when it is ended itself.
+  // Killing `go run` would leave the program running.
   go: { file: 'page.go', command: (file: string) => [`${file}.built`] },
 } as const
 type Language = keyof typeof languages
@@ -35,7 +35,7 @@ function snippet(section: string, language: Language | 'sh'): string {
   return found
 }
 
-/** The program with a line of another section in the place of the one that has `part`. */
+/** Replaces the program's line that matches `part` with a line from another section. */
 function changed(program: string, part: RegExp, line: string): string {
   const lines = program.split('\n')
   const index = lines.findIndex((one) => part.test(one))
@@ -51,7 +51,7 @@ conformanceSuite('docs/QUEUES.md', ['python', 'java', 'go'], () => {
 
   beforeAll(async () => {
     cluster = await startCluster({ kind: 'samsa', nodes: 1 })
-    // JavaScript finds @samsa/client from here.
+    // JavaScript programs can resolve @samsa/client from this directory.
     mkdirSync(cacheDir, { recursive: true })
     dir = mkdtempSync(join(cacheDir, 'queues-page-'))
   })
@@ -88,7 +88,7 @@ conformanceSuite('docs/QUEUES.md', ['python', 'java', 'go'], () => {
     return { name, args }
   }
 
-  /** What a worker prints until it is enough. */
+  /** Runs a worker until its output satisfies `isEnough`, and returns that output. */
   async function work({ name, args }: Program, isEnough: (said: string) => boolean) {
     const child = start(name, args)
     let said = ''
@@ -125,7 +125,7 @@ conformanceSuite('docs/QUEUES.md', ['python', 'java', 'go'], () => {
     await shell('Three times, then keep it', language)
     await shell('In an hour', language)
     await shell('Not too late', language)
-    // What is cancelled would come before the last one.
+    // If the cancelled record were delivered, it would arrive before the last one.
     for (const { name, args } of [fails, cancelled, cancels, last]) await run(name, args)
     const tries = await work(releases, (said) => said.split('Fails.').length > 3)
     expect(tries.filter((line) => line !== 'sent Last.')).toEqual(Array(3).fill('sent Fails.'))

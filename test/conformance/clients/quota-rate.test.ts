@@ -1,5 +1,5 @@
-// A client over its byte quota is held to it over 30 s, while another one keeps its rate: as the
-// clients count what they were acknowledged.
+// A client over its byte quota is throttled to it over 30 s, while another keeps its rate. Rates
+// are measured at the clients, from acknowledged bytes.
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -38,7 +38,7 @@ conformanceSuite('Byte quotas', [], () => {
     await cluster?.close()
   })
 
-  /** Sends as fast as it may, and as it wants; bytes a second that were acknowledged. */
+  /** Sends at up to the wanted rate; returns the acknowledged bytes per second. */
   async function produce(clientId: string, partition: number, wanted: number): Promise<number> {
     const client = await connect(clientId)
     const records = encodeBatch([
@@ -69,7 +69,7 @@ conformanceSuite('Byte quotas', [], () => {
       produce('held', 0, Number.POSITIVE_INFINITY),
       produce('free', 1, freeBytesPerSecond),
     ])
-    // First: on a machine that is short of time nobody keeps a rate.
+    // Checked first: on an overloaded machine no client keeps its rate.
     expect(free / freeBytesPerSecond).toBeGreaterThan(0.95)
     expect(held / heldBytesPerSecond).toBeGreaterThan(0.95)
     expect(held / heldBytesPerSecond).toBeLessThan(1.05)

@@ -1,5 +1,5 @@
-// Everybody's authority and certificates are replaced on three nodes under clients that stay and
-// clients that come: no request fails, no node restarts, and the old authority counts for nothing.
+// All CAs and certificates are replaced on three nodes while existing and new clients run: no
+// request fails, no node restarts, and the old CA is no longer trusted.
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -15,10 +15,10 @@ const nodeIds = [1, 2, 3]
 const listeners = ['CONTROLLER', 'TLS']
 const topic = 'renewed'
 const once = AbortSignal.abort()
-/** What reads the keys of a node: both threads for its peers, and its listener for clients. */
+/** Readers of a node's keys: the two threads for peer traffic, and the client listener. */
 const readersOfNode = 3
 
-/** Whom nodes trust among themselves, and whom clients and nodes go by between them. */
+/** One CA per listener: for traffic between nodes, and between clients and nodes. */
 type Authorities = readonly Authority[]
 
 const authorities = (name: string): Promise<Authorities> =>
@@ -77,7 +77,7 @@ conformanceSuite('Certificates that are replaced', [], () => {
     }
   }
 
-  /** Ends when every node goes by what was changed. */
+  /** Applies the change and resolves once every node uses it. */
   async function inUse(change: () => void | Promise<void>): Promise<void> {
     const uses = () =>
       cluster.nodes.map((node) => {
@@ -92,7 +92,7 @@ conformanceSuite('Certificates that are replaced', [], () => {
     })
   }
 
-  /** A client that tries everything once, with a certificate of that authority. */
+  /** A client without retries, with a certificate signed by the given CA. */
   async function clientOf(signing: Authorities) {
     const shown = await signing.at(-1)?.sign('alice', [])
     const ca = [old, next].map((generation) => generation.at(-1)?.certificate ?? '')

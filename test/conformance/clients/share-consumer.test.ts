@@ -1,5 +1,5 @@
-// The share consumer of @samsa/kafka-client: against Samsa, and against Apache Kafka
-// (SAMSA_TEST_TARGET=kafka), as it is for any cluster.
+// The share consumer of @samsa/kafka-client, against Samsa and against Apache Kafka
+// (SAMSA_TEST_TARGET=kafka), since it must work with any cluster.
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster as Client } from '@samsa/kafka-client/cluster'
@@ -48,7 +48,7 @@ conformanceSuite('our share consumer', [], () => {
     await cluster?.close()
   })
 
-  /** A topic with numbered records, and a group that begins at its start. */
+  /** Creates a topic with numbered records, and a group that starts at the earliest offset. */
   async function fresh(records: number, partitions = 1, configs: Record<string, string> = {}) {
     const topic = `shared-${++topics}`
     const groupId = `group-${topics}`

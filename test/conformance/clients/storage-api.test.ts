@@ -1,5 +1,5 @@
-// The storage API by clients of others: grpcurl, which knows it by reflection alone, and Python's
-// grpcio, which has the .proto file. Always against Samsa: Kafka has nothing like it.
+// The storage API with third-party clients: grpcurl, using reflection alone, and Python's grpcio,
+// using the .proto file. Always against Samsa: Kafka has no equivalent.
 
 import { join } from 'node:path'
 import { connect, type SamsaClient } from '@samsa/client/client'

@@ -1,5 +1,5 @@
-// Producers whose transaction took longer than its timeout, however they notice it: they abort, and
-// go on. Apache Kafka lets them in fewer cases; those are what runs against it.
+// Producers whose transaction timed out can abort and continue, however they notice the timeout.
+// Apache Kafka allows this in fewer cases; only those run against it.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'

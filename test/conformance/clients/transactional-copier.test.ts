@@ -1,6 +1,6 @@
-// Kafka's TransactionalMessageCopier, two of them, each from one partition of the input to the same
-// output, with random aborts, while nodes of three are killed with -9: what is committed is the
-// input, each record once, in the order of its key. At full size: SAMSA_COPIER_RECORDS=200000.
+// Two of Kafka's TransactionalMessageCopier, each copying one input partition to the same output
+// with random aborts, while nodes of a three-node cluster get kill -9. The committed output equals
+// the input: each record once, in order per key. Full size: SAMSA_COPIER_RECORDS=200000.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { ClusterView } from '../../support/chaos/cluster-view.ts'
@@ -13,10 +13,10 @@ import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { sizeFromEnvironment } from '../../support/conformance/target.ts'
 
 const count = sizeFromEnvironment('SAMSA_COPIER_RECORDS', 30_000)
-// The first comes after 2 s: a fast machine has copied 20,000 records after 7.
+// The first kill comes after 2 s: a fast machine copies 20,000 records in 7 s.
 const killEveryMs = sizeFromEnvironment('SAMSA_COPIER_KILL_EVERY_MS', 5_000)
 const awayMs = 3_000
-// Apache Kafka's: on a busy machine nobody is to be taken for dead but who was killed.
+// Apache Kafka's default: on a busy machine only killed nodes should be fenced.
 const configs = { 'broker.session.timeout.ms': '9000' }
 const transactionSize = 250
 const inputPartitions = 2
@@ -44,14 +44,14 @@ conformanceSuite("Kafka's transactional copier under kills", ['java'], () => {
   })
   afterAll(() => cluster?.close())
 
-  /** The key names the sequence and its number in it; kafkajs puts it where it is told to. */
+  /** The key names the record's sequence; kafkajs uses the partition given here. */
   function messageOf(number: number) {
     const partition = number % inputPartitions
     const sequence = Math.floor(number / inputPartitions) % keysPerPartition
     return { key: `${partition}-${sequence}`, value: String(number), partition }
   }
 
-  /** As long as there is input. A copier that gave up is started again, as in Kafka's own test. */
+  /** Copies until the input ends. A copier that gives up is restarted, as in Kafka's own test. */
   async function copy(partition: number): Promise<void> {
     const options = {
       'broker-list': cluster.bootstrap,

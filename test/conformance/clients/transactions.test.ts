@@ -1,6 +1,6 @@
-// Loops that read, process and write in transactions, with aborts: librdkafka and kafkajs by the
-// first protocol, the Java client by the second, as Kafka's own TransactionalMessageCopier does it.
-// Whoever reads what is committed finds each record once, in order.
+// Transactional read-process-write loops with aborts: librdkafka and kafkajs with transaction
+// protocol 1, the Java client (Kafka's TransactionalMessageCopier) with protocol 2. A
+// read_committed consumer sees each record once, in order.
 
 import type { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -33,7 +33,7 @@ conformanceSuite('transactions', ['python', 'java'], () => {
   })
   afterAll(() => cluster?.close())
 
-  /** librdkafka gives what is committed, and nothing else. */
+  /** librdkafka returns committed records only. */
   async function expectAllOnce(topic: string): Promise<void> {
     const records = await readWithConfluent(cluster.bootstrap, topic, count)
     const values = records.map(({ value }) => Number(value))

@@ -1,6 +1,6 @@
-// One bit of one copy is wrong: of a follower's log, and of a controller's. Each is found when its
-// node starts after a kill, healed from the others, and told in the log and in a metric; nothing is
-// lost. Apache Kafka has no such repair, so that it is not the oracle here.
+// One bit is flipped in a follower's log, and one in a controller's. Each is detected when its node
+// restarts after a kill, repaired from the other replicas, and reported in the log and a metric;
+// nothing is lost. Apache Kafka has no such repair, so it is not the oracle here.
 
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -71,7 +71,7 @@ conformanceSuite('a flipped bit of one copy', [], () => {
     await damage(voter, '__cluster_metadata-0')
     await says(voter, /the metadata log is damaged: its content comes from the others/)
     expect(await metric(voter, /^samsa_controller_\w*damage\w* /)).toBeGreaterThan(0)
-    // It is a full voter again: with one of the others gone, the quorum still decides.
+    // It is a full voter again: with another voter down, the quorum still commits.
     const other = cluster.node(((leader + 1) % 3) + 1)
     await other.kill9()
     await admin.decideTopic('decided', 1)

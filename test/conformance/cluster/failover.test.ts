@@ -36,7 +36,7 @@ conformanceSuite('failover of three nodes under load', [], () => {
     return found
   }
 
-  /** One row a fault: until all is well again. */
+  /** Measures one row per fault, up to full recovery. */
   const repeat = async (count: number, once: (index: number) => Promise<string>) => {
     const rows: GapRow[] = []
     for (let index = 0; index < count; index++) {
@@ -46,7 +46,7 @@ conformanceSuite('failover of three nodes under load', [], () => {
     return rows
   }
 
-  /** Each in turn, and every other time the active controller, whichever node that is by then. */
+  /** Alternates between the next node in turn and the current active controller. */
   const victimOf = async (index: number) => {
     const { leader } = await load.bed.admin.quorum()
     const victim = index % 2 === 0 ? node(index >> 1) : load.bed.cluster.node(leader)
@@ -54,7 +54,7 @@ conformanceSuite('failover of three nodes under load', [], () => {
     return { victim, name: `${victim.id}${office}` }
   }
 
-  /** The time limits are Samsa's promise; the other judgements hold for any broker. */
+  /** The time limits apply to Samsa only; the other checks hold for any broker. */
   const expectWithin = (rows: readonly GapRow[], share: number, limitMs: number) => {
     if (targetKind() === 'samsa')
       expectFigure(gapQuantile(rows, share), limitMs, 'ms without progress')

@@ -13,7 +13,7 @@ import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { targetKind } from '../../support/conformance/target.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 
-// A change of the quorum is no fault: producers may have to try again, but not for long.
+// A quorum change is not a fault: producers may have to retry, but not for long.
 const gapLimitMs = 10_000
 
 conformanceSuite('voters of the controller quorum under load', [], () => {
@@ -55,7 +55,7 @@ conformanceSuite('voters of the controller quorum under load', [], () => {
       .toEqual(ids)
   }
 
-  /** As docs/OPERATIONS.md says it: the disk is lost, and the node comes back on an empty one. */
+  /** Follows docs/OPERATIONS.md: the disk is lost, and the node returns with an empty one. */
   const replace = async (node: ClusterNode) => {
     const { admin } = load.bed
     if (targetKind() === 'kafka') await admin.removeVoter(node)
@@ -73,7 +73,7 @@ conformanceSuite('voters of the controller quorum under load', [], () => {
     const bootstrap = servers.map(({ host, port }) => `${host}:${port}`).join(',')
     const args = ['quorum', 'add', String(id), '--replace', '--bootstrap-server', bootstrap]
     const { code, stderr } = await runSamsa(args)
-    // An earlier try may have succeeded without our hearing of it.
+    // An earlier attempt may have succeeded although its response was lost.
     return code === 0 || stderr.includes('is a voter already')
   }
 
@@ -86,7 +86,7 @@ conformanceSuite('voters of the controller quorum under load', [], () => {
     await votersAre([1, 2, 3])
     for (const id of [4, 5]) await add(id)
     await votersAre([1, 2, 3, 4, 5])
-    // The first of them leads, as it has from the start.
+    // Node 1 has been the leader from the start.
     for (const id of [1, 2]) await remove(id)
     await votersAre([3, 4, 5])
     for (const id of [3, 4, 5]) {

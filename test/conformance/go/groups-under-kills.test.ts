@@ -1,11 +1,11 @@
-// franz-go's TestGroupETL on three nodes: chains of groups of every balancer and both protocols
-// that read and write, each record once and in order. The nodes have front doors, since that client
-// gives a join up when it meets two refused connections in looking for a coordinator.
+// franz-go's TestGroupETL on three nodes: chained groups with every balancer and both protocols
+// process each record once and in order. Each node is behind a FrontDoor, because this client
+// abandons a join after two refused connections while looking for a coordinator.
 
 import { kgoChainSuite } from '../../support/conformance/kgo-chain.ts'
 
-// Apache Kafka's: on a busy machine nobody is to be taken for dead but who was killed, and of that
-// a refused connection tells at once.
+// Apache Kafka's default: on a busy machine only killed nodes should be fenced, and a refused
+// connection reveals those at once.
 const configs = { 'broker.session.timeout.ms': '9000' }
 
 kgoChainSuite({

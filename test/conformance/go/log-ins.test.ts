@@ -1,5 +1,5 @@
-// franz-go by every way to log in: what its users may do and may not, and its own tests by
-// certificates (KGO_TEST_TLS) and by SCRAM (KGO_TEST_SCRAM).
+// franz-go with every authentication method: permitted and denied operations, and its own tests
+// with certificates (KGO_TEST_TLS) and SCRAM (KGO_TEST_SCRAM).
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { goRun, goTest } from '../../support/conformance/go-tests.ts'

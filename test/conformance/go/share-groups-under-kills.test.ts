@@ -1,6 +1,6 @@
-// franz-go's own tests of share groups on three nodes, one of which is killed every 20 s. The kills
-// go on between runs, so that each run meets them at other moments. The nodes have front doors, as
-// in groups-under-kills.test.ts.
+// franz-go's own share group tests on three nodes, one of which is killed every 20 s. The kills
+// continue between runs, so they hit each run at different moments. Each node is behind a
+// FrontDoor, as in groups-under-kills.test.ts.
 
 import { afterAll, beforeAll, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
@@ -13,7 +13,7 @@ const everyMs = sizeFromEnvironment('SAMSA_KGO_KILL_EVERY_MS', 20_000)
 const configs = {
   // Apache Kafka's default: on a busy machine only the killed node is to be fenced.
   'broker.session.timeout.ms': '9000',
-  // Each node still coordinates some, and has fewer logs to recover.
+  // Each node is still a coordinator for some partitions, but has fewer logs to recover.
   'offsets.topic.num.partitions': '6',
   'share.coordinator.state.topic.num.partitions': '6',
 }

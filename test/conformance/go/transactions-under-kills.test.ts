@@ -1,11 +1,11 @@
-// franz-go's TestTxnEtl on three nodes: chains of groups that read, write and commit in
-// transactions, each record once in every topic. The nodes have front doors, since that client
-// gives a commit up when it meets two refused connections in looking for a coordinator.
+// franz-go's TestTxnEtl on three nodes: chained groups read, write and commit in transactions, each
+// record once in every topic. Each node is behind a FrontDoor, because this client abandons a
+// commit after two refused connections while looking for a coordinator.
 
 import { kgoChainSuite } from '../../support/conformance/kgo-chain.ts'
 
-// Apache Kafka's: on a busy machine nobody is to be taken for dead but who was killed, and of that
-// a refused connection tells at once.
+// Apache Kafka's default: on a busy machine only killed nodes should be fenced, and a refused
+// connection reveals those at once.
 const configs = { 'broker.session.timeout.ms': '9000' }
 
 kgoChainSuite({

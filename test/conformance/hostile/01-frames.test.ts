@@ -1,6 +1,6 @@
-// A hundred thousand hostile frames against the client port, with lengths that are not there, of
-// other protocols, of APIs and versions that nobody knows; and frames that are promised and do not
-// come. The node stays up, its memory comes back, and an honest client is served.
+// 100,000 hostile frames on the client port: wrong lengths, other protocols, unknown APIs and
+// versions, and frames that are announced but never sent. The node stays up, releases its memory
+// and serves a well-behaved client.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { Admin, ConfigResourceTypes, Consumer, Producer } from '@platformatic/kafka'
@@ -66,16 +66,16 @@ conformanceSuite('1. frames', [], () => {
     const random = new SeededRandom(seed)
     await node.withstands({
       name: `${frames} forged frames`,
-      // One may lawfully ask for a topic of thousands of partitions.
+      // A valid request may create a topic with thousands of partitions.
       peakMiBMax: 350,
       run: async ({ port }) => console.log(await sendHostile(port, random, seeds, frames)),
     })
-    // What forged frames did to the recorded names is lawful; everything else must work as before.
+    // Forged frames may validly have changed the recorded names; all else must work as before.
     await honestSession(node.cluster.bootstrap, 'afterwards')
   })
 
   it('take no memory for what they promise', async () => {
-    // Each says that it has 100 MB, and sends ten bytes.
+    // Each frame announces 100 MB and sends ten bytes.
     const promising = Buffer.concat([Buffer.from('063fffff', 'hex'), Buffer.alloc(10)])
     await node.withstands({
       name: '200 frames of 100 MB that do not come',
@@ -201,7 +201,7 @@ async function platformaticSession(bootstrap: string, name: string): Promise<voi
   await admin.close()
 }
 
-/** A frame from hex digits, its size put before it. */
+/** Builds a size-prefixed frame from hex digits. */
 function frame(hex: string): Buffer {
   const body = Buffer.from(hex.replaceAll(' ', ''), 'hex')
   const size = Buffer.alloc(4)

@@ -1,5 +1,5 @@
-// Batches that are small on the wire and huge inside, one of each codec, to a topic whose records
-// the broker has to unpack. Each is refused, and no more is unpacked than the limit allows.
+// Decompression bombs, one per codec, sent to a topic whose records the broker must decompress.
+// Each is rejected, and decompression stops at the limit.
 
 import * as batch from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -30,7 +30,7 @@ conformanceSuite('2. decompression bombs', [], () => {
     const bomb = bombOf(codec)
     await node.withstands({
       name: `20 bombs of ${codec}, ${(bomb.length / 1024).toFixed(0)} KiB each`,
-      // One at a time is unpacked, and V8 may be late to free a few.
+      // Batches are decompressed one at a time, but V8 may be late to free a few.
       peakMiBMax: (4 * decompressedBytesMaxDefault) / MiB,
       async run({ port }) {
         const client = await KafkaClient.connect({ port })
@@ -44,7 +44,7 @@ conformanceSuite('2. decompression bombs', [], () => {
   })
 })
 
-/** A sound batch, but for what its records unpack to. */
+/** A batch that is valid except for its decompressed content. */
 function bombOf(codec: (typeof codecs)[number]): Buffer {
   const inside = compress(codec, Buffer.alloc(2 * decompressedBytesMaxDefault))
   const head = Buffer.from(encodeBatch([{ key: null, value: null }]))

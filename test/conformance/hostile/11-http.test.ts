@@ -1,5 +1,5 @@
-// The HTTP port: bodies without end, headers that never end, what is no HTTP, and more connections
-// than it takes. Health and metrics are answered all the while, or soon after.
+// The HTTP port under endless bodies, endless headers, non-HTTP data and too many connections.
+// Health and metrics requests are answered throughout, or soon after.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -64,7 +64,7 @@ conformanceSuite('11. the HTTP port', [], () => {
       async run(target) {
         const at = samsaHttpPort(target.port)
         const sockets = await openMany(at, 500, Buffer.from('GET /healthz HTTP/1.1\r\nX-'))
-        // They are given up after ten seconds; who is honest comes through then.
+        // The connections time out after ten seconds; a well-behaved client then gets through.
         await waitFor(() => isHealthy(at).catch(() => false), {
           what: 'the HTTP port to be served again',
           timeoutMs: 90_000,

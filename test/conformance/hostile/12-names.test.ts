@@ -1,6 +1,6 @@
-// Names that are patterns, paths, or properties that every JavaScript object has: as topics,
-// groups, client ids, transactional ids, headers and configs. Each is refused or is a name like any
-// other, and none holds the node up.
+// Patterns, paths and built-in JavaScript property names used as topics, groups, client ids,
+// transactional ids, headers and configs. Each is rejected or treated as an ordinary name, and none
+// stalls the node.
 
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -28,7 +28,7 @@ const names: readonly string[] = [
   'x'.repeat(32_000),
 ]
 const properties = ['__proto__', 'constructor', 'toString', 'hasOwnProperty']
-/** Takes a backtracking matcher longer than there is time. */
+/** A backtracking matcher would practically never finish this pattern. */
 const endless = `(${'a?'.repeat(40)}){40}(a+)+(a|a)*b`
 
 conformanceSuite('12. names', [], () => {

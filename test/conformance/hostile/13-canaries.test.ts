@@ -1,5 +1,5 @@
-// Eight topics, each with bytes of its own, while clients go away in the middle of requests and of
-// answers: memory that is used again must never carry one topic's bytes to another.
+// Eight topics, each filled with its own byte, while clients disconnect mid-request and
+// mid-response: reused memory must never leak one topic's bytes into another.
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { batchPositions } from '@samsa/proto/record/batches'
@@ -36,7 +36,7 @@ conformanceSuite('13. memory that is used again', [], () => {
       name: `${canaries.length * rounds} producers and readers that go away`,
       peakMiBMax: 250,
       async run({ port }) {
-        // What the other node gave does not count.
+        // Records read from the other node do not count.
         read = 0
         await Promise.all(
           canaries.map(async (canary) => {
@@ -54,7 +54,7 @@ conformanceSuite('13. memory that is used again', [], () => {
   })
 })
 
-/** One batch that arrives whole, one that is cut off, and a reader that leaves before its answer. */
+/** Sends one complete and one truncated batch, and a fetch that disconnects before its response. */
 async function comeAndGo(port: number, canary: number, random: SeededRandom): Promise<void> {
   const topic = topicOf(canary)
   const value = Buffer.alloc(1 + random.below(60_000), canary)
@@ -73,7 +73,7 @@ async function comeAndGo(port: number, canary: number, random: SeededRandom): Pr
   reader.resetAndDestroy()
 }
 
-/** How many records there are; fails where one has a byte that is not its topic's. */
+/** Counts the records; fails if one contains a byte from another topic. */
 async function readAll(port: number, canary: number, bytesMax: number): Promise<number> {
   const client = await KafkaClient.connect({ port })
   let offset = 0

@@ -1,5 +1,5 @@
-// Clients that hold a node's connections, memory or attention without needing them: half frames,
-// single bytes, answers that nobody takes, a million requests at once.
+// Clients that tie up a node's connections, memory or CPU: half frames, single bytes, unread
+// responses, a million requests at once.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -11,7 +11,7 @@ import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { KafkaClient, requestFrame } from '../../support/kafka-client.ts'
 
 const MiB = 1024 * 1024
-/** The C library keeps buffers that were given back to it for the next ones: no more than these. */
+/** Upper bound on the freed buffers that the C allocator keeps for reuse. */
 const keptMiBMax = 250
 const apiVersions = requestFrame('apiVersions', 0, {})
 let apiVersionsAnswerBytes: number
@@ -31,7 +31,7 @@ conformanceSuite('14. connections', [], () => {
     const name = '500 half frames of 1 MiB'
     await node.withstands({
       name,
-      // The room for large frames is 128 MiB.
+      // The memory budget for large frames is 128 MiB.
       peakMiBMax: 200,
       async run({ port }) {
         const sockets = await openMany(port, 500, half)
@@ -61,7 +61,7 @@ conformanceSuite('14. connections', [], () => {
     await node.withstands({
       name: 'a million pipelined requests',
       async run({ port }) {
-        // Those of the other node do not count.
+        // Responses from the other node do not count.
         answered = 0
         const socket = await openRaw(port, Buffer.alloc(0))
         socket.on('data', (bytes: Buffer) => {

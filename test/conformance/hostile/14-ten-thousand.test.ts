@@ -1,6 +1,6 @@
-// Ten thousand connections that do nothing and five hundred that produce without a pause, on one
-// node: no request fails, and memory stays below 400 MB. A node that is given no processor for a
-// second loses its session, which its clients notice by having to ask again.
+// 10,000 idle and 500 constantly producing connections on one node: no request fails, and memory
+// stays below 400 MB. A node that gets no CPU for a second loses its session, which forces its
+// clients to retry.
 
 import type { Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -34,7 +34,7 @@ conformanceSuite('14. ten thousand connections', [], () => {
       name: `${idle} idle connections`,
       totalMiBMax: memoryMiBMax,
       async run({ port }) {
-        // Those to the other node: one process has not descriptors enough for both.
+        // Close the sockets to the other node: one process has too few descriptors for both.
         for (const socket of sockets) socket.destroy()
         const question = requestFrame('apiVersions', 0, {})
         sockets = await openMany(port, idle, question, { isAnswered: true })
@@ -48,7 +48,7 @@ conformanceSuite('14. ten thousand connections', [], () => {
       name: `${idle} idle and ${busy} busy connections`,
       totalMiBMax: memoryMiBMax,
       async run({ port }) {
-        // What the other node took does not count.
+        // Records produced to the other node do not count.
         produced = 0
         const clients = await Promise.all(
           Array.from({ length: busy }, () => KafkaClient.connect({ port })),

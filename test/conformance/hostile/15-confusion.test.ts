@@ -1,5 +1,5 @@
-// What is well-formed and means harm: the same thing asked for a hundred thousand times, names that
-// JavaScript knows, fields by the million. What is not well-formed at all is in 01-frames.
+// Well-formed but malicious requests: one item requested 100,000 times, names special to
+// JavaScript, millions of fields. Malformed requests are in 01-frames.
 
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import { afterAll, beforeAll, it } from 'vitest'
@@ -13,7 +13,7 @@ const count = 100_000
 const many = <T>(one: T): T[] => Array.from({ length: count }, () => one)
 const anyOf = { partition: 0, partitionIndex: 0, fetchOffset: 0, partitionMaxBytes: 1_048_576 }
 
-/** One thing that is there, asked for again and again. */
+/** Requests that name one existing resource many times. */
 const requests: readonly (readonly [ApiName, number, object])[] = [
   ['metadata', 9, { topics: many({ name: 'wide' }), allowAutoTopicCreation: false }],
   ['describeConfigs', 4, describedConfigs(many({ resourceType: 4, resourceName: '1' }))],

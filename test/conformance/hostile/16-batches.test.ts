@@ -1,5 +1,5 @@
-// Record batches that lie about themselves, to three nodes. Each is refused whole: the log ends
-// where it did, an honest record follows, and all replicas hold the same bytes.
+// Record batches with false fields, sent to three nodes. Each is rejected whole: the log end does
+// not move, a valid record follows, and all replicas hold the same bytes.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -32,7 +32,7 @@ const int32 =
   (bytes) =>
     bytes.writeInt32BE(value, at)
 
-/** What is changed in a sound batch, whose checksum is right again afterwards. */
+/** Corruptions of a valid batch; the checksum is recomputed afterwards. */
 const lies: readonly (readonly [string, Lie, BatchOptions?])[] = [
   ['a record more than there are', int32(4, field.recordCount)],
   ['2^31 - 1 records', int32(0x7fff_ffff, field.recordCount)],

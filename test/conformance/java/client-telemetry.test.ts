@@ -1,5 +1,5 @@
-// KIP-714 with Java clients: subscriptions by kafka-client-metrics and kafka-configs, and what a
-// producer and a consumer push because of them, at /metrics.
+// KIP-714 with Java clients: subscriptions made with kafka-client-metrics and kafka-configs, and
+// the metrics that a producer and a consumer then push, as shown at /metrics.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
@@ -31,7 +31,7 @@ conformanceSuite('telemetry of Java clients', ['java'], () => {
     const answer = await fetch(`http://127.0.0.1:${samsaHttpPort(port)}/metrics`)
     return (await answer.text()).split('\n')
   }
-  /** The highest of the nodes': a client pushes to whichever it likes. */
+  /** The highest value across the nodes: a client may push to any of them. */
   const value = async (start: string, label = '') => {
     const pages = await Promise.all(cluster.nodes.map(({ port }) => metrics(port)))
     const lines = pages.map((page) =>
@@ -77,7 +77,7 @@ conformanceSuite('telemetry of Java clients', ['java'], () => {
     expect(lines(await subscriptions('--list'))).not.toContain('wrong')
   })
 
-  // Apache Kafka takes metrics only where a plugin of somebody's own receives them.
+  // Apache Kafka accepts client metrics only with a custom receiver plugin.
   it.runIf(targetKind() === 'samsa')('shows what a producer and a consumer push', async () => {
     await subscriptions(
       '--alter',
@@ -115,7 +115,7 @@ conformanceSuite('telemetry of Java clients', ['java'], () => {
         timeoutMs: patienceMs,
       })
       expect(await value('samsa_client_info{', 'group_id="measured-group"')).toBe(1)
-      // Not once it has stopped: a client that closes while it pushes leaves its last push out.
+      // Check while it still runs: a client that closes during a push omits its last push.
       const acknowledged = producer.acknowledged
       await waitFor(async () => ((await value(sent)) ?? 0) >= acknowledged, {
         what: 'all records that were sent so far to be counted',

@@ -127,7 +127,7 @@ conformanceSuite('the tools of a cluster', ['java'], () => {
     await cluster.node(3).stop()
     const partitions = [{ topic: 'stuck', partition: 0, replicas: [1, 3] }]
     const plan = ['--reassignment-json-file', jsonFile('stuck.json', { version: 1, partitions })]
-    // The tool itself wants only brokers that are up.
+    // The tool itself accepts only live brokers.
     const refused = await tools('reassignPartitions', ['--execute', ...plan], {
       allowFailure: true,
     })
@@ -207,7 +207,7 @@ conformanceSuite('the tools of a cluster', ['java'], () => {
     const gone = await tools('cluster', ['unregister', '--id', '4'])
     expect(gone.text).toContain('Broker 4 is no longer registered.')
     expect((await endpoints()).map(([id]) => id)).not.toContain('4')
-    // Kafka's tool ends with 0 here, whatever it says.
+    // Kafka's tool exits with 0 here, even when it prints an error.
     const again = await tools('cluster', ['unregister', '--id', '4'], { allowFailure: true })
     expect(again.text).toContain('Broker ID 4 is not currently registered')
   })

@@ -65,7 +65,7 @@ conformanceSuite('Kafka Connect', ['java'], () => {
     topics: topic,
     'consumer.override.isolation.level': 'read_committed',
   })
-  /** What the topic holds, aborted transactions left out. */
+  /** The topic's records, excluding aborted transactions. */
   const inTopic = async () =>
     lines(
       await tools('consoleConsumer', [

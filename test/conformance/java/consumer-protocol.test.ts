@@ -1,7 +1,7 @@
-// Groups of Kafka's VerifiableConsumer on three nodes, in both protocols: three members, that leave
-// in order, are killed and come back, while the node that coordinates them is killed with -9. Each
-// partition has one live owner at a time, no committed offset goes back, nothing is left out.
-// SAMSA_GROUP_ROUNDS sets how often; each round kills the coordinator once.
+// Groups of Kafka's VerifiableConsumer on three nodes, in both protocols: three members leave
+// cleanly, are killed and rejoin, while their coordinator gets kill -9. Each partition has one live
+// owner at a time, no committed offset goes back, and no record is missed. SAMSA_GROUP_ROUNDS sets
+// the number of rounds; each kills the coordinator once.
 
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { Admin } from '../../support/chaos/admin.ts'
@@ -22,7 +22,9 @@ const partitions = 6
 const topic = 'owned'
 const group = 'owners'
 const recordsPerSecond = 500
-/** A member that was killed is missed for a session, and three JVMs share two cores with nodes. */
+/**
+ * Detecting a killed member takes a session timeout, and three JVMs share two cores with the nodes.
+ */
 const patienceMs = 120_000
 
 conformanceSuite('groups of three members while nodes are killed', ['java'], () => {
@@ -40,7 +42,7 @@ conformanceSuite('groups of three members while nodes are killed', ['java'], () 
     cluster = await startCluster({
       nodes: 3,
       configs: {
-        // Members that are killed are missed sooner than Kafka's defaults allow.
+        // Detect killed members sooner than Kafka's defaults allow.
         'group.consumer.min.session.timeout.ms': '10000',
         'group.consumer.session.timeout.ms': '10000',
         'group.consumer.min.heartbeat.interval.ms': '1000',
@@ -67,7 +69,7 @@ conformanceSuite('groups of three members while nodes are killed', ['java'], () 
   const end = async (how: 'leaves' | 'killed') => {
     await members.shift()?.end(how)
   }
-  /** Each of the members has a share, all shares together are the topic. */
+  /** Waits until every member has partitions and the assignments cover the topic. */
   const allOwned = () =>
     waitFor(
       () => {
@@ -79,7 +81,7 @@ conformanceSuite('groups of three members while nodes are killed', ['java'], () 
       { what: `${members.length} members to own ${partitions} partitions`, timeoutMs: patienceMs },
     )
   const committed = (partition: number) => committedUpTo(history).get(partition) ?? 0
-  /** Every partition is committed further on than now. */
+  /** Waits until the committed offset of every partition advances. */
   const progress = async () => {
     const before = Array.from({ length: partitions }, (_, partition) => committed(partition))
     await waitFor(() => before.every((offset, partition) => committed(partition) > offset), {
@@ -104,7 +106,7 @@ conformanceSuite('groups of three members while nodes are killed', ['java'], () 
       await end('killed')
       await allOwned()
       join(protocol)
-      // Members come and go while the group's coordinator does, too.
+      // Members leave and join while the coordinator fails over.
       const next = await coordinator()
       await next.kill9()
       await end('leaves')

@@ -1,5 +1,4 @@
-// Delegation tokens by Kafka's own tool (DelegationTokenCommand), and a Java client that logs in by
-// one.
+// Delegation tokens with Kafka's DelegationTokenCommand, and a Java client that logs in with one.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -54,14 +53,14 @@ conformanceSuite('Delegation tokens with Java tools', ['java'], () => {
   const asAda = (...args: string[]) =>
     tools('delegationTokens', [...args, '--command-config', ada], { allowFailure: true })
 
-  /** Id and HMAC of the tokens in a table of the tool. */
+  /** Id and HMAC of each token in the tool's table output. */
   function tokensOf(rows: string[][]): { id: string; hmac: string }[] {
     return rows
       .filter(([id = '']) => /^[\w-]{22}$/.test(id))
       .map(([id = '', hmac = '']) => ({ id, hmac }))
   }
 
-  // Without an owner the tool asks for the tokens of none.
+  // Without an owner the tool requests an empty list of owners.
   const describe = ['--describe', '--owner-principal', 'User:ada']
 
   it('are made, described, renewed and expired; a client logs in by one', async () => {

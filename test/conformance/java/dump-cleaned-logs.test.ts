@@ -1,6 +1,5 @@
-// Kafka's DumpLogSegments reads what the cleaner of a real node left of transactions: segments,
-// indexes and snapshots are sound, and of each key there is what was committed last, or that it was
-// deleted.
+// Kafka's DumpLogSegments reads transactional logs compacted by a real node: segments, indexes and
+// snapshots are valid, and each key has its last committed value or is deleted.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
@@ -32,7 +31,7 @@ const recordsPerTransaction = 12
 const transactions = 60
 const abortedText = 'aborted'
 
-/** By key; null where it was deleted. */
+/** Last value by key; null if deleted. */
 type Last = Map<string, string | null>
 
 conformanceSuite('DumpLogSegments of cleaned logs', ['java'], () => {
@@ -65,7 +64,7 @@ conformanceSuite('DumpLogSegments of cleaned logs', ['java'], () => {
       expect(kept.filter(({ value }) => value?.startsWith(abortedText))).toEqual([])
       expect(new Map(kept.map(({ key, value }) => [key, value]))).toEqual(last)
       expect([...last.values()].filter((value) => value === null).length).toBeGreaterThan(0)
-      // Tombstones and markers that the cleaner has met have their time from then on (KIP-534).
+      // Tombstones and markers get a delete horizon when the cleaner first sees them (KIP-534).
       expect(dump.output).toMatch(/deleteHorizonMs: OptionalLong\[\d+\]/)
     })
 
@@ -87,7 +86,7 @@ conformanceSuite('DumpLogSegments of cleaned logs', ['java'], () => {
   })
 })
 
-/** Transactions, every third of them aborted, till nothing is left that readers never saw. */
+/** Writes transactions, aborting every third, until no aborted record is left in the log. */
 async function writeUntilCleaned(port: number, topic: string) {
   const client = await KafkaClient.connect({ port })
   const last: Last = new Map()
@@ -111,7 +110,7 @@ async function writeUntilCleaned(port: number, topic: string) {
       }
       await commit(round)
     }
-    // Each begins a new segment some time, so that those before it are cleaned.
+    // Further commits eventually roll a new segment, so that the earlier ones are cleaned.
     let round = transactions
     const isCleaned = async () => {
       await commit(round++)
@@ -133,7 +132,7 @@ function pairsOf(round: number): (readonly [key: string, value: string | null])[
   })
 }
 
-/** Complaints, but for the gaps that compaction leaves between offsets that rise. */
+/** The tool's complaints, except for the forward offset gaps that compaction leaves. */
 function faultsOf({ complaints }: Dump): string[] {
   return complaints.filter((line) => {
     const gap = /^ +(\d+) is followed by (\d+)/.exec(line)

@@ -1,5 +1,5 @@
-// Kafka's DumpLogSegments has no use for encrypted segments, and reads what `samsa log decrypt`
-// makes of them: the same files as if they had never been encrypted.
+// Kafka's DumpLogSegments cannot read encrypted segments, but reads the output of
+// `samsa log decrypt`: the same files as if they had never been encrypted.
 
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Kafka's DumpLogSegments reads our data directory and finds no fault: after an ordered stop, and
-// after a kill -9 in the middle of a produce and the recovery from it.
+// Kafka's DumpLogSegments finds no fault in our data directory, after a clean shutdown and after
+// recovery from a kill -9 during a produce.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { AcknowledgedWork } from '../../support/conformance/acknowledged-work.ts'
@@ -22,7 +22,7 @@ const compressions: Compression[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const recordsPerTopic = 20_000
 const offsetsTopic = '__consumer_offsets'
 const killedTopic = 'dumped-killed'
-// The least that Kafka allows, so that every topic has closed segments with full indexes.
+// Kafka's minimum, so that every topic has closed segments with full indexes.
 const smallSegments = { 'segment.bytes': '1048576', 'index.interval.bytes': '512' }
 
 const isData = (topic: string): boolean => topic.startsWith('dumped-')

@@ -1,5 +1,5 @@
-// Groups of both protocols by Kafka's own tools: kafka-configs and kafka-consumer-groups with live
-// members of the consumer protocol (KIP-848), in all that they show and refuse.
+// Groups of both protocols with Kafka's tools: the output and errors of kafka-configs and
+// kafka-consumer-groups, with live members of the consumer protocol (KIP-848).
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'

@@ -50,7 +50,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     rmSync(dir, { recursive: true })
   })
 
-  /** Where the replicas of a topic are, and are on their way to, as kafka-log-dirs shows them. */
+  /** Current and future directories of a topic's replicas, as kafka-log-dirs shows them. */
   async function placesOf(topic: string) {
     const rows = lines(await tools('logDirs', ['--describe', '--topic-list', topic]))
     const { brokers } = JSON.parse(rows.at(-1) ?? '') as Described
@@ -99,7 +99,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
   })
 
   it('holds moves to their throttle, shows how far they are, and ends them', async () => {
-    // Kafka copies a megabyte before it looks at the throttle, and again every ten seconds.
+    // Kafka copies a megabyte before it checks the throttle, and again every ten seconds.
     const before = await makeTopic('throttled', 10_000)
     const target = directories.find((path) => path !== before) ?? ''
     const plan = planOf('throttled', target)

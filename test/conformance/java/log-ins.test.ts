@@ -1,5 +1,5 @@
-// The Java client by every way to log in: what its users may do and may not; and Kafka's own tools
-// for rules, users and quotas over TLS.
+// The Java client with every authentication method: permitted and denied operations. Also Kafka's
+// tools for ACLs, users and quotas over TLS.
 
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// What a batch's LZ4 blocks may end with is what all of Java's decompressors take.
+// A batch's LZ4 blocks may end only in ways that all of Java's decompressors accept.
 
 import { join } from 'node:path'
 import { expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-// MirrorMaker 2 between two clusters: topics with their configs and records, heartbeats, and the
-// offsets of groups as they are on the other side; on its internal topics in both clusters.
+// MirrorMaker 2 between two clusters: topics with their configs and records, heartbeats, and
+// translated group offsets. It uses its internal topics in both clusters.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -127,7 +127,7 @@ conformanceSuite('MirrorMaker 2', ['java'], () => {
     await mirror.kill9()
     await send()
     mirror = start()
-    // What it had not committed it mirrors again: there are more records than values.
+    // Uncommitted records are mirrored again, so there are more records than values.
     let reads = 0
     const isAllThere = async () => {
       const count = await recordsInWest()

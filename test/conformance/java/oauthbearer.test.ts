@@ -1,5 +1,5 @@
-// Sessions of OAUTHBEARER with the Java client, whose tokens come from a file: they are renewed,
-// and end. That every client logs in so is for log-ins.test.ts.
+// OAUTHBEARER sessions of the Java client, with tokens from a file: renewal and expiry.
+// log-ins.test.ts covers the OAUTHBEARER log-in of every client.
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -103,7 +103,7 @@ conformanceSuite('Sessions of OAUTHBEARER', ['java'], () => {
     }
     subscribe('net.server.socket', onSocket)
     try {
-      // 18 s, which is three tokens.
+      // Runs for 18 s, which is three token lifetimes.
       const rate = '--num-records 900 --throughput 50 --record-size 100'
       const where = ['--bootstrap-server', bootstrap(), '--command-config', config]
       const performance = ['--topic', 'java', ...rate.split(' '), ...where]
@@ -115,7 +115,7 @@ conformanceSuite('Sessions of OAUTHBEARER', ['java'], () => {
       clearInterval(renewing)
       unsubscribe('net.server.socket', onSocket)
     }
-    // The one to the leader outlived two tokens.
+    // The connection to the leader outlived two tokens.
     await waitFor(() => Math.max(0, ...livedMs) > 12_000, {
       what: 'a connection longer than two tokens to be closed',
       timeoutMs: 10_000,

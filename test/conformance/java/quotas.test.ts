@@ -1,4 +1,4 @@
-// Client quotas by Kafka's own tools: set and described with kafka-configs, and held to by Java
+// Client quotas with Kafka's tools: set and described with kafka-configs, and enforced on Java
 // producers.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -82,15 +82,15 @@ conformanceSuite('Client quotas with Java tools', ['java'], () => {
       perform('held', Math.round((bytesPerSecond * seconds) / recordBytes), -1),
       perform('free', 400 * seconds, 400),
     ])
-    // 4 MB/s is what the other one asks for. Two JVMs on a busy machine may fall short of what they
-    // are allowed: how close they come is measured by clients/quota-rate.test.ts.
+    // The unthrottled producer aims for 4 MB/s. Two JVMs on a busy machine may fall short of their
+    // allowed rates; clients/quota-rate.test.ts measures the accuracy.
     expect(free).toBeGreaterThan(0.8 * 400 * recordBytes)
     expect(held / bytesPerSecond).toBeGreaterThan(0.8)
     expect(held / bytesPerSecond).toBeLessThan(1.05)
   }, 240_000)
 })
 
-/** Bytes a second of what ProducerPerformance tells every five seconds, but its start and end. */
+/** Bytes per second from ProducerPerformance's five-second reports, excluding start and end. */
 function steadyRate(report: readonly string[]): number {
   const spans = report.flatMap((line) => {
     const [, records, perSecond] = /^(\d+) records sent, ([\d.]+) records\/sec/.exec(line) ?? []

@@ -112,7 +112,7 @@ conformanceSuite('records and offsets by the Java tools', ['java'], () => {
     expect(total).toBe(6)
     expect(await offsets('timed', 'earliest')).toEqual(['timed:0:0', 'timed:1:0'])
     expect(await offsets('timed', String(beforeMs))).toEqual(['timed:0:0', 'timed:1:0'])
-    // Nothing is as late as that, which Kafka answers with no offset at all.
+    // No record has so late a timestamp, so Kafka returns no offset.
     expect(await offsets('timed', String(Date.now() + 3_600_000))).toEqual([])
     const greatest = await offsets('timed', 'max-timestamp')
     expect(greatest.length).toBeGreaterThan(0)

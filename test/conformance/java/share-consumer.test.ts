@@ -1,5 +1,6 @@
-// Share groups as Kafka's own share consumer finds them (KIP-932): the scenarios of Kafka's
-// ShareConsumerTest by what they are about. Each has its own topic and group, so most run at once.
+// Share groups with Kafka's own share consumer (KIP-932): the scenarios of Kafka's
+// ShareConsumerTest, grouped by subject. Each has its own topic and group, so most run
+// concurrently.
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
@@ -30,7 +31,7 @@ conformanceSuite('share groups', ['java'], () => {
 
   beforeAll(async () => {
     cluster = await startCluster({
-      // Members get their partitions soon, and locks may be short enough to be waited for.
+      // Assign partitions quickly, and allow locks short enough to wait for.
       configs: {
         'auto.create.topics.enable': 'false',
         'group.share.min.heartbeat.interval.ms': '500',
@@ -51,7 +52,7 @@ conformanceSuite('share groups', ['java'], () => {
     await cluster?.close()
   })
 
-  /** A topic and a group that begins at its start. */
+  /** Creates a topic and a group that starts at the earliest offset. */
   async function fresh(partitions = 1, settings: readonly string[] = []) {
     const topic = `shared-${++topics}`
     const group = `group-${topics}`
@@ -71,13 +72,13 @@ conformanceSuite('share groups', ['java'], () => {
     return { topic, group, member, records: await member.collect(count) }
   }
 
-  /** Whatever is available comes before a new record. */
+  /** Checks that no record is available: any would arrive before the newly sent one. */
   async function hasNothing(member: ShareMember, topic: string): Promise<void> {
     await consumers.tell('send', topic, 'last')
     expect(valuesOf(await member.collect(1))).toEqual(['last'])
   }
 
-  /** What a new member gets, with the delivery counts. */
+  /** The records that a new member receives, with their delivery counts. */
   async function nextGets(group: string, topic: string, count: number): Promise<string[]> {
     const member = await consumers.open(group, topic)
     const records = await member.collect(count)
@@ -93,7 +94,7 @@ conformanceSuite('share groups', ['java'], () => {
     })
   }
 
-  /** Not the start offset: Apache Kafka stores that one write later. */
+  /** Checks the lag, not the start offset, which Apache Kafka stores one write later. */
   const hasLag = (group: string, topic: string, lag: number) =>
     becomes(() => consumers.tell('position', group, topic), expect.objectContaining({ lag }))
 
@@ -649,7 +650,7 @@ conformanceSuite('share groups', ['java'], () => {
     })
   })
 
-  // These run alone: the first must renew in time, the second takes the broker away.
+  // These run alone: the first must renew in time, and the second stops the broker.
   it('delivers again what was held for too long, but for what was renewed', async () => {
     const { topic, group } = await fresh(1, ['share.record.lock.duration.ms=4000'])
     await consumers.tell('produce', topic, 2, 'l')
@@ -665,7 +666,7 @@ conformanceSuite('share groups', ['java'], () => {
     while (performance.now() < endMs) {
       await busy.acknowledge('RENEW', kept)
       expect(await busy.commit()).toEqual(['done'])
-      // What was renewed is to be polled again.
+      // A renewed record must be polled again.
       kept = await busy.collect(1)
       const polled = await other.poll()
       if (polled.length > 0) await other.acknowledge('ACCEPT', polled)

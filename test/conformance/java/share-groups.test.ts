@@ -44,7 +44,7 @@ conformanceSuite("Kafka's tools for share groups", ['java'], () => {
     await producer.disconnect()
   }
 
-  /** From the beginning, and each record once. */
+  /** Consumes from the beginning, each record once. */
   async function consume(group: string): Promise<string[]> {
     const config = 'share.auto.offset.reset=earliest'
     const of = ['--entity-type', 'groups', '--entity-name', group]

@@ -1,5 +1,5 @@
-// What the headers of records mean to share groups on topics with queue.enable, by Kafka's own
-// share consumer: it knows nothing of them.
+// The effect of record headers on share groups for topics with queue.enable, tested with Kafka's
+// own share consumer, which is unaware of them.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'

@@ -1,6 +1,6 @@
-// Applications of Kafka Streams against the broker: words counted by way of a repartition topic and
-// a store with its changelog, exactly once, by two processes of which one leaves and one is killed.
-// With the groups of KIP-1071, whose tasks the broker assigns, and with classic ones.
+// Kafka Streams applications: an exactly-once word count with a repartition topic and a store with
+// a changelog, run by two processes of which one leaves and one is killed. Uses both KIP-1071
+// groups, whose tasks the broker assigns, and classic groups.
 
 import type { Consumer } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -19,7 +19,7 @@ import { waitFor } from '../../support/conformance/wait.ts'
 const countTimeoutMs = 120_000
 const vocabulary = ['one', 'two', 'three', 'four', 'five', 'six', 'seven']
 
-// So that a member that is killed is missed soon.
+// Detect a killed member quickly.
 const configs = {
   'group.streams.min.session.timeout.ms': '6000',
   'group.streams.session.timeout.ms': '6000',
@@ -96,7 +96,7 @@ conformanceSuite('Kafka Streams', ['java', 'streams'], () => {
       await producer.disconnect()
     }
 
-    /** The counts are what was written: nothing is missing, nothing counted twice. */
+    /** Waits until the counts match the input: no word is missed or counted twice. */
     async function countsAreRight(): Promise<void> {
       const isRight = () => [...expected].every(([word, count]) => counted.get(word) === count)
       try {

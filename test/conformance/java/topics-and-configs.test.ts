@@ -101,7 +101,7 @@ conformanceSuite('TopicCommand and ConfigCommand', ['java'], () => {
     const settings = 'retention.ms=2000000,cleanup.policy=[compact,delete]'
     await tools('configs', ['--alter', ...entity, '--add-config', settings])
     const described = async () => lines(await tools('configs', ['--describe', ...entity]))
-    // The broker that answers may hear of a change a moment later than the controller.
+    // The answering broker may learn of a change a moment after the controller.
     const patience = { timeout: 30_000 }
     await expect.poll(async () => (await described()).join('\n'), patience).toContain('2000000')
     const set = (await described()).map((line) => line.trim())

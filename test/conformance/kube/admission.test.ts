@@ -1,5 +1,5 @@
-// What the API server refuses of a KafkaCluster, with the reason: changes that its nodes could not
-// follow without losing votes or records, and names that the objects made for it could not carry.
+// The API server rejects, with a reason, KafkaCluster changes that would lose votes or records, and
+// names that are invalid for the generated objects.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { dropNamespace, kubectlApply, makeNamespace } from '../../support/kube/kube.ts'
@@ -12,7 +12,7 @@ const nodes = { name: 'nodes', roles: ['broker', 'controller'], replicas: 3, vol
 const plain = { name: 'plain', port: 9092, type: 'internal' }
 const outside = { name: 'out', port: 9094, type: 'loadbalancer' }
 
-/** Paused: nothing is to be made of it. */
+/** Applies a paused cluster, so that the operator creates nothing for it. */
 const applyAs = (name: string, nodePools: object[], listeners: object[] = [plain]) => {
   const spec = { nodePools, listeners, paused: true }
   return kubectlApply(namespace, [

@@ -1,5 +1,5 @@
-// The API server is away for a while: brokers do not care; the operator goes on as soon as it is
-// back, however long that took.
+// An API server outage: brokers are unaffected, and the operator resumes as soon as it ends,
+// however long it lasted.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { expectFigure } from '../../support/conformance/figures.ts'
@@ -10,7 +10,7 @@ import { KubeLoad } from '../../support/kube/kube-load.ts'
 import { helmInstall } from '../../support/kube/release.ts'
 import { TestCluster } from '../../support/kube/test-cluster.ts'
 
-/** Well beyond the lease; ten minutes where all scenarios are run. */
+/** Well beyond the lease duration; ten minutes when all scenarios are run. */
 const awayMs = process.env['SAMSA_KUBE_SCENARIOS'] === 'all' ? 600_000 : 45_000
 
 let cluster: TestCluster
@@ -20,7 +20,8 @@ beforeAll(async () => {
   cluster = await TestCluster.start('served')
 })
 afterAll(async () => {
-  // Its own controllers take a minute to see that it is back, and one of them removes namespaces.
+  // Kubernetes' controllers, including the one that removes namespaces, take a minute to notice
+  // that the API server is back.
   await makeNamespace('seen')
   await dropNamespace('seen', 200_000)
   await cluster.close()
@@ -36,7 +37,7 @@ it('brokers serve without the API server, and a change is seen within 5 s after 
   } finally {
     await apiServer('start')
   }
-  // At once: nobody but us has been told that it is back.
+  // Change it at once: only this test knows yet that the API server is back.
   await cluster.change({ config: { 'log.retention.ms': 3_600_000 } })
   const startMs = performance.now()
   const [first] = cluster.addresses

@@ -1,5 +1,5 @@
-// Rolls that have to wait: for a partition below min.insync.replicas, and for a controller that
-// lags. The status says what for, nothing healthy is taken, and the roll goes on by itself.
+// Rolls that must wait for a partition below min.insync.replicas or for a lagging controller. The
+// status gives the reason, no healthy pod is restarted, and the roll resumes by itself.
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster } from '@samsa/kafka-client/cluster'
@@ -21,7 +21,7 @@ import {
   TestCluster,
 } from '../../support/kube/test-cluster.ts'
 
-/** For so long nothing may happen. */
+/** How long the roll must stay blocked. */
 const quietMs = 15_000
 
 beforeAll(() => helmInstall())
@@ -33,12 +33,12 @@ it('waits for a partition that has no replica to spare, and says for which (scen
     await cluster.topic('held', { partitions: 3, replicas: 3, config })
     const { leader } = await cluster.admin.quorum()
     const [first = -1, second = -1] = [0, 1, 2].filter((id) => id !== leader)
-    // The one that goes first in a roll is in sync; the one that does not follow goes after it.
+    // The first pod in the roll is in sync; the lagging one comes after it.
     const held = (await cluster.inSync('held')).find((one) => one.leader !== second)
     if (held === undefined) throw new Error(`${second} leads all partitions`)
     const name = `held-${held.partition}`
     await limited(cluster, async (commands) => {
-      // Of whoever leads: on a busy machine another one may come to it.
+      // Throttle every replica: on a busy machine the leader may change.
       const { replicas, partition: index } = held
       await setThrottles(commands, [{ topic: 'held', index, from: replicas, to: replicas }], 1)
       await leaveBehind(cluster, held, second)
@@ -108,7 +108,7 @@ it('restarts no healthy controller while another one lags (scenario 5)', async (
   }
 })
 
-/** Takes a follower out of the ISR by what is written while it stands still. */
+/** Pushes a follower out of the ISR by writing while it is stalled. */
 async function leaveBehind(
   cluster: TestCluster,
   { leader, partition }: PartitionStatus,
@@ -131,7 +131,7 @@ async function leaveBehind(
   })
 }
 
-/** More than goes through a limit at once. */
+/** Writes more than a throttle lets through at once. */
 async function fill(
   cluster: TestCluster,
   { leader, partition }: Pick<PartitionStatus, 'leader' | 'partition'>,

@@ -1,5 +1,5 @@
-// The chart over its life: installed in an older version, upgraded with its definitions, taken away
-// while clusters go on, installed anew; and with Roles in one namespace and no right beyond it.
+// The chart's life cycle: install an older version, upgrade it with its CRDs, uninstall while
+// clusters keep running, reinstall. Also an install with Roles limited to one namespace.
 
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -32,7 +32,7 @@ afterAll(async () => {
   await helmInstall()
 })
 
-/** This one with fewer columns in its definitions and one replica. */
+/** Copies the current chart, with fewer columns in its CRDs and one replica. */
 function makeOlderChart(): void {
   cpSync(chart, older, { recursive: true })
   const definitions = join(older, 'templates/crds')
@@ -86,7 +86,7 @@ it('leaves definitions and clusters when it goes, and takes them up when it is b
 it('works with Roles in its namespace alone, and no right beyond it', async () => {
   await helmUninstall()
   const namespace = 'roles'
-  // Its own definitions are another release's.
+  // The CRDs belong to another release.
   const values = ['clusterWide=false', 'crds.install=false', 'replicas=1']
   await helmInstall({ namespace, values })
   try {
@@ -102,7 +102,7 @@ it('works with Roles in its namespace alone, and no right beyond it', async () =
     const own = await TestCluster.start(namespace, { nodePools: oneNode, config: alone })
     await own.topic('orders', { partitions: 2, replicas: 1 })
     expect(await own.admin.partitions('orders')).toHaveLength(2)
-    // Nobody looks after the other one.
+    // No operator manages the other cluster.
     const { metadata } = await cluster.get()
     await cluster.change({ paused: true })
     expect((await cluster.status()).observedGeneration).toBe(metadata.generation)

@@ -1,4 +1,4 @@
-// Clusters that are deleted: what stays, what comes back, and that nothing hangs.
+// Cluster deletion: which objects remain, which are restored, and that nothing hangs.
 
 import { beforeAll, expect, it } from 'vitest'
 import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'

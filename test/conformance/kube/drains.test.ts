@@ -1,4 +1,4 @@
-// Kubernetes nodes that are drained one after the other, as people do before they mend machines.
+// Kubernetes nodes are drained one after the other, as for machine maintenance.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { expectFigure } from '../../support/conformance/figures.ts'
@@ -21,7 +21,7 @@ it('drained in a row, brokers move one at a time, each when the last is in sync'
   const watch = await PodWatch.start(cluster)
   const nodes = new Set((await cluster.pods()).map(({ spec }) => spec.nodeName ?? ''))
   expect(nodes.size).toBe(3)
-  // Nobody waits in between: the disruption budget does.
+  // No wait between drains: the disruption budget paces them.
   for (const node of nodes) await drain(node)
   await cluster.ready(180_000)
   watch.stop()

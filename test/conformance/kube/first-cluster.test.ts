@@ -126,7 +126,7 @@ async function partitionsOf(topic: string): Promise<number> {
   return (await replicasOf(topic)).length
 }
 
-/** By partition, as a broker tells it to clients. */
+/** The replica count of each partition, as a broker reports it to clients. */
 async function replicasOf(topic: string): Promise<number[]> {
   const partitions = await cluster.admin.partitions(topic)
   return partitions.map(({ replicas }) => replicas.length)

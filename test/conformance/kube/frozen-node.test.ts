@@ -1,5 +1,5 @@
-// A Kubernetes node that hangs, is given up, and comes back with its pods alive: for a while two
-// processes have the same volumes, which the nodes of this Kubernetes share.
+// A Kubernetes node hangs, is declared dead, and returns with its pods alive: for a while two
+// processes use the same volumes, which the nodes of this Kubernetes share.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { waitFor } from '../../support/conformance/wait.ts'

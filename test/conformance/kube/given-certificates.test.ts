@@ -1,5 +1,5 @@
-// A listener with a certificate from outside, in a Secret as cert-manager writes it: shown to
-// clients, and the next one after it, by the same pods.
+// A listener with an external certificate, in a Secret as cert-manager writes it: the same pods
+// present it, and later its replacement, to clients.
 
 import { connect } from 'node:tls'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -13,7 +13,7 @@ import { TestCluster } from '../../support/kube/test-cluster.ts'
 const namespace = 'given'
 let cluster: TestCluster
 
-/** With an RSA key in its old form, which is cert-manager's default. */
+/** Uses an RSA key in PKCS #1 format, cert-manager's default. */
 async function certificate(commonName: string): Promise<Record<string, string>> {
   const request = ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '90']
   const where = ['-subj', `/CN=${commonName}`, '-keyout', '-', '-out', '-']
@@ -24,7 +24,7 @@ async function certificate(commonName: string): Promise<Record<string, string>> 
   return { 'tls.crt': chain, 'tls.key': key.stdout.toString(), 'ca.crt': chain }
 }
 
-/** What a broker shows at the listener. */
+/** Common name of the certificate that a broker presents on the listener. */
 function shown(): Promise<string> {
   const [address] = cluster.addresses
   if (address === undefined) throw new Error('no broker has an address')

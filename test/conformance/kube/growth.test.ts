@@ -1,5 +1,5 @@
-// A cluster of one node that becomes three, and one again: consumer groups and transactions must
-// outlive each of its nodes, and no node may be kept for the copies that they brought.
+// A cluster grows from one node to three and shrinks back: consumer groups and transactions must
+// survive the loss of any node, and their added replicas must not block the removal of a node.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { waitFor } from '../../support/conformance/wait.ts'
@@ -51,7 +51,7 @@ async function copiesOf(name: string): Promise<number[]> {
   return partitions.map(({ replicas }) => replicas.length)
 }
 
-/** What a consumer group that has read everything so far is given once `value` was sent. */
+/** Sends `value`, then returns the records that a caught-up consumer group receives. */
 async function consumedAfter(value: string): Promise<string[]> {
   const produce = ['-P', '-b', bootstrap, '-t', topic, '-X', 'acks=all', '-l', '/input/lines']
   await runInPod(namespace, { image: kcatImage, args: produce, input: `${value}\n` })

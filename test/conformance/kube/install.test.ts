@@ -17,14 +17,14 @@ const kube = join(root, 'test/kube/kube')
 const work = mkdtempSync(join(tmpdir(), 'samsa-walk-'))
 const pushed = join(work, 'pushed')
 const image = 'samsa:0.1.0'
-/** The first node's, which pods of all nodes reach. */
+/** The first node's address, reachable from pods on all nodes. */
 const registryHost = process.env['SAMSA_KUBE_IP'] === 'ipv6' ? 'fd89::1' : '10.89.0.1'
 
 let registry: Registry
 
 const page = codeBlocksOf('docs/START.md').filter(({ language }) => language === 'sh')
 
-/** The block of commands that begins so. */
+/** The page's command block that starts with `beginning`. */
 function commands(beginning: string): string {
   const found = page.find(({ text }) => text.startsWith(beginning))
   if (found === undefined) throw new Error(`the page has no block that begins with ${beginning}`)
@@ -33,7 +33,7 @@ function commands(beginning: string): string {
 
 async function walk(given: string): Promise<string> {
   const env = { PATH: `${work}/bin:${process.env['PATH'] ?? ''}`, SAMSA_PUSHED: pushed }
-  // Values that the page has people write are not for the checkout.
+  // Keep the values file that the page has users write out of the checkout.
   const text = given.replaceAll('my-values.yaml', join(work, 'my-values.yaml'))
   const { stdout } = await run('bash', ['-euxo', 'pipefail', '-c', text], { env, cwd: root })
   return stdout.toString()
@@ -56,7 +56,7 @@ afterAll(async () => {
   await helmInstall()
 })
 
-/** What browsers get of the console while the last command of the block goes on. */
+/** The topics that the console serves while the block's last command runs. */
 async function topicsInConsole(): Promise<unknown> {
   const [printPassword = '', forward = ''] = commands('kubectl get secret alice').split('\n')
   const password = await walk(printPassword)

@@ -1,4 +1,4 @@
-// What the operator costs with many resources, and how soon all of them are served.
+// The operator's resource use with many resources, and how soon all of them are reconciled.
 
 import { afterAll, beforeAll, it } from 'vitest'
 import { type Kind, type KubeObject, kinds } from '../../../operator/kube/objects.ts'
@@ -13,12 +13,12 @@ let cluster: TestCluster
 beforeAll(async () => {
   await helmInstall()
   const plain = { name: 'plain', port: 9092, type: 'internal' }
-  // A user is Ready where a listener asks for what it has.
+  // A user becomes Ready only if a listener uses its authentication type.
   const asking = { ...plain, name: 'asking', port: 9093, tls: true }
   const authentication = { type: 'scram-sha-512' }
   cluster = await TestCluster.start('many', { listeners: [plain, { ...asking, authentication }] })
 })
-// Kubernetes deletes thousands of objects at a pace of its own: some two minutes.
+// Kubernetes takes about two minutes to delete thousands of objects.
 afterAll(() => cluster?.close(280_000))
 
 it('500 topics and 100 users: the operator stays within 128 MB', async () => {
@@ -46,7 +46,7 @@ it('2,000 KafkaTopics at once are Ready within 120 s', async () => {
   expectFigure(seconds, 120, 'seconds')
 })
 
-/** Returns after how many seconds, from the first application, all were Ready. */
+/** Returns the seconds from the first apply until all topics are Ready. */
 async function applyTopics(from: number, to: number): Promise<number> {
   const names = Array.from({ length: to - from }, (_, index) => `topic-${from + index}`)
   const startMs = performance.now()
@@ -54,7 +54,7 @@ async function applyTopics(from: number, to: number): Promise<number> {
   const applier = async () => {
     for (let name = left.pop(); name !== undefined; name = left.pop()) {
       const spec = { partitions: 1, replicas: 3 }
-      // As kubectl does with what is not there yet.
+      // Create it, as kubectl apply does for a new object.
       await kubeClient().create(kinds.kafkaTopic, cluster.topicObject(name, spec))
     }
   }
@@ -76,7 +76,7 @@ async function allReady(kind: Kind, count: number): Promise<void> {
   )
 }
 
-/** Of the operator that leads: resident, as the kernel counts it. */
+/** Resident memory of the leading operator, as the kernel reports it. */
 async function residentMegabytes(): Promise<number> {
   const pod = await leader()
   const script = "console.log(require('fs').readFileSync('/proc/1/status','utf8'))"

@@ -68,7 +68,7 @@ it.each(['that votes', 'that leads the quorum'])(
 )
 
 it('killed for good, its pod is made elsewhere after the time of the policy (24)', async () => {
-  // Kubernetes itself lets go of the pod after five minutes, if nothing else is asked for.
+  // By default Kubernetes evicts the pod only after five minutes.
   const tolerations = ['not-ready', 'unreachable'].map((name) => ({
     key: `node.kubernetes.io/${name}`,
     operator: 'Exists',

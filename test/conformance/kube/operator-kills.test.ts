@@ -1,6 +1,6 @@
-// The operator that leads is killed again and again, at random moments, while a cluster grows,
-// shrinks, rolls and renews its certificates. Not among the scenarios that always run: the next
-// operator has to wait for the lease, twenty times.
+// The leading operator is killed repeatedly, at random moments, while a cluster grows, shrinks,
+// rolls and renews its certificates. Not run by default: the next operator has to wait for the
+// lease, twenty times.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -15,7 +15,7 @@ import { combined, isPodReady, TestCluster } from '../../support/kube/test-clust
 
 const rounds = 5
 const killsPerRound = 4
-/** After the operator began to lead. */
+/** Measured from when the operator became leader. */
 const killWithinMs = 6_000
 
 let cluster: TestCluster
@@ -43,10 +43,10 @@ it('killed with -9 twenty times in growth, rolls and renewals, it converges', as
       const victim = await leadingPod()
       await delay(random.next() * killWithinMs)
       await killPrograms(victim)
-      // Its kubelet would start it again later each time.
+      // Its kubelet would restart it with an increasing back-off.
       await killPod(victim.metadata.namespace ?? '', victim.metadata.name)
       await noteAuthorities(authorities)
-      // The one that is added comes to lead partitions, which the load must be able to reach.
+      // The added broker will lead partitions, so the load must be able to reach it.
       await cluster.findBrokers()
     }
     await cluster.ready(300_000)
@@ -57,7 +57,7 @@ it('killed with -9 twenty times in growth, rolls and renewals, it converges', as
   const { anomalies } = await load.judge('twenty kills of the operator')
   await noteAuthorities(authorities)
   expect(anomalies).toEqual([])
-  // Never two at once, and no pod a second time for the same reason.
+  // Never two pods down at once, and no pod restarted twice for the same reason.
   expect(watch.awayMax).toBe(1)
   expect([...watch.replaced.values()]).toEqual([rounds, rounds, rounds])
   expect(authorities.size).toBe(2)
@@ -74,7 +74,7 @@ async function renewAuthority(): Promise<void> {
   await kubeClient().merge(kinds.secret, { metadata }, { metadata: { annotations } })
 }
 
-/** Certificates of authorities that there are: one made twice would be work done twice. */
+/** Records the current CA certificates, to detect a CA that is created twice. */
 async function noteAuthorities(seen: Set<string>): Promise<void> {
   interface Keys {
     readonly data: Readonly<Record<string, string>>

@@ -55,7 +55,7 @@ it.each([
     expect(anomalies).toEqual([])
     expect(watch.awayMax).toBe(1)
     for (const times of watch.replaced.values()) expect(times).toBe(1)
-    // The next one needs two again, both of them able to lead.
+    // The next test again needs two operators that can both lead.
     if (mend !== nothing) await killPod(victim.metadata.namespace ?? '', victim.metadata.name)
     await helmInstall()
   },

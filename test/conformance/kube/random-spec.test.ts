@@ -1,6 +1,6 @@
-// Whatever valid change is made, and whenever it is taken back: the cluster is as it was, with
-// nobody's help and nothing lost. In memory the same is tried by the thousand (test/property); here
-// a few on real pods. SAMSA_KUBE_SEED repeats a run.
+// Any valid change, reverted at any time, leaves the cluster as it was, without manual help or data
+// loss. test/property tries thousands of cases in memory; this tries a few on real pods.
+// SAMSA_KUBE_SEED repeats a run.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -12,7 +12,7 @@ import { helmInstall } from '../../support/kube/release.ts'
 import { combined, isPodReady, TestCluster, volume } from '../../support/kube/test-cluster.ts'
 
 const changes = process.env['SAMSA_KUBE_SCENARIOS'] === 'all' ? 12 : 3
-/** A change is taken back when the operator may be anywhere with it. */
+/** A change is reverted within this time, so the operator may be at any stage of it. */
 const backWithinMs = 15_000
 
 let cluster: TestCluster
@@ -32,9 +32,9 @@ interface Volumes {
   sizeGi: number
 }
 
-/** A spec that admission takes; whether pods can run by it is another matter. */
+/** A spec that passes admission; its pods may still be unable to run. */
 function anySpec(random: SeededRandom, state: Volumes): object {
-  // Sizes never come back: volumes do not shrink.
+  // Sizes are never reverted: volumes do not shrink.
   if (random.below(3) === 0) state.sizeGi++
   const over = random.pick<object>([
     {},

@@ -1,4 +1,4 @@
-// A cluster that the last release made, by its chart and its operator, is taken over by this one.
+// This version takes over a cluster created by the last release's chart and operator.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { KubeLoad } from '../../support/kube/kube-load.ts'

@@ -1,6 +1,6 @@
-// Several releases in one Kubernetes: one of version 0.1.0 that is upgraded, and one that the owner
-// of a namespace installs without a right beyond it. The definitions are deleted by none of it: all
-// KafkaClusters would go with them.
+// Several Helm releases in one Kubernetes: an upgrade from 0.1.0, and an install by a namespace
+// owner with no rights beyond it. None of this may delete the CRDs, which would delete all
+// KafkaClusters.
 
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -32,7 +32,7 @@ afterAll(async () => {
   await helm('uninstall', 'samsa', '--namespace', 'former', '--ignore-not-found')
   for (const namespace of ['former', 'owned']) await dropNamespace(namespace)
   await kubectl('delete', 'clusterrole', 'samsa-view', 'samsa-edit', 'samsa-install')
-  // The definitions are those of a release that is gone: another one would leave them as they are.
+  // The CRDs belong to an uninstalled release, and a new release would not update them.
   await helmUninstall()
   await kubectl('delete', 'crd', ...crds)
   await helmInstall()
@@ -41,7 +41,7 @@ afterAll(async () => {
 const crds = ['kafkaclusters', 'kafkatopics', 'kafkausers'].map((kind) => `${kind}.samsa.io`)
 const uidOf = (...what: string[]) => kubectl('get', ...what, '-o', 'jsonpath={..metadata.uid}')
 
-/** As 0.1.0 had it: definitions by a value alone, and nothing written of them. */
+/** Builds the chart as in 0.1.0: a value alone controls the CRDs, and nothing records them. */
 function makeOlderChart(): void {
   cpSync(chart, older, { recursive: true })
   const change = (name: string, from: string, to: string) => {
@@ -64,7 +64,7 @@ async function helm(...args: readonly string[]): Promise<string> {
   return code === 0 ? '' : text
 }
 
-/** What it was refused for; empty when it was not. */
+/** Returns the error if the upgrade is refused, otherwise an empty string. */
 function upgrade(from: string, namespace: string, ...values: string[]): Promise<string> {
   const set = [`image.repository=${repository}`, `image.tag=${tag}`, 'replicas=1', ...values]
   const where = ['--namespace', namespace, '--wait', '--timeout', '90s']
@@ -99,7 +99,7 @@ it('an upgrade from 0.1.0 deletes no definition, whatever it is given', async ()
   const cluster = ['-n', 'former', 'kafkacluster', 'precious']
   const before = [await uidOf('crd', ...crds), await uidOf(...cluster)]
   expect(before[1]).not.toBe('')
-  // Without crds.keep=false, which is what made Helm free to delete them.
+  // Omits crds.keep=false, the value that allowed Helm to delete the CRDs.
   expect(await upgrade(chart, 'former', roles)).toBe('')
   expect([await uidOf('crd', ...crds), await uidOf(...cluster)]).toEqual(before)
   expect(await upgrade(chart, 'former', roles, 'crds.keep=false')).toBe('')
@@ -118,7 +118,7 @@ it('the owner of a namespace installs an operator there, with no right beyond it
   const values = [`image.repository=${repository}`, `image.tag=${tag}`, 'clusterWide=false']
   const set = values.flatMap((value) => ['--set', value])
   expect(await helm('install', 'samsa', chart, ...asOwner, '--wait', ...set)).toBe('')
-  // That of the administrator, once more: two releases, and definitions of neither.
+  // Upgrade too: there are two releases, with the administrator's, and neither owns the CRDs.
   expect(await helm('upgrade', 'samsa', chart, ...asOwner, '--wait', ...set)).toBe('')
   const cluster = new TestCluster('owned')
   const config = { 'default.replication.factor': 1, 'min.insync.replicas': 1 }

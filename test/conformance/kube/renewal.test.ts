@@ -1,6 +1,6 @@
-// All authorities of a cluster are renewed under clients that come and go: old ones and new ones
-// are let in all the time, nodes and the operator know each other, and no broker restarts. Takes as
-// long as trust takes to spread: some eight minutes.
+// All CAs of a cluster are renewed while clients come and go: old and new clients are always
+// accepted, nodes and operator keep trusting each other, and no broker restarts. Takes about eight
+// minutes, the time for trust to propagate.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { kinds } from '../../../operator/kube/objects.ts'
@@ -10,7 +10,7 @@ import { SecuredCluster, sendOne } from '../../support/kube/secured-cluster.ts'
 import { conditionOf } from '../../support/kube/test-cluster.ts'
 
 const renewalMaxMs = 600_000
-/** After the new one signs: kubelets bring the certificates to the nodes one by one. */
+/** Time after the new CA starts signing: kubelets deliver the certificates node by node. */
 const afterwardsMs = 150_000
 let secured: SecuredCluster
 

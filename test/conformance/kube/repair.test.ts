@@ -1,4 +1,4 @@
-// What breaks is mended, by the operator alone or as soon as the spec is right again.
+// Failures are repaired, by the operator alone or as soon as the spec is corrected.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
@@ -177,7 +177,7 @@ it('a volume whose class does not let it grow is told, and holds up nothing else
   }
 })
 
-/** The default one, but for growth. */
+/** Creates a copy of the default StorageClass without volume expansion. */
 async function makeFixedClass(): Promise<void> {
   interface StorageClass {
     readonly metadata: { readonly annotations?: Readonly<Record<string, string>> }

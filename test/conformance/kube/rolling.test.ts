@@ -16,7 +16,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-/** Watches a roll: pods by the order in which they were taken, and the most that were away at once. */
+/** Watches a roll: the order in which pods restart, and the most that are down at once. */
 async function watchRoll(start: () => Promise<void>) {
   const before = await cluster.incarnations()
   const order: string[] = []

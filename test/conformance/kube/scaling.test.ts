@@ -42,7 +42,7 @@ it('goes from 3 controllers to 5 and back to 3, voter by voter (scenario 8)', as
   console.log(`voters were ${changes.join(', ')}`)
   expect(anomalies).toEqual([])
   expectFigure(p99Ms, 500, 'ms at p99')
-  // Not every number is seen by who looks now and then; that they change one at a time is Raft's.
+  // Polling may miss a voter count; Raft guarantees that voters change one at a time.
   const orders = ['3,5', '3,4,5'].flatMap((up) => [`${up},3`, `${up},4,3`])
   expect(orders).toContain(changes.join())
 })

@@ -1,5 +1,5 @@
-// KafkaUsers, and listeners with TLS, by a client that none of us wrote (kafkajs): who may come in,
-// by what, and until when.
+// KafkaUsers and TLS listeners, with a third-party client (kafkajs): who may log in, with which
+// credentials, and until when.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { kinds } from '../../../operator/kube/objects.ts'
@@ -11,7 +11,7 @@ import { maySend, SecuredCluster, sendOne } from '../../support/kube/secured-clu
 
 const namespace = 'secured'
 const dayMs = 86_400_000
-/** As a backup brings it back, long after it was made: no owner, and nothing that still holds. */
+/** A CA Secret as restored from an old backup: it has no owner and has expired. */
 const restored = {
   name: 'samsa-cluster-ca',
   labels: {

@@ -68,7 +68,7 @@ conformanceSuite('an ordinary month', ['python', 'java', 'go'], () => {
 
   step('has a topic recreated', async () => {
     await cluster.samsa('topic', 'delete', topics.recreated)
-    // A client may have made it again already, by writing to it.
+    // A client may already have recreated the topic by writing to it.
     const how = ['--partitions', '4', '--if-not-exists']
     await cluster.samsa('topic', 'create', topics.recreated, ...how)
     await clients.goOn()

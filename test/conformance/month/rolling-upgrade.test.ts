@@ -1,5 +1,6 @@
-// Three nodes of the released version become this one, node by node under load, go back, and come
-// again: clients of four languages notice nothing, and nothing is lost, doubled or out of order.
+// Three nodes are upgraded from the released version to this one, node by node under load, then
+// downgraded and upgraded again. Clients in four languages are unaffected, and no record is lost,
+// duplicated or reordered.
 
 import { afterAll, beforeAll, expect } from 'vitest'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
@@ -31,7 +32,7 @@ conformanceSuite('a rolling upgrade', ['python', 'java', 'go'], () => {
     for (const node of nodes) {
       await cluster.nodes.restartNode(node, program)
       await cluster.isWell()
-      // With nodes of both versions, too.
+      // Clients must also make progress while versions are mixed.
       await clients.goOn()
     }
   }

@@ -27,7 +27,7 @@ conformanceSuite('packages', [], () => {
     folder = mkdtempSync(join(tmpdir(), 'samsa-packages-'))
     app = join(folder, 'app')
     mkdirSync(app)
-    // In a clone of what is committed: packing changes files that other suites use meanwhile.
+    // Pack in a clone of HEAD: packing changes files that other suites use meanwhile.
     const clone = join(folder, 'samsa')
     await run('git', ['clone', '--quiet', '--shared', repositoryDir, clone])
     symlinkSync(join(repositoryDir, 'node_modules'), join(clone, 'node_modules'))
@@ -94,7 +94,7 @@ conformanceSuite('packages', [], () => {
   })
 })
 
-/** What the page has transferred so far, and when its largest part was painted. */
+/** The bytes that the page has transferred so far, and its largest contentful paint time. */
 const firstView = `new Promise((resolve) => {
   const sum = (total, { transferSize = 0 }) => total + transferSize
   new PerformanceObserver(async (painted) => {

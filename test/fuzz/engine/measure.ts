@@ -1,10 +1,10 @@
-// What one input costs: processor time of this thread, and memory, by what was allocated and by the
-// highest water mark of the process, which no collection can hide.
+// Measures the cost of one input: this thread's CPU time, and memory, both as bytes allocated and
+// as the process's high-water mark, which garbage collection cannot hide.
 
 import { getHeapStatistics } from 'node:v8'
 import { BrokenPromiseError, type Limits, type OpenTarget } from './target.ts'
 
-/** A collection, or another process, may fall into some runs; not into ten. */
+/** Garbage collection or another process may disturb some runs, but not ten in a row. */
 const tries = 10
 
 interface Cost {
@@ -12,14 +12,14 @@ interface Cost {
   readonly memoryBytes: number
 }
 
-/** Runs one input and throws if it broke a promise, or costs too much each time. */
+/** Runs one input; throws if it violates a guarantee or exceeds the limits on every try. */
 export async function judge(target: OpenTarget, input: Buffer, limits: Limits): Promise<void> {
   let cost = await costOf(target, input)
   for (let again = 1; again < tries && excess(cost, limits) !== null; again++) {
     const next = await costOf(target, input)
     cost = {
       cpuMs: Math.min(cost.cpuMs, next.cpuMs),
-      // The high water mark does not come back: once is enough for that.
+      // The high-water mark never drops, so exceeding the limit once counts.
       memoryBytes: Math.max(cost.memoryBytes, next.memoryBytes),
     }
   }

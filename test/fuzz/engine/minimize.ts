@@ -1,10 +1,10 @@
-// Makes an input that broke something smaller, as long as it still breaks it: leaves out halves,
-// quarters and so on, then clears bytes. Bounded by tries and time.
+// Shrinks a failing input while it still fails: removes halves, quarters and so on, then zeroes
+// bytes. Bounded by tries and time.
 
 const triesMax = 3_000
 const timeMaxMs = 20_000
 
-/** The smallest input found that `breaks`; the one given where it alone does not. */
+/** The smallest input found that `breaks`; the original if it does not fail on its own. */
 export async function minimize(
   input: Buffer,
   breaks: (input: Buffer) => Promise<boolean>,
@@ -26,7 +26,7 @@ export async function minimize(
 }
 
 interface Attempts {
-  /** To be looked at before the next candidate is made: a mebibyte of them takes minutes. */
+  /** Check before building the next candidate: building all for a 1 MiB input takes minutes. */
   readonly areOver: boolean
   stillBreaks(candidate: Buffer): Promise<boolean>
 }

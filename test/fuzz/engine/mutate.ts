@@ -1,5 +1,5 @@
-// Damage to bytes that were sound: flipped, overwritten by numbers that matter, cut, repeated,
-// spliced with others. Pure; the random source decides all.
+// Mutates valid bytes: flips, overwrites with boundary values, truncates, repeats and splices.
+// Pure: the random source decides everything.
 
 import type { Random } from '../../simulation/shared/random.ts'
 import { inputBytesMax } from './target.ts'
@@ -39,7 +39,7 @@ const mutations: readonly Mutation[] = [
   },
 ]
 
-/** One to four changes, and once in a hundred a block of it as often as fits into an input. */
+/** Applies one to four mutations; 1% of the time also repeats a block up to the input limit. */
 export function mutate(random: Random, bytes: Buffer, others: readonly Buffer[] = []): Buffer {
   let mutated: Buffer = Buffer.from(bytes)
   for (let count = random.integer(1, 4); count > 0; count--) {
@@ -83,7 +83,7 @@ function int16(random: Random): Buffer {
   return patch
 }
 
-/** In either order of bytes; also what is just past the end. */
+/** A boundary value, or the input's length or one more, in either byte order. */
 function int32(random: Random, { length }: Buffer): Buffer {
   const patch = Buffer.alloc(4)
   patch.writeInt32BE(random.pick([...int32s, length, length + 1]))

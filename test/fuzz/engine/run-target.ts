@@ -1,6 +1,5 @@
-// Feeds a target with inputs, one seed after the other, until its runs or its time are over, and
-// tells what broke: seed, smallest input, error. A crash of the process's own (an exception nobody
-// caught) counts against the input under way.
+// Feeds a target one input per seed until its runs or time are used up, and reports each failure:
+// seed, smallest input, error. An uncaught exception is attributed to the current input.
 
 import { Random } from '../../simulation/shared/random.ts'
 import { judge } from './measure.ts'
@@ -10,17 +9,17 @@ import { Watchdog } from './watchdog.ts'
 
 export interface RunOptions {
   readonly seed: number
-  /** Whichever ends first. */
+  /** The run ends at whichever of these two limits is reached first. */
   readonly runsMax: number
   readonly timeMaxMs: number
   readonly findingsMax?: number
-  /** Called at once: what comes next may take long, or never end. */
+  /** Called immediately, because the next step may take long or hang. */
   readonly onFinding?: (finding: Finding) => void
 }
 
 export interface Finding {
   readonly target: string
-  /** Of this input alone. */
+  /** The seed of this single input. */
   readonly seed: number
   readonly input: Buffer
   readonly smallest: Buffer
@@ -33,13 +32,13 @@ export interface Report {
   readonly findings: readonly Finding[]
 }
 
-/** One is enough to fail; a few, so that one frequent fault does not hide another. */
+/** One finding fails the run; collect a few so that a frequent fault does not hide another. */
 const findingsMaxDefault = 3
 
 export async function runTarget(target: Target, options: RunOptions): Promise<Report> {
   const limits = { ...defaultLimits, ...target.limits }
   const open = await target.open()
-  // From here on: what it takes to open a target, a node perhaps, is no part of it.
+  // The time limit starts here: it excludes opening the target, which may start a node.
   const endMs = performance.now() + options.timeMaxMs
   const crashes = catchCrashes()
   const watchdog = new Watchdog(target.name)
@@ -79,7 +78,7 @@ export async function runTarget(target: Target, options: RunOptions): Promise<Re
   return { runs, bytes, findings }
 }
 
-/** Whether it is the same fault, and not another one that the input's remains have. */
+/** Whether the shrunk input fails with the same fault rather than a different one. */
 function isAlike(error: Error | null, other: Error): boolean {
   return error !== null && faultOf(error) === faultOf(other)
 }
@@ -110,7 +109,7 @@ function catchCrashes() {
 
 const shownBytesMax = 2_048
 
-/** What a reader needs to see it again, and to make a test of it. */
+/** Formats a finding with the details needed to reproduce it and write a test. */
 export function describeFinding({ target, seed, input, smallest, error }: Finding): string {
   const hex = smallest.subarray(0, shownBytesMax).toString('hex')
   const rest = smallest.length > shownBytesMax ? ` and ${smallest.length - shownBytesMax} more` : ''

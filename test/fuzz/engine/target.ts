@@ -1,43 +1,43 @@
-// What a fuzz target is: it makes inputs from a random source and lets the product have them. Each
-// input has a seed of its own, so that one alone can be made again.
+// The fuzz target interface: a target generates inputs from a random source and feeds them to the
+// product. Each input has its own seed, so it can be reproduced alone.
 
 import type { Random } from '../../simulation/shared/random.ts'
 
 export interface Target {
   readonly name: string
-  /** Inputs of the short form, which is a part of `npm test`. */
+  /** Number of inputs in the short run that is part of `npm test`. */
   readonly shortRuns: number
-  /** What one input may cost; see limits.ts for those that do not say. */
+  /** Cost limits per input; `defaultLimits` applies to those not given. */
   readonly limits?: Partial<Limits>
   open(): Promise<OpenTarget>
 }
 
 export interface OpenTarget {
   make(random: Random): Buffer
-  /** Throws what is no answer to hostile input: anything but the product's own typed refusal. */
+  /** Throws on any failure other than the product's own typed rejection of the input. */
   run(input: Buffer): void | Promise<void>
   close(): Promise<void>
 }
 
 export interface Limits {
-  /** Processor time of the thread, of one input. */
+  /** Thread CPU time per input. */
   readonly cpuMsMax: number
-  /** What is allocated, and what the process grows by, for one input. */
+  /** Bytes allocated, and process growth, per input. */
   readonly memoryBytesMax: number
 }
 
-/** Inputs have 1 MiB at most: a tenth of that memory for each of their bytes is not yet much. */
+/** Inputs are at most 1 MiB, so this allows 128 bytes of memory per input byte. */
 export const defaultLimits: Limits = { cpuMsMax: 250, memoryBytesMax: 128 * 1024 * 1024 }
 export const inputBytesMax = 1024 * 1024
 
-/** An input broke a promise of the product. */
+/** An input violated a guarantee of the product. */
 export class BrokenPromiseError extends Error {
   override readonly name = 'BrokenPromiseError'
 }
 
 type Refusals = readonly (abstract new (...args: never[]) => Error)[]
 
-/** Like mayRefuse, of what may take a while. */
+/** Async version of mayRefuse. */
 export async function mayRefuseLater(
   refusals: Refusals,
   read: () => Promise<unknown>,
@@ -51,7 +51,7 @@ export async function mayRefuseLater(
   }
 }
 
-/** Runs what may refuse its input by one of the errors that are meant for that. */
+/** Runs `read`, which may reject its input only with one of the `refusals` errors. */
 export function mayRefuse(refusals: Refusals, read: () => unknown): void {
   try {
     read()

@@ -1,13 +1,13 @@
-// Ends the process when one input never ends: a thread of its own, since the one that is stuck can
-// tell nobody. Says which input it was.
+// Ends the process when an input hangs, and reports which input it was. Runs in its own thread,
+// because the stuck thread cannot report anything.
 
 import { Worker } from 'node:worker_threads'
 
-/** By the processor, so that a machine that is busy with other things ends nothing. */
+/** CPU time rather than wall time, so that a busy machine does not trigger the watchdog. */
 const cpuMsMax = 30_000
-/** What waits for something that never comes takes no processor. */
+/** Wall-time limit, because an input that waits forever uses no CPU. */
 const patienceMs = 600_000
-/** Runs in the thread: two numbers that the other side writes, the input's seed and its count. */
+/** The watchdog thread's code. It reads two shared numbers: the input's seed and its count. */
 const source = `
   const { workerData } = require('node:worker_threads')
   const { memory, patienceMs, cpuMsMax, name } = workerData
@@ -39,7 +39,7 @@ export class Watchdog {
     })
   }
 
-  /** An input is about to be tried. */
+  /** Call before each input. */
   begins(seed: number): void {
     this.#view[0] = seed
     this.#view[1] = ++this.#count

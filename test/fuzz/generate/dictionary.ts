@@ -1,5 +1,5 @@
-// Names, ids and bytes that inputs are made of: those that the node under test knows, those that
-// stand for something, and those that have broken somebody's software before.
+// Names, ids and bytes for building inputs: values known to the node under test, values with a
+// special meaning, and values that have broken other software.
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import type { Dictionary } from './from-schema.ts'

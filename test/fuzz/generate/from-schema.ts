@@ -1,6 +1,6 @@
-// Makes messages from our own schemas: a Reader that makes up what it is asked for, and keeps the
-// bytes that stand for it. Whatever a decoder would read, in whatever version, it gets; so what
-// comes out is always a message of that schema, with strange values in it.
+// Generates messages from our schemas with a Reader that invents each value the decoder asks for
+// and records its encoding. The result is always a valid message of that schema and version, with
+// unusual values.
 
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { saturated } from '@samsa/proto/wire/int64'
@@ -9,7 +9,7 @@ import { Writer } from '@samsa/proto/wire/writer'
 import type { Random } from '../../simulation/shared/random.ts'
 import { noise } from '../engine/mutate.ts'
 
-/** What is worth saying where a name, an id or bytes are asked for. */
+/** Interesting values for names, ids and bytes. */
 export interface Dictionary {
   readonly texts: readonly string[]
   readonly uuids: readonly string[]
@@ -37,7 +37,7 @@ export function generate(
   dictionary: Dictionary,
 ): Buffer {
   for (let tried = 0; tried < tries; tried++) {
-    // Nulls where none may be are found out by trying; the last tries go without.
+    // Disallowed nulls are found by trial and error; the later tries use no nulls.
     const source = new InventingReader(random, dictionary, tried < tries / 2 ? 0.05 : 0)
     try {
       schema.decode(source, version)
@@ -130,7 +130,7 @@ class InventingReader extends Reader {
     return value
   }
 
-  /** Only asked for how many tagged fields follow: none. */
+  /** Only called for the number of tagged fields, which is always zero. */
   override unsignedVarint(): number {
     this.#writer.unsignedVarint(0)
     return 0

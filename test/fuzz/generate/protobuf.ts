@@ -1,5 +1,5 @@
-// Makes protobuf messages of no schema in particular: low field numbers, all wire types, messages
-// within messages. What a generated decoder knows of it it reads, the rest it has to skip.
+// Generates schemaless protobuf messages: low field numbers, all wire types, nested messages. A
+// generated decoder reads the fields it knows and must skip the rest.
 
 import type { Random } from '../../simulation/shared/random.ts'
 import { noise } from '../engine/mutate.ts'
@@ -32,7 +32,7 @@ function field(random: Random, number: number, depth: number): Buffer {
     case 5:
       return delimited(tag(2), noise(random, 30))
     case 6:
-      // A group, which proto3 has given up and decoders still skip.
+      // A group: removed in proto3, but decoders still skip it.
       return Buffer.concat([
         tag(3),
         Buffer.concat(Array(random.integer(0, 3)).fill(tag(3))),

@@ -1,5 +1,5 @@
-// Makes values of the schemas that our Kubernetes resources are declared in, extremes among them,
-// and tells whether a value follows its schema, as the API server does: nothing else gets past it.
+// Generates values, including extremes, for the schemas of our Kubernetes resources, and validates
+// values against a schema as the API server does, since only valid ones get past it.
 
 import {
   isRequired,
@@ -27,7 +27,7 @@ const texts = [
 const quantities = ['10Gi', '1', '0', '1e3', '0.5', '1Ti', '500m']
 const times = ['2026-11-22T00:00:00Z']
 const names = ['retention.ms', 'num.io.threads', 'node.id', 'listeners', '__proto__', 'a\nb', 'x.y']
-/** Deeper than any resource is; an opaque part may hold anything. */
+/** More parts than any real resource has; an opaque part may hold anything. */
 const partsMax = 400
 const replicasMax = 7
 
@@ -84,7 +84,7 @@ function fieldsOf(schema: ObjectSchema, source: Source): object {
   return Object.fromEntries(made)
 }
 
-/** Hundreds of nodes are allowed, and hundreds of pods for a fake API server to make. */
+/** Caps replicas: the schema allows hundreds, and the fake API server would create each pod. */
 function bounded(name: string, value: unknown): unknown {
   return name === 'replicas' ? Math.min(Number(value), replicasMax) : value
 }
@@ -95,7 +95,7 @@ function textOf(schema: StringSchema, random: Random): string {
   return fitting.length === 0 ? 'a' : random.pick(fitting)
 }
 
-/** Whether the API server would take it, but for rules in CEL. */
+/** Whether the API server would accept the value, ignoring CEL rules. */
 export function follows(schema: Schema, value: unknown): boolean {
   switch (schema.type) {
     case 'string':

@@ -1,5 +1,5 @@
-// Record batches, as producers send them and as logs give them back: with checksums that are put
-// right after the damage, so that the readers behind the checksum see it, too.
+// Record batches as producers send them and logs return them. Checksums are recomputed after
+// mutation, so that the damage also reaches the code behind the checksum test.
 
 import * as batch from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -57,7 +57,7 @@ function any(random: Random): Buffer {
 function correctChecksum(bytes: Buffer): void {
   if (bytes.length < batch.batchHeaderBytes) return
   const size = batch.batchSize(bytes, 0)
-  // A size that lies leaves a batch without an end; the size may be what is tested.
+  // A batch with a wrong size has no end to checksum; the size itself may be under test.
   if (size > bytes.length || size < batch.batchHeaderBytes) return
   batch.updateCrc(bytes, 0)
 }

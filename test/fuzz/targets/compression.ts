@@ -1,5 +1,5 @@
-// What is inside compressed batches, in every codec: damaged, cut, joined, and bombs. Never more
-// comes out than is allowed, nor is more memory used on the way than a few times that.
+// Compressed batch payloads in every codec: damaged, truncated, concatenated, and bombs. Output
+// never exceeds the limit, and memory use stays within a few times that limit.
 
 import { compress, compressionIds, decompress } from '@samsa/proto/record/compression/codecs'
 import { RecordError } from '@samsa/proto/record/record-error'
@@ -14,7 +14,7 @@ const bombBytes = 16 * 1024 * 1024
 export const compression: Target = {
   name: 'compression',
   shortRuns: 150,
-  // zstd's window, by what the frame asks for, is a part of it.
+  // Includes the zstd window, whose size the frame requests.
   limits: { memoryBytesMax: 64 * 1024 * 1024 },
   async open() {
     const bombs = codecs.map((codec) => compress(codec, Buffer.alloc(bombBytes)))
@@ -41,7 +41,7 @@ export const compression: Target = {
   },
 }
 
-/** One stream behind the other, as often as an input allows: of empty ones there are many. */
+/** Concatenates copies of a stream up to the input limit, which fits many empty ones. */
 function many(random: Random, stream: Buffer): Buffer {
   const times = random.pick([2, 3, 100, Math.floor(inputBytesMax / Math.max(1, stream.length))])
   const room = Math.floor(inputBytesMax / Math.max(1, stream.length))

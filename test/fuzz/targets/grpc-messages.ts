@@ -1,5 +1,5 @@
-// The messages between nodes and of the storage API, by every generated decoder, and by ours: those
-// of Raft, the appends, requests and answers of the controller.
+// Inter-node and storage API messages, through every generated decoder and through our own: those
+// for Raft and for the controller's appends, requests and responses.
 
 import { decodeAppend, decodeStreamAppends } from '@samsa/broker/storage/append-decoding'
 import { batchOfRecords } from '@samsa/broker/storage/records-to-batch'
@@ -37,7 +37,7 @@ function isCodec(value: unknown): value is GrpcCodec {
 const rules = { batchBytesMax: 1 << 20, nowMs: 1_700_000_000_000 }
 const remote = Object.values(methods)
 
-/** Ways to read, of which an input takes one: by its first two bytes. */
+/** The decoders; an input's first two bytes select one. */
 const readers: readonly ((bytes: Buffer) => unknown)[] = [
   ...generated.map((codec) => (bytes: Buffer) => codec.encode(codec.decode(bytes)).finish()),
   (bytes) => fromWire(raft.PeerMessage.decode(bytes)),
@@ -76,8 +76,8 @@ export const grpcMessages: Target = {
 }
 
 /**
- * Generated code refuses by plain errors; those that tell of a mistake are none of them. Text that
- * is no UTF-8 is refused by a TypeError of the platform's.
+ * Generated code rejects input with plain errors; error types that indicate a bug do not count as
+ * rejections. Invalid UTF-8 is rejected with the platform's TypeError.
  */
 function mayRefuseSoundly(read: () => unknown): void {
   try {
@@ -91,7 +91,7 @@ function mayRefuseSoundly(read: () => unknown): void {
   }
 }
 
-/** What crosses between controllers is refused by that error alone. */
+/** Messages between controllers may be rejected only with DecodeError. */
 function onlyDecodeError(read: () => unknown): void {
   try {
     mayRefuse([DecodeError], read)

@@ -1,5 +1,5 @@
-// Every message that we have a schema of, in every version: requests, responses, headers, records
-// of internal topics. What decodes encodes to something that decodes to the same.
+// Every message with a schema, in every version: requests, responses, headers and records of
+// internal topics. A decoded message must survive an encode-decode round trip.
 
 import { isDeepStrictEqual } from 'node:util'
 import { DecodeError } from '@samsa/proto/wire/errors'
@@ -12,7 +12,7 @@ import { BrokenPromiseError, mayRefuse, type Target } from '../engine/target.ts'
 import { dictionary } from '../generate/dictionary.ts'
 import { generate } from '../generate/from-schema.ts'
 
-/** In front of the message: which one, and its version. */
+/** Each input starts with a prefix that selects the message and its version. */
 const prefixBytes = 3
 
 export const messages: Target = {
@@ -54,7 +54,7 @@ export const messages: Target = {
   },
 }
 
-/** As of a request: its texts are short enough for every version. */
+/** Reads with request limits, so that strings are short enough for every version. */
 function readerOf(input: Buffer): Reader {
   return new Reader(input, prefixBytes, input.length, messageElementsMax, textBytesMax)
 }

@@ -31,7 +31,7 @@ export const metadataLog: Target = {
         return random.chance(0.8) ? mutate(random, bytes) : bytes
       },
       async run(input) {
-        // As where they are replayed: the first that is damaged ends it.
+        // As in replay, the first damaged record ends decoding.
         for (const records of [[input], readBatch(input), await readWhole(input)]) {
           mayRefuse([MetadataRecordError], () => records.forEach(decodeRecord))
         }

@@ -1,6 +1,6 @@
-// Compressed batches are checked in C where that is built, and what it does not take is looked at
-// again in TypeScript. Both must come to the same: whatever is damaged, in the records or in what
-// they are packed into, and though every checksum is right.
+// Compressed batches are validated in C if the native code is built, and those it rejects are
+// rechecked in TypeScript. Both must agree on any damage to the records or the compressed stream,
+// even when all checksums are correct.
 
 import { batchField, batchHeaderBytes, updateCrc } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -57,7 +57,7 @@ function packed(random: Random): Buffer {
   if (compression !== 'lz4' || random.chance(0.5)) {
     return repacked(plain, inside, { compression, level: undefined })
   }
-  // As clients in Go do.
+  // Adds content and block checksums, as Go clients do.
   const header = repacked(plain, inside, { compression, level: undefined })
   const frame = compressFrameSync(inside, { contentChecksum: true, blockChecksums: true })
   return withLength(Buffer.concat([header.subarray(0, batchHeaderBytes), frame]))
@@ -77,15 +77,15 @@ function withLength(batch: Buffer): Buffer {
 function requireSameVerdict(input: Buffer, rules: ProduceRules): void {
   const quick = verdict(input, (batch) => validateProduced(batch, rules))
   const whole = verdict(input, (batch) => unpackProduced(batch, rules))
-  // What is damaged behind the limit is refused for the one or the other.
+  // A batch damaged beyond the size limit may be rejected with either error.
   const isPastLimit = quick === 'MESSAGE_TOO_LARGE' && whole === 'CORRUPT_MESSAGE'
   if (quick === whole || isPastLimit) return
   throw new BrokenPromiseError(`one way it is ${quick}, the other way ${whole}`)
 }
 
-/** The batch as it was taken, or the error. */
+/** The accepted batch, or the error. */
 function verdict(input: Buffer, check: (batch: Buffer) => unknown): string {
-  // Of its own size, so that a reader past its end is noticed.
+  // An exactly sized buffer, so that a read past its end is detected.
   const batch = Buffer.from(new Uint8Array(input).buffer)
   try {
     check(batch)

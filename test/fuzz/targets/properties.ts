@@ -1,5 +1,5 @@
-// server.properties: text that is damaged, and every key there is with values that it does not
-// expect. A file is taken or refused by one sentence that tells what to mend.
+// server.properties: damaged text, and every key with unexpected values. A file is accepted, or
+// rejected with one sentence that says what to fix.
 
 import { brokerConfigs } from '@samsa/broker/config/broker-configs'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'

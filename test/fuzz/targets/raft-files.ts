@@ -1,5 +1,5 @@
-// What a voter finds on its disk: files of a sound quorum with bytes damaged, and logs whose frames
-// are whole, checksums and all, but say what no voter ever wrote.
+// A voter's files on disk: valid quorum files with damaged bytes, and logs with intact frames and
+// checksums whose content no voter would write.
 
 import type { Persist } from '@samsa/raft/core/effects'
 import type { Entry, VoterId } from '@samsa/raft/core/types'
@@ -34,7 +34,7 @@ async function openRaftFiles(): Promise<OpenTarget> {
   const names = sound.names
   const contents = await Promise.all(names.map((name) => sound.read(name)))
   return {
-    // The first byte says which file the rest is.
+    // The first byte selects the file; the rest is its content.
     make(random) {
       if (random.chance(0.5)) return Buffer.concat([Buffer.from([logOnly]), forgedLog(random)])
       const index = random.integer(0, names.length - 1)
@@ -55,7 +55,7 @@ async function openRaftFiles(): Promise<OpenTarget> {
   }
 }
 
-/** As a voter that starts: all of the log, and the whole of the newest snapshot. */
+/** Reads the whole log and the newest snapshot, as a voter does at start-up. */
 async function openAndRead(directory: MemoryDirectory): Promise<void> {
   const storage = new FileStorage(directory, { segmentBytesMax })
   const { state } = await storage.open()

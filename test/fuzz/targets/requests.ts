@@ -22,9 +22,12 @@ import { dictionary, groupName, topicName } from '../generate/dictionary.ts'
 import { generate } from '../generate/from-schema.ts'
 
 const correlationId = 0x1234_5678
-/** A request may be one that waits, such as a fetch: its connection is given up. */
+/** Some requests, such as a fetch, may wait; their connection is dropped after this time. */
 const patienceMs = 40
-/** What admins asked for piles up (topics, groups, quotas), and may in the end refuse everybody. */
+/**
+ * The node is replaced after this many inputs: topics, groups and quotas accumulate and could end
+ * up refusing every client.
+ */
 const inputsPerNode = 4_000
 const byKey: ReadonlyMap<number, (typeof apis)[ApiName]> = new Map(
   Object.values(apis).map((api) => [api.key, api]),
@@ -34,7 +37,7 @@ const served = handlers.map(({ api }) => apis[api])
 export const requests: Target = {
   name: 'requests',
   shortRuns: 400,
-  // Topics of hundreds of partitions may be asked for, and are made.
+  // A request may create a topic with hundreds of partitions.
   limits: { cpuMsMax: 1_500 },
   open: async () => {
     const target = new Requests()
@@ -94,7 +97,7 @@ class Requests implements OpenTarget {
     if (answer !== null) checkAnswer(frame, answer)
   }
 
-  /** The answer without its size; null when there is none, or the connection was closed. */
+  /** The response without its size prefix; null if there is none or the connection closed. */
   #exchange(frame: Buffer): Promise<Buffer | null> {
     const socket = this.#connection()
     return new Promise((resolve) => {
@@ -163,7 +166,7 @@ function checkAnswer(frame: Buffer, answer: Buffer): void {
   if (api === undefined) throw new BrokenPromiseError('a frame without an API was answered')
   const reader = new Reader(answer)
   const { min, max } = api.request.versions
-  // ApiVersions of a version that nobody knows is answered in version 0 (KIP-511).
+  // An ApiVersions request of an unknown version is answered in version 0 (KIP-511).
   const spoken = version < min || version > max ? 0 : version
   const header = responseHeader.decode(reader, responseHeaderVersion(api.key, api.response, spoken))
   if (header.correlationId !== frame.readInt32BE(4)) {

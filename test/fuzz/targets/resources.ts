@@ -1,6 +1,6 @@
-// KafkaClusters, KafkaTopics and KafkaUsers whose specs follow the schemas and make no sense beyond
-// that: the rules in CEL are not asked, as on an API server that has an older definition. A pass of
-// the operator over a cluster says in its status what is wrong; it does not fail by a mistake.
+// KafkaClusters, KafkaTopics and KafkaUsers whose specs match the schemas but are otherwise
+// nonsense. CEL rules are not applied, as on an API server with an older CRD. A reconcile pass must
+// report the problem in the cluster's status rather than fail with a bug.
 
 import { nameInKafka } from '../../../operator/reconcile/topic-reconciler.ts'
 import { usernameOf, wantedAcls, wantedQuotas } from '../../../operator/reconcile/user-rights.ts'
@@ -18,7 +18,7 @@ const passes = 3
 export const resources: Target = {
   name: 'resources',
   shortRuns: 6,
-  // Three passes, each with the requests of an operator to an API server in this process.
+  // Covers three reconcile passes, each with requests to an in-process API server.
   limits: { cpuMsMax: 5_000 },
   async open() {
     const kinds = [kafkaCluster, kafkaCluster, kafkaTopic, kafkaUser]
@@ -64,7 +64,7 @@ async function passOver(spec: object): Promise<void> {
   }
 }
 
-/** What the API server would have taken for a resource at all; null otherwise. */
+/** The resource, or null if the API server would not accept the input as one. */
 function parse(input: Buffer): { kind: string; spec: object } | null {
   try {
     const { kind, spec } = JSON.parse(input.toString()) as { kind?: unknown; spec?: unknown }

@@ -1,5 +1,5 @@
-// What else a stranger or a disk may say to us: tokens of a log-in, metrics of clients, snapshots
-// of producers, checkpoints.
+// Other untrusted input from the network or disk: log-in tokens, client metrics, producer snapshots
+// and checkpoints.
 
 import {
   CheckpointDamagedError,
@@ -33,7 +33,7 @@ const firstMessages = [
 ]
 const finalMessages = ['c=biws,r=clientserver,p=dGVzdA==', 'c=biws,r=client,p=']
 
-/** As PlainExchange and ScramExchange are made for a connection. */
+/** Creates PlainExchange and ScramExchange as a connection does. */
 export const logIn: Target = {
   name: 'log-in',
   shortRuns: 1_000,
@@ -109,7 +109,7 @@ export const logState: Target = {
         if (random.chance(0.3)) return mutate(random, Buffer.from('0\n2\n0 100\n7 250\n'))
         const damaged = mutate(random, encodeSnapshot([1, 2, 3].map((id) => producer(random, id))))
         const isLong = damaged.length > contentPosition
-        // A checksum that is right over what is not.
+        // Give the damaged content a valid checksum.
         if (isLong) damaged.writeUInt32BE(crc32c(damaged, contentPosition), crcPosition)
         return damaged
       },

@@ -1,5 +1,5 @@
-// Readers of committed records on a compacted topic: what they see is the same before and after the
-// log is cleaned, and after the node was restarted on what the cleaner left.
+// read_committed consumers of a compacted topic see the same data before and after cleaning, and
+// after the node restarts on the cleaned log.
 
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import type { KafkaClient } from '../../support/kafka-client.ts'
@@ -68,7 +68,7 @@ it('see neither aborted nor open records, before and after cleaning and a restar
     patience,
   )
 
-  // Time enough passes for each of these to begin a segment, so that the first ones are cleaned.
+  // Enough time passes for each write to roll a segment, so that the first ones are cleaned.
   let round = 0
   await vi.waitFor(async () => {
     await write(one, [['k3', `c${round++}`]])
@@ -92,7 +92,7 @@ it('see neither aborted nor open records, before and after cleaning and a restar
   client = await node.connect()
   const after = new TransactionalClient('open', { connect: async () => client }, client)
   await vi.waitFor(async () => isCleaned(await after.read(topic, 0)), patience)
-  // The next producer of that id ends what the one before it left open.
+  // The next producer with that id aborts its predecessor's open transaction.
   expect(await after.init()).toBe('NONE')
   await write(after, [['k4', 'last']])
   expect(await after.commit()).toBe('NONE')

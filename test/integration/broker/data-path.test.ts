@@ -1,5 +1,5 @@
-// Produce, fetch and list offsets against a real node, spoken frame by frame: what clients rely on
-// and never show.
+// Produce, Fetch and ListOffsets against a real node, with raw frames: behaviour that clients rely
+// on but do not expose.
 
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -170,7 +170,7 @@ describe('produce and fetch', () => {
     const refused = await produce('__consumer_offsets', batchOf(['forged']))
     expect(refused.errorCode).toBe(code('INVALID_TOPIC_EXCEPTION'))
     const tool = await KafkaClient.connect({ port: node.port, clientId: '__admin_client' })
-    // It is compacted, and takes no record without a key.
+    // The topic is compacted, so it rejects records without a key.
     const mended = encodeBatch([{ key: Buffer.from('k'), value: null, timestampMs: Date.now() }])
     const taken = await produce('__consumer_offsets', mended, { via: tool })
     await tool.close()

@@ -28,7 +28,7 @@ async function create(name: string, configs: Record<string, string> = {}, numPar
   return { errorCode: topics[0]?.errorCode, message: topics[0]?.errorMessage }
 }
 
-/** A topic, and one that delivers to it. */
+/** Creates a target topic and a delay topic that delivers to it. */
 async function createPair(configs: Record<string, string> = {}, numPartitions = 1) {
   const target = `orders-${topicCount++}`
   const later = `${target}.later`
@@ -304,7 +304,7 @@ describe('a topic with queue.enable', () => {
     ])
     await produce(topic, [record('second', { 'x-deliver-at': dueMs + 1 })])
     await produce(topic, [record('', { 'x-delay-cancel': '', 'x-delay-id': 'a' })])
-    // A time that seems to have passed waits for the cluster's clock, too.
+    // Even a due time that seems past is checked against the cluster's clock.
     await vi.waitFor(async () => expect(await values(topic)).toContain('past'), until)
     expect((await read(topic))[1]?.headers).toHaveProperty('x-created-at')
     const env = { SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${node.port}` }

@@ -1,6 +1,6 @@
-// Configs at both ends of their range, on a real node that then does the work they are about: it
-// closes segments, deletes, compacts, flushes and expires. Nobody else notices, nothing is logged,
-// and the next start reads it all.
+// Configs at both ends of their range, on a real node that then does the work they control: it
+// rolls segments, deletes, compacts, flushes and expires. Other clients are unaffected, nothing is
+// logged, and the next start reads all the data.
 
 import { brokerConfigs } from '@samsa/broker/config/broker-configs'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
@@ -17,7 +17,7 @@ const extremes = {
   greatest: ['9223372036854775807', '2147483647'],
 }
 const extremesOfDoubles = ['NaN', 'Infinity', '0', '1', '1.7976931348623157E308']
-/** Has the node look after its logs all the time. */
+/** Makes the node run cleaning and retention checks continuously. */
 const busy = ['log.cleaner.backoff.ms=20', 'log.retention.check.interval.ms=20']
 
 const slow = { timeout: 120_000 }
@@ -31,7 +31,7 @@ afterEach(async () => {
 
 async function start(overrides: readonly string[]): Promise<KafkaClient> {
   const remember = (level: string) => (fields: object, message: string) => {
-    // Said of itself by a node that stops.
+    // A node logs this about itself when it stops.
     if (message === 'fencing a broker') return
     const error = 'error' in fields ? (fields.error as Error).stack : JSON.stringify(fields)
     told.push(`${level}: ${message} ${error}`)
@@ -59,7 +59,7 @@ async function create(client: KafkaClient, topic: string, configs: readonly Sett
   return answer.topics[0]?.errorCode === 0
 }
 
-/** A key, and one that is gone. */
+/** Writes one keyed record and one tombstone. */
 async function write(client: KafkaClient, topic: string): Promise<void> {
   const timestampMs = Date.now()
   const records = encodeBatch([
@@ -67,7 +67,7 @@ async function write(client: KafkaClient, topic: string): Promise<void> {
     { key: Buffer.from('b'), value: null, timestampMs },
   ])
   const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }]
-  // Some topics take nothing: of no bytes at most, for one.
+  // Some topics reject every write, for example with a size limit of zero bytes.
   await client.send('produce', 9, { acks: -1, timeoutMs: 100, topicData })
 }
 
@@ -79,7 +79,7 @@ async function recordsIn(client: KafkaClient, topic: string): Promise<number> {
   return records === null || records === undefined ? 0 : [...decodeRecords(records)].length
 }
 
-/** Writes to all of them until the node has compacted the first. */
+/** Writes to all topics until the node has compacted the first. */
 async function work(client: KafkaClient, topics: readonly string[]): Promise<void> {
   const [first = ''] = topics
   let written = 0
@@ -125,7 +125,7 @@ it('topics take any value that their configs allow', slow, async () => {
   expect(told).toEqual([])
 })
 
-/** At one of their ends these say that nobody is to write, or that no broker is alive. */
+/** At one extreme these configs forbid all writes or mark every broker as dead. */
 const unlivable: ReadonlySet<string> = new Set([
   'broker.heartbeat.interval.ms',
   'broker.session.timeout.ms',
@@ -135,7 +135,9 @@ const unlivable: ReadonlySet<string> = new Set([
   'transaction.max.timeout.ms',
 ])
 
-/** All times and longs among the node's configs at that end, as far as they go together. */
+/**
+ * Sets all duration and long configs of the node to that extreme, as far as they are compatible.
+ */
 function settingsAt(end: keyof typeof extremes): string[] {
   const text = 'node.id=1\nprocess.roles=broker,controller\nlisteners=PLAINTEXT://127.0.0.1:0'
   const overrides: string[] = []

@@ -1,7 +1,7 @@
-// Requests with a field at an extreme of its type, to a real node: every field of every API and
-// version. Each is answered, whatever the answer, and nobody else notices: coordinators, producers
-// and readers go on, nothing is logged as unexpected, and all that was stored is read back by the
-// next start. SAMSA_EXTREMES=all sends all of them; usually it is one in so many.
+// Requests to a real node with one field at an extreme of its type, for every field, API and
+// version. Each gets some response and affects nothing else: coordinators, producers and readers
+// continue, no unexpected error is logged, and the next start reads back all stored data.
+// SAMSA_EXTREMES=all sends all requests; the default is a sample.
 
 import { handlers } from '@samsa/broker/handlers/registry'
 import { type ApiName, apis } from '@samsa/proto/kafka/apis'
@@ -18,13 +18,13 @@ import { coordinatorPartitions, Witness } from '../../support/witness.ts'
 const isWhole = process.env['SAMSA_EXTREMES'] === 'all'
 const oneIn = isWhole ? 1 : 5
 const checkedEvery = 500
-/** May be asked to wait for as long as a client likes. */
+/** APIs for which the client chooses how long the broker waits. */
 const mayWait: ReadonlySet<ApiName> = new Set(['fetch', 'joinGroup', 'syncGroup', 'produce'])
 const waitMs = 20
 const patienceMs = 10_000
 const correlationId = 0x1234_5678
 
-/** Where the plain request is of empty lists. */
+/** Fuller requests for APIs whose plain request has only empty lists. */
 const fuller: Requests = {
   alterClientQuotas: () => ({
     entries: [
@@ -33,7 +33,7 @@ const fuller: Requests = {
         ops: [{ key: 'producer_byte_rate', value: 1_000_000, remove: false }],
       },
     ],
-    // A quota at its least holds everybody else up, as it says.
+    // Applying a minimal quota would throttle all other requests.
     validateOnly: true,
   }),
   alterUserScramCredentials: () => ({
@@ -133,7 +133,7 @@ it('an extreme value is answered, and harms nobody else', { timeout: 1_800_000 }
   expect(told).toEqual([])
 })
 
-/** Waits for an answer; what may wait for long is given up. */
+/** Waits for the response, but abandons requests that may wait for long. */
 async function send({ api, version, bytes }: Request): Promise<string> {
   const writer = new Writer()
   const { key, request } = apis[api]

@@ -1,5 +1,5 @@
-// Fetch sessions against a real node, frame by frame (KIP-227): what each answer names, what is
-// refused, and that rights are those of the moment.
+// Fetch sessions (KIP-227) against a real node, with raw frames: the partitions in each response,
+// the errors, and that current ACLs apply to each fetch.
 
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -41,7 +41,9 @@ interface Asked {
   readonly fetchOffset?: number
 }
 
-/** The answer's error and session, and each row as `topic-partition`, with what is odd about it. */
+/**
+ * The response's error and session, and each row as `topic-partition` plus any error or records.
+ */
 async function fetch(asked: Asked) {
   const { id = 0, epoch, version = byId, fetchOffset = 0 } = asked
   const nameOf = (topic: string) =>
@@ -84,7 +86,7 @@ it('names only what has changed', async () => {
   expect(await fetch({ id, epoch: 1 })).toEqual({ error: 'NONE', id, rows: [] })
   await produce('other', 1)
   expect((await fetch({ id, epoch: 2 })).rows).toEqual(['other-1 with records'])
-  // Not read yet, as far as the node knows.
+  // The fetch offset has not advanced, so the node returns the records again.
   expect((await fetch({ id, epoch: 3 })).rows).toEqual(['other-1 with records'])
   expect((await fetch({ id, epoch: 4, forgotten: ['other'] })).rows).toEqual([])
   expect((await fetch({ id, epoch: 5, topics: ['other'], fetchOffset: 1 })).rows).toEqual([
@@ -106,7 +108,7 @@ it('refuses what does not belong to the session', async () => {
     'FETCH_SESSION_TOPIC_ID_ERROR',
   )
   expect((await fetch({ id: id + 1, epoch: 1 })).error).toBe('FETCH_SESSION_ID_NOT_FOUND')
-  // A whole request ends the session that it names.
+  // A full fetch request closes the session that it names.
   expect((await fetch({ id, epoch: -1, topics: ['one'] })).id).toBe(0)
   expect((await fetch({ id, epoch: 1 })).error).toBe('FETCH_SESSION_ID_NOT_FOUND')
 })

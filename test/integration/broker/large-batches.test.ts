@@ -1,5 +1,5 @@
-// Batches with much inside: another thread checks them, and nobody notices but by what the event
-// loop is free for.
+// Batches with large contents are validated on another thread; the only visible effect is that the
+// event loop stays free.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -39,7 +39,7 @@ async function sizesOf(name: string): Promise<(number | undefined)[]> {
   return records === null ? [] : [...decodeRecords(records)].map(({ value }) => value?.length)
 }
 
-/** What a producer has in flight at once, with its sequences; every third has much inside. */
+/** Sizes of the batches that a producer has in flight at once; every third is large. */
 const sizes = [4 * MiB, 1, 2, 3 * MiB, 3, 4, 5 * MiB, 5]
 
 function batchOf(size: number, sequence: number): Buffer {

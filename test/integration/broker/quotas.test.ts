@@ -1,4 +1,4 @@
-// Client quotas on a real node: set, described, and held to, as responses and metrics tell.
+// Client quotas on a real node: set, described and enforced, as seen in responses and metrics.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -78,7 +78,7 @@ describe('byte quotas', () => {
     const startedAtMs = performance.now()
     const first = await produce(slow, 8_000)
     expect(first.responses[0]?.partitionResponses[0]?.errorCode).toBe(0)
-    // What was earned while it was worked on is not owed.
+    // Quota that accrued while the request was processed shortens the throttle time.
     expect(first.throttleTimeMs).toBeGreaterThan(300)
     expect(first.throttleTimeMs).toBeLessThanOrEqual(850)
     expect((await produce(free, 8_000)).throttleTimeMs).toBe(0)
@@ -102,7 +102,8 @@ describe('byte quotas', () => {
     }
     await Promise.all(crowd.map(run))
     const seconds = (performance.now() - startedAtMs) / 1000
-    // As for one: a second's worth may have been saved, and the last are paid for afterwards.
+    // As for one connection: a second of quota may be saved up, and the last requests are throttled
+    // only afterwards.
     expect(bytes / rate).toBeLessThan(seconds + 3)
   }, 30_000)
 
@@ -112,10 +113,10 @@ describe('byte quotas', () => {
     const reader = await connect('reader')
     const fetched = await fetch(reader)
     const bytes = fetched.responses[0]?.partitions[0]?.records?.length ?? 0
-    // A first batch comes whole, and no second one that goes beyond a second of the rate.
+    // The first batch is returned whole, but no second one that exceeds a second of quota.
     expect(bytes).toBeGreaterThan(8_000)
     expect(bytes).toBeLessThan(12_000)
-    // What was earned between the reading and the answer is not owed.
+    // Quota that accrued between the read and the response shortens the throttle time.
     expect(fetched.throttleTimeMs).toBeGreaterThan(bytes / 10 - 300)
   })
 
@@ -160,7 +161,7 @@ describe('request_percentage (KIP-124)', () => {
     const request = { resources, includeSynonyms: true, includeDocumentation: true }
     const described = await (await connect('curious')).send('describeConfigs', 4, request)
     expect(described.results).toHaveLength(resources.length)
-    // It took more than 10 ms, most of them for the answer: so much is earned in a second.
+    // The request took over 10 ms, mostly for the response; 10 ms is one second of quota.
     expect(described.throttleTimeMs).toBeGreaterThan(1_000)
   })
 })
@@ -171,7 +172,7 @@ describe('controller_mutation_rate (KIP-599)', () => {
     const maker = await connect('maker')
     const made = await create(maker, 6, newTopic('m1', 5), newTopic('m2', 2), newTopic('m3', 1))
     const errors = new Map(made.topics.map(({ name, errorCode }) => [name, errorCode]))
-    // 5.5 were saved: the second overdraws them, the third comes too late.
+    // The bucket holds 5.5 tokens: the second topic overdraws it, so the third is refused.
     expect([errors.get('m1'), errors.get('m2')]).toEqual([0, 0])
     expect(errors.get('m3')).toBe(code('THROTTLING_QUOTA_EXCEEDED'))
     expect(made.throttleTimeMs).toBeGreaterThan(2_500)

@@ -18,7 +18,7 @@ import { type KafkaClient, requestFrame } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 const MiB = 1024 * 1024
-/** Together more than the kernel buffers for a socket. */
+/** In total more data than the kernel buffers for a socket. */
 const partitions = [0, 1, 2, 3, 4]
 const partitionMaxBytes = 4 * MiB
 const sendFile = native.sendFile === undefined ? null : vi.spyOn(native, 'sendFile')

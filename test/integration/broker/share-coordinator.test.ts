@@ -1,5 +1,5 @@
-// The coordinator of share groups' state on a node: found by clients that may, and with a topic as
-// Kafka makes it.
+// The share coordinator on a node: authorized clients can find it, and its state topic is created
+// as in Kafka.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { afterAll, beforeAll, expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-// Transactions on three nodes, frame by frame: what readers see of them, and what becomes of them
-// when producers and coordinators go at the wrong moment (KIP-98, KIP-447, KIP-890).
+// Transactions on three nodes, with raw frames: their visibility to readers, and their outcome when
+// producers and coordinators fail at the worst moment (KIP-98, KIP-447, KIP-890).
 
 import { keyPartition } from '@samsa/broker/coordinator/key-partition'
 import { transactionTopic } from '@samsa/controller/topic-names'
@@ -96,7 +96,7 @@ describe('readers of what is committed', () => {
       only = await node.connect()
       const after = new TransactionalClient('open', single, only)
       await vi.waitFor(async () => expect(await after.read(topic, 0)).toEqual(['a', 'c']), patience)
-      // The next producer of that id ends what the one before it left open.
+      // The next producer with that id aborts its predecessor's open transaction.
       expect(await after.init()).toBe('NONE')
       await after.produce(topic, 0, 'e')
       await after.commit()
@@ -129,7 +129,7 @@ describe('a producer', () => {
     const next = new TransactionalClient(transactionalId, cluster, client)
     expect(await next.init()).toBe('NONE')
     const seen = [...(await next.read(topic, 0)), ...(await next.read(topic, 2))]
-    // Whole, or, where the request never arrived, not at all: the next producer then aborted it.
+    // All or nothing: if the request never arrived, the next producer aborted the transaction.
     expect([[], ['a', 'b']]).toContainEqual(seen)
   })
 
@@ -208,7 +208,7 @@ describe('a producer', () => {
     const row = added.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]
     expect(row?.partitionErrorCode).toBe(errorCodes.NONE)
     expect(await produce()).toBe('NONE')
-    // The same again is answered with the first one's offset, also once the transaction is over.
+    // A duplicate gets the original offset, even after the transaction has ended.
     expect(await produce()).toBe('NONE')
     const ended = await (await one.coordinator()).send('endTxn', 3, {
       transactionalId,

@@ -1,5 +1,5 @@
-// A client that asks for what is not served is disconnected, and the log says who, for what, and
-// what to do.
+// A client that sends an unsupported request is disconnected, and the log names the client, the
+// request and the remedy.
 
 import { apis } from '@samsa/proto/kafka/apis'
 import { expect, it } from 'vitest'

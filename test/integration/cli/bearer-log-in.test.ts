@@ -1,5 +1,5 @@
-// Commands that log in by OAUTHBEARER: tokens from an issuer and from a file, sessions that outlive
-// their first token, and what is said where there is none. No secret is in what is printed.
+// Commands that log in with OAUTHBEARER: tokens from an issuer and from a file, sessions that
+// outlive their first token, and the errors without a token. The output contains no secret.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -107,7 +107,7 @@ describe('samsa by OAUTHBEARER', () => {
     let tokens = 0
     const short = () => {
       tokens++
-      // The times of a token are whole seconds.
+      // Token timestamps are whole seconds.
       return token({ exp: Math.floor(Date.now() / 1000) + 2 })
     }
     const connection = await Connection.open(
@@ -122,7 +122,7 @@ describe('samsa by OAUTHBEARER', () => {
     const ask = () => connection.request('listGroups', {}, { timeoutMs: 10_000 })
     await vi.waitFor(
       async () => {
-        // Those that come while it logs in wait for it.
+        // Requests made during re-authentication wait for it to finish.
         const answers = await Promise.all([ask(), ask(), ask()])
         expect(answers.map(({ response }) => response.errorCode)).toEqual([0, 0, 0])
         expect(tokens).toBe(4)

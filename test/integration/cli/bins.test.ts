@@ -1,5 +1,5 @@
-// The programs that package.json names, run as npm links them: by a symbolic link that the system,
-// and not Node, is asked to start.
+// The `bin` programs of package.json, run as npm links them: through a symbolic link that the
+// operating system, not Node, executes.
 
 import { spawnSync } from 'node:child_process'
 import {
@@ -26,7 +26,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-/** With the Node that runs the tests before any other. */
+/** Runs a program with the tests' own Node first in PATH. */
 function run(program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
   const path = `${dirname(process.execPath)}${delimiter}${process.env['PATH'] ?? ''}`
   const options = { timeout: timeoutMs, encoding: 'utf8' } as const
@@ -34,7 +34,7 @@ function run(program: string, args: readonly string[], env: NodeJS.ProcessEnv = 
 }
 
 describe.each(Object.entries(bin))('%s', (name, file) => {
-  // Without this line a shell would take the file for a script of its own, and run what it finds.
+  // Without the shebang line a shell would run the file as a shell script.
   it('says that Node runs it', () => {
     expect(readFileSync(file, 'utf8').split('\n')[0]).toBe('#!/usr/bin/env node')
   })
@@ -44,7 +44,7 @@ describe.each(Object.entries(bin))('%s', (name, file) => {
     const links = join(folder, 'node_modules/.bin')
     mkdirSync(links, { recursive: true })
     symlinkSync(resolve(file), join(links, name))
-    // npm does so, too.
+    // npm also makes the file executable.
     chmodSync(file, 0o755)
     const { status, stdout, stderr } = run(join(links, name), ['--help'])
     expect(stderr).toBe('')

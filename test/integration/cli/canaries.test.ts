@@ -1,5 +1,5 @@
-// No secret gets out: each place that holds one is given a canary, its errors are provoked at the
-// most talkative level, and whatever the node says to anybody is searched for the canaries.
+// No secret leaks: every place that holds one gets a canary value, its errors are provoked at the
+// most verbose log level, and all output of the node is searched for the canaries.
 
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -28,9 +28,9 @@ const key = createPrivateKey(pem).export({
   passphrase: keyPassword,
 })
 const chain = new X509Certificate(pem).toString()
-/** What must be nowhere, beside whatever has the word in it: lines of keys, tokens, HMACs. */
+/** Secrets that do not contain the word "canary": key lines, tokens and HMACs. */
 const secrets = new Set(String(key).split('\n').slice(1, -2))
-/** All that was said to anybody. */
+/** All output collected from the node. */
 const heard: string[] = []
 let node: SamsaProcess
 const ports = { plain: 0, sasl: 0, secure: 0, http: 0 }
@@ -75,7 +75,7 @@ function settings(): Record<string, string> {
   }
 }
 
-/** Whatever a client is told, errors included. */
+/** Records a client's response or error. */
 async function hear(answer: Promise<unknown>): Promise<void> {
   heard.push(await answer.then((told) => JSON.stringify(told), String))
 }
@@ -146,7 +146,7 @@ async function logIns(tokens: readonly string[]): Promise<void> {
   await say('PLAIN', 'canary')
   await say('PLAIN', 'other\0paul\0canary-of-paul')
   await say('SCRAM-SHA-256', 'canary')
-  // Not even the frame of somebody who speaks another protocol.
+  // Even a frame in the wrong protocol must not leak.
   await withClient(ports.sasl, async (client) => {
     const ended = new Promise<void>((resolve) => client.onClosed(resolve))
     client.sendRaw(Buffer.from('\0\0\0\x20\0\x12\0\x03\0\0\0\x01\0\x7fcanary-canary-canary-'))
@@ -200,7 +200,7 @@ async function scrapes(): Promise<void> {
   }
 }
 
-/** Lines in which a secret is, so that a failure shows where it came out. */
+/** The lines that contain a secret, so that a failure shows where it leaked. */
 function leaks(text: string): string[] {
   const isLeak = (line: string) =>
     /canary/i.test(line) || [...secrets].some((secret) => line.includes(secret))

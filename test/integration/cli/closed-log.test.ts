@@ -1,4 +1,4 @@
-// A node whose stderr takes nothing any more: it loses its log, and nothing else.
+// A node whose stderr is no longer writable loses its log output and nothing else.
 
 import { spawn } from 'node:child_process'
 import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// `--command-config`: commands over TLS with SCRAM, PLAIN and certificates, and what is said where
-// they cannot connect. No secret is in an argument or in what is printed.
+// `--command-config`: commands over TLS with SCRAM, PLAIN and certificates, and their errors when
+// they cannot connect. No secret appears in an argument or in the output.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

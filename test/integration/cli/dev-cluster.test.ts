@@ -52,7 +52,7 @@ async function json<T>(...args: string[]): Promise<T> {
   return JSON.parse(await samsa(...args, '--json')) as T
 }
 
-/** Commands that say on stderr how far they are. */
+/** Runs a command that reports its progress on stderr. */
 async function moves(...args: string[]): Promise<void> {
   const { code, stderr } = await runSamsa([...args, '--bootstrap-server', `127.0.0.1:${port}`])
   if (code !== 0) throw new Error(stderr)
@@ -163,7 +163,7 @@ describe('samsa dev --nodes 3', () => {
     }
     expect((await json<Plan>('partition', 'rebalance')).moves).toEqual([])
 
-    // At 1 kB a second they would take a minute.
+    // At 1 kB/s the moves would take a minute.
     const slowly = ['--throttle', '1kB', '--execute', '--no-wait']
     await moves('partition', 'reassign', 'moved', '--brokers', '1,3', ...slowly)
     expect(await json('partition', 'reassign', '--status')).not.toEqual([])
@@ -237,7 +237,7 @@ describe('samsa dev --nodes 3', () => {
   })
 })
 
-// A cluster or two are started in each, on a machine that may be busy.
+// Each test starts one or two clusters, on a machine that may be busy.
 describe('samsa dev', { timeout: 90_000 }, () => {
   it('starts no fewer nodes than a directory holds', async () => {
     const args = ['--port', String(port), '--data-dir', dataDir]
@@ -272,7 +272,7 @@ describe('samsa dev', { timeout: 90_000 }, () => {
     await expect.poll(votersNow, { timeout: waitTimeoutMs }).toEqual(ids)
     const hint = 'samsa partition reassign --missing-replicas --execute'
     expect(three.stderr).toContain(hint)
-    // Internal topics get their copies by themselves, all others when they are told to.
+    // Internal topics gain replicas automatically, other topics only on request.
     const status = async () =>
       JSON.parse((await runSamsa(['cluster', 'status', '--json', ...bootstrap])).stdout)
     const few = async () => (await status()).fewCopies.topics
@@ -282,7 +282,7 @@ describe('samsa dev', { timeout: 90_000 }, () => {
     await expect.poll(few, { timeout: waitTimeoutMs }).toEqual([])
     const allInSync = async () => (await status()).underReplicated === 0
     await expect.poll(allInSync, { timeout: waitTimeoutMs }).toBe(true)
-    // It ends by itself once each of its nodes was stopped.
+    // `samsa dev` exits once all its nodes have been stopped.
     for (const id of ids) {
       process.kill(Number(readFileSync(join(grownDir, `node-${id}`, 'pid'), 'utf8')), 'SIGTERM')
     }

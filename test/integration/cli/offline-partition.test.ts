@@ -1,5 +1,5 @@
-// What commands say of a partition whose leader is up and cannot use its log: the metadata calls it
-// well.
+// How commands report a partition whose leader is up but cannot use its log, although the metadata
+// shows it as healthy.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

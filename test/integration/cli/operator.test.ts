@@ -1,4 +1,4 @@
-// `samsa operator` as a process: found by KUBECONFIG, elected, probed, stopped.
+// `samsa operator` as a process: KUBECONFIG, leader election, probes and shutdown.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

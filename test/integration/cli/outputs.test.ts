@@ -1,11 +1,11 @@
-// What becomes of a command when its output is full, or nobody reads it any more.
+// How a command behaves when its output is full or its reader has gone.
 
 import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 
 const timeout = 60_000
 
-/** By a shell, as users put commands together. */
+/** Runs the line in a shell, for pipes and redirections. */
 function shell(line: string) {
   const script = `${process.execPath} cli/from-source.js ${line}`
   return spawnSync('bash', ['-c', script], { timeout, encoding: 'utf8' })

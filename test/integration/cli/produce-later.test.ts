@@ -1,4 +1,4 @@
-// `samsa produce` to topics that deliver later, and with an end to how long records are delivered.
+// `samsa produce` with delayed delivery and with record expiry.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'

@@ -32,7 +32,7 @@ async function samsa(args: readonly string[], input = ''): Promise<string> {
   return stdout
 }
 
-/** Has a member of the group say the same of so many records. */
+/** Makes a group member accept or reject `count` records. */
 async function finish(client: KafkaClient, count: number, type: 'accept' | 'reject') {
   const [topic] = (await client.send('metadata', 12, { topics: [{ name: 'mails' }] })).topics
   const topicId = topic?.topicId ?? ''
@@ -83,7 +83,7 @@ it('go to their topic, and back to where they came from once', async () => {
   const client = await node.connect()
   await waitFor(async () => {
     const joined = { groupId: group, memberId, memberEpoch: 0, subscribedTopicNames: ['mails'] }
-    // The topic of the coordinators is made for whoever asks for one.
+    // FindCoordinator creates the coordinators' topic on demand.
     await client.send('findCoordinator', 4, { keyType: 0, coordinatorKeys: [group] })
     const { assignment } = await client.send('shareGroupHeartbeat', 1, joined)
     return (assignment?.topicPartitions.length ?? 0) > 0
@@ -111,7 +111,7 @@ it('go to their topic, and back to where they came from once', async () => {
   expect(JSON.parse(await redrive('--to=-1h'))).toMatchObject({ parts: [] })
   const sinceMs = performance.now()
   const sent = await redrive('--execute', '--rate', '2')
-  // The rate is a limit, which no machine may beat: the third letter belongs to the next second.
+  // The rate limit holds on any machine: the third dead letter is sent in the next second.
   expect(performance.now() - sinceMs).toBeGreaterThanOrEqual(1_000)
   expect(JSON.parse(sent)).toMatchObject({ parts: [part], sent: 3 })
   expect(JSON.parse(await redrive('--execute'))).toMatchObject({ parts: [] })

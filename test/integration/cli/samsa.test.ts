@@ -1,5 +1,5 @@
-// The `samsa` commands against a node of Samsa, as processes of their own where that is what
-// counts: records in and out byte for byte, groups, configs, and the contracts of dev and node.
+// The `samsa` commands against a Samsa node, as separate processes where that matters: byte-exact
+// produce and consume, groups, configs, and the contracts of `dev` and `node`.
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -48,7 +48,7 @@ async function failing(args: readonly string[]): Promise<string> {
   return result.stderr
 }
 
-/** By a shell, as users put commands together. */
+/** Runs the line in a shell, for pipes and redirections. */
 async function shell(line: string): Promise<string> {
   const at = `-b 127.0.0.1:${port}`
   const script = line.replaceAll('samsa', `${process.execPath} cli/from-source.js`)
@@ -85,7 +85,7 @@ describe('records', () => {
         )
       }
       expect([...read].sort()).toEqual([...stanzas].sort())
-      // In the order in which they came, key by key.
+      // Order is preserved per key.
       for (const name of ['package-7', 'package-49']) {
         const ofName = (list: readonly string[]) =>
           list.filter((stanza) => stanza.startsWith(`Package: ${name}\n`))

@@ -168,7 +168,7 @@ describe('samsa acl', () => {
       "'Reed' is none of All, Read",
     )
     expect(await add('--on-cluster', '--prefixed', '--operation', 'All')).toContain('--prefixed is')
-    // Not an operation on topics: the cluster says so.
+    // Not a topic operation, so the cluster rejects it.
     expect(await add('--topic', 'a', '--operation', 'ClusterAction')).toContain('Invalid operation')
     expect(await failing('acl', 'remove')).toContain('--all')
     expect(await failing('acl', 'remove', '--all', '--topic', 'a')).toContain('--all')

@@ -1,4 +1,4 @@
-// `samsa consume --share` on a real node: what is said of records is what becomes of them.
+// `samsa consume --share` on a real node: acknowledgements determine what happens to records.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'
@@ -21,7 +21,7 @@ async function samsa(args: readonly string[], options: CliOptions = {}) {
   return await runSamsa([...args, '--bootstrap-server', `127.0.0.1:${node.port}`], options)
 }
 
-/** A topic with these lines, and a group that begins with them. */
+/** Creates a topic with these lines, and a group that starts at the earliest offset. */
 async function fill(topic: string, ...lines: string[]): Promise<void> {
   await samsa(['topic', 'create', topic])
   await samsa(['config', 'set', '--group', topic, 'share.auto.offset.reset=earliest'])

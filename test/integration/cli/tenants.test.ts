@@ -1,5 +1,5 @@
-// What ACCESS.md says of tenants, command by command, for two of them: each has its own, and
-// nothing of the other.
+// Runs the tenant commands of ACCESS.md for two tenants: each can access its own resources and none
+// of the other's.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -40,7 +40,7 @@ function clientConfig(user: string, mechanism: string): void {
   writeFileSync(join(dir, `${user}.properties`), [...lines, ...logIn].join('\n'))
 }
 
-/** The commands of the page's part on tenants, one list a block. */
+/** The commands in the page's Tenants section, one list per code block. */
 function blocks(): string[][] {
   const page = readFileSync('docs/ACCESS.md', 'utf8')
   const part = /\n## Tenants\n(.*)/s.exec(page)?.[1] ?? ''

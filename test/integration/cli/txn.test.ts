@@ -1,5 +1,5 @@
-// `samsa txn` against a node: who has transactions open and where they stand, and the end of one
-// that hangs in a partition, which no coordinator knows of (KIP-664).
+// `samsa txn` against a node: showing open transactions and their state, and aborting a hanging
+// transaction that no coordinator knows of (KIP-664).
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -19,7 +19,7 @@ beforeAll(async () => {
     'transaction.state.log.replication.factor=1',
     'transaction.state.log.min.isr=1',
     'transaction.state.log.num.partitions=2',
-    // So that a transaction can hang at all.
+    // With verification on, a transaction cannot hang.
     'transaction.partition.verification.enable=false',
   ])
   client = await node.connect()

@@ -1,5 +1,5 @@
-// @samsa/client against a real node: what is sent arrives once and in order, what is read is whole,
-// and both outlive a restart of the broker.
+// @samsa/client against a real node: sent records arrive once and in order, reads are complete, and
+// both survive a broker restart.
 
 import { connect, type SamsaClient } from '@samsa/client/client'
 import type { ReceivedRecord } from '@samsa/client/reader'

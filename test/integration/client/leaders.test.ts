@@ -1,5 +1,5 @@
-// @samsa/client on three nodes, while leaders go: what was acknowledged is read, once each and in
-// order, by a reader that follows the leaders, too.
+// @samsa/client on three nodes while leaders fail: every acknowledged record is read once and in
+// order, by a reader that also follows the leader changes.
 
 import { connect } from '@samsa/client/client'
 import { describe, expect, it } from 'vitest'
@@ -14,7 +14,7 @@ async function withCluster(work: (cluster: Cluster) => Promise<void>): Promise<v
   try {
     await work(cluster)
   } catch (error) {
-    // What went wrong first is what counts.
+    // Kill the cluster, so that a failing shutdown does not hide the first error.
     await cluster.kill9()
     throw error
   } finally {

@@ -1,5 +1,5 @@
-// @samsa/client against a broker that breaks streams at will and takes its time: nothing is read
-// twice, and a flush waits for all that was sent before it and for nothing else.
+// @samsa/client against a slow broker that breaks streams: no record is read twice, and a flush
+// waits for exactly the records sent before it.
 
 import { Server, ServerCredentials, status } from '@grpc/grpc-js'
 import { connect, type SamsaClient } from '@samsa/client/client'

@@ -18,7 +18,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.forceShutdown()
 })
 
-/** A broker with one topic; `leader` says who leads it when it is asked. */
+/** A broker with one topic; `leader` is called for the topic's current leader. */
 async function startBroker(
   nodes: readonly { nodeId: number; port: number }[],
   leader: () => number,
@@ -66,7 +66,7 @@ it('appends at the next leader what a silent one was sent', async () => {
     call.on('end', () => call.end())
   })
   nodes.push({ nodeId: 1, port: frozen }, { nodeId: 2, port: other })
-  // With its long patience, waiting for the silent one would take longer than the test may.
+  // The request timeout exceeds the test's, so waiting for the silent leader fails the test.
   const client = await connect({ bootstrap: `127.0.0.1:${other}`, requestTimeoutMs: 120_000 })
   try {
     const { offset } = await client.producer().send({ topic: 't', value: 'x' })

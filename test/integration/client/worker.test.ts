@@ -1,5 +1,5 @@
-// Workers of @samsa/client on a real node: they share the records of a topic, and what they say of
-// them is what becomes of them.
+// @samsa/client workers on a real node: they share a topic's records, and their acknowledgements
+// determine what happens to each record.
 
 import { connect, type SamsaClient } from '@samsa/client/client'
 import type { RecordToCancel } from '@samsa/client/producer'
@@ -16,7 +16,7 @@ let topicCount = 0
 
 beforeAll(async () => {
   node = await startTestNode([
-    // The same after a restart.
+    // A fixed port, so that it stays the same after a restart.
     `samsa.grpc.listener=127.0.0.1:${await freePort()}`,
     'group.share.min.record.lock.duration.ms=2000',
     'share.coordinator.state.topic.replication.factor=1',
@@ -31,7 +31,7 @@ afterAll(async () => {
   await node?.close()
 })
 
-/** A topic with these records, and a group of its name that begins with them. */
+/** Creates a topic with these records, and a group of the same name that starts at the first. */
 async function fill(values: readonly string[], numPartitions = 1, configs = {}) {
   const name = `work-${topicCount++}`
   const topic = { name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }

@@ -35,7 +35,7 @@ describe('a node', () => {
   })
 })
 
-/** `dev` gives the controller no listener of Kafka's protocol. */
+/** `dev` gives the controller no Kafka protocol listener. */
 function withoutControllers(answer: unknown): unknown {
   return JSON.parse(JSON.stringify(answer), (key, value: unknown) =>
     key === 'nodes' ? undefined : value,

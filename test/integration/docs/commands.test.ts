@@ -28,13 +28,13 @@ const pages = [
   'SECURITY.md',
   ...globSync('docs/*.md', { cwd: checkout }),
 ]
-// The commands of this page go with its programs: test/conformance/clients/queues-page.test.ts.
+// Tested with its programs in test/conformance/clients/queues-page.test.ts.
 const others = new Set(['docs/QUEUES.md'])
 const blocks = pages
   .filter((page) => !others.has(page))
   .sort()
   .flatMap(codeBlocksOf)
-/** What code blocks hold, besides commands. */
+/** Languages of the code blocks that do not hold commands. */
 const languages = ['go', 'java', 'js', 'json', 'properties', 'python', 'text', 'yaml']
 
 const dir = mkdtempSync(join(tmpdir(), 'samsa-docs-'))
@@ -60,7 +60,7 @@ beforeAll(async () => {
     PATH: `${samsa.folder}:${process.env['PATH'] ?? ''}`,
     HOME: dir,
     SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${node.port}`,
-    // For what comes before a block.
+    // Variables for the set-up commands that run before a block.
     CHECKOUT: checkout,
     LOG_IN_SERVER: `127.0.0.1:${node.portOf('SASL_PLAINTEXT')}`,
     FREE_PORT: String(await freePort()),
@@ -81,7 +81,7 @@ async function follow({ page, before, text, until, prints = '' }: CodeBlock): Pr
     expect(stdout.toString()).toContain(prints)
     return
   }
-  // A session of its own gets the signal as a whole, as from a terminal.
+  // Use a new session, so that all its processes get the signal, as from a terminal.
   const withProgram = { ...env, PATH: `${programs}:${env['PATH']}` }
   const program = start('setsid', ['--wait', 'bash', ...commands], { env: withProgram, cwd })
   let printed = ''

@@ -1,4 +1,4 @@
-// One connection: which versions are agreed on, and how each kind of failure is told.
+// One connection: version negotiation, and how each kind of failure is reported.
 
 import { createServer } from 'node:net'
 import { Connection } from '@samsa/kafka-client/connection'

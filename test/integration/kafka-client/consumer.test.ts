@@ -157,7 +157,7 @@ describe('Consumer', () => {
     const listOffsets = topic.handlers().listOffsets
     let isFirst = true
     const { consumer, gaps } = await setUp(topic, {
-      // Retention comes in between: the start is another one when it is asked for again.
+      // Simulates retention: the log start offset has moved by the second request.
       listOffsets: async (request, version) => {
         const answer = (await listOffsets?.(request, version)) ?? 'close'
         if (isFirst) topic.logStartOffset = 4

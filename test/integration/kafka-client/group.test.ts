@@ -17,7 +17,7 @@ afterEach(async () => {
 const notCoordinator = 16
 const memberIdRequired = 79
 
-/** A group of one, at the broker that `coordinator` names. */
+/** A single-member group on the broker that `coordinator` returns. */
 function group(coordinator: () => FakeBroker): FakeHandlers {
   const assignment = encodeAssignment([{ topic: fakeTopicName, partition: 0 }])
   return {
@@ -102,7 +102,7 @@ describe('a consumer of a group', () => {
     await vi.waitUntil(() => refused.heartbeats > 1, { timeout: 10_000 })
     await consumer.close()
     expect(refused.commits).toBe(2)
-    // One for the id, one with it.
+    // One JoinGroup to get the member id, and one with it.
     expect(broker.count('joinGroup')).toBe(2)
     expect(broker.count('leaveGroup')).toBe(1)
   })

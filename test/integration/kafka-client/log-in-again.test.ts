@@ -1,4 +1,4 @@
-// A connection whose user has to log in again and again (KIP-368), with several requests under way.
+// A connection that must re-authenticate repeatedly (KIP-368), with several requests in flight.
 
 import { Connection } from '@samsa/kafka-client/connection'
 import { afterAll, beforeAll, it, vi } from 'vitest'

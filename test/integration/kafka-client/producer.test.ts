@@ -1,5 +1,5 @@
-// The producer against a broker that misbehaves as real ones do: order, no duplicates and no loss
-// through retries, cuts of batches that are too large, failures that name what to do.
+// The producer against a broker that misbehaves as real ones do: retries keep order without
+// duplicates or loss, oversized batches are split, and errors say what to do.
 
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
@@ -86,7 +86,7 @@ describe('Producer', () => {
     const { producer } = await setUp(topic, {
       produce: async (request, version) => {
         requests++
-        // A third is refused, of a third the answer is lost after the append.
+        // A third of the requests are refused; another third lose their response after the append.
         if (requests % 3 === 1) return await refusal(6)(request, version)
         const answer = (await produce?.(request, version)) ?? 'close'
         return requests % 3 === 2 ? 'close' : answer

@@ -1,6 +1,6 @@
-// Brokers that take connections and say nothing, as frozen ones do: the others are asked, and what
-// such a broker led is looked for anew once the cluster has moved it. And brokers that want to be
-// left alone for a while.
+// Brokers that accept connections but never respond, as if frozen: the client asks the others, and
+// finds the new leaders once the cluster has moved the partitions. Also brokers that ask the client
+// to back off.
 
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { Consumer } from '@samsa/kafka-client/consumer'
@@ -22,7 +22,7 @@ async function startBroker(handlers: FakeHandlers): Promise<FakeBroker> {
   return broker
 }
 
-/** Its patience is longer than a test's: what waits for a silent broker fails by that. */
+/** The request timeout exceeds the test's, so waiting for a silent broker fails the test. */
 function clusterOf(...brokers: readonly FakeBroker[]): Cluster {
   const cluster = new Cluster({
     bootstrap: brokers.map(({ port }) => ({ host: '127.0.0.1', port })),
@@ -69,7 +69,7 @@ describe('a silent broker', () => {
       metadata: () => (frozen.count('fetch') === 0 ? answer(1) : 'silent'),
       fetch: () => 'silent',
     })
-    // The cluster takes the frozen broker for alive until it has been asked for a second time.
+    // The metadata names the frozen broker as leader until the second request.
     const other: FakeBroker = await startBroker({
       ...topic.handlers(),
       metadata: () => answer(other.count('metadata') > 1 ? 2 : 1),

@@ -1,4 +1,4 @@
-// What users stored with a released program opens whole: every record, offset, config and user.
+// Data written by a released version opens intact: every record, offset, config and user.
 
 import { rmSync } from 'node:fs'
 import { afterEach, describe, expect, it } from 'vitest'

@@ -1,6 +1,5 @@
-// Every scenario gives the trace that its file holds. After a change that is meant, `npx vitest run
-// --project unit test/scenario -u` writes the traces anew, and the difference is for a reviewer to
-// read.
+// Every scenario must produce the trace stored in its file. After an intended change, rewrite the
+// traces with `npx vitest run --project unit test/scenario -u` and review the diff.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
-// Reads a scenario file: comments, blocks of commands, and after each block's `----` the trace that
-// it must give. Plays the commands and writes the file again with the trace that came.
+// Parses a scenario file: comments, blocks of commands, and the expected trace after each block's
+// `----`. Runs the commands and renders the file again with the actual trace.
 
 import { voterId } from '@samsa/raft/core/types'
 import { World } from './world.ts'
@@ -19,7 +19,7 @@ function numbers(args: readonly string[]): number[] {
   })
 }
 
-/** `a 1 2 b 3` by its words. */
+/** Groups arguments by keyword: `a 1 2 b 3` gives a: [1, 2] and b: [3]. */
 function byWord(args: readonly string[], words: readonly string[]): Record<string, string[]> {
   const lists: Record<string, string[]> = {}
   let current = '1st'
@@ -46,7 +46,7 @@ function nodeOf({ world, args }: Command) {
   return world.node(Number(args[0]))
 }
 
-/** Which messages a `deliver` or `drop` means: `1>2`, and perhaps a type. */
+/** Selects the messages for `deliver` or `drop`: a link such as `1>2`, and optionally a type. */
 function chosen({ args }: Command) {
   const [link = '', type] = args
   return ({ from, to, message }: { from: string; to: string; message: { type: string } }) =>
@@ -130,7 +130,7 @@ const commands: Record<string, (command: Command) => void> = {
     node.disk.damageFrom(Number(command.args[1]))
   },
   campaign: (command) => command.world.step(nodeOf(command), { type: 'campaign' }),
-  /** An election that the scenario takes for granted. */
+  /** Runs an election and leaves it out of the trace. */
   lead: (command) => {
     command.world.step(nodeOf(command), { type: 'campaign' })
     command.world.settle()

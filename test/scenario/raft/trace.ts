@@ -1,5 +1,5 @@
-// Effects and messages as a reviewer reads them. Voters are named by node; a directory other than
-// "a" is shown.
+// Formats effects and messages as readable trace lines. Voters are named by node; a directory other
+// than "a" is shown.
 
 import { assertNever } from '@samsa/raft/core/assert'
 import type { Effect } from '@samsa/raft/core/effects'
@@ -87,7 +87,7 @@ export function describeMessage(message: Message): string {
   }
 }
 
-/** The line of an effect, or null when it says nothing that another line does not. */
+/** The trace line of an effect, or null if it would only repeat another line. */
 export function describeEffect(effect: Effect): string | null {
   switch (effect.type) {
     case 'persist': {

@@ -1,6 +1,5 @@
-// The little world that scenarios play in: voters, links in order, disks that finish at once unless
-// they are held, and a clock that moves only when told. Everything that happens becomes a line of
-// the trace.
+// The simulation that scenarios run in: voters, ordered links, disks that finish at once unless
+// held, and a manual clock. Every event becomes a line of the trace.
 
 import { crc32 } from 'node:zlib'
 import { noVoters } from '@samsa/raft/core/configuration'
@@ -37,13 +36,13 @@ export class World {
   readonly #nodes = new Map<number, Node>()
   readonly #timeoutsMs = new Map<number, number>()
   readonly #cut = new Set<string>()
-  /** Messages that will be lost: on a link, of a type, so many after so many. */
+  /** Planned message losses: on `link`, drop `count` messages of `type` after the first `skip`. */
   readonly #losses: { link: string; type: string; skip: number; count: number }[] = []
   readonly #hidden = new Set<string>(['heartbeat', 'heartbeatAck'])
   #bootstrap: Configuration = noVoters
   #inFlight: InFlight[] = []
   #nowMs = 0
-  /** With times of their own, so that traces stay as they are when the defaults change. */
+  /** Explicit timings, so that traces do not change with the defaults. */
   options: RaftOptions = {
     ...defaultRaftOptions,
     heartbeatMs: 60,
@@ -178,7 +177,7 @@ export class World {
     this.#inFlight.push({ from: node.id, to, message })
   }
 
-  /** Lets go what waited for persists up to `token`, or for none. */
+  /** Releases the sends that wait for no persist, or for one up to `token`. */
   #release(node: Node, token: number): void {
     const held: Send[] = []
     for (const send of node.waiting) {
@@ -258,7 +257,7 @@ export class World {
     return this.#cut.has(`${nodeIdOf(from)}>${nodeIdOf(to)}`)
   }
 
-  /** Hands over what is in flight and `chosen`; what a cut link or a dead node loses is lost. */
+  /** Delivers the `chosen` in-flight messages, except over a cut link or to a dead node. */
   deliver(chosen: (message: InFlight) => boolean): boolean {
     const delivered = this.#inFlight.filter(chosen)
     this.#inFlight = this.#inFlight.filter((each) => !chosen(each))
@@ -288,7 +287,7 @@ export class World {
     )
   }
 
-  /** Until nothing is under way but what a held disk keeps back. */
+  /** Runs until nothing is pending except work blocked by a held disk. */
   settle(): void {
     for (let round = 0; round < 1_000; round++) {
       let isQuiet = true

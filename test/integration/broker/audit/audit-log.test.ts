@@ -77,7 +77,7 @@ describe('the audit log', () => {
     const to = { host: '127.0.0.1', port: node.portOf('SSL'), servername: 'localhost', ca }
     for (const shown of [{}, { key: alice, cert: alice }]) {
       const socket = connect({ ...to, ...shown }, () => socket.end())
-      // How it ended is for the node to tell.
+      // Ignore socket errors: the node's audit log reports the outcome.
       socket.on('error', () => {}).resume()
       await new Promise((resolve) => socket.once('close', resolve))
     }
@@ -127,7 +127,7 @@ describe('the audit log', () => {
     const refused = told.filter(({ event, principal }) => {
       return event === 'denied' && principal === 'User:alice'
     })
-    // What is only left out of a list is refused to nobody.
+    // Omitting an item from a listing does not count as a denial.
     expect(refused).toEqual([
       {
         event: 'denied',

@@ -1,5 +1,5 @@
-// The topic of the audit log on three nodes: all write to it, nobody else does, and whoever is not
-// named for it cannot read it.
+// The audit topic on three nodes: all nodes write to it, no client can, and reading it requires an
+// explicit ACL.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { decodeRecords } from '@samsa/proto/record/records'
@@ -49,7 +49,7 @@ it(
   'has the events of all nodes, for those who are named for it',
   async () => {
     for (const id of nodeIds) {
-      // An open cluster is not open here; and each refusal is an event.
+      // Even an open cluster denies access to this topic, and each denial is an event.
       expect((await describeAt(id))?.errorCode).toBe(errorCodes.TOPIC_AUTHORIZATION_FAILED)
     }
     const admin = await nodes.connect(1)

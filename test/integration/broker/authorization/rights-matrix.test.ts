@@ -1,5 +1,5 @@
-// Every API in every version, as principals with no, some and all rights: answered as Apache Kafka
-// answers, which is recorded in test/vectors.
+// Every API in every version, for principals with no, some and all rights: responses match Apache
+// Kafka's, as recorded in test/vectors.
 
 import { afterAll, beforeAll, describe } from 'vitest'
 import type { RightsTarget } from '../../../support/rights/matrix.ts'

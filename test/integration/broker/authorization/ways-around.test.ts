@@ -1,5 +1,5 @@
-// Ways around a right that other brokers had: a client that says it is a replica or a node, and the
-// same request in another form. Each is refused, and nothing has changed.
+// Authorization bypasses known from other brokers: a client that claims to be a replica or a node,
+// and the same request in another form. Each is refused and changes nothing.
 
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
@@ -21,7 +21,7 @@ afterAll(async () => {
   await samsa?.close()
 })
 
-/** What every attempt would change: where logs end, who is in sync, and what is open. */
+/** The state that a successful attempt would change: log ends, ISRs and open transactions. */
 async function state() {
   const { admin } = samsa.world
   const { topics: ends } = await admin.send('listOffsets', 7, {
@@ -158,7 +158,7 @@ describe('a right cannot be gone around by another form of the request (CVE-2018
   it.each([
     ['reader', Object.keys(forms)],
     ['only TRANSACTIONAL_ID WRITE', Object.keys(forms)],
-    // Who may write the topic may not write into transactions.
+    // WRITE on the topic does not permit transactional writes.
     ['only TOPIC WRITE', ['transactional', 'transactional without an id']],
   ] as const)('%s writes no record', async (principal, names) => {
     const client = await as(principal.replaceAll(' ', '-'))

@@ -1,4 +1,4 @@
-// The lock of a directory: one holder on this machine, freed with the process that has it.
+// The directory lock: one holder per machine, released when its process ends.
 
 import { spawn } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'

@@ -1,4 +1,4 @@
-// The real disk against what the interface promises, in a folder of its own.
+// Checks the real disk against the contract of its interface, in its own folder.
 
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -81,7 +81,7 @@ describe('a file', () => {
   it('is written at once by small buffers, and not by large ones', async () => {
     const file = await nodeDisk.open(at('f'), 'create')
     await file.write([Buffer.from('0123456789')], 0)
-    // Whether the disk keeps up is the machine's business.
+    // Whether writeNow succeeds depends on the speed of the machine's disk.
     const isWritten = file.writeNow([Buffer.from('ab'), Buffer.from('cd')], 4)
     if (!isWritten) await file.write([Buffer.from('abcd')], 4)
     expect(file.writeNow([Buffer.alloc(1024 * 1024)], 0)).toBe(false)

@@ -1,5 +1,5 @@
-// A leader that is cut off from the controller may have been replaced: it does not tell a client
-// that has read what its successor wrote to begin again.
+// A leader cut off from the controller may have been replaced, so it must not make a client that
+// has read its successor's records reset its offset.
 
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-// Batches that are sent straight from their file, on the real disk: they are what a consumer's read
-// returns, whatever the log has been through.
+// Batches sent straight from their file, on the real disk, match a consumer's ordinary read,
+// whatever has happened to the log.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// kill -9 of a real process that appends, again and again on one log: whatever it had acknowledged
-// is there, once, in order, and the log goes on.
+// Repeated kill -9 of a real process that appends to one log: every acknowledged record is present
+// once and in order, and the log stays writable.
 
 import { spawn } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -19,7 +19,7 @@ interface Run {
   readonly lastAcknowledged: number
 }
 
-/** Lets a process append until it has acknowledged so often, and kills it there. */
+/** Lets a process append until it reaches `acknowledgements`, then kills it. */
 async function runAndKill(
   folder: string,
   flushMessages: number,

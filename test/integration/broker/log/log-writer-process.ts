@@ -1,5 +1,5 @@
-// A process that appends to a log until it is killed, and tells on stdout what was acknowledged.
-// Run by kill-nine.test.ts: arguments are the data folder and flush.messages.
+// Appends to a log until it is killed, and prints each acknowledgement to stdout. Run by
+// kill-nine.test.ts; the arguments are the data folder and flush.messages.
 
 import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import { openLogManager } from '@samsa/broker/log/open-log-manager'

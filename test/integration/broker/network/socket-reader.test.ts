@@ -1,4 +1,4 @@
-// What is read from an encrypted connection whose reader stops all the time.
+// Reading from a TLS connection with a reader that pauses constantly.
 
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -18,7 +18,7 @@ it('an encrypted connection gives all bytes in order, and then its end, however 
   const server = createServer(
     { key: pem, cert: pem, pauseOnConnect: true },
     (socket: TLSSocket) => {
-      // Less than a record of TLS has, so that each is cut.
+      // Smaller than a TLS record, so that every record is split.
       const space = Buffer.alloc(10_000)
       let isStopped = false
       const filled = (count: number) => {

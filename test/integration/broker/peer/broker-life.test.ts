@@ -1,5 +1,5 @@
-// Brokers and controllers of three combined nodes, as real processes: who is fenced, when, and who
-// must never be. Times are told in the failure, so that a slow machine can be told from a fault.
+// Three combined nodes as real processes: which brokers are fenced, when, and which must never be.
+// Failures include timings, to distinguish a slow machine from a bug.
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { waitFor } from '../../../support/conformance/wait.ts'
 
 const ids = [1, 2, 3]
 const timeoutMs = 20_000
-/** Aimed at is 250 ms; a machine that runs all tests at once may take longer. */
+/** The target is 250 ms; a machine that runs all tests at once may take longer. */
 const fencedWithinMs = 2_000
 
 interface Fencing {
@@ -45,7 +45,7 @@ async function activeController(): Promise<number> {
   return waitFor(look, { what: 'an active controller', timeoutMs })
 }
 
-/** All of them, as a node that runs sees it. */
+/** Waits until the nodes' metrics count all brokers as active. */
 async function waitForAll(): Promise<void> {
   const look = async () => {
     const counts = await Promise.all(ids.map((id) => metric(id, 'samsa_active_broker_count')))
@@ -54,7 +54,7 @@ async function waitForAll(): Promise<void> {
   await waitFor(look, { what: 'all brokers to be in', timeoutMs })
 }
 
-/** Every fencing that any controller decided since then. */
+/** Every fencing that any controller decided since `startMs`. */
 function fencingsSince(startMs: number): Fencing[] {
   const lines = ids.flatMap((id) => {
     return readFileSync(join(cluster.node(id).dir, 'samsa.log'), 'utf8').split('\n')

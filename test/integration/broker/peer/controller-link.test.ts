@@ -1,5 +1,5 @@
-// A broker's links to its controllers, over loopback gRPC with a real quorum: what it follows, what
-// it asks, and how it keeps its place when the active controller changes.
+// A broker's links to its controllers, over loopback gRPC with a real quorum: following the
+// metadata, sending requests, and resuming when the active controller changes.
 
 import { createServer, type Server } from 'node:net'
 import { systemClock } from '@samsa/broker/system-time'
@@ -15,7 +15,7 @@ const timeoutMs = 20_000
 
 let controllers: ControllersInProcess
 let broker: TestBroker
-/** Stands for the broker's gRPC server: probes find somebody there. */
+/** Stands in for the broker's gRPC server, so that probes succeed. */
 let alive: Server
 let alivePort = 0
 

@@ -1,6 +1,5 @@
-// What clients are told around a restart. A Metadata answer without brokers, or without leaders
-// that are there, ends some clients for good (librdkafka 2.10 to 2.16): whoever gets an answer at
-// all gets a whole one.
+// Metadata responses around a restart. A response without brokers or without live leaders is fatal
+// to some clients (librdkafka 2.10 to 2.16), so every response must be complete.
 
 import { EncodeError } from '@samsa/proto/wire/errors'
 import { expect, it } from 'vitest'
@@ -11,7 +10,7 @@ import { startTestNode } from '../../../support/node.ts'
 
 const topic = 'orders'
 
-/** Asks again and again, over old and new connections, and keeps each answer once. */
+/** Requests metadata repeatedly, over old and new connections, and keeps the distinct responses. */
 class Asker {
   readonly told = new Set<string>()
   answers = 0
@@ -25,7 +24,7 @@ class Asker {
         await client.close()
       } catch (error) {
         if (error instanceof EncodeError) throw error
-        // Refused, or closed while it asked: a client looks for another node, or comes back.
+        // Refused or closed mid-request: a client would try another node or retry.
         await new Promise((resolve) => setImmediate(resolve))
       }
     }

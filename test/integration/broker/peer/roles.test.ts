@@ -1,5 +1,4 @@
-// Nodes that are a broker or a controller only, and starts that are given up: in one process, over
-// loopback.
+// Broker-only and controller-only nodes, and aborted start-ups, in one process over loopback.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Questions to the share coordinator of another node, over a real connection: what is asked and
-// answered comes through as it was.
+// Requests to another node's share coordinator, over a real connection: requests and responses
+// arrive unchanged.
 
 import type { StateAnswer, StateQuestion } from '@samsa/broker/coordinator/share/events'
 import { BrokerClients } from '@samsa/broker/peer/broker-clients'

@@ -1,4 +1,4 @@
-// All controllers are gone: brokers that see their followers go on taking records, as Kafka's do.
+// With all controllers down, leaders that still reach their followers accept records, as in Kafka.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -14,7 +14,7 @@ import { KafkaClient } from '../../../support/kafka-client.ts'
 
 const silent = { debug() {}, info() {}, warn() {}, error() {} }
 const timeoutMs = 20_000
-/** Three times as long as a broker may be silent before others take its place. */
+/** Three times the broker session timeout. */
 const outageMs = 3_000
 const brokerIds = [1, 2, 3]
 

@@ -1,5 +1,5 @@
-// Bits that flip at rest: found before anybody gets them, healed from the other replicas, and never
-// the reason that a record is lost.
+// Bit flips on disk are detected before any reader gets them, are repaired from the other replicas,
+// and never lose a record.
 
 import { afterEach, describe, expect, it } from 'vitest'
 import { batchOf, readAll } from '../../../support/disk/log-fixture.ts'

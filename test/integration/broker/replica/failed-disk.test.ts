@@ -1,5 +1,5 @@
-// A broker that lost the disk of a replica and serves on with another one: the others go on without
-// it, at once.
+// A broker loses a replica's disk and keeps serving from another disk: the other replicas continue
+// without it at once.
 
 import { registerBroker } from '@samsa/controller/cluster'
 import { expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-// An idempotent producer whose leader dies: the next one knows what was written, answers a batch
-// that it has with its first offset, and refuses what would leave a gap (KIP-98, KIP-360).
+// An idempotent producer's leader dies: the next leader has the producer state, answers a duplicate
+// batch with its original offset, and rejects sequence gaps (KIP-98, KIP-360).
 
 import type { Append } from '@samsa/broker/log/partition-log'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -63,7 +63,7 @@ describe('a producer whose leader dies', () => {
       const again = await produce(second, batch * 2, { count: 2 })
       expect([again.duplicate, again.baseOffset]).toEqual([true, offsets[batch]])
     }
-    // The sixth last is not remembered, and not written again either.
+    // The sixth-last batch is no longer cached, but is not appended again either.
     expect(() => second.leading.append(batchOf(['0', '1'], options(0)), 'client')).toThrow(
       expect.objectContaining({ kafkaError: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }),
     )
@@ -100,7 +100,7 @@ describe('a producer whose leader dies', () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     const produceFirst = () => produce(first, sequenceMax - 1, { count: 4 })
-    // A log that does not know the producer has it send its first batch again.
+    // A log that does not know the producer makes it retry its first batch.
     await expect(produceFirst()).rejects.toMatchObject({ kafkaError: 'NOT_ENOUGH_REPLICAS' })
     const wrapping = await produceFirst()
     await kill(1)
@@ -145,7 +145,7 @@ describe('a producer whose leader dies', () => {
   })
 })
 
-/** Written now: a producer that wrote nothing for long is forgotten. */
+/** Uses the current time, because the state of a long-idle producer expires. */
 function options(baseSequence: number) {
   return { producerId, producerEpoch: 0, baseSequence, timestampMs: Date.now() }
 }

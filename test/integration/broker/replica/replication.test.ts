@@ -1,5 +1,5 @@
-// Three brokers over real gRPC: what is committed when, what followers hold, and what becomes of it
-// when leaders change, followers lag, and logs part ways.
+// Three brokers over real gRPC: when records are committed and what followers hold, also when
+// leaders change, followers lag and logs diverge.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -114,7 +114,7 @@ describe('a partition of three replicas', () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     await produce(first, 'kept')
-    // Nobody follows any more: the next records are the leader's alone.
+    // With both followers stopped, only the leader gets the next records.
     await cluster.broker(2).stop()
     await cluster.broker(3).stop()
     cluster.controller.refuseIsrChanges = true

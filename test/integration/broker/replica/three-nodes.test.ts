@@ -1,5 +1,5 @@
-// What clients see of replication, frame by frame: where to look instead, reads from followers, and
-// refusals while too few replicas are in sync.
+// Replication as clients see it, with raw frames: redirects, reads from followers, and errors while
+// too few replicas are in sync.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { decodeRecords } from '@samsa/proto/record/records'

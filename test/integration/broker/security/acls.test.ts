@@ -124,7 +124,7 @@ describe('ACLs', () => {
       return topics.filter((name) => !name.startsWith('__'))
     }
     expect(await seen('alice')).toEqual(['orders'])
-    // Denied to read, which does not say that it may not be seen.
+    // Denying READ does not deny DESCRIBE.
     expect(await seen('bob')).toEqual(['orders'])
     expect((await seen('admin')).toSorted()).toEqual(['orders', 'secrets'])
   })

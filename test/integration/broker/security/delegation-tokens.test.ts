@@ -1,5 +1,5 @@
-// Delegation tokens on real sockets: made, used by SCRAM, renewed, seen, ended, and removed by the
-// controller.
+// Delegation tokens on real sockets: created, used with SCRAM, renewed, described, expired, and
+// removed by the controller.
 
 import { pbkdf2Sync } from 'node:crypto'
 import { errorCodes } from '@samsa/proto/kafka/errors'

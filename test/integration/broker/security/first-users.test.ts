@@ -1,4 +1,4 @@
-// The first user of a cluster that lets nobody in without a log-in.
+// Creating the first user of a cluster that requires authentication.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { KafkaClient } from '../../../support/kafka-client.ts'

@@ -1,4 +1,4 @@
-// The HTTP port: what everybody may ask is whether the node is well, and no more.
+// The HTTP port: only health checks are open to unauthenticated callers.
 
 import { pbkdf2Sync } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -42,7 +42,7 @@ const withRights = [
   'super.users=User:prometheus',
 ]
 
-/** Alice and prometheus are users, of whom the second may see the cluster. */
+/** Two users, alice and prometheus; only prometheus may describe the cluster. */
 function users() {
   const credential = (name: string) => {
     const [salt, iterations] = [Buffer.from('salt'), 4096]
@@ -204,7 +204,7 @@ describe('the HTTP port', () => {
   })
 })
 
-/** Idle connections, which the server may end as it likes. */
+/** Opens idle connections, which the server may close at any time. */
 async function idle(port: number, count: number): Promise<Socket[]> {
   const sockets = Array.from({ length: count }, () => connect(port, '127.0.0.1'))
   for (const socket of sockets) socket.on('error', () => {})
@@ -212,7 +212,7 @@ async function idle(port: number, count: number): Promise<Socket[]> {
   return sockets
 }
 
-/** What the port says to bytes before it closes the connection. */
+/** Sends `text` and returns the server's response up to the close of the connection. */
 function closesWith(port: number, text: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let answer = ''

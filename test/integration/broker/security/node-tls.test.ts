@@ -1,5 +1,5 @@
-// Three nodes that know each other by certificates alone: they form a cluster, replicate and fail
-// over, and change all their keys under load.
+// Three nodes that authenticate each other by certificate alone: they form a cluster, replicate,
+// fail over, and rotate all their keys under load.
 
 import { Client, credentials, status } from '@grpc/grpc-js'
 import { connect } from '@samsa/client/client'
@@ -54,7 +54,7 @@ async function partitionOf(at: number, name: string) {
   return topics[0]?.partitions[0]
 }
 
-/** By a connection of its own, that retries nothing. */
+/** Produces over its own connection, without retries. */
 async function producer(id: number, name: string) {
   const client = await nodes.connect(id)
   return async (value: string): Promise<number | undefined> => {
@@ -89,7 +89,7 @@ async function inSync(at: number, name: string): Promise<number[]> {
   return [...((await partitionOf(at, name))?.isrNodes ?? [])].toSorted((a, b) => a - b)
 }
 
-/** Both threads of each node say so. */
+/** Applies the change and waits until both threads of each node log the new certificates. */
 async function untilUsed(change: () => void): Promise<void> {
   const count = () =>
     nodes.lines.filter(({ message }) => message === 'new certificates are in use').length
@@ -108,7 +108,7 @@ afterEach(() => {
   for (const caller of callers.splice(0)) caller.close()
 })
 
-/** Whoever it is, it trusts the nodes, and asks no certificate of theirs for a name. */
+/** A gRPC client that trusts the nodes' CA and does not verify host names. */
 function caller(port: number, shown: KeyPair | null): Client {
   const bytes = (text: string | undefined) => (text === undefined ? null : Buffer.from(text))
   const trusted = Buffer.from(nodes.authority.certificate)
@@ -130,7 +130,7 @@ async function codeOfDescribe(client: Client): Promise<number | undefined> {
   )
 }
 
-/** How a stream ends that begins with that message. */
+/** The status code of a stream that starts with the given message. */
 function codeOfStream<Sent, Taken, Answered, Received>(
   client: Client,
   method: Method<Sent, Taken, Answered, Received>,
@@ -265,7 +265,7 @@ describe('nodes with certificates of one authority', () => {
   it('change authority and keys under load, with no failed request and no restart', async () => {
     await createTopic('rotated', [2, 3, 1])
     const send = await producer(2, 'rotated')
-    // The metadata has to reach its leader.
+    // Retry until the metadata has reached the partition's leader.
     await vi.waitFor(async () => expect(await send('first')).toBe(errorCodes.NONE), within)
     const sent = ['first']
     const errors: unknown[] = []
@@ -294,7 +294,7 @@ describe('nodes with certificates of one authority', () => {
     const retired = caller(nodes.controllerPort(1), await nodes.authority.sign('samsa-node-2'))
     expect(await codeOfDescribe(retired)).toBe(status.UNAVAILABLE)
 
-    // What is connected anew goes by the new keys: a node that comes back is in sync again.
+    // New connections use the new keys: a restarted node rejoins the ISR.
     await nodes.stop(3)
     await nodes.start(3)
     await vi.waitFor(async () => expect(await inSync(2, 'rotated')).toEqual([1, 2, 3]), within)

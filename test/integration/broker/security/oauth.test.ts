@@ -107,7 +107,7 @@ describe('OAUTHBEARER', () => {
   it('ends a session with its token, unless the same user logs in again', async () => {
     const renewing = await KafkaClient.connect({ port: node.portOf('OPEN') })
     const idle = await KafkaClient.connect({ port: node.portOf('OPEN') })
-    // The times of a token are whole seconds.
+    // Token timestamps are whole seconds.
     const short = () => signed(first, { ...ours, exp: seconds() + 2 })
     const { sessionLifetimeMs } = await logIn(renewing, await short())
     expect(sessionLifetimeMs).toBeGreaterThan(900)

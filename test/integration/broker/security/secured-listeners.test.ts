@@ -1,5 +1,5 @@
-// TLS and log-ins on real sockets, with a client that none of us wrote (kafkajs) and with bare ones
-// that misbehave.
+// TLS and log-ins on real sockets, with a third-party client (kafkajs) and with misbehaving raw
+// clients.
 
 import { pbkdf2Sync } from 'node:crypto'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -49,7 +49,7 @@ function kafka(listener: string, config: Partial<KafkaConfig> = {}) {
   })
 }
 
-/** A whole round: a topic, a record in and out. */
+/** Creates a topic, then produces and consumes one record. */
 async function roundTrip(client: Kafka, topic: string): Promise<string | undefined> {
   const admin = client.admin()
   await admin.connect()
@@ -74,7 +74,7 @@ async function roundTrip(client: Kafka, topic: string): Promise<string | undefin
   }
 }
 
-/** A credential as a client's tool would make it, with cheap keys. */
+/** Adds a credential as a client tool would, with cheap key derivation. */
 async function addScramUser(name: string, mechanism: 1 | 2, password: string): Promise<void> {
   const { hash, length } =
     mechanism === 1 ? { hash: 'sha256', length: 32 } : { hash: 'sha512', length: 64 }

@@ -1,5 +1,5 @@
-// The storage API of a real node: what is appended by gRPC is read by Kafka and the other way
-// round; retries, wrong input, slow readers, callers that leave, health and reflection.
+// The storage API of a real node: records appended over gRPC are read over the Kafka protocol and
+// vice versa; retries, invalid input, slow readers, cancelled calls, health and reflection.
 
 import { status } from '@grpc/grpc-js'
 import { openBidiStream, openServerStream } from '@samsa/proto/grpc/calls'
@@ -78,7 +78,7 @@ async function produceByKafka(topic: string, records: Buffer): Promise<void> {
   expect(responses[0]?.partitionResponses[0]?.errorCode).toBe(0)
 }
 
-/** Of buffers that somebody holds. */
+/** Bytes in buffers that are still referenced. */
 async function arrayBufferBytes(): Promise<number> {
   expect(globalThis.gc, 'vitest.config.ts has it shown').toBeDefined()
   globalThis.gc?.()
@@ -349,15 +349,15 @@ describe('read', () => {
     )
     for (const stream of streams) stream.on('error', () => undefined)
     await Promise.all(streams.map((s) => new Promise((resolve) => s.once('readable', resolve))))
-    // Both sides are in this process: what 20 readers, and the broker for them, hold together once
-    // it is no more.
+    // Both sides run in this process: measure the memory that 20 readers and the broker hold
+    // together, once it stops growing.
     let heldBytes = 0
     await vi.waitFor(async () => {
       const before = heldBytes
       heldBytes = (await arrayBufferBytes()) - bytesBefore
       expect(Math.abs(heldBytes - before)).toBeLessThan(64 * 1024)
     }, 15_000)
-    // A response that is being sent and one that waits, and at the reader one that comes in.
+    // Per reader: one response being sent, one queued, and one being received.
     expect(heldBytes).toBeLessThan(20 * 3.5 * 1024 * 1024)
     for (const stream of streams.slice(1)) stream.cancel()
     let count = 0

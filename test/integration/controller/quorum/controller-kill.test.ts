@@ -20,7 +20,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true, force: true })
 })
 
-/** Runs until so many topics were acknowledged, then kills; returns their names. */
+/** Kills the controller once `count` topics are acknowledged; returns the acknowledged names. */
 async function workThenKill(firstNumber: number, count: number): Promise<string[]> {
   const child = spawn(process.execPath, [program, directory, String(firstNumber)], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -28,7 +28,7 @@ async function workThenKill(firstNumber: number, count: number): Promise<string[
   children.push(child)
   const exited = once(child, 'exit')
   const acknowledged: string[] = []
-  // What was written before the kill is read to its end: it was acknowledged.
+  // Read all output written before the kill: those topics were acknowledged too.
   for await (const line of createInterface({ input: child.stdout })) {
     if (!line.startsWith('topic-')) continue
     acknowledged.push(line)
@@ -60,7 +60,7 @@ describe('a controller killed in the middle of its work', () => {
       expect(new Set(topics.values())).toEqual(new Set([3]))
       clusterFiles = readdirSync(directory).length
     }
-    // A snapshot, one or two segments, the ballot twice, and the mark of the last clean stop.
+    // A snapshot, one or two segments, two copies of the ballot, and the clean shutdown marker.
     expect(clusterFiles).toBeLessThanOrEqual(6)
   })
 })

@@ -1,5 +1,5 @@
-// How a quorum comes to be: founded once, by one node, when nobody has one; never anew beside one
-// that is there.
+// Quorum formation: one node founds it, once, and only if no node has one; a second quorum is never
+// founded beside an existing one.
 
 import { afterEach, describe, expect, it } from 'vitest'
 import { type Member, QuorumCluster, until } from '../../../support/controller/quorum-cluster.ts'
@@ -45,7 +45,7 @@ describe('a quorum is founded', () => {
   it('and completed by the founder after it had died in between', async () => {
     const quorum = await create(3)
     const founder = quorum.member(1)
-    // As far as it got before it died: the only voter of its own quorum.
+    // The founder's state when it died: the only voter of its own quorum.
     await quorum.start(founder, { voters: [quorum.voterOf(1)] })
     await quorum.append('early')
     await founder.kill()
@@ -80,7 +80,7 @@ describe('a node whose disk was lost', () => {
     await quorum.start(wiped)
     const one = quorum.member(2)
     await quorum.start(one)
-    // The first of them to answer has a log: that is enough to know.
+    // The first peer to answer has a log, which proves that a quorum exists.
     await until('it waits', () => wiped.events.includes('waiting'))
     expect(wiped.events).not.toContain('founding')
   })

@@ -1,5 +1,5 @@
-// Controllers without a vote: they follow from the moment they start, are added by their number
-// alone, and go on following when they are removed. A leader that is removed hands over first.
+// Observers (controllers without a vote) replicate from start-up, are added as voters by id alone,
+// and keep replicating after removal. A removed leader hands over first.
 
 import type { RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -21,7 +21,7 @@ afterEach(async () => {
   cluster = null
 })
 
-/** Knows of nobody but the first node, and is started. */
+/** Starts a node that knows only the first node. */
 async function newcomer(quorum: QuorumCluster, nodeId: number, directory = 'a'): Promise<Member> {
   const member = quorum.addMember(nodeId, directory)
   await quorum.start(member, { voters: [], bootstrapServers: [quorum.voterOf(1)] })
@@ -47,7 +47,7 @@ function follows(member: Member, text: string): boolean {
   return member.recorder.texts.includes(text)
 }
 
-/** By what its observer tells, without an address. */
+/** Adds a voter without endpoints; the leader uses those that the observer reported. */
 async function add(quorum: QuorumCluster, { nodeId, directoryId }: Member): Promise<void> {
   const { running } = await quorum.untilLeader()
   await running.addVoter({ nodeId, directoryId, endpoints: [] })
@@ -122,7 +122,7 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
   it('and leads hands over before it leaves, and follows whoever leads next', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
-    // Whoever asks is told to ask the next leader, and nothing is lost on the way there.
+    // The caller is told to retry at the next leader, and the handover loses nothing.
     await expect(remove(leader.running, leader)).rejects.toMatchObject({
       kafkaError: 'NOT_CONTROLLER',
     })

@@ -131,7 +131,7 @@ describe('a quorum under load', () => {
     for (const member of quorum.members) {
       member.onLead = ({ texts }) => {
         termsLed++
-        // Who is told to lead has been told of everything before (KAFKA-17333).
+        // A new leader has been given all earlier records before it is told to lead (KAFKA-17333).
         expect(includesInOrder(texts, load.acknowledged)).toBe(true)
       }
     }
@@ -240,7 +240,7 @@ async function addVoter(quorum: QuorumCluster, member: Member): Promise<void> {
   await atLeader(quorum, (log) => log.addVoter({ nodeId, directoryId, endpoints }))
 }
 
-/** Again with the next leader, where one has lost its office meanwhile. */
+/** Applies the change at the leader, and retries at the next one if leadership changes. */
 async function atLeader(
   quorum: QuorumCluster,
   change: (log: RaftMetadataLog) => Promise<void>,
@@ -251,14 +251,14 @@ async function atLeader(
       return await change(running)
     } catch (error) {
       const { kafkaError } = error as ControllerError
-      // What was under way may have happened: then it need not happen again.
+      // An earlier attempt may have succeeded, so there is nothing left to do.
       if (kafkaError === 'DUPLICATE_VOTER' || kafkaError === 'VOTER_NOT_FOUND') return
       if (kafkaError !== 'NOT_CONTROLLER') throw error
     }
   }
 }
 
-/** In the middle of what is written of the newest segment. */
+/** Flips a bit in the middle of the written part of the newest segment. */
 async function flipBitOfLog(path: string): Promise<void> {
   const names = (await readdir(path)).filter((name) => name.endsWith('.log'))
   const name = join(path, names.toSorted().at(-1) ?? 'none')

@@ -1,5 +1,5 @@
-// The operator's view of a cluster, asked of a real node: what it tells, what it changes, and what
-// it says when nobody is there.
+// The operator's admin client against a real node: its queries, its changes, and its errors when
+// the node is unreachable.
 
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { AdminError } from '../../../../operator/cluster/admin.ts'
@@ -13,7 +13,7 @@ let node: TestNode
 let admin: KafkaAdmin
 
 beforeAll(async () => {
-  // A port of its own, so that it is where it was after a restart.
+  // A fixed port, so that it stays the same after a restart.
   node = await startTestNode([`listeners=PLAINTEXT://127.0.0.1:${await freePort()}`])
   admin = new KafkaAdmin({ bootstrap: `127.0.0.1:${node.port}`, timeoutMs: 10_000 })
 }, 30_000)

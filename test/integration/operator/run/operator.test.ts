@@ -1,5 +1,5 @@
-// The operator as it runs, with the API server, the kubelet and the Samsa cluster played by fakes:
-// resources come in by HTTP, and what it says of them goes out the same way.
+// The running operator, with fakes for the API server, the kubelet and the Samsa cluster: it
+// receives resources and reports their status over HTTP.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { NodeTransport } from '../../../../operator/kube/node-transport.ts'
@@ -34,7 +34,7 @@ afterEach(async () => {
   await server.close()
 })
 
-/** A transport that can be cut: what goes through it then is as of a process that was killed. */
+/** A transport that can be cut, to simulate a killed operator process. */
 function cuttable(): { readonly transport: KubeTransport; cut(): void } {
   const real = new NodeTransport({ server: server.url, authorize: async () => {} })
   let isCut = false

@@ -1,5 +1,5 @@
-// Messages between voters over loopback gRPC: who is let in, what happens to messages while there
-// is no stream, how a stream comes back, and how the end of a peer is noticed.
+// Messages between voters over loopback gRPC: which peers are accepted, what happens to messages
+// while there is no stream, reconnection, and detection of a dead peer.
 
 import { once } from 'node:events'
 import { createServer } from 'node:net'
@@ -16,7 +16,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { until } from '../../../support/controller/quorum-cluster.ts'
 
 const opened: (() => Promise<void>)[] = []
-/** Where each voter is, as all of them know it. */
+/** The address book shared by all voters. */
 const book = new Map<VoterId, Address[]>()
 
 afterEach(async () => {
@@ -68,7 +68,7 @@ class Peer {
     book.set(this.id, [{ host: '127.0.0.1', port: this.port }])
   }
 
-  /** The sockets of a process that dies. */
+  /** Closes the sockets as if the process had died. */
   stopListening(): void {
     this.#server?.forceShutdown()
     this.#server = null
@@ -157,7 +157,7 @@ describe('a stream between two voters', () => {
       sender.transport.send(two, ping(1))
       return receiver.received.length > 0
     })
-    // Nobody was ever at the first one, so it says nothing that nobody is.
+    // The voter was never at the first address, so a refusal there does not mean it is down.
     expect(sender.down).toEqual([])
   })
 })
@@ -180,7 +180,7 @@ describe('the end of a voter', () => {
     await until('both are connected', () => left.received.length + right.received.length === 2)
     await right.transport.close()
     const probe = await start(voterId(3, 'a'))
-    // By the time that another link has been opened and used, the alarm would have been raised.
+    // By the time another link has been opened and used, the peer would have been reported down.
     left.transport.send(probe.id, ping(2))
     await until('another is reached', () => probe.received.length === 1)
     expect(left.down).toEqual([])

@@ -1,5 +1,5 @@
-// Two processes that reach one log directory and do not see each other's lock: one stands still,
-// the other takes over, the first wakes up. Whatever either acknowledged is there.
+// Two processes share a log directory but cannot see each other's lock: one freezes, the other
+// takes over, the first resumes. No record that either acknowledged is lost.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -49,7 +49,7 @@ class Writer {
     return this.lines.filter((line) => line.startsWith(`${this.name}-`))
   }
 
-  /** So many more than there are now. */
+  /** Waits for `count` more acknowledged writes. */
   async writes(count: number): Promise<void> {
     const wanted = this.acknowledged.length + count
     await vi.waitFor(() => expect(this.acknowledged.length).toBeGreaterThanOrEqual(wanted), waiting)
@@ -87,7 +87,7 @@ it('are told apart while both live: the second is refused', async () => {
   expect(await second.ended).toBe(1)
   expect(second.lines.at(-1)).toContain('is in use by another process')
   await first.writes(1)
-  // After an ordered stop nobody has to wait.
+  // After a clean shutdown the next process need not wait for the lease.
   first.signal('SIGTERM')
   expect(await first.ended).toBe(0)
   const third = new Writer('third')

@@ -1,5 +1,5 @@
-// The thread that compacts logs ends when it has been idle for a while. A look at the logs that
-// comes right then gets another thread, and what the old one still says is about none of them.
+// The compaction thread exits after being idle for a while. A cleaning check at that moment gets a
+// new thread, and late messages from the old one are not attributed to any log.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// `__consumer_offsets` and `__transaction_state` stay small: what groups and transactions write
-// again and again for the same keys is compacted, and what was written last is still there.
+// `__consumer_offsets` and `__transaction_state` stay small: repeated writes to the same keys are
+// compacted, and the latest values remain.
 
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,7 +11,7 @@ import { startTestNode, type TestNode } from '../../../../support/node.ts'
 import { TransactionalClient } from '../../../../support/transactional-client.ts'
 
 const segmentBytes = 16_384
-/** The active segment, what is not dirty enough to be cleaned yet, and what is left of the others. */
+/** Allows for the active segment, data not yet dirty enough to clean, and the compacted rest. */
 const sizeMax = 4 * segmentBytes
 const timeoutMs = 30_000
 const partitionCount = 50
@@ -28,7 +28,7 @@ beforeAll(async () => {
     'transaction.state.log.replication.factor=1',
     'log.cleaner.backoff.ms=50',
     'log.cleaner.min.cleanable.ratio=0.1',
-    // What compaction has taken the place of goes soon, so that the folder shows it.
+    // Delete replaced segments quickly, so that the folder size reflects compaction.
     'log.segment.delete.delay.ms=100',
   ])
   client = await node.connect()
@@ -46,13 +46,13 @@ function logBytes(topic: string): number {
   return bytes
 }
 
-/** How many records are still there of so many that were written. */
+/** The number of records that remain in the log. */
 async function recordsKept(topic: string): Promise<number> {
   const reader = new TransactionalClient('reader', { connect: async () => client }, client)
   return (await reader.read(topic, 0, { committed: false })).length
 }
 
-/** Few records and small files are left of many. */
+/** Waits until compaction has left few records and small files. */
 async function becomesSmall(topic: string, writtenMin: number): Promise<void> {
   expect(await recordsWritten(topic)).toBeGreaterThanOrEqual(writtenMin)
   const isSmall = async () =>
@@ -60,7 +60,7 @@ async function becomesSmall(topic: string, writtenMin: number): Promise<void> {
   await waitFor(isSmall, { what: `${topic} to be compacted`, timeoutMs })
 }
 
-/** Smaller than what a topic may have for its own, so that there is something to compact soon. */
+/** Sets segments below the normal topic minimum, so that compaction starts soon. */
 async function useSmallSegments(topic: string): Promise<void> {
   const configs = [
     { name: 'internal.segment.bytes', configOperation: 0, value: String(segmentBytes) },
@@ -73,7 +73,7 @@ async function useSmallSegments(topic: string): Promise<void> {
   expect(responses[0]?.errorCode).toBe(0)
 }
 
-/** Whether they are still there or not. */
+/** The number of records ever written, including those compacted away. */
 async function recordsWritten(topic: string): Promise<number> {
   const { topics } = await client.send('listOffsets', 1, {
     replicaId: -1,
@@ -149,6 +149,6 @@ it('so do the states of a transactional id', async () => {
   client = await node.connect()
   await waitFor(isServed, { what: 'the transactional id to be served', timeoutMs })
   const { producerId, producerEpoch } = await begin()
-  // The same producer, fenced once more and not begun anew.
+  // The same producer id with a higher epoch, not a new producer.
   expect([producerId, producerEpoch > last.producerEpoch]).toEqual([last.producerId, true])
 }, 60_000)

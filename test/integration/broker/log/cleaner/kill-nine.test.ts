@@ -1,6 +1,6 @@
-// kill -9 of a node at ten moments of a cleaning, each told by the files that the cleaner makes,
-// renames and removes: nothing acknowledged is lost, nothing that was superseded or deleted is
-// back, and the cleaning goes on and comes to its end.
+// kill -9 of a node at ten points of a cleaning, each identified by the files that the cleaner
+// creates, renames and removes. No acknowledged record is lost, no superseded or deleted record
+// returns, and the cleaning resumes and finishes.
 
 import {
   existsSync,
@@ -24,10 +24,10 @@ import { KafkaClient } from '../../../../support/kafka-client.ts'
 
 const topic = 'compacted'
 const batchesPerRound = 90
-/** Of writing for one kill. */
+/** Maximum rounds of writing per kill. */
 const roundsMax = 20
 
-/** When the node is killed: at the n-th thing that happens to a file of such a name. */
+/** Kill points: the n-th file system event on a file whose name matches. */
 const moments: readonly { readonly file: RegExp; readonly nth: number }[] = [
   { file: /\.log\.cleaned$/, nth: 1 },
   { file: /\.log\.cleaned$/, nth: 4 },
@@ -59,7 +59,7 @@ beforeAll(async () => {
     `log.dirs=${join(dataDir, 'logs')}`,
     'offsets.topic.replication.factor=1',
     'log.cleaner.backoff.ms=20',
-    // Slow enough for a kill to find it at work.
+    // Slow enough for a kill to hit the cleaner at work.
     'log.cleaner.io.max.bytes.per.second=16000000',
     ...suiteSettings(dataDir),
   ]
@@ -105,7 +105,7 @@ async function createTopic(client: KafkaClient): Promise<void> {
 const logsDir = () => join(dataDir, 'logs')
 const partitionDir = () => join(logsDir(), `${topic}-0`)
 
-/** Kills the node at the moment; resolves when it is dead. */
+/** Kills the node at the given kill point; resolves when it is dead. */
 function killAt(node: SamsaProcess, { file, nth }: (typeof moments)[number]): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>()
   const watchers: FSWatcher[] = []
@@ -119,7 +119,7 @@ function killAt(node: SamsaProcess, { file, nth }: (typeof moments)[number]): Pr
   return promise
 }
 
-/** Until all is sent or the node is gone. */
+/** Writes one round of batches, or fewer if the node dies. */
 async function writeSome(client: KafkaClient): Promise<void> {
   for (let sent = 0; sent < batchesPerRound; sent++) {
     try {
@@ -130,7 +130,7 @@ async function writeSome(client: KafkaClient): Promise<void> {
   }
 }
 
-/** Writes, and more when the cleaning of that came to its end before the moment, until the kill. */
+/** Writes until the kill, adding a round whenever cleaning finishes before the kill point. */
 async function writeUntil(killed: Promise<void>, client: KafkaClient, what: string): Promise<void> {
   const kill = { isDone: false }
   void killed.then(() => {
@@ -176,7 +176,7 @@ it('loses nothing to kill -9 at ten moments of a cleaning', async () => {
     expect(filesLike(/\.(cleaned|swap)$/), where).toEqual([])
     expect(await history.faults(client, topic), where).toEqual([])
   }
-  // Nothing stops it now: it gets as far as it may, and leaves the last value of each key.
+  // With no more kills, the cleaner reaches the active segment and keeps each key's last value.
   const isThrough = () => checkpointedOffset() === activeBase()
   await waitFor(isThrough, { what: 'the cleaning to go on', timeoutMs: 60_000 })
   expect(await history.faults(client, topic, activeBase())).toEqual([])
