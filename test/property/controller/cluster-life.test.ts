@@ -1,5 +1,5 @@
-// Whatever is asked of the controller and whatever happens to brokers, in any order: partitions
-// stay sound, committed records stay with whoever leads, and a snapshot is the image.
+// For any order of controller requests and broker events: partitions stay consistent, the leader
+// has all committed records, and a snapshot equals the image.
 
 import { encodedSnapshot, imageOfSnapshot } from '@samsa/controller/image/snapshot'
 import * as fc from 'fast-check'
@@ -14,9 +14,9 @@ const steps: fc.Arbitrary<Step> = fc.record({
 })
 const lives = fc.array(steps, { minLength: 1, maxLength: 80, size: 'max' })
 
-/** Lives that broke a rule before: rare among random ones. */
+/** Regression cases that random generation rarely produces. */
 const onceBroken: [Step[]][] = [
-  // Eligible leaders are turned off while nobody leads, and one of them comes back.
+  // Eligible leaders are turned off while there is no leader, and one of them comes back.
   [
     [
       { kind: 'alterConfig', picks: [0, 0, 0, 43271683] },
@@ -27,7 +27,7 @@ const onceBroken: [Step[]][] = [
       { kind: 'unfence', picks: [0, 0, 0, 0] },
     ],
   ],
-  // A reassignment is called off when only its new replica, which is away, has what is committed.
+  // A reassignment is cancelled while only its new, offline replica has the committed records.
   [
     [
       { kind: 'createTopic', picks: [249504297, 0, 0, 536276627] },

@@ -1,5 +1,5 @@
-// Random lives of a cluster: whatever is asked of it, in whatever order, its records make the same
-// image on every node, a snapshot is the image, and a delta tells all that changed.
+// Random cluster histories: for any order of requests, the records build the same image on every
+// node, a snapshot equals the image, and a delta lists every change.
 
 import {
   fenceBroker,
@@ -196,7 +196,7 @@ describe('the metadata image', () => {
         let before = start
         live(life, ({ image, delta }) => {
           const difference = diffImages(before, image)
-          // A delta may name what changed back within its batch; it leaves nothing out.
+          // A delta may list changes that were undone within its batch, but omits none.
           expect([...delta.changedTopics]).toEqual(
             expect.arrayContaining([...difference.changedTopics]),
           )

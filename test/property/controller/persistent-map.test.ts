@@ -1,4 +1,4 @@
-// The persistent map held against a plain Map, version by version.
+// The persistent map compared with a plain Map, version by version.
 
 import { MapDraft, PersistentMap } from '@samsa/controller/image/persistent-map'
 import * as fc from 'fast-check'

@@ -1,4 +1,4 @@
-// Metadata records through their bytes and back, and hostile bytes.
+// Metadata records: round trips and hostile bytes.
 
 import { MetadataRecordError } from '@samsa/controller/errors'
 import { decodeRecord, encodeRecord, type NewRecord } from '@samsa/controller/records/record'

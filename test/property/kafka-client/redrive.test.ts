@@ -1,4 +1,4 @@
-// Notes of which dead letters were sent back: what is written is what is read.
+// The notes that record which dead letters were redriven round-trip.
 
 import { rangesIn, rangesText } from '@samsa/kafka-client/redrive'
 import * as fc from 'fast-check'

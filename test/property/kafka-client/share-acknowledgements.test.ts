@@ -1,4 +1,4 @@
-// What is collected of acknowledgements says the same of every offset as what was added.
+// Collected acknowledgements give each offset the type that was added for it.
 
 import { ShareAcknowledgements } from '@samsa/kafka-client/share-acknowledgements'
 import * as fc from 'fast-check'

@@ -1,4 +1,4 @@
-// Listening at every address, by each of the ways that it is written, and who calls.
+// Listening on all interfaces, in each notation, and the address of the caller.
 
 import { once } from 'node:events'
 import { connect } from 'node:net'

@@ -1,10 +1,10 @@
-// A thread that is there while there is work: a request that fails takes no other one with it.
+// A thread that runs only while there is work: a failing request does not affect the others.
 
 import { OnDemandThread, ThreadEndedError } from '@samsa/broker/on-demand-thread'
 import { systemTimers } from '@samsa/broker/system-time'
 import { afterAll, expect, it } from 'vitest'
 
-/** Answers with twice the number; ends over a negative one. */
+/** Answers with twice the number; a negative number ends the thread. */
 const source = `
   import { parentPort } from 'node:worker_threads'
   parentPort.on('message', (number) => {

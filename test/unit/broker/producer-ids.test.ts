@@ -11,7 +11,7 @@ import { imageWith } from '../../support/controller/controllers.ts'
 
 const image = imageWith([{ id: 1 }])
 
-/** Gives blocks of ten, when told to. */
+/** Hands out blocks of ten ids when the test says so. */
 function blocksOfTen() {
   let first = 0
   let allocations = 0

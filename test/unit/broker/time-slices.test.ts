@@ -1,4 +1,4 @@
-// Long work lets others have their turns, and is charged for its own alone.
+// Long work yields to other work, and is charged only for its own time.
 
 import { BusyTime } from '@samsa/broker/busy-time'
 import { inTimeSlices, mapInTimeSlices } from '@samsa/broker/time-slices'
@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 const stepMs = 3
 const steps = 20
 
-/** Keeps the thread, and says for how long it did in all. */
+/** Blocks the thread and sums up the time spent. */
 class Work {
   tookMs = 0
 
@@ -47,6 +47,6 @@ it('costs a request all of its turns, once, and nothing of what others do in bet
   clearInterval(other)
   expect(others.tookMs).toBeGreaterThan(5 * stepMs)
   expect(busyTime.ms).toBeGreaterThanOrEqual(work.tookMs)
-  // TimeSlices cost a little themselves.
+  // TimeSlices add some overhead of their own.
   expect(busyTime.ms).toBeLessThan(work.tookMs + others.tookMs / 2)
 })

@@ -1,4 +1,4 @@
-// When short-lived memory is collected, and that it is.
+// When short-lived memory is collected, and that the collection frees it.
 
 import { YoungMemory } from '@samsa/broker/young-memory'
 import { describe, expect, it } from 'vitest'
@@ -21,7 +21,7 @@ describe('young memory', () => {
       memory.shortLived(Buffer.allocUnsafeSlow(mebibyte / 8).length)
       peakBytes = Math.max(peakBytes, process.memoryUsage().arrayBuffers - startBytes)
     }
-    // 50 MiB went through; without a collection they are there still.
+    // 50 MiB were allocated; without a collection they would still be in use.
     expect(peakBytes).toBeLessThan(20 * mebibyte)
   })
 })

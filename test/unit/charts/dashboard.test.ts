@@ -1,4 +1,4 @@
-// The dashboard is current, and asks for metrics that there are.
+// The dashboard is up to date and queries only metrics that exist.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,7 +18,7 @@ const code = sources('broker') + sources('controller') + sources('operator')
 function notMeasured(metrics: readonly string[]): string[] {
   return metrics.filter((metric) => {
     const name = metric.replace(/_bucket$/, '')
-    // The operator's gauges are named by what follows their common beginning.
+    // The operator's code names its gauges without their common prefix.
     return !code.includes(`'${name}'`) && !code.includes(`'${name.replace('samsa_operator_', '')}'`)
   })
 }

@@ -1,4 +1,4 @@
-// The command line as a whole: help on everything, exit codes, and one line for whatever is wrong.
+// The CLI as a whole: help for every command, exit codes and one-line errors.
 
 import { readFileSync } from 'node:fs'
 import { commands } from '@samsa/cli/command/table'

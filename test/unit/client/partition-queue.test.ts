@@ -1,5 +1,5 @@
-// What the producer does for one partition when appends fail: what is sent again, under which
-// numbers, and when it gives up.
+// The producer's handling of failed appends to one partition: resends, sequence numbers and giving
+// up.
 
 import { SamsaError } from '@samsa/client/errors'
 import { PartitionQueue, type QueueOptions } from '@samsa/client/partition-queue'
@@ -13,7 +13,7 @@ interface Sent {
   readonly values: (string | undefined)[]
 }
 
-/** `answers`: of each append, in order; afterwards all succeed. */
+/** `answers` has the result of each append, in order; later appends succeed. */
 function queueOf(answers: (SamsaError | null)[], options: Partial<QueueOptions> = {}) {
   const sent: Sent[] = []
   let ids = 100

@@ -1,4 +1,4 @@
-// Lines of the audit log: what they tell, and what they must not.
+// Audit log lines: what they contain and what they must omit.
 
 import { type Attempt, auditLine } from '@samsa/console/audit'
 import { auditedItemsMax, auditedTextMax } from '@samsa/console/limits'

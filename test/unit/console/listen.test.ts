@@ -1,4 +1,4 @@
-// What the port of the console costs a development node whose console nobody opens.
+// The cost of the console's port on a development node whose console is never opened.
 
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'

@@ -1,5 +1,5 @@
-// Requests as browsers and others send them, without a port: what is no request of the page ends
-// with an answer, and is no bug of the console.
+// Requests from browsers and other clients, without a real port: one that the page would not send
+// gets a response and is not treated as a console bug.
 
 import { IncomingMessage, ServerResponse } from 'node:http'
 import { Socket } from 'node:net'

@@ -1,4 +1,4 @@
-// CreateAcls and DeleteAcls: what is sound, what is one, and what a filter finds.
+// CreateAcls and DeleteAcls: validation, duplicates and filter matching.
 
 import { randomBytes } from 'node:crypto'
 import { createAcls, deleteAcls, matchesFilter } from '@samsa/controller/acls'

@@ -1,4 +1,4 @@
-// Rebalancing by the clock, as all that the active controller does now and then.
+// Timed rebalancing, as an example of the active controller's periodic tasks.
 
 import { ActiveRounds, type Round } from '@samsa/controller/active-rounds'
 import { ControllerError } from '@samsa/controller/errors'

@@ -1,4 +1,4 @@
-// What may be set of client quotas, in Kafka's words, and what becomes of it.
+// Client quota changes: validation with Kafka's messages, and their effects.
 
 import { alterClientQuotas } from '@samsa/controller/client-quota-changes'
 import { quotaEntityKey } from '@samsa/controller/client-quotas'

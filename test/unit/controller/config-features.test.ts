@@ -1,5 +1,5 @@
-// Configs that nodes of earlier versions do not know: set only while no such node can be there, and
-// in the way of a downgrade that would bring one back.
+// Configs unknown to earlier versions can be set only when no such node can be present, and they
+// block a downgrade that would allow one.
 
 import { incrementalAlterConfigs } from '@samsa/controller/configs'
 import { updateFeatures } from '@samsa/controller/feature-updates'

@@ -1,4 +1,4 @@
-// What altering configs comes to as records.
+// The records that config changes produce.
 
 import { alterConfigs, incrementalAlterConfigs } from '@samsa/controller/configs'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'

@@ -1,4 +1,4 @@
-// Controllers tell where they are reached.
+// Controllers register their endpoints.
 
 import { registerController } from '@samsa/controller/controllers'
 import { emptyImage } from '@samsa/controller/image/draft'

@@ -1,4 +1,4 @@
-// When internal topics are looked at for more copies.
+// When internal topics are checked for missing replicas.
 
 import { CopiesRounds } from '@samsa/controller/copies-rounds'
 import { ControllerError } from '@samsa/controller/errors'
@@ -29,9 +29,9 @@ it('they grow until nothing is left to copy, and again for each broker that join
   }
   expect(await begunAfter(brokers(1), 2)).toBe(2)
   expect(await begunAfter(brokers(1, 2), 1)).toBe(3)
-  // What is taken off brokers afterwards stays off them.
+  // Replicas that are later moved off a broker stay off it.
   expect(await begunAfter(brokers(1, 2), 1)).toBe(3)
-  // Whoever goes and comes back is not new, unless it was given up in between.
+  // A broker that returns is not new, unless it was given up in between.
   expect(await begunAfter(brokers(1), 1)).toBe(3)
   expect(await begunAfter(brokers(1, 2), 1)).toBe(4)
 })

@@ -1,4 +1,4 @@
-// UpdateFeatures: what may be finalized, and Kafka's words for what may not.
+// UpdateFeatures: which levels may be finalized, and Kafka's messages for the others.
 
 import { updateFeatures } from '@samsa/controller/feature-updates'
 import { bootstrapRecords } from '@samsa/controller/features'

@@ -221,7 +221,7 @@ describe('leadership', () => {
     const { log, controller } = await onScriptedLog()
     log.commits = false
     const lost = controller.createTopics(create('lost'))
-    // By itself it would change nothing: the topic is there, as far as was decided.
+    // This request writes nothing itself: it depends on the uncommitted creation of the topic.
     const resting = controller.createTopics(create('lost'))
     const refused = [lost, resting].map((request) =>
       expect(request).rejects.toMatchObject({ kafkaError: 'NOT_CONTROLLER' }),

@@ -1,4 +1,4 @@
-// Topics and partitions made and removed, beyond the recorded answers.
+// Creation and deletion of topics and partitions, beyond the recorded responses.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { createPartitions } from '@samsa/controller/partitions'

@@ -1,5 +1,5 @@
-// What the pages mention exists: commands with their options, also in text and in blocks that are
-// not run, and the pages, sections and files that links lead to.
+// Everything that the docs mention exists: commands and their options, also in prose and in blocks
+// that are not run, and the pages, sections and files that links point to.
 
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -36,7 +36,7 @@ function entriesOf(first: string, second: string): (CommandEntry | undefined)[] 
   return names.map((name) => commands.find((entry) => entry.name === name))
 }
 
-/** Null if there are such commands with such options. */
+/** Returns null if the mentioned commands and options exist. */
 async function mistakeIn(mention: string): Promise<string | null> {
   const [first = '', second = ''] = mention.split(' ')
   const given = mention.match(/(?<= )--?[a-z][a-z-]*/g) ?? []
@@ -50,7 +50,7 @@ async function mistakeIn(mention: string): Promise<string | null> {
   return null
 }
 
-/** As GitHub makes them of headings. */
+/** A page's heading anchors, as GitHub generates them. */
 function anchorsOf(page: string): string[] {
   const headings =
     readFileSync(page, 'utf8')

@@ -1,4 +1,4 @@
-// The tables of the documentation say what is so: defaults, packages, metrics of the operator.
+// The tables in the docs are accurate: defaults, packages and operator metrics.
 
 import { readFileSync } from 'node:fs'
 import { OperatorMetrics } from '@samsa/operator/run/metrics'

@@ -1,4 +1,4 @@
-// Whom a question goes to when some are silent or fail.
+// Which candidate is asked when others are silent or fail.
 
 import { firstAnswer } from '@samsa/kafka-client/first-answer'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -13,7 +13,7 @@ afterEach(() => {
 const options = { silenceMs: 500, mayAskNext: (error: unknown) => error !== 'final' }
 const silent = () => new Promise<string>(() => {})
 
-/** What each of the candidates 0, 1, 2 does, and whom it has come to. */
+/** `answers` is the behaviour of each candidate; `asked` records which ones were asked. */
 function ask(answers: readonly (() => Promise<string>)[]) {
   const asked: number[] = []
   const answer = firstAnswer(

@@ -1,4 +1,4 @@
-// What group members tell each other, against bytes of Kafka's ConsumerProtocol.
+// The messages between group members, compared with bytes from Kafka's ConsumerProtocol.
 
 import {
   decodeAssignment,

@@ -12,7 +12,7 @@ const record = (valueBytes: number) => ({
   partition: undefined,
 })
 
-/** A queue with a batch of `count` records that is numbered, as for its first try. */
+/** A queue with a batch of `count` records that has its sequence numbers, as on the first send. */
 function numbered(count: number) {
   const queue = new PartitionQueue(0)
   for (let index = 0; index < count; index++) queue.add(record(10), 0)

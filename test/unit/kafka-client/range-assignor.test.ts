@@ -1,4 +1,4 @@
-// The range assignor, held to what Kafka's documentation of RangeAssignor says.
+// The range assignor, checked against Kafka's documentation of RangeAssignor.
 
 import { assignRanges } from '@samsa/kafka-client/range-assignor'
 import { describe, expect, it } from 'vitest'

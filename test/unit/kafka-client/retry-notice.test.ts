@@ -1,4 +1,4 @@
-// What a client says of failures that last, and when it keeps silent.
+// When a client reports persistent failures, and when it stays silent.
 
 import { RetryNotice } from '@samsa/kafka-client/retry-notice'
 import { describe, expect, it } from 'vitest'

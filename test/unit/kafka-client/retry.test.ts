@@ -1,4 +1,4 @@
-// Trying again ends as soon as the user asks to stop, whatever is waited for.
+// Retrying ends as soon as the user aborts, whatever it is waiting for.
 
 import { ConnectionError, StoppedError } from '@samsa/kafka-client/errors'
 import { withRetries } from '@samsa/kafka-client/retry'

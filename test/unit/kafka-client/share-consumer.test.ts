@@ -1,4 +1,4 @@
-// A share consumer and what brokers answer it.
+// A share consumer's handling of broker responses.
 
 import type { Topic } from '@samsa/kafka-client/cluster'
 import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
@@ -26,7 +26,7 @@ const notServed = {
   acquiredRecords: [],
 }
 
-/** `give`: what a broker has of a partition that is asked for the first time. */
+/** `give` returns the broker's data for the first fetch of a partition. */
 function open(topic: Topic, give: (partition: number) => object) {
   const renewed: number[] = []
   const indexes = topic.partitions.map(({ index }) => index)

@@ -1,4 +1,4 @@
-// Which records of a ShareFetch answer are the member's.
+// Which records of a ShareFetch response the member has acquired.
 
 import { acquiredRecords } from '@samsa/kafka-client/share-records'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'

@@ -1,4 +1,4 @@
-// Places in a log, and what lies beyond every log.
+// Parsing of log positions, including values beyond any log.
 
 import { parseTarget } from '@samsa/kafka-client/target'
 import { describe, expect, it } from 'vitest'
@@ -11,7 +11,7 @@ describe('a place in a log', () => {
     ['12', { kind: 'offset', offset: 12 }],
     ['-10', { kind: 'shift', by: -10 }],
     ['2026-01-31T12:00:00Z', { kind: 'time', timeMs: 1_769_860_800_000 }],
-    // As far as it goes, which is an end of the log.
+    // Clamped to the largest supported value, which means an end of the log.
     ['9223372036854775807', { kind: 'time', timeMs: largest }],
     ['-9223372036854775808', { kind: 'shift', by: -largest }],
   ])('%s', (given, target) => {

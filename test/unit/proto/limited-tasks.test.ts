@@ -1,4 +1,4 @@
-// Tasks that wait for each other: one that fails gives its place back, too.
+// Tasks with limited concurrency: a failing task also frees its slot.
 
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { expect, it } from 'vitest'
@@ -27,7 +27,7 @@ it('runs so many at a time, in their order, whatever becomes of one', async () =
     'fulfilled',
     'fulfilled',
   ])
-  // The places are free again.
+  // The slots are free again.
   void tasks.run(() => Promise.resolve(begun.push(4)))
   void tasks.run(() => Promise.resolve(begun.push(5)))
   expect(begun.slice(-2)).toEqual([4, 5])

@@ -1,10 +1,10 @@
-// Timers longer than Node's own take, on a fake clock that overflows as Node does.
+// Timers longer than Node's maximum delay, on a fake clock that overflows as Node does.
 
 import { delay, setInterval, setTimeout } from '@samsa/proto/timers'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 
 const dayMs = 86_400_000
-/** A long time is divided into whole milliseconds, each step up to one too long. */
+/** A long delay is split into whole-millisecond steps, each up to 1 ms too long. */
 const roundingMs = 20
 
 beforeEach(() => {

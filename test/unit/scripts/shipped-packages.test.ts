@@ -1,4 +1,4 @@
-// What is installed beside dist/.
+// The packages installed beside dist/.
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'

@@ -1,5 +1,4 @@
-// The sum that CI ends with: it must count what failed without a failed test, and set the exit
-// code.
+// CI's final summary: it must count failures that have no failed test, and set the exit code.
 
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,5 @@
-// Entries come and go by CreateAcls and DeleteAcls, and after each change the authorizer says what
-// a plain search through all that are left says: a denial holds until it is itself removed
-// (CVE-2024-27309).
+// After each CreateAcls or DeleteAcls, the authorizer agrees with a linear search of the remaining
+// entries: a deny entry applies until it is itself removed (CVE-2024-27309).
 
 import { randomBytes } from 'node:crypto'
 import { operations, patternTypes, permissionTypes } from '@samsa/broker/authorization/acl'
@@ -33,7 +32,7 @@ const binding: fc.Arbitrary<AclBinding> = fc.record({
 
 type Change =
   | { readonly type: 'create'; readonly bindings: readonly AclBinding[] }
-  /** One of those that there are. */
+  /** Deletes one of the existing entries. */
   | { readonly type: 'delete'; readonly index: number }
 
 const change: fc.Arbitrary<Change> = fc.oneof(
@@ -44,7 +43,7 @@ const change: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ type: fc.constant('delete' as const), index: fc.nat(20) }),
 )
 
-/** Of one host, which all of `binding` are about. */
+/** The reference decision. Assumes the single host that all generated bindings apply to. */
 function allowed(
   entries: readonly AclBinding[],
   principal: string,

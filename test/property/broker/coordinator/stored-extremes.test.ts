@@ -1,6 +1,6 @@
-// Records of groups and transactions with a field at an extreme of its type, as something newer or
-// something broken may have stored them: whoever reads them back either cannot decode one, which
-// costs its group alone, or lives with it.
+// Group and transaction records with a field at an extreme of its type, as a newer or broken writer
+// may have stored them. The reader either accepts such a record or fails to decode it, which
+// affects only that record's group.
 
 import { GroupShard } from '@samsa/broker/coordinator/group/group-shard'
 import { noTopics } from '@samsa/broker/coordinator/group/topics-view'
@@ -18,7 +18,7 @@ import { allMessages, loadVectors } from '../../../support/vectors.ts'
 
 const messages = allMessages()
 const { vectors } = loadVectors()
-/** Keys of all records have some of these. */
+/** Every record key uses a subset of these fields. */
 const key = { group: 'g', groupId: 'g', topic: 't', partition: 0, memberId: 'm' }
 const records: readonly GroupRecordName[] = [
   'offsetCommit',
@@ -38,7 +38,7 @@ const records: readonly GroupRecordName[] = [
 ]
 const now = { wallMs: 1_700_000_000_000, monotonicMs: 1_000 }
 
-/** Values of a record, each with a field at an extreme, made from those that Kafka has written. */
+/** Record values with one field at an extreme, derived from values that Kafka wrote. */
 function* extremeValues(name: string) {
   const schema = messages.get(name)
   if (schema === undefined) throw new Error(`there is no ${name}`)
@@ -51,7 +51,7 @@ function* extremeValues(name: string) {
   }
 }
 
-/** What a core that took the record in, or refused to, then fails with; null for nothing. */
+/** Replays the record, which may be refused, then returns the failure of `work`, or null. */
 function faultOf(core: Core, record: KeyValueRecord, work: () => void): string | null {
   try {
     core.replay(record, null, 0)

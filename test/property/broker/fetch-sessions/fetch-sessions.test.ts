@@ -1,5 +1,5 @@
-// Fetch sessions, by a client that follows the protocol as Kafka's does: whatever happens to logs,
-// answers and sessions, it knows what one without a session is told.
+// Fetch sessions with a client that follows the protocol like Kafka's: whatever happens to logs,
+// responses and sessions, it ends up with the same view as a sessionless client.
 
 import { FetchSession, type PartitionRow } from '@samsa/broker/fetch-sessions/fetch-session'
 import { FetchSessions, type KeptSession } from '@samsa/broker/fetch-sessions/fetch-sessions'
@@ -10,7 +10,7 @@ import { expect, it } from 'vitest'
 type FetchRequest = RequestOf<'fetch'>
 
 const partitionCount = 5
-/** So many partitions with records fit into an answer. */
+/** Number of partitions with records that fit into one response. */
 const readAtOnce = 2
 
 interface Log {
@@ -79,13 +79,13 @@ class Server {
   }
 }
 
-/** What Kafka's FetchSessionHandler does. */
+/** Mirrors Kafka's FetchSessionHandler. */
 class Client {
   readonly principal: string
-  /** What it wants to read, and from where. */
+  /** Fetch offset for each partition that the client wants to read. */
   readonly positions = new Map<number, number>()
   readonly view = new Map<number, Omit<PartitionRow, 'records' | 'abortedTransactions'>>()
-  /** What the server knows of it. */
+  /** The positions last sent to the server. */
   #told = new Map<number, number>()
   #sessionId = 0
   #epoch = 0
@@ -110,7 +110,7 @@ class Client {
     } as unknown as FetchRequest
   }
 
-  /** Null: the answer was lost. Returns whether it is one. */
+  /** `answer` is null if the response was lost. Returns whether it was a successful one. */
   take(answer: ReturnType<Server['fetch']> | null): boolean {
     if (answer === null || answer.error !== null) {
       if (answer?.error === 'FETCH_SESSION_ID_NOT_FOUND') this.#sessionId = 0
@@ -176,7 +176,7 @@ it('a client with a session knows what one without is told', () => {
       expect(server.sessions.count).toBeLessThanOrEqual(2)
       expect(server.sessions.partitionCount).toBeLessThanOrEqual(8)
     }
-    // None is left out for ever, however small the answers.
+    // No partition starves, however small the responses.
     for (const log of server.logs) log.errorCode = 0
     const most = server.logs.reduce((sum, { end }) => sum + end, 0) + 2
     for (const client of clients) {

@@ -1,5 +1,5 @@
-// A filter means what its tree means, however it is written, and no text makes the parser fail in a
-// way of its own.
+// A filter matches according to its syntax tree, however it is written, and no input makes the
+// parser throw an unexpected error.
 
 import { FilterError } from '@samsa/broker/filter/filter-error'
 import { parseFilter } from '@samsa/broker/filter/parse'

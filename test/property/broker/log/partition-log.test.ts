@@ -1,5 +1,5 @@
-// A log against a plain list of batches: any mix of appends, reads, cuts, deletions, flushes and
-// restarts.
+// A log compared with a plain list of batches, under any mix of appends, reads, truncations,
+// deletions, flushes and restarts.
 
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
@@ -110,13 +110,13 @@ class Subject {
     await this.#readAt(offset, maxBytes, offset + Math.round((this.#end - offset) * upToPart))
   }
 
-  /** As a consumer goes on, which takes another way to the position. */
+  /** Continues from the last read, like a consumer; this finds the position by another path. */
   async readOn(): Promise<void> {
     const offset = this.#readEnd
     if (offset >= this.#start && offset < this.#end) await this.#readAt(offset, 200, this.#end)
   }
 
-  /** What is there without a read: no less than the truth, and more by what the index leaves open. */
+  /** The size estimate is never too low, and too high only by the granularity of the index. */
   async #sizeUp(offset: number, upTo: number): Promise<void> {
     const within = this.#batches.filter(({ baseOffset, values }) => {
       const end = baseOffset + values.length

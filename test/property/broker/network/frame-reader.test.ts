@@ -17,7 +17,7 @@ function framed(bodies: readonly Buffer[]): Buffer {
   )
 }
 
-/** Feeds `stream` as a socket would: never more at once than the reader gives room for. */
+/** Feeds `stream` as a socket would: never more at once than the reader has room for. */
 function feed(reader: FrameReader, stream: Buffer, cuts: readonly number[]): void {
   let position = 0
   let turn = 0

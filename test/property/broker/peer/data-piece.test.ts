@@ -1,5 +1,4 @@
-// Pieces are written by hand: they must be what the generated decoder reads, however they are
-// joined.
+// Pieces have a custom encoder: the generated decoder must read them, however they are joined.
 
 import {
   allocateWithHeadroom,

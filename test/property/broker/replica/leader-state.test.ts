@@ -1,5 +1,5 @@
-// A led partition through random lives: whenever the high watermark moves, everyone who may be in
-// the ISR has what it commits, and there are enough of them; and it never goes back.
+// Random histories of a led partition: whenever the high watermark advances, every possible ISR
+// member has the committed records and there are enough members. It never moves back.
 
 import type { IsrProposal } from '@samsa/broker/replica/isr-state'
 import { LeaderState } from '@samsa/broker/replica/leader-state'
@@ -52,7 +52,7 @@ class Life {
   #nowMs = 0
   #proposal: IsrProposal | null = null
   #highWatermark = 0
-  /** Told as refused for certain: the controller will not do it any more. */
+  /** A proposal that was definitely refused: the controller will never commit it. */
   #refused: IsrProposal | null = null
 
   constructor(minIsr: number, isr: readonly number[]) {

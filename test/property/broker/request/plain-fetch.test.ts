@@ -1,5 +1,5 @@
-// The straight way of a fetch against the general one: two clients ask the same of the same
-// partitions, one by either way, and get the same bytes at the same time, whatever happens.
+// The fetch fast path compared with the general path: two clients send the same requests, one
+// through each path, and always get the same bytes at the same time.
 
 import { FetchSessions } from '@samsa/broker/fetch-sessions/fetch-sessions'
 import { fetch } from '@samsa/broker/handlers/fetch'
@@ -34,7 +34,7 @@ const correlationId = 7
 
 const asked = fc.record({
   partition: fc.integer({ min: 0, max: partitionCount }),
-  /** From the log's end on. */
+  /** Distance back from the log end offset. */
   behind: fc.constantFrom(-1, 0, 0, 0, 1, 2, 100),
   currentLeaderEpoch: fc.constantFrom(-1, -1, 0, 1),
   lastFetchedEpoch: fc.constantFrom(-1, -1, 0, 1),
@@ -125,7 +125,7 @@ class FakePartition {
   }
 }
 
-/** One client of its own, with its own sessions. */
+/** An independent client with its own sessions. */
 class Client {
   readonly #services: Services
   readonly #pool = new ChunkPool()
@@ -252,7 +252,7 @@ function encodeFetch(
   return encodeResponse({ api: apis.fetch, ...request }, response) as Buffer[] | Promise<Buffer[]>
 }
 
-/** Lets everything happen that does not wait for the time. */
+/** Runs all pending work that does not wait for a timer. */
 async function settled(): Promise<void> {
   for (let turn = 0; turn < 8; turn++) await new Promise((resolve) => setImmediate(resolve))
 }

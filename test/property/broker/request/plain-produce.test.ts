@@ -1,5 +1,5 @@
-// Produce requests by both ways, each on a broker of its own: the answers are the same bytes, and
-// so are the logs. What is plain goes straight through, and nothing else does.
+// Produce requests through the fast path and the general path, each on its own broker: responses
+// and logs are byte-identical. Plain requests, and only those, take the fast path.
 
 import type { RequestContext } from '@samsa/broker/handlers/handler'
 import { produce } from '@samsa/broker/handlers/produce'
@@ -47,7 +47,7 @@ const events = { topic: 'events', topicId }
 const places: readonly Place[] = [
   { ...events, index: 0, isr: alone, config: {} },
   { ...events, index: 1, isr: alone, config: { messageTimestampType: 'LogAppendTime' } },
-  // Replicas 1 and 2, of which one is in sync, or the other never answers.
+  // Replicas 1 and 2: either only 1 is in sync, or 2 is in sync but never answers.
   { ...events, index: 2, isr: [1], config: { maxMessageBytes: 300 } },
   { ...events, index: 3, isr: [1, 2], config: {} },
   {
@@ -152,7 +152,7 @@ class World {
     }),
   } as unknown as Services
 
-  /** Of each partition, as it is stored. */
+  /** The stored bytes of each partition. */
   async logs(): Promise<Buffer[]> {
     const found: Buffer[] = []
     for (const log of this.#logs.values()) {
@@ -221,7 +221,7 @@ const plain: fc.Arbitrary<Asked> = fc.record({
   transactionalId: fc.constant(null),
   topics: fc.array(topic, { minLength: 1, maxLength: 3 }),
 })
-/** Plain but for one thing. */
+/** Requests that are plain except for one property. */
 const unusual: fc.Arbitrary<Asked> = fc.oneof(
   fc.record({ to: plain, acks: fc.constantFrom(0, 2) }).map(({ to, acks }) => ({ ...to, acks })),
   plain.map((to) => ({ ...to, apiVersion: 8 })),
@@ -265,7 +265,7 @@ function encode(
   return writer.toBuffer()
 }
 
-/** As the dispatcher does it for what is not plain. */
+/** The general path, as the dispatcher runs it for requests that are not plain. */
 async function generally(frame: Buffer, services: Services): Promise<Buffer | null> {
   const apiVersion = frame.readInt16BE(2)
   const reader = new Reader(frame)
@@ -278,7 +278,7 @@ async function generally(frame: Buffer, services: Services): Promise<Buffer | nu
   return Buffer.concat((await encodeResponse(asked, response)) as Buffer[])
 }
 
-/** Null: it was not plain. */
+/** The fast path; returns null if the request is not plain. */
 function straight(frame: Buffer, services: Services): Promise<Buffer> | null {
   const connection = { listener: 'PLAINTEXT' }
   const incoming = { frame, connection, receivedAtMs: 0 } as unknown as IncomingRequest
@@ -286,7 +286,7 @@ function straight(frame: Buffer, services: Services): Promise<Buffer> | null {
   return served?.then(({ chunks }) => Buffer.concat((chunks ?? []) as Buffer[])) ?? null
 }
 
-/** All are sent before any is answered; what replicas do not answer times out. */
+/** All requests are sent before any is answered; those that wait for a replica time out. */
 async function settle(world: World, answers: Promise<Buffer | null>[]): Promise<unknown[]> {
   const settled = Promise.allSettled(answers)
   await world.logs()

@@ -1,5 +1,5 @@
-// Whatever a group gives up is in its dead letters, and once: through leaders that are killed,
-// state that cannot be stored, and a topic of dead letters that refuses or does not answer.
+// Every record that a group gives up reaches its dead-letter topic exactly once, despite killed
+// leaders, failed state writes and a dead-letter topic that refuses or does not answer.
 
 import type { Persister } from '@samsa/broker/coordinator/share/persister'
 import type { AppendOnceRequest } from '@samsa/broker/partition-io/append-once'
@@ -25,7 +25,7 @@ const event = fc.record({
   types: fc.array(fc.constantFrom(1, 2, 3, 3), { minLength: 6, maxLength: 6 }),
 })
 
-/** What a leader does wrong on purpose, and the check that must notice it. */
+/** Deliberate leader bugs, each with the check that must detect it. */
 const mistakes = {
   'archives a record before its letter is committed': 'has a dead letter',
   'ignores which letters are there': 'no letter is there twice',
@@ -41,7 +41,7 @@ async function append(log: DeadLetterTopics, request: AppendOnceRequest, mistake
   return log.append({ ...request, afterOffset: answer.lastOffset })
 }
 
-/** A leader's ways out: what it sends after it was killed arrives nowhere, and has no answer. */
+/** A leader's outgoing calls: once it is killed, they are dropped and never answered. */
 class Leader {
   #isKilled = false
   readonly sharePartitions: SharePartitions

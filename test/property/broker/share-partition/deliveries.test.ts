@@ -1,6 +1,6 @@
-// The core of a share partition does what a plain list of offsets does, under random events: reads,
-// acknowledgements good and bad, locks that run out, sessions that end, writes that fail, a log
-// that begins later, and new leaders.
+// The core of a share partition behaves like a plain list of offsets under random events: reads,
+// valid and invalid acknowledgements, lock expiries, ended sessions, failed writes, an advancing
+// log start and leader changes.
 
 import { areWellFormed } from '@samsa/broker/share-partition/acknowledgements'
 import { Deliveries } from '@samsa/broker/share-partition/deliveries'
@@ -44,7 +44,7 @@ const setting = fc.record({
     takesExpired: false,
     mayBeLost: false,
   }),
-  // As long as it may be from the beginning: no chance in it.
+  // The first delay is already at the maximum, so the backoff is deterministic.
   releaseBackoff: fc.constantFrom(null, { isExponential: false, firstMs: 1_000, maxMs: 70 }),
 })
 
@@ -129,7 +129,7 @@ class Both {
     expect(records > 0 || moved, 'a fetch that could have something comes on').toBe(true)
   }
 
-  /** The first of them are written. */
+  /** Completes the first `count` dead letters that are due. */
   #endLetters(count: number): void {
     const due = this.deliveries.dueLetters().flatMap(({ first, last }) => {
       return Array.from({ length: last - first + 1 }, (_, index) => first + index)
@@ -141,7 +141,7 @@ class Both {
     this.model.endLetters(written)
   }
 
-  /** Of what somebody has acquired, from the `nth` record on. */
+  /** Acknowledges part of an acquired run; `nth` selects the run and the first record. */
   #finish(nth: number, size: number, types: number[]): void {
     const held = this.deliveries.runs.filter(({ state, next }) => {
       return state === 'acquired' && next === null

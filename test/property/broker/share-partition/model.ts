@@ -1,4 +1,4 @@
-// A share partition as plainly as it can be told: one entry an offset, each rule a loop over them.
+// The simplest model of a share partition: one entry per offset, one loop per rule.
 
 import type { StateBatch } from '@samsa/broker/coordinator/share/persister'
 import type { AcknowledgementBatch } from '@samsa/broker/share-partition/acknowledgements'
@@ -14,7 +14,7 @@ export interface Entry {
   lockEndMs: number
   next: DeliveryState | null
   write: number
-  /** Of archiving records: whether the store knows that they are. */
+  /** For an archiving record: whether that state has been stored. */
   isTold: boolean
 }
 
@@ -79,7 +79,7 @@ export class ModelPartition {
     return hasRoom ? this.end : null
   }
 
-  /** The offsets that the member is given. */
+  /** Returns the offsets that the member acquires. */
   acquire(found: FoundRecords, request: AcquireRequest, settings: DeliverySettings): number[] {
     const taken: number[] = []
     const from = Math.max(found.from, this.start)
@@ -289,7 +289,7 @@ export class ModelPartition {
   }
 }
 
-/** The last of the records that are acknowledged alike, as one step. */
+/** Index of the last consecutive record with the same acknowledgement type. */
 function lastOfType(types: readonly number[], index: number, count: number): number {
   if (types.length === 1) return count - 1
   let last = index
@@ -297,7 +297,7 @@ function lastOfType(types: readonly number[], index: number, count: number): num
   return last
 }
 
-/** What both can be compared by. */
+/** Expands runs into entries that can be compared with the model's. */
 export function entriesOf(runs: readonly Readonly<Run>[]): Partial<Entry>[] {
   return runs.flatMap(({ first, last, ...run }) =>
     Array.from({ length: last - first + 1 }, () => comparable(run)),
@@ -310,7 +310,9 @@ export function comparable(entry: Omit<Entry, 'write' | 'isTold'>): Partial<Entr
   return isFinal(entry as Entry) ? { state } : { state, deliveries, owner, next }
 }
 
-/** The store: of two states of an offset the one with more deliveries counts, then the higher. */
+/**
+ * The store: of two states for an offset, the higher delivery count wins, then the higher state.
+ */
 export class ModelStore {
   startOffset = 0
   #states = new Map<number, { readonly deliveryState: number; readonly deliveryCount: number }>()

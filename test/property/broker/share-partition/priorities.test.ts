@@ -1,5 +1,5 @@
-// Whatever the priorities of records, and however workers go on: each record is with one worker at
-// a time, and all are finished in the end.
+// For any record priorities and worker behaviour, each record is held by one worker at a time, and
+// all records are eventually finished.
 
 import { type Standing, UrgentRecords } from '@samsa/broker/share-partition/select/urgent-records'
 import * as fc from 'fast-check'

@@ -1,5 +1,5 @@
-// Which records of a read a group gets: the same as by a look at each record, whatever the headers,
-// timestamps, gaps and compression of its batches.
+// Selecting a group's records from a read gives the same result as checking each record, for any
+// headers, timestamps, gaps and compression.
 
 import { foundRecords } from '@samsa/broker/share-partition/found-records'
 import { select } from '@samsa/broker/share-partition/select/select'

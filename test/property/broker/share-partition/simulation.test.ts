@@ -1,6 +1,6 @@
-// What consumers of a share group rely on, whatever goes wrong: writes that fail, or only seem to,
-// locks that run out in the midst of them, leaders that are replaced. No record is lost, none has
-// two owners at a time, and none comes again once its acceptance was answered as done.
+// Share group guarantees under faults: writes that fail or only appear to, locks that expire during
+// a write, and leader changes. No record is lost, has two owners at once, or is redelivered after
+// its acceptance was confirmed.
 
 import { Deliveries } from '@samsa/broker/share-partition/deliveries'
 import * as fc from 'fast-check'
@@ -29,7 +29,7 @@ const event = fc.record({
 
 type Event = typeof event extends fc.Arbitrary<infer Value> ? Value : never
 
-/** What a leader does wrong on purpose, and the check that must notice it. */
+/** Deliberate leader bugs, each with the check that must detect it. */
 const mistakes = {
   'answers an accept before it is stored': 'is finished, and comes again',
   'skips the gaps in the stored state': 'is lost',
@@ -49,12 +49,12 @@ class Group {
   #logEnd = 0
   #writing: ReturnType<Deliveries['beginWrite']> = null
   #writes = 0
-  /** Who has what, as consumers know it. */
+  /** The holder of each offset, from the consumers' point of view. */
   readonly #held = new Map<number, Held>()
   /** Acceptances that were sent, by the write that their answer waits for. */
   readonly #asked = new Map<number, number[]>()
   readonly #finished = new Set<number>()
-  /** Accepted or rejected by somebody, answered or not. */
+  /** Offsets that a member accepted or rejected, whether or not it got a response. */
   readonly #dealtWith = new Set<number>()
   readonly #deliveries = new Map<number, number>()
   readonly #mistake: Mistake | null
@@ -93,7 +93,7 @@ class Group {
       case 'unsure':
         return this.#endWrite(kind)
       case 'elect':
-        // What was under way may have come through all the same.
+        // The write in flight may still have been stored.
         if (this.#writing !== null && size % 2 === 0) this.#store.write(this.#writing)
         this.#writing = null
         this.#asked.clear()
@@ -152,7 +152,7 @@ class Group {
       const { error, write } = this.#leader.acknowledge(owner, [batch], this.#nowMs, settings)
       if (type !== 2) this.#dealtWith.add(offset)
       if (error !== null) continue
-      // Until it is answered nobody else may have it: the write may fail, and it is theirs again.
+      // No other member may get the record before the response: a failed write gives it back.
       if (type !== 1) continue
       if (this.#mistake === 'answers an accept before it is stored') this.#finished.add(offset)
       const asked = this.#asked.get(write) ?? []
@@ -176,7 +176,7 @@ class Group {
       if (kind === 'stored') this.#finished.add(offset)
     }
     this.#asked.delete(this.#writes)
-    // Releases are done, too; nothing else frees a record that somebody has.
+    // Releases have completed too; nothing else frees a held record.
     const acquired = new Set<number>()
     for (const { first, last, state } of this.#leader.runs) {
       if (state !== 'acquired') continue
@@ -186,7 +186,7 @@ class Group {
     for (const offset of this.#held.keys()) if (!acquired.has(offset)) this.#held.delete(offset)
   }
 
-  /** Nothing goes wrong any more: all that is left is delivered, and accepted. */
+  /** With no more faults, all remaining records are delivered and accepted. */
   settle(): void {
     for (let round = 0; round < 200; round++) {
       this.apply({ kind: 'stored', owner: 1, size: 1 })

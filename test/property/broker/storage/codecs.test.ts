@@ -1,5 +1,5 @@
-// What the storage API reads and writes by hand, held to the generated code: requests decode to the
-// same, records survive the way into a batch and out of one, and no bytes do harm.
+// The storage API's custom codecs compared with the generated code: requests decode identically,
+// records round-trip through a batch, and arbitrary bytes do no harm.
 
 import { decodeAppend, decodeStreamAppends } from '@samsa/broker/storage/append-decoding'
 import { unpackedRecords } from '@samsa/broker/storage/batches-to-records'

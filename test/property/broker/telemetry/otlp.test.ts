@@ -1,4 +1,4 @@
-// Whatever a client pushes, the reader takes it or throws its own error, and nothing else.
+// For any pushed bytes, the reader either accepts them or throws its own error type.
 
 import { OtlpError, readMetrics } from '@samsa/broker/telemetry/otlp'
 import * as fc from 'fast-check'

@@ -1,5 +1,4 @@
-// What one form writes, the same form reads back, whatever the bytes and however they are cut into
-// chunks.
+// Each record format reads back what it wrote, for any bytes and any chunk boundaries.
 
 import type { RecordFormat } from '@samsa/cli/format/record-formats'
 import { recordReader } from '@samsa/cli/format/record-input'

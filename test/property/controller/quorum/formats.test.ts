@@ -1,5 +1,5 @@
-// Metadata batches and snapshots come out of their bytes as they went in; other bytes are refused
-// as what they are. The map from offsets to entries agrees with counting.
+// Metadata batches and snapshots round-trip; invalid bytes are refused with a typed error. The map
+// from offsets to entries agrees with counting.
 
 import { MetadataRecordError } from '@samsa/controller/errors'
 import { decodeBatch, encodeBatch, encodedBytes } from '@samsa/controller/quorum/batch-format'
@@ -15,7 +15,7 @@ async function* each(chunks: Iterable<Buffer>): AsyncGenerator<Buffer> {
   yield* chunks
 }
 
-/** Whatever is done with the bytes, it ends with what they were or with a MetadataRecordError. */
+/** Decoding must either succeed or throw a MetadataRecordError. */
 function expectRefusal(decode: () => unknown): void {
   try {
     decode()

@@ -1,6 +1,6 @@
-// The metadata log of a node that is alone, crashed at every operation of its disk, with what was
-// not synced torn at random: after each restart everything that was acknowledged is there, once and
-// in order, and nothing is there that was not asked for.
+// The metadata log of a sole voter, crashed at every disk operation with unsynced data torn at
+// random: after each restart, every acknowledged entry is present once and in order, and every
+// entry was requested.
 
 import { setImmediate as turn } from 'node:timers/promises'
 import { NotLeaderError } from '@samsa/controller/metadata-log'
@@ -15,7 +15,7 @@ const appendsPerLife = 8
 class Life {
   readonly directory = new MemoryDirectory()
   readonly #random: Random
-  /** Texts whose append was resolved, or that a start has delivered: they must survive. */
+  /** Texts whose append resolved or that were replayed at start-up: they must survive. */
   readonly acknowledged = new Set<string>()
   readonly #asked: string[] = []
   readonly #refused: string[] = []
@@ -55,7 +55,7 @@ class Life {
         }
       }
     } catch {
-      // The power failed at the start.
+      // The power failed during start-up.
     }
     await log.close().catch(() => undefined)
     for (const { name: fault } of recorder.faults) expect(fault).toBe('PowerFailure')
@@ -66,7 +66,7 @@ class Life {
     else this.directory.crash({ upTo: (max) => this.#random.integer(0, max) })
   }
 
-  /** Reads back what is there, and holds it against what was acknowledged and asked for. */
+  /** Reads the log back and compares it with the acknowledged and the requested texts. */
   async check(): Promise<void> {
     const recorder = new Recorder()
     const log = soleVoterLog(this.directory)
@@ -108,7 +108,7 @@ describe('the metadata log of a node that is alone', () => {
       await life.live('life1')
       life.powerFails()
       await life.check()
-      // And on: a second life on what the first left, crashed somewhere else.
+      // A second run on the first one's files, crashed at a different point.
       life.directory.operationsLeft = (seed * 7) % operations
       await life.live('life2')
       life.powerFails()

@@ -1,5 +1,4 @@
-// Every request to the controller and every answer comes out of the network as it went in, and
-// bytes that are neither fail as a DecodeError and in no other way.
+// Every controller request and response round-trips; other bytes fail only with a DecodeError.
 
 import {
   type ArgumentsOf,

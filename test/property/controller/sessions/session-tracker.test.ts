@@ -1,5 +1,5 @@
-// Random lives of brokers and controllers: nobody who is heard of is fenced, and everybody who is
-// gone is.
+// Random histories of brokers and controllers: a broker in contact is never fenced, and a dead one
+// always is.
 
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// Plans over random disks: what they reach, and that they move nothing without a reason.
+// Plans for random disks: they reach their goals and make no needless moves.
 
 import { type PlanReplica, spreadOverDirectories } from '@samsa/kafka-client/plan/directories'
 import * as fc from 'fast-check'

@@ -1,5 +1,5 @@
-// Plans over random clusters: what a plan must never break, what it must reach, and that it moves
-// nothing without a reason.
+// Plans for random clusters: they keep their invariants, reach their goals and make no needless
+// moves.
 
 import type { Plan, PlanBroker, PlanPartition } from '@samsa/kafka-client/plan/model'
 import { makePlan } from '@samsa/kafka-client/plan/plan'

@@ -1,5 +1,5 @@
-// Avro as another implementation has it: avsc writes what we read, and reads what we write. And no
-// bytes make our decoder throw anything but its typed error, or run for long.
+// Avro interoperability: our codec reads what avsc writes, and vice versa. No input makes our
+// decoder run for long or throw anything but its typed error.
 
 import { decodeAvro } from '@samsa/kafka-client/schema-registry/avro/decode'
 import { encodeAvro } from '@samsa/kafka-client/schema-registry/avro/encode'

@@ -1,5 +1,5 @@
-// Whatever valid change is made to a cluster, however far the operator gets with it and whatever
-// dies meanwhile: once it is taken back, the cluster is as it was, with nobody's help.
+// For any valid spec change, however far the operator gets and whatever crashes meanwhile,
+// reverting the change restores the cluster without manual help.
 
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// Any rollout: it never takes what cannot be spared, and it comes to an end.
+// Every rollout terminates and never takes down a node that cannot be spared.
 
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

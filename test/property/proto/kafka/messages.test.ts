@@ -1,6 +1,6 @@
-// Messages under damage: golden vectors with bytes changed, cut out, put in and repeated. What
-// still decodes must encode and decode to the same again; all else is a DecodeError and nothing
-// worse. Run as many seeds as you like with FC_RUNS; a failure prints its seed.
+// Damaged messages: golden vectors with bytes changed, removed, inserted and repeated. Anything
+// that still decodes must round-trip; everything else must throw a DecodeError. FC_RUNS sets the
+// number of runs; a failure prints its seed.
 
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
@@ -57,7 +57,7 @@ function damaged(original: Buffer, damage: Damage): Buffer {
   }
 }
 
-/** Decodes, and where that works checks that what came out is a value like any other. */
+/** Decodes and, on success, checks that the value round-trips. */
 function decodeOrRefuse({ message: name, version }: Vector, bytes: Buffer): 'decoded' | 'refused' {
   const message = messages.get(name)
   if (message === undefined) throw new Error(`no schema of ${name}`)
@@ -101,7 +101,7 @@ describe('any message', () => {
       ),
       { numRuns },
     )
-    // Both ends must have been reached, else the damage is too little or too much to test anything.
+    // Both outcomes must occur, or the damage is too light or too heavy to test anything.
     expect(outcomes.decoded).toBeGreaterThan(numRuns / 20)
     expect(outcomes.refused).toBeGreaterThan(numRuns / 20)
   })

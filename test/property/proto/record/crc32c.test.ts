@@ -1,4 +1,4 @@
-// CRC-32C: ours in C, the package's and the one in use, against the definition, bit by bit.
+// CRC-32C: our C version, the package's and the one in use, compared with the bitwise definition.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
@@ -19,7 +19,7 @@ const known: [string, Checksum][] = [
   ['the one in use', crc32c],
   ['the package', (buffer, start, end, before) => packaged(buffer.subarray(start, end), before)],
 ]
-// Where there is no compiler there is nothing of ours to test.
+// Without a compiler there is no native version to test.
 const { stdout, stderr, status } = spawnSync('sh', ['proto/native/build.sh', folder])
 const built = join(folder, 'records.node')
 if (existsSync(built)) {
@@ -27,7 +27,7 @@ if (existsSync(built)) {
   if (own !== undefined) known.push(['ours', own])
 }
 
-/** By the definition. */
+/** Bitwise reference implementation. */
 function slowly(bytes: Buffer, before: number): number {
   let crc = ~before
   for (const byte of bytes) {
@@ -38,7 +38,7 @@ function slowly(bytes: Buffer, before: number): number {
 }
 
 const content = Buffer.from(Array.from({ length: 60_000 }, (_, at) => (at * at * 31 + at) >>> 3))
-// On both sides of what is worked on at once: 8 bytes, 3 x 256, 3 x 8192.
+// Sizes around the block lengths processed at once: 8 bytes, 3 x 256, 3 x 8192.
 const size = fc.oneof(
   fc.integer({ min: 0, max: 40 }),
   fc.integer({ min: 700, max: 1700 }),

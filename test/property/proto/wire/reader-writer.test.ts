@@ -1,5 +1,5 @@
-// What a Writer wrote, a Reader reads: any mix of primitives in any order, through any growth of
-// the buffer. And on any bytes at all, a Reader gives values or a DecodeError.
+// A Reader reads back what a Writer wrote, for any sequence of primitives and any buffer growth. On
+// arbitrary bytes, a Reader returns values or throws a DecodeError.
 
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
@@ -118,7 +118,7 @@ describe('Reader and Writer', () => {
           try {
             for (const { read } of sequence) read(reader)
           } catch (error) {
-            // -1 as the size of a text or of bytes is a null, which these steps do not ask about.
+            // A string or bytes length of -1 means null, which these steps do not expect.
             expect(error).toBeInstanceOf(DecodeError)
           }
           expect(reader.position).toBeLessThanOrEqual(given.length)

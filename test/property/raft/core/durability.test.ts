@@ -1,11 +1,10 @@
-// What Durability says of the disk, against a disk: a list of writes that are carried out one after
-// the other.
+// Durability compared with a model disk: a list of writes that complete in order.
 
 import { Durability } from '@samsa/raft/core/durability'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 
-/** Each entry of a log is named by the write that brought it. */
+/** Each log entry is identified by the write that added it. */
 type Log = readonly number[]
 
 const command = fc.oneof(

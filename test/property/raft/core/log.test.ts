@@ -1,4 +1,4 @@
-// Finding where two logs agree, against comparing them entry by entry.
+// The search for the point where two logs agree, checked against an entry-by-entry comparison.
 
 import { RaftLog } from '@samsa/raft/core/log'
 import type { Entry } from '@samsa/raft/core/types'
@@ -18,7 +18,7 @@ function logOf(terms: readonly number[]): RaftLog {
   })
 }
 
-/** Terms that never fall. */
+/** Non-decreasing terms. */
 const terms = fc
   .array(fc.integer({ min: 1, max: 5 }), { maxLength: 12 })
   .map((drawn) => drawn.toSorted((a, b) => a - b))
@@ -40,7 +40,7 @@ describe('two logs', () => {
           expect(next).toBeLessThan(probe)
           probe = next
         }
-        // Nothing that the logs have in common is sent again but for the entry they agree on.
+        // No common entry is sent again, except the one at which the logs agree.
         expect(probe).toBeGreaterThanOrEqual(Math.min(common.length, leader.lastIndex))
       }),
     )

@@ -1,4 +1,4 @@
-// Arithmetic of quorums against what it means: sets of voters.
+// Quorum arithmetic compared with its definition over sets of voters.
 
 import { change, hasQuorum, leaveJoint, quorumValue } from '@samsa/raft/core/configuration'
 import { type Configuration, type VoterId, voterId } from '@samsa/raft/core/types'

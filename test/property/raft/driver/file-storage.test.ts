@@ -1,7 +1,6 @@
-// Files against a model of what a disk must hold: whatever was told to be durable is there after a
-// crash at any point, what was under way is there up to some point, and nothing of that is ever
-// taken for damage. And the other way round: no flipped bit goes unnoticed, or changes what is
-// found.
+// File storage compared with a model of the disk. After a crash at any point, everything reported
+// durable is present, a prefix of the writes in flight is present, and none of it is mistaken for
+// damage. Conversely, no flipped bit goes unnoticed or changes what is read.
 
 import type { Persist } from '@samsa/raft/core/effects'
 import type { Entry, SnapshotDescriptor, VoterId } from '@samsa/raft/core/types'
@@ -15,7 +14,7 @@ import { MemoryDirectory, PowerFailure } from '../../../unit/raft/driver/memory-
 const quorum = { voters: ['1@a' as VoterId], outgoing: [], learners: [] }
 const segmentBytesMax = 300
 
-/** What a disk may hold: texts of entries by index, unknown below a received snapshot. */
+/** A possible disk state: entry texts by index, unknown below a received snapshot. */
 interface Disk {
   readonly term: number
   readonly log: readonly (string | null)[]
@@ -26,7 +25,7 @@ function describeEntry(entry: Entry): string {
   return `${entry.term} ${entry.type === 'data' ? entry.data.toString() : entry.type}`
 }
 
-/** Every disk on the way from one to what the persists make of it. */
+/** Every intermediate disk state while the persists are applied. */
 function stages(disk: Disk, persists: readonly Persist[]): Disk[] {
   const all = [disk]
   let now = disk
@@ -66,7 +65,7 @@ class Player {
   readonly #random: Random
   #storage = new FileStorage(this.directory, { segmentBytesMax })
   disk: Disk = { term: 0, log: [], snapshotIndex: 0 }
-  /** Where the disk may be if the power fails now. */
+  /** The possible disk states if the power fails now. */
   possible: Disk[] = [this.disk]
   #commit = 0
   #texts = 0
@@ -81,7 +80,7 @@ class Player {
     return state
   }
 
-  /** One thing after the other until the power fails, or enough has been done. */
+  /** Runs random operations until the power fails or `steps` are done. */
   async play(steps: number): Promise<void> {
     try {
       for (let step = 0; step < steps; step++) await this.#step()
@@ -256,7 +255,7 @@ async function expectNoticed(
   }
   const { state } = opened as { state: StoredState }
   if (state.damaged) {
-    // Behind what is committed there may be entries again that others had taken the place of.
+    // After the commit index, entries that had been overwritten may reappear.
     const isRight = (entry: Entry) =>
       entry.index > state.commit || disk.log[entry.index - 1] === describeEntry(entry)
     expect(state.entries.every(isRight), where).toBe(true)

@@ -1,5 +1,4 @@
-// Every message of the core comes out of its bytes as it went in, and no bytes whatever make a
-// message that the core would choke on.
+// Every message of the core round-trips, and no bytes decode to a message that breaks the core.
 
 import { PeerMessage } from '@samsa/proto/grpc/gen/raft'
 import type { Message } from '@samsa/raft/core/messages'

@@ -1,4 +1,4 @@
-// Consumer lag of groups, from what they have committed and where partitions end.
+// Consumer lag of groups, computed from committed offsets and partition end offsets.
 
 import { groupLags } from '@samsa/broker/admin/group-lag'
 import { expect, it } from 'vitest'
@@ -31,7 +31,7 @@ it('is the sum of a topic, and each topic is asked for once', async () => {
   ])
   expect(asked).toEqual(['orders:0,1,2', 'mails:0'])
   expect(found).toEqual([
-    // Where the third partition ends is not known.
+    // The end offset of the third partition is unknown.
     { group: 'reports', topic: 'orders', records: 200 },
     { group: 'billing', topic: 'orders', records: 40 },
     { group: 'billing', topic: 'mails', records: 0 },

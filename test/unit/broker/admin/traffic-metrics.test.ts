@@ -1,4 +1,4 @@
-// The page of /metrics is that of the Prometheus client, which counts the same things here.
+// The /metrics page equals that of the Prometheus client library for the same events.
 
 import { Counter, Histogram, Registry } from '@samsa/broker/admin/prometheus'
 import { latencyBuckets, TrafficMetrics } from '@samsa/broker/admin/traffic-metrics'
@@ -10,7 +10,7 @@ type Event =
   | { type: 'deleted'; topic: string }
   | { type: 'served'; api: string; queueMs: number; latencyMs: number; bytes: number }
 
-/** Kept by the library alone, an increment at a time. */
+/** Reference metrics, kept by the library one increment at a time. */
 class Expected {
   readonly registry = new Registry()
   readonly #byTopic = { labelNames: ['topic'], registers: [this.registry] }
@@ -74,7 +74,7 @@ class Expected {
 }
 
 const topic = fc.constantFrom('orders', 'a"quoted\\one', 'payments')
-/** Bounds of buckets are the values to be wrong about. */
+/** Bucket boundaries are the values most likely to expose a bug. */
 const ms = fc.oneof(
   fc.constantFrom(...latencyBuckets).map((seconds) => seconds * 1000),
   fc.double({ min: 0, max: 60_000, noNaN: true }),

@@ -1,4 +1,4 @@
-// What the audit log tells of few events and of floods of them.
+// Audit log output for a few events and for floods of events.
 
 import { Audit } from '@samsa/broker/audit/audit'
 import type { AuditEvent, AuditKind, AuditLine } from '@samsa/broker/audit/event'

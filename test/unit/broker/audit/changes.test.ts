@@ -1,4 +1,4 @@
-// What the audit log tells of changes to configs and users: names, and no secret.
+// Audit log entries for config and user changes contain names but no secrets.
 
 import { changes } from '@samsa/broker/audit/changes'
 import { errorCodes } from '@samsa/proto/kafka/errors'

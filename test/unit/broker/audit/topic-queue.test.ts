@@ -1,4 +1,4 @@
-// Lines on their way to the audit topic: in order, tried again, and bounded.
+// The queue of lines for the audit topic: ordered, retried and bounded.
 
 import { queuedBytesMax, retryMs } from '@samsa/broker/audit/limits'
 import { TopicQueue } from '@samsa/broker/audit/topic-queue'

@@ -1,4 +1,4 @@
-// Holds the rows of DescribeConfigs to what a running Apache Kafka 4.3.1 answered
+// Compares DescribeConfigs rows with the responses of a running Apache Kafka 4.3.1
 // (kafka-4.3.1-describe.json).
 
 import { readFileSync } from 'node:fs'
@@ -81,8 +81,8 @@ function ours(rows: readonly ConfigRow[]): OracleRow[] {
   return byName(shared.map(asOracle))
 }
 
-// Kafka answers 168, its default, once log.retention.ms is set on the running broker; what the file
-// says is 100.
+// Kafka answers 168, its default, once log.retention.ms is set on the running broker; the file says
+// 100.
 function asTheFileSays(row: OracleRow): OracleRow {
   return row.name === 'log.retention.hours' ? { ...row, value: '100' } : row
 }

@@ -1,4 +1,4 @@
-// samsa.bootstrap.scram, which has passwords in it.
+// samsa.bootstrap.scram, a setting that contains passwords.
 
 import { expect, it } from 'vitest'
 import { readFirstUsers } from '../../../../broker/config/first-users.ts'

@@ -1,6 +1,6 @@
-// Holds our tables to Apache Kafka 4.3.1: kafka-4.3.1-configs.json has what its ConfigDefs print
-// and what they make of sample values. Each place where we differ on purpose stands below with its
-// reason.
+// Compares our tables with Apache Kafka 4.3.1: kafka-4.3.1-configs.json holds the output of its
+// ConfigDefs and their results for sample values. Each deliberate difference is listed below with
+// its reason.
 
 import { readFileSync } from 'node:fs'
 import {
@@ -38,7 +38,7 @@ interface Row {
 interface SampleValues {
   /** `broker`, `topic` or `group`, a blank, and the name. */
   configs: string[]
-  /** Text to what Kafka prints of it. */
+  /** Maps an input text to the value that Kafka prints for it. */
   accepts: Record<string, string>
   refuses: string[]
 }
@@ -61,7 +61,7 @@ const oracle: Oracle = JSON.parse(
 
 const openedOnce = 'listeners are opened at the start, and change with a restart'
 
-/** What our row has instead; null where it lacks what Kafka's has. */
+/** Fields in which our row differs from Kafka's; null if ours lacks the field. */
 const differences: Readonly<
   Record<string, { row: { [K in keyof Row]?: Row[K] | null }; reason: string }>
 > = {
@@ -116,7 +116,7 @@ describe.each([
   it('have no others but our own', () => {
     const known = new Set(rows.map(({ name }) => name))
     const others = table.definitions.map(({ name }) => name).filter((name) => !known.has(name))
-    // Kafka's authorizer reads these for itself; no table of Kafka's has them.
+    // Kafka's authorizer reads these directly; they are in none of Kafka's tables.
     const ofAuthorizer = ['super.users', 'allow.everyone.if.no.acl.found']
     const isOfQueues = (name: string) =>
       (['topic', 'group', 'broker'] as const).some((type) => neededFeature(type, name) !== null)

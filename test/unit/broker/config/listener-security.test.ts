@@ -1,4 +1,4 @@
-// TLS and SASL settings of listeners, and what is refused with what advice.
+// TLS and SASL settings of listeners, and the advice given for invalid ones.
 
 import { parseJaas } from '@samsa/broker/config/jaas'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'

@@ -1,4 +1,4 @@
-// Listener lists as Kafka takes them. Only what is not PLAINTEXT is refused here alone.
+// Listener lists, parsed as in Kafka. The only extra refusals concern non-PLAINTEXT listeners.
 
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// What a server.properties may say, what is refused, and what is only warned of.
+// server.properties: accepted settings, errors and warnings.
 
 import { readFileSync } from 'node:fs'
 import { loadBrokerConfig, nearestName } from '@samsa/broker/config/server-properties'
@@ -71,7 +71,7 @@ describe('a key', () => {
   it('that is a megabyte long is refused as quickly as any other, and not repeated', () => {
     const startedUs = process.threadCpuUsage().user
     expect(() => load('', [`${'x'.repeat(2 ** 20)}=1`])).toThrow(/^.{200,400}$/)
-    // A minute, when all of it was compared with every key.
+    // Comparing the whole key with every known key would take a minute.
     expect(process.threadCpuUsage().user - startedUs).toBeLessThan(1_000_000)
   })
 
@@ -146,7 +146,7 @@ describe('a key', () => {
   })
 })
 
-/** Another machine's way to a controller. */
+/** Properties with a controller listener on the given host and protocol. */
 function controllerAt(host: string, protocol: string): string {
   return `controller.listener.names=CONTROLLER
     listeners=PLAINTEXT://:9092,CONTROLLER://${host}:9093

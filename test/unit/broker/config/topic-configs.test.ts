@@ -1,4 +1,4 @@
-// A topic's settings out of its overrides and its broker's settings.
+// A topic's settings, resolved from its overrides and the broker's settings.
 
 import { resolveBrokerConfig } from '@samsa/broker/config/broker-config'
 import { fileLayer } from '@samsa/broker/config/layers'

@@ -1,4 +1,4 @@
-// Typed values and their text, against what the JVM makes of them.
+// Parsing and printing of typed values, compared with the JVM.
 
 import { formatValue, parseValue } from '@samsa/broker/config/value'
 import { describe, expect, it } from 'vitest'

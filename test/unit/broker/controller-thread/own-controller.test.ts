@@ -1,5 +1,4 @@
-// The controller's service over a port between threads: both ends, with a service that the test
-// plays.
+// The controller's service over a port between threads: both ends, with a fake service.
 
 import { MessageChannel } from 'node:worker_threads'
 import { type CalledService, OwnBroker } from '@samsa/broker/controller-thread/own-broker'
@@ -68,7 +67,7 @@ function connect(): { service: PlayedService; broker: OwnBroker; controller: Own
   return { service, broker, controller }
 }
 
-/** What happened on a stream, in order. */
+/** Records a stream's events in order. */
 function recorded<Message>(stream: {
   on(event: 'data', listener: (message: Message) => void): unknown
   on(event: 'error', listener: (error: Error) => void): unknown

@@ -1,4 +1,5 @@
-// What one group does, or has stored, costs no other group of its partition its coordinator.
+// One group's actions or stored records never take the coordinator away from the other groups in
+// its partition.
 
 import { GroupCoordinator } from '@samsa/broker/coordinator/group/group-coordinator'
 import { noTopics } from '@samsa/broker/coordinator/group/topics-view'
@@ -33,7 +34,7 @@ beforeEach(() => {
     writer,
     clock: time,
     timers: time,
-    // A group that two members join breaks a rule of the core.
+    // Duplicate member ids: a second member breaks an invariant of the core.
     newUuid: () => 'always the same',
     onFault: (_, error) => faults.push(error),
   })

@@ -1,4 +1,4 @@
-// Which partition keeps a group: the same as on the JVM.
+// Groups map to the same partitions as on the JVM.
 
 import { describe, expect, it } from 'vitest'
 import { keyPartition } from '../../../../broker/coordinator/key-partition.ts'

@@ -1,4 +1,4 @@
-// Which partitions a node leads, and what is done to them: for every coordinator alike.
+// Tracking of the partitions that a node leads, shared by all coordinators.
 
 import { LedPartitions } from '@samsa/broker/coordinator/led-partitions'
 import { beforeEach, describe, expect, it } from 'vitest'

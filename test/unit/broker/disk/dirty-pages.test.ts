@@ -1,4 +1,4 @@
-// Whether the kernel may soon have writers wait, by what it tells of the machine and a container.
+// Predicting write throttling by the kernel from its machine and container statistics.
 
 import { DirtyPages } from '@samsa/broker/disk/dirty-pages'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// When reads are made on the event loop, by a clock that only the reads advance.
+// When reads run on the event loop, measured with a clock that only the reads advance.
 
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { StartReads } from '@samsa/broker/disk/immediate-reads'

@@ -1,13 +1,13 @@
-// Which writes go down at once: small ones, while the disk keeps up.
+// Which writes are done immediately: small ones, while the disk keeps up.
 
 import { ImmediateWrites, immediateBytesMax } from '@samsa/broker/disk/immediate-writes'
 import { describe, expect, it } from 'vitest'
 
-/** A disk whose writes take as long as told, and a clock that they move. */
+/** A disk with a configurable write duration, and a clock that its writes advance. */
 class SlowDisk {
   now = 0
   takesMs = 0
-  /** Of each write, while another thread has the processor. */
+  /** Time per write during which another thread has the processor. */
   interruptedMs = 0
   #interruptedMs = 0
   isBehind = false
@@ -22,7 +22,7 @@ class SlowDisk {
     },
   })
 
-  /** Whether a write of 100 bytes, `waitMs` after the last one, went down at once. */
+  /** Whether a write, `waitMs` after the previous one, was done immediately. */
   write(waitMs = 1, bytes = 100): boolean {
     this.now += waitMs
     return this.writes.run(bytes, () => {
@@ -32,7 +32,7 @@ class SlowDisk {
     })
   }
 
-  /** What begins to look has looked by then. */
+  /** Yields to the event loop, so that a check that has started completes. */
   async turn(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve))
   }

@@ -1,4 +1,4 @@
-// Which fetch sessions are kept, and which give way: Kafka's rules.
+// Eviction of fetch sessions, by Kafka's rules.
 
 import { FetchSession } from '@samsa/broker/fetch-sessions/fetch-session'
 import { FetchSessions } from '@samsa/broker/fetch-sessions/fetch-sessions'

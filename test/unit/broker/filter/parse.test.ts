@@ -1,4 +1,4 @@
-// Filters as people write them, and what they are told of faults.
+// Parsing of filters, and the error messages for invalid ones.
 
 import { parseFilter } from '@samsa/broker/filter/parse'
 import { expect, it } from 'vitest'

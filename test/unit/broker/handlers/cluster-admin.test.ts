@@ -1,5 +1,5 @@
-// The handlers of a cluster's admin beyond the recorded answers: what they hand to the controller,
-// and how its refusals and its silence are told.
+// Cluster admin handlers beyond the recorded responses: what they pass to the controller, and how
+// they report its refusals and timeouts.
 
 import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'

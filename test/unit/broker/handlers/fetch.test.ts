@@ -1,4 +1,4 @@
-// How long a fetch waits, what it holds meanwhile, and when its session has gone on without it.
+// How long a fetch waits, what it holds meanwhile, and what happens when its session moves on.
 
 import { FetchSession } from '@samsa/broker/fetch-sessions/fetch-session'
 import { FetchSessions } from '@samsa/broker/fetch-sessions/fetch-sessions'
@@ -24,7 +24,7 @@ function emptyBatch(): Buffer {
 
 interface Asked {
   readonly minBytes?: number
-  /** Whether the client asks for a topic beside it that it may not read. */
+  /** Whether the client also requests a topic that it may not read. */
   readonly withRefused?: boolean
 }
 
@@ -114,7 +114,7 @@ function fetchingFrom(records: Buffer, time: FakeTime, asked: Asked = {}) {
   return { answer, log, listeners, memory }
 }
 
-/** Lets everything happen that does not wait for the time. */
+/** Runs pending work that does not wait for a timer. */
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
 describe('a fetch of what compaction has emptied', () => {

@@ -29,9 +29,9 @@ const answers = await playGroups(
 node.groups.close()
 await node.close()
 
-/** Where ours are not Kafka's, on purpose: what of an answer is not compared, or is ours. */
+/** Deliberate differences from Kafka: each removes or replaces part of a response. */
 const differences: Readonly<Record<string, (answer: Answer) => void>> = {
-  // The sentences of the error table are our own.
+  // Our error table has its own messages.
   'findCoordinator an unknown type, one key': (answer) => {
     delete answer.errorMessage
   },
@@ -41,10 +41,10 @@ const differences: Readonly<Record<string, (answer: Answer) => void>> = {
   'findCoordinator a share group in an old version': ({ coordinators }) => {
     for (const coordinator of coordinators ?? []) delete coordinator.errorMessage
   },
-  // Which of those left leads is not said anywhere; Kafka takes the first of a hash map.
+  // The new leader among the remaining members is unspecified; Kafka takes a hash map's first.
   'joinGroup a second': withoutLeadership,
   'joinGroup a third, while the first has not rejoined': withoutLeadership,
-  // A group that nobody ever was in, and of which nothing is stored, is not kept.
+  // A group that never had members and has no stored state is not kept.
   'listGroups with members': withoutVoidGroups,
   'listGroups oldest': withoutVoidGroups,
   'listGroups empty ones': withoutVoidGroups,

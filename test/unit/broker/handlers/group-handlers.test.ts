@@ -1,5 +1,4 @@
-// What the handlers of groups do beyond the recorded answers: when the coordinator is elsewhere, or
-// cannot be.
+// Group handlers beyond the recorded responses: the coordinator is elsewhere or unavailable.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { ApiName } from '@samsa/proto/kafka/apis'
@@ -196,7 +195,7 @@ it.each([
 ] as const)('%s answers 50,000 rows of one topic in one, and soon', async (api, version, rest) => {
   await groupsInService()
   Object.assign(node.services, { replicas: { leader: () => 'NOT_LEADER_OR_FOLLOWER' } })
-  // Where each row is copied for every later one, these take minutes.
+  // A quadratic merge of these rows would take minutes.
   const topics = Array.from({ length: 50_000 }, (_, row) => ({
     name: 't',
     partitions: [{ partitionIndex: row % 2, committedOffset: 1, committedMetadata: '' }],

@@ -1,4 +1,4 @@
-// Metadata beyond the recorded answers: auto-creation, and brokers that are not all there.
+// Metadata beyond the recorded responses: auto-creation and unavailable brokers.
 
 import type { Services } from '@samsa/broker/services'
 import type { BrokerImage, MetadataImage } from '@samsa/controller/image'
@@ -66,7 +66,7 @@ describe('Metadata', () => {
     await ask(12, [{ name: 'not-allowed' }], false)
     expect(node.controller.image().topicsByName.size).toBe(0)
     const made = await ask(12, [{ name: 'allowed' }], true)
-    // Some clients give up where they have to ask again.
+    // The first response has the topic: some clients give up if they have to ask again.
     expect(made.topics).toMatchObject([{ errorCode: 0, partitions: [{ leaderId: 1 }] }])
     expect([...node.controller.image().topicsByName.keys()]).toEqual(['allowed'])
     await node.close()

@@ -166,7 +166,7 @@ describe('a member of a share group', () => {
     const again = member.fetch()
     await settled()
     time.advance(500)
-    // Nothing has changed for it.
+    // The partition is unchanged, so it has no row.
     expect((await again).row).toBeUndefined()
   })
 
@@ -378,7 +378,7 @@ describe('a member of a share group', () => {
     await settled()
     time.advance(500)
     expect((await refused).error).toBe('SHARE_SESSION_LIMIT_REACHED')
-    // It asks for as long as it takes.
+    // The client keeps retrying, so refusals must not leave close listeners behind.
     expect(next.closeListeners).toBe(0)
     partition.resign()
     expect((await next.fetch()).error).toBe('NONE')

@@ -1,4 +1,4 @@
-// StreamsGroupHeartbeat before the coordinator is asked: topics that no application may have.
+// StreamsGroupHeartbeat checks made before the coordinator is asked: forbidden topics.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { afterEach, beforeEach, expect, it } from 'vitest'
@@ -62,7 +62,7 @@ const refused = (errorMessage: string) => ({
 const prohibited = (names: string) =>
   refused(`Use of Kafka internal topics ${names} in a Kafka Streams topology is prohibited.`)
 const invalid = (names: string) => refused(`Topic names ${names} are not valid topic names.`)
-/** What all others come to here, where nobody keeps the group. */
+/** The result for valid requests, because this test has no coordinator for the group. */
 const asked = { errorCode: errorCodes.NOT_COORDINATOR }
 
 it.each([

@@ -1,4 +1,4 @@
-// The index of a hold log follows from the log: what waits, what was replaced, what is on its way.
+// The index of a hold log is derived from the log: pending, replaced and in-flight records.
 
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -99,7 +99,7 @@ describe('the index of a hold log', () => {
     journal(part([0, 1]))
     expect(due(9_999)).toEqual([[2, 1_007]])
     expect(index.parts()).toMatchObject([{ offsets: [0, 1], producerId: 5, afterOffset: 7 }])
-    // Too late.
+    // The cancellation comes too late: delivery has begun.
     add([{ 'x-delay-cancel': 1, 'x-delay-id': 'a' }])
     expect(index).toMatchObject({ pending: 3, firstOffset: 0 })
     journal(
@@ -148,14 +148,14 @@ describe('the index of a hold log', () => {
   it('is there after the process was killed, and not after the machine was', () => {
     add([{ 'x-delay-ms': 5 }])
     const { position } = index
-    // What a killed process leaves behind: the files, with a log of what is not in them yet.
+    // The files that a killed process leaves: the index and its write-ahead log.
     const killed = join(directory, 'killed')
     for (const end of ['', '-wal']) copyFileSync(`${directory}/held.index${end}`, killed + end)
     expect(() => new HoldIndex(killed, 'two')).toThrow('the machine has restarted')
     const found = new HoldIndex(killed, 'one')
     expect(found).toMatchObject({ position, pending: 1 })
     found.close()
-    // Closed in order it is whole, whatever happened since.
+    // After a clean close the index is intact, whatever happened since.
     const next = new HoldIndex(killed, 'two')
     expect(next).toMatchObject({ position, pending: 1 })
     next.close()
@@ -168,7 +168,7 @@ describe('the index of a hold log', () => {
     expect(questionsDue(1_060)).toHaveLength(3)
     ask([0, 1, 2], 1_060)
     expect(questionsDue(9_999)).toEqual([])
-    // Both decisions come while the question is on its way, and neither is forgotten with it.
+    // Both decisions arrive while the check request is in flight, and both outlive it.
     add([{ 'x-half-commit': 'a' }, { 'x-half-rollback': 'b' }])
     ask([], 1_070)
     expect(due(9_999)).toEqual([[0, 0]])
@@ -219,7 +219,7 @@ describe('the index of a hold log', () => {
     const records = Array.from({ length: 2_000 }, () => ({ key: null, value: null }))
     fold(made, encodeBatch(records), folding)
     made.close()
-    // The first pages, by which it opens, are whole.
+    // The first pages, which are read on opening, stay intact.
     const bytes = readFileSync(path)
     writeFileSync(path, bytes.fill(0xff, 9 * 4096))
     const indexes = new HoldIndexes('one')

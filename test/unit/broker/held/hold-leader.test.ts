@@ -32,7 +32,7 @@ function batchAt(offset: number): Buffer {
   return batch
 }
 
-/** A leadership that begins with a part under way. Its reads end when they are told to. */
+/** A leadership that begins with a part in flight. Its reads complete when the test says so. */
 function lead(indexes: HoldIndexes) {
   const reads = new Map<number, () => void>()
   const delivered: string[] = []

@@ -1,4 +1,4 @@
-// The records of a part are read from a real log: only they, and never damaged ones.
+// Reading a part from a real log returns only its records, and never damaged ones.
 
 import { HoldIndexes, type IndexRequest } from '@samsa/broker/held/hold-indexes'
 import { type PartSource, readPart } from '@samsa/broker/held/read-part'

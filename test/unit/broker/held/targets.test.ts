@@ -1,4 +1,4 @@
-// A batch is sent until its target has it, or certainly will not take it.
+// A batch is resent until its target has it or has definitely refused it.
 
 import { BrokerError } from '@samsa/broker/errors'
 import { Targets } from '@samsa/broker/held/targets'

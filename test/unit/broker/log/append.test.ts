@@ -1,4 +1,4 @@
-// What a leader takes, what it refuses, and what it changes in a batch.
+// Appends on a leader: accepted and refused batches, and the fields that it rewrites.
 
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'

@@ -1,4 +1,4 @@
-// Reads and retention while the log changes: what a file tells may be old once it is there.
+// Reads and retention while the log changes: a file operation's result may be stale on arrival.
 
 import { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
@@ -18,7 +18,7 @@ import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 
 const retentionMs = 3_600_000
 
-/** Does `change` once, between the next look at the log's records and the answer. */
+/** Runs `change` once, during the next read or status call and before its result is returned. */
 function duringNext(disk: MemoryDisk, kind: 'read' | 'status', change: () => Promise<unknown>) {
   let isDone = false
   disk.beforeAnswer = (done, path) => {

@@ -1,5 +1,5 @@
-// Reads for consumers, by those that move on by records alone and those that go by batches: both
-// get everywhere, whatever compaction and aborted transactions have left.
+// Reads for consumers that advance by records and for those that advance by batches: both reach the
+// end, whatever compaction and aborted transactions have left.
 
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { PartitionLog, ReadOptions } from '@samsa/broker/log/partition-log'
@@ -39,7 +39,7 @@ async function open(config: Partial<LogConfig> = {}): Promise<PartitionLog> {
   return openLog(await openManager(new MemoryDisk()), config)
 }
 
-/** What compaction leaves of a batch that must stay. */
+/** An empty batch, as compaction leaves one that must be kept. */
 function emptied(
   baseOffset: number,
   count: number,
@@ -84,7 +84,7 @@ interface Client {
   readonly maxBytes?: number
 }
 
-/** Reads from the start until it comes no further, as a client does. */
+/** Reads from the start until there is no more progress, as a client does. */
 async function consume(log: PartitionLog, { by, committed = false, maxBytes = 1 << 20 }: Client) {
   const values: string[] = []
   let offset = log.logStartOffset
@@ -109,7 +109,7 @@ async function consume(log: PartitionLog, { by, committed = false, maxBytes = 1 
       if (isControl(batch, 0)) aborting.delete(producer)
       if (by === 'batches') offset = lastOffset(batch, 0) + 1
     }
-    // They know of batches that are cut short by compaction, and ask for the next offset.
+    // Such clients recognize a batch shortened by compaction and ask for the next offset.
     const isCutShort = records.length > 0 && recordCount(records, 0) > 0
     if (offset === from && isCutShort) offset++
     if (offset === from) return { values, offset }
@@ -160,7 +160,7 @@ describe('a consumer', () => {
       lastOffset(batch, 0),
       recordCount(batch, 0),
     ])
-    // The last one tells those that go by batches that they are at the end.
+    // The last batch shows clients that advance by batches that they are at the end.
     expect(found).toEqual([
       [3, 1],
       [7, 1],
@@ -206,7 +206,7 @@ describe('a consumer', () => {
     }
     expect(perRequest.length).toBeGreaterThan(1)
     expect(Math.max(...perRequest)).toBeLessThan(1100)
-    // Known by then.
+    // The second read uses what the first ones learned.
     reads = 0
     await read(log, 0)
     expect(reads).toBeLessThan(4)

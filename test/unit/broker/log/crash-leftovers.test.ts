@@ -1,6 +1,5 @@
-// What is left of earlier times when a node is killed or loses power: checkpoints of deleted logs,
-// indexes that did not get to the device, a log start behind what was saved. None of it may hide or
-// bring back records.
+// Stale files after a kill or power loss: checkpoints of deleted logs, indexes that did not reach
+// the device, a log start beyond the saved data. None may hide or bring back records.
 
 import { OffsetCheckpoint } from '@samsa/broker/log/checkpoint/offset-checkpoint'
 import type { LogManager } from '@samsa/broker/log/log-manager'

@@ -1,5 +1,5 @@
-// Crashes at every operation of the disk, and power losses, in the middle of a random run: what was
-// promised is there afterwards, what is there is what was written, and the log goes on.
+// Crashes and power losses at every disk operation of a random run: promised records survive, the
+// log holds only what was written, and it keeps working.
 
 import { describe, expect, it } from 'vitest'
 import {
@@ -19,7 +19,7 @@ import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 
 type CrashKind = 'process' | 'power'
 
-/** Which small writes go down at once. */
+/** The seed decides whether small writes are done immediately. */
 function diskOf(seed: number): MemoryDisk {
   const disk = new MemoryDisk()
   disk.writesNow = seed > 3
@@ -38,7 +38,7 @@ async function crashAt(seed: number, flushMessages: number, at: number, kind: Cr
   disk.onOperation = ({ index, bytes }) =>
     index === at ? { kind: 'crash', writtenBytes: Math.floor(random() * (bytes + 1)) } : undefined
   const workload = new LogWorkload(disk, { seed, steps: 40, flushMessages })
-  // Where the crash meets work in the background, the run may come to its end all the same.
+  // If the crash hits background work, the run may still complete.
   await workload.run().catch(() => undefined)
   expect(disk.crashed).toBe(true)
   return { disk: disk.afterCrash(kind, random), expectation: workload.expectation }
@@ -64,8 +64,7 @@ async function checkAfter(disk: MemoryDisk, expected: Expectation, kind: CrashKi
 }
 
 /**
- * The producer's last batch that is in the log is known as a duplicate, and the next sequence is
- * taken.
+ * The producer's last batch in the log is detected as a duplicate; the next sequence is accepted.
  */
 async function checkProducer(
   log: Awaited<ReturnType<typeof openLog>>,

@@ -1,5 +1,4 @@
-// What a start finds after a crash, or after bytes have rotted: a torn tail is cut, damage in the
-// middle is refused.
+// Start-up after a crash or bit rot: a torn tail is truncated, damage in the middle is refused.
 
 import { LogDamagedError } from '@samsa/broker/log/log-errors'
 import { describe, expect, it } from 'vitest'
@@ -15,7 +14,7 @@ import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 
 const firstLog = '/data/events-0/00000000000000000000.log'
 
-/** A log of ten batches as kill -9 leaves it; `sizes` are where each begins, and the end. */
+/** A log of ten batches as kill -9 leaves it; `starts` has each batch's position, then the end. */
 async function killedLog(config = {}): Promise<{ disk: MemoryDisk; starts: number[] }> {
   const disk = new MemoryDisk()
   const log = await openLog(await openManager(disk), config)

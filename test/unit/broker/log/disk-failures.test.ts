@@ -1,5 +1,4 @@
-// What the log does when the disk refuses: a full disk passes, everything else takes the directory
-// offline for good.
+// Disk errors: a full disk is temporary; any other error takes the directory offline for good.
 
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'

@@ -1,5 +1,5 @@
-// A start that finds a partition's log in two log directories: one is served, and what only the
-// other has is never removed.
+// Start-up with a partition's log in two log directories: one copy is served, and data that only
+// the other has is never removed.
 
 import { describe, expect, it } from 'vitest'
 import {

@@ -18,7 +18,7 @@ import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 const config = { segmentBytes: 400 }
 type Keys = readonly string[] | null
 
-/** A start with these keys; null: with none. */
+/** Starts with these keys, or without any if null. */
 async function start(below: MemoryDisk, keys: Keys, isOn = keys !== null) {
   const disk = new EncryptedDisk(below, { keys: keys && (await keysOf(...keys)), isOn })
   const events = new RecordedEvents()

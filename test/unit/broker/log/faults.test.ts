@@ -42,7 +42,7 @@ class ResendingProducer {
       if (!this.#log.online) return false
       const sent = await this.#sendSome()
       this.#next = this.acknowledged
-      // Refused: the client waits, and so the disk gets looked at again.
+      // Refused: the client backs off, which lets the disk be checked again.
       if (!sent) this.#time.advance(1100)
       if (!sent) await new Promise((resolve) => setImmediate(resolve))
       if (Date.now() > deadline) throw new Error(`stuck at batch ${this.acknowledged}`)
@@ -88,7 +88,7 @@ async function open(
 
 const wholeLog = Array.from({ length: batchCount * 2 }, (_, offset) => [offset, `1/${offset}`])
 
-/** Operations of a run without faults: where it begins to append, and where it ends. */
+/** Disk operation counts of a fault-free run, before the first append and at the end. */
 async function operationsOfRun(): Promise<{ first: number; last: number }> {
   const disk = new MemoryDisk()
   const time = new FakeTime()

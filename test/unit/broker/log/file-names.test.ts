@@ -1,4 +1,4 @@
-// Names of files and folders, both ways.
+// Formatting and parsing of file and folder names.
 
 import {
   deletedDirectoryName,

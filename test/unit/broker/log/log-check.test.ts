@@ -1,4 +1,4 @@
-// Damage of a log that is in use: any bit that flips is found, and nothing else is.
+// Checking a log that is in use: every flipped bit is found, with no false alarms.
 
 import type { BatchDamagedError } from '@samsa/broker/log/log-errors'
 import type { CheckedPiece, PartitionLog } from '@samsa/broker/log/partition-log'
@@ -18,7 +18,7 @@ interface Subject {
   readonly disk: MemoryDisk
   readonly log: PartitionLog
   readonly time: FakeTime
-  /** Of the segments, the active one last. */
+  /** Segment paths, the active segment last. */
   readonly paths: string[]
 }
 
@@ -80,7 +80,7 @@ describe('a round over a log', () => {
         if (piece.isLast) break
       }
       expect(bytes).toBeGreaterThanOrEqual(log.sizeBytes)
-      // Of a header that a piece cuts, the beginning is read again.
+      // If a piece ends inside a header, the start of that header is read again.
       if (maxBytes > 1000) expect(bytes).toBe(log.sizeBytes)
     }
   })

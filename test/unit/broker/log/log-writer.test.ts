@@ -1,5 +1,4 @@
-// The queue between appends and the disk: what goes down together, in what order it is published,
-// what a failure takes.
+// The queue between appends and the disk: write batching, publication order and failures.
 
 import { IndexPages } from '@samsa/broker/log/index/index-pages'
 import {

@@ -1,4 +1,4 @@
-// Descriptors: opened on use, shared, bounded, and closed only when nobody uses them.
+// File descriptors: opened on demand, shared, bounded, and closed only when unused.
 
 import { LogFile, OpenFiles } from '@samsa/broker/log/open-files'
 import { expect, it } from 'vitest'

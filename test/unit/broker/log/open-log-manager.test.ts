@@ -1,4 +1,4 @@
-// Log directories from their making to a clean stop: identity, placement, deletion, checkpoints.
+// Log directories from creation to clean shutdown: identity, placement, deletion, checkpoints.
 
 import { DirectoryLockedError } from '@samsa/broker/disk/directory-lock'
 import { ForeignDirectoryError } from '@samsa/broker/log/checkpoint/meta-properties'
@@ -78,7 +78,7 @@ describe('a log directory', () => {
     const manager = await openManager(disk, { logDirs: ['/two'] })
     const both = { logDirs: ['/one', '/two'] }
     await expect(openManager(disk, both)).rejects.toBeInstanceOf(DirectoryLockedError)
-    // The other one is as it was: its next start need not scan it.
+    // The other directory is unchanged, so the next start need not scan it.
     expect(disk.files()).toContain('/one/.kafka_cleanshutdown')
     await manager.close()
     expect((await openManager(disk, both)).onlineDirectoryIds.length).toBe(2)
@@ -419,7 +419,7 @@ describe('describe', () => {
   })
 })
 
-/** Lets everything run that is under way on the disk in memory. */
+/** Runs all pending operations of the in-memory disk. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await new Promise((resolve) => setImmediate(resolve))
 }

@@ -1,4 +1,4 @@
-// A write that appends wait for: who hears of its end, when, and in what order.
+// A write that appends wait for: when and in what order the waiters are notified.
 
 import { alreadyWritten, PendingWrite } from '@samsa/broker/log/pending-write'
 import { describe, expect, it } from 'vitest'

@@ -169,7 +169,7 @@ describe('offsets by time', () => {
 
   async function timed(config: Partial<LogConfig> = {}): Promise<PartitionLog> {
     const { log } = await open({ segmentBytes: 1000, indexIntervalBytes: 100, ...config })
-    // Times grow, but for every fifth batch.
+    // Timestamps increase, except in every fifth batch.
     const batches = Array.from({ length: 60 }, (_, index) =>
       batchOf([`${index}`, `${index}+`], {
         timestampMs: base + (index % 5 === 4 ? index * 10 - 35 : index * 10),

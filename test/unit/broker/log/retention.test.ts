@@ -1,4 +1,4 @@
-// When segments begin, and when they go: size, time, jitter, retention, DeleteRecords.
+// Rolling and deleting segments: size, time, jitter, retention, DeleteRecords.
 
 import { resolveBrokerConfig } from '@samsa/broker/config/broker-config'
 import { fileLayer } from '@samsa/broker/config/layers'
@@ -119,7 +119,7 @@ describe('a segment', () => {
     await append(fixture, 'a')
     const far = batchOf(['far'], { baseOffset: 2 ** 31 + 5, leaderEpoch: 0 })
     await fixture.log.appendAsFollower(far).written
-    // As far back as relative offsets of 31 bits reach.
+    // The new base offset is as far back as 31-bit relative offsets reach.
     expect(segmentsOf(fixture)).toEqual([0, 6])
     expect(fixture.log.logEndOffset).toBe(2 ** 31 + 6)
   })
@@ -202,7 +202,7 @@ describe('records that wait for their delivery', () => {
 
   it.each([
     { 'queue.enable': 'true' },
-    // Those that wait by then are still delivered.
+    // Records that are already held when the queue is turned off are still delivered.
     { 'queue.enable': 'false' },
     { 'delivery.target': 'orders' },
   ])('are spared with %j', async (overrides) => {
@@ -211,7 +211,7 @@ describe('records that wait for their delivery', () => {
     await append(fixture, 'a', 'b', 'c')
     fixture.time.advance(2 * hourMs)
     await retain(fixture)
-    // It is not known yet what waits.
+    // It is not yet known which records are held.
     expect(fixture.log.logStartOffset).toBe(0)
     fixture.log.keepFrom = 1
     await retain(fixture)

@@ -1,4 +1,4 @@
-// Walking a segment: pieces, batches larger than a piece, every way for bytes to be no batch.
+// Scanning a segment: pieces, batches larger than a piece, and every kind of invalid batch.
 
 import { LogFile, OpenFiles } from '@samsa/broker/log/open-files'
 import { type ScanOptions, scanBatches } from '@samsa/broker/log/segment-scan'

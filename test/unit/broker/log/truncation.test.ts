@@ -1,5 +1,4 @@
-// Followers that diverged: cutting back, starting anew, and what leader epochs say of where logs
-// agree.
+// Diverged followers: truncation, restarting the log, and finding the common point by leader epoch.
 
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
@@ -122,7 +121,7 @@ describe('truncateTo', () => {
       (error: { kafkaError?: string }) => error.kafkaError,
     )
     await cutting
-    // Done before the cut, or refused.
+    // Either completed before the truncation, or refused.
     expect([expect.any(Number), 'KAFKA_STORAGE_ERROR', 'OFFSET_OUT_OF_RANGE']).toContainEqual(
       outcome,
     )

@@ -1,5 +1,5 @@
-// Compressed batches whose header is wrong about the times inside, as some clients write it: what
-// the log answers and deletes goes by the records. Times of the whole range of 64 bits are kept.
+// Compressed batches whose header disagrees with the record timestamps, as some clients write them:
+// lookups and retention use the records. The full 64-bit timestamp range is preserved.
 
 import { join } from 'node:path'
 import zlib from 'node:zlib'
@@ -91,7 +91,7 @@ describe.each([
   ['that of the last record', 200],
   ['none', -1],
 ])('a stored batch whose greatest time is said to be %s', (_, claimed) => {
-  /** As versions left it that did not look inside: a follower keeps what its leader gives it. */
+  /** Stores the batch unchecked, as older versions did: a follower keeps its leader's bytes. */
   async function stored(times: (nowMs: number) => readonly Timestamp[]) {
     const { log, manager, disk, time } = await open()
     disk.nowMs = () => time.now

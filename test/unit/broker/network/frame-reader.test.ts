@@ -79,13 +79,13 @@ describe('FrameReader', () => {
     const pool = new ChunkPool()
     const sizes = Array.from({ length: 400 }, (_, index) => 90_000 + ((index * 7919) % 170_000))
     const stream = Buffer.concat(sizes.map((size) => sized(size, Buffer.alloc(size))))
-    /** Where the socket has put the bytes from a position of the stream on. */
+    /** The memory that the socket wrote to, from each stream position on. */
     const put: { readonly from: number; readonly memory: ArrayBufferLike }[] = []
     const held: Chunk[] = []
     let delivered = 0
     let movedBytes = 0
     const reader = new FrameReader(pool, 1_000_000, (frame, chunk) => {
-      // As an append does, which is done some requests later.
+      // Retains the chunk like an append that completes several requests later.
       chunk.retain()
       held.push(chunk)
       if (held.length > 5) held.shift()?.release()

@@ -138,8 +138,8 @@ function takeLong(): void {
 }
 
 /**
- * The most requests of one client that were served in one event-loop iteration. The
- * first of each `slowEvery` takes longer than a connection may.
+ * The most requests of one client served in one event-loop iteration. The first of every
+ * `slowEvery` requests exceeds the connection's time budget.
  */
 async function mostAtOnce(
   texts: readonly string[],
@@ -431,7 +431,7 @@ describe('NetworkServer', () => {
     const startedAtMs = performance.now()
     for (let index = 0; index < 4; index++) open(port)
     await eventually(() => expect(server.connectionCount).toBe(4))
-    // One was saved; the third and fourth wait for what the second and third took.
+    // The burst covers one connection; the third and fourth wait for the second's and third's debt.
     expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(199)
   })
 

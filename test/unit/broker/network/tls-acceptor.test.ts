@@ -1,4 +1,4 @@
-// Handshakes that never begin: what is waited for is told all the same.
+// Connections whose handshake never begins are still reported as failed.
 
 import { readFileSync } from 'node:fs'
 import { Socket } from 'node:net'
@@ -12,7 +12,7 @@ it('tells of each connection that was reset before it was accepted', () => {
   const acceptor = new TlsAcceptor({ context, handshakeTimeoutMs: 1_000 })
   let failed = 0
   for (let count = 0; count < 3; count++) {
-    // As Node hands them over then: without another end.
+    // Node hands over a reset connection as a socket without a peer.
     acceptor.accept(new Socket(), { onSecure: () => {}, onFailed: () => failed++ })
   }
   expect(failed).toBe(3)

@@ -1,4 +1,4 @@
-// What the cluster writes itself is in the log once, however often it is sent, and by whomever.
+// The cluster's own writes are appended once, however often and by whichever node they are sent.
 
 import { checkBatch } from '@samsa/broker/log/batch-check'
 import type { AppendOptions, PartitionLog } from '@samsa/broker/log/partition-log'

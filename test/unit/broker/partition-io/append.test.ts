@@ -1,4 +1,4 @@
-// When an append is acknowledged: by its leader, or by all that are in sync.
+// When an append is acknowledged: after the leader has it, or after all in-sync replicas do.
 
 import { Appended } from '@samsa/broker/log/appended'
 import { PendingWrite } from '@samsa/broker/log/pending-write'

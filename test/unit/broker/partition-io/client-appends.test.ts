@@ -1,5 +1,5 @@
-// The door for batches of clients: nothing overtakes a large one, whoever checks it, and what the
-// topic asks of replicas is asked for all.
+// The entry point for client batches: no batch overtakes a large one, wherever it is checked, and
+// the topic's replica requirements apply to all.
 
 import { randomBytes } from 'node:crypto'
 import { type BatchCheck, checkBatch } from '@samsa/broker/log/batch-check'
@@ -11,7 +11,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { batchOf, openLog, openManager, readFrom } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 
-/** Checks when told to. */
+/** Batch checks that complete when the test says so. */
 class Checks {
   readonly #waiting: (() => void)[] = []
 

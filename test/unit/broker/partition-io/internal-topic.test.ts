@@ -10,7 +10,7 @@ import type { ReplicaManager } from '../../../../broker/replica/replica-manager.
 
 const record = { key: Buffer.from('k'), value: Buffer.from('v') }
 
-/** A partition whose next leadership begins while somebody waits to append. */
+/** A partition whose next leadership begins while an append is waiting. */
 function beginning(leaderEpoch: number) {
   const appended: Buffer[] = []
   const { promise, resolve } = Promise.withResolvers<Leading>()

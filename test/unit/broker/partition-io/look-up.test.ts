@@ -1,5 +1,5 @@
-// Offsets by time: who unpacks the batches for it, and what is found while a new leader does not
-// know yet what is committed.
+// Offset lookup by time: where batches are decompressed, and the result while a new leader does not
+// yet know what is committed.
 
 import { randomBytes } from 'node:crypto'
 import { checkBatch } from '@samsa/broker/log/batch-check'

@@ -25,7 +25,7 @@ describe('patterns', () => {
   })
 
   it('leave the node its thread, however long they take', async () => {
-    // Another text each time, so that nothing of the last one helps.
+    // A different text each time, so that no earlier result can be reused.
     const texts = Array.from({ length: 400 }, (_, n) => 'ab'.repeat(n % 120) + 'a'.repeat(n % 7))
     const before = performance.eventLoopUtilization()
     expect((await patterns.match('((a?b?){30}){30}c', texts)).texts).toEqual([])

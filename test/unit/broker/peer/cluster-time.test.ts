@@ -3,7 +3,7 @@
 import { ClusterTime } from '@samsa/broker/peer/cluster-time'
 import { describe, expect, it } from 'vitest'
 
-/** The own clock is off by so much; the controller's is right. Time goes from 1,000 on. */
+/** The local clock is off by `offMs`; the controller's is right. Time starts at 1,000. */
 function timeOf(offMs: number) {
   let trueMs = 1_000
   const clock = { nowMs: () => trueMs + offMs, monotonicMs: () => trueMs - 700 }
@@ -42,7 +42,7 @@ describe('the time that delays are measured by', () => {
     learn(trueMs() - 60_000)
     expect(time.reachedMs()).toBe(trueMs() - 60_000)
     time.forget()
-    // Its own clock alone could be wrong: the one before counts until the new one answers.
+    // The local clock could be wrong: the old controller's time applies until the new one answers.
     expect(time.reachedMs()).toBe(trueMs() - 60_000)
     learn(trueMs() + 60_000)
     expect(time.reachedMs()).toBe(trueMs())

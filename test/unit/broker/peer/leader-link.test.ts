@@ -1,4 +1,4 @@
-// What a follower tells a leader of its throttles, when they change while it follows.
+// How a follower reports throttle changes to its leader.
 
 import { LeaderLink } from '@samsa/broker/peer/leader-link'
 import type { LinkSubscriber } from '@samsa/broker/replica/peer-link'

@@ -40,7 +40,7 @@ function follower() {
   } as unknown as MetadataFollowerOptions)
   made.start()
   const leader = { leaderId: 1, epoch: 1, host: '', port: 0, committedOffset: 0 }
-  /** The controller that is followed speaks four times a second for so long. */
+  /** The followed controller sends four messages a second for `ms`. */
   const speak = (ms: number) => {
     for (let spokenMs = 0; spokenMs < ms; spokenMs += 250) {
       stream.emit('data', { update: 'leader', leader })

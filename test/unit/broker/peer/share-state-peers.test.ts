@@ -1,4 +1,4 @@
-// What the answers to other brokers' questions about share groups' state hold.
+// The content of responses to other brokers' requests for share group state.
 
 import type { GrpcServer } from '@samsa/broker/peer/grpc-server'
 import { serveShareStatePeers } from '@samsa/broker/peer/share-state-peers'

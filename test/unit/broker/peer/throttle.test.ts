@@ -1,4 +1,4 @@
-// The limit on what throttled replicas are sent.
+// The rate limit on data sent to throttled replicas.
 
 import { isThrottledReplica, Throttle } from '@samsa/broker/peer/throttle'
 import { describe, expect, it } from 'vitest'

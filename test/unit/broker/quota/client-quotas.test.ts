@@ -1,4 +1,4 @@
-// Clients held to their quotas, on a clock moved by hand.
+// Enforcement of client quotas, on a fake clock.
 
 import { ClientQuotas } from '@samsa/broker/quota/client-quotas'
 import { accountIdleMaxMs, accountsMax } from '@samsa/broker/quota/limits'
@@ -30,7 +30,7 @@ const client = (clientId: string | null, principal = 'User:ada') => {
 const nothing = { produceBytes: 0, fetchBytes: 0, busyMs: 0 }
 const produce = (produceBytes: number) => ({ ...nothing, produceBytes })
 
-/** Bytes that a client gets through in `seconds` that sends again as soon as it may. */
+/** Bytes that a client gets through in `seconds` if it sends as fast as it is allowed to. */
 function flatOut(quotas: ClientQuotas, who: ReturnType<typeof client>, seconds: number) {
   let bytes = 0
   let nowMs = 1_000_000
@@ -38,7 +38,7 @@ function flatOut(quotas: ClientQuotas, who: ReturnType<typeof client>, seconds: 
   for (let index = 0; nowMs < endMs; index++) {
     const size = 20_000 + ((index * 7919) % 80_000)
     bytes += size
-    // Of its own it makes 20 MB/s.
+    // Unthrottled, the client sends 20 MB/s.
     nowMs += size / 20_000 + quotas.spend(who, produce(size), nowMs)
   }
   return bytes
@@ -112,7 +112,7 @@ describe('ClientQuotas', () => {
     const one = client('a')
     const strict = (partitions: number, nowMs: number) =>
       quotas.mutate(one, { partitions, strict: true }, nowMs)
-    // Eleven were saved; what goes beyond is allowed and owed.
+    // The bucket holds eleven tokens; the request that exceeds them is allowed and creates debt.
     expect(strict(8, 0)).toEqual({ allowed: true, waitMs: 0 })
     expect(strict(8, 0)).toEqual({ allowed: true, waitMs: 0 })
     expect(strict(1, 0)).toEqual({ allowed: false, waitMs: 5000 })

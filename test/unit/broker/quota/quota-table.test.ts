@@ -1,4 +1,4 @@
-// Which quota holds a client, in Kafka's order of precedence.
+// Which quota applies to a client, in Kafka's order of precedence.
 
 import { QuotaTable } from '@samsa/broker/quota/quota-table'
 import { quotaEntityKey } from '@samsa/controller/client-quotas'
@@ -14,7 +14,7 @@ function tableOf(...quotas: readonly (readonly [Names, Readonly<Record<string, n
   return new QuotaTable(new Map(images.map((image) => [quotaEntityKey(image.entity), image])))
 }
 
-/** The eight levels, the strongest first, and who shares each. */
+/** The eight levels, highest precedence first, with the user and client id that share each. */
 const levels: readonly (readonly [Names, string | null, string | null])[] = [
   [{ user: 'ada', 'client-id': 'app' }, 'ada', 'app'],
   [{ user: 'ada', 'client-id': null }, 'ada', 'app'],

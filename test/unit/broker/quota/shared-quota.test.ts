@@ -1,5 +1,5 @@
-// Many connections of one quota, on simulated time: together they get what one would, and who uses
-// little of it does not wait for what the others owe.
+// Many connections under one quota, on simulated time: together they get what one would, and a
+// light user does not wait for the others' debt.
 
 import { ClientQuotas } from '@samsa/broker/quota/client-quotas'
 import { quotaEntityKey } from '@samsa/controller/client-quotas'
@@ -12,9 +12,9 @@ type Kind = 'produce' | 'fetch' | 'request'
 
 interface Peer {
   readonly kind: Kind
-  /** Bytes, or milliseconds of the processor. */
+  /** Bytes, or milliseconds of CPU time. */
   readonly cost: number
-  /** Comes back by a connection of its own for each request. */
+  /** Opens a new connection for each request. */
   readonly isShort?: boolean
 }
 
@@ -28,7 +28,7 @@ interface Runner extends Peer {
 
 const peers = (count: number, peer: Peer) => Array.from({ length: count }, () => peer)
 
-/** Everybody sends again as soon as it may; how much each got through, and its longest wait. */
+/** Each peer sends as fast as allowed; returns each one's usage and longest wait. */
 function simulate(values: Readonly<Record<string, number>>, asked: readonly Peer[], endMs: number) {
   const quotas = new ClientQuotas({
     clientWindows: { samples: 11, sampleSeconds: 1 },
@@ -91,7 +91,7 @@ describe('a quota that many connections share', () => {
     const large = peers(100, { kind: 'produce', cost: megabyte })
     const all = simulate({ producer_byte_rate: rate }, large, 600_000)
     expect(sum(all) / (600 * rate)).toBeLessThan(1.2)
-    // Nobody is left out.
+    // No peer starves.
     expect(Math.min(...all.map(({ spent }) => spent))).toBeGreaterThanOrEqual(5 * megabyte)
   })
 

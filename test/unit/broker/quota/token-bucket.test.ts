@@ -1,4 +1,4 @@
-// The balance of a quota, on a clock moved by hand.
+// The balance of a quota, on a fake clock.
 
 import { TokenBucket } from '@samsa/broker/quota/token-bucket'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// Who waits for commits is told in time, and of what.
+// Commit waiters are notified in time and with the right outcome.
 
 import { CommitTimeouts, CommitWaits } from '@samsa/broker/replica/commit-waits'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -13,7 +13,7 @@ function waits() {
   return { time, waits, add }
 }
 
-/** What the wait has come to by now. */
+/** The promise's value, or 'waiting' if it is still pending. */
 async function now<T>(promise: Promise<T>): Promise<T | 'waiting'> {
   return Promise.race([promise, Promise.resolve('waiting' as const)])
 }

@@ -1,4 +1,4 @@
-// What a broker with several log directories tells the controller of where its replicas are.
+// How a broker with several log directories reports its replicas' locations to the controller.
 
 import {
   DirectoryAssignments,

@@ -1,4 +1,4 @@
-// What a leader says to a replica that wants to follow.
+// A leader's response to a replica that asks to follow.
 
 import { checkFollow } from '@samsa/broker/replica/follow-check'
 import { describe, expect, it } from 'vitest'
@@ -12,7 +12,7 @@ const leader = {
     if (epoch >= 7) return { epoch: 7, endOffset: 30 }
     if (epoch >= 5) return { epoch: 5, endOffset: 30 }
     if (epoch >= 2) return { epoch: 2, endOffset: 20 }
-    // As LeaderEpochs says of an epoch whose data were deleted.
+    // The result of LeaderEpochs for an epoch whose data was deleted.
     return epoch === 1 ? { epoch: 1, endOffset: 10 } : { epoch: -1, endOffset: -1 }
   },
 }

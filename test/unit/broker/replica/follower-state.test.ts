@@ -1,10 +1,10 @@
-// The state of a followed partition: following, cutting, appending, and what is ignored.
+// The state of a followed partition: following, truncating, appending, and ignored events.
 
 import { type FollowerInput, FollowerState } from '@samsa/broker/replica/follower-state'
 import { describe, expect, it } from 'vitest'
 import { batchOf } from '../../../support/disk/log-fixture.ts'
 
-/** Only as much of a log as the state looks at; epochs as pairs of epoch and start. */
+/** The part of a log that the state reads; epochs are [epoch, start offset] pairs. */
 class ModelLog {
   logStartOffset = 0
   logEndOffset: number

@@ -1,4 +1,4 @@
-// Changes of ISRs on their way to the controller: many a request, one request at a time.
+// Sending ISR changes to the controller: many per request, one request at a time.
 
 import { IsrChanges } from '@samsa/broker/replica/isr-changes'
 import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'

@@ -1,5 +1,5 @@
-// The state of a led partition: what is committed when, who joins and leaves the ISR, what each
-// answer of the controller changes.
+// The state of a led partition: commits, ISR expansion and shrinking, and the effect of each
+// controller response.
 
 import { LeaderState, type LeaderStateOptions } from '@samsa/broker/replica/leader-state'
 import type { PartitionImage } from '@samsa/controller/image'

@@ -1,4 +1,4 @@
-// The round over all logs: how fast it reads, what it tells of, how it ends.
+// The scrubber's pass over all logs: its read rate, its reports and how it stops.
 
 import type { CheckedPiece } from '@samsa/broker/log/partition-log'
 import type { Partition } from '@samsa/broker/replica/partition'
@@ -32,7 +32,7 @@ class Bench {
     onDamage: ({ topic }, { message }) => this.damaged.push(`${topic}: ${message}`),
   })
 
-  /** A log of so many bytes, with what is found at its end. */
+  /** Adds a log of `sizeBytes`; `end` is the result of checking its last piece. */
   add(topic: string, sizeBytes: number, end: Partial<CheckedPiece> | Error = {}): Part {
     const reads: Part['reads'] = []
     const check = () => {

@@ -1,5 +1,5 @@
-// Replicas whose log directory is offline: nobody begins them anew elsewhere while they may be the
-// ones that hold what was acknowledged.
+// Replicas whose log directory is offline are not recreated elsewhere while they may be the ones
+// that hold acknowledged records.
 
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import { ReplicaManager, type ReplicaManagerOptions } from '@samsa/broker/replica/replica-manager'
@@ -36,7 +36,7 @@ function imageOf(changes: Partial<PartitionImage>): MetadataImage {
   }
 }
 
-/** Which logs a manager asks for and deletes, in place of a log that opens. */
+/** Records which logs the manager opens and deletes, without opening real ones. */
 function start(changes: Partial<PartitionImage>, { present = false, isRegistered = true } = {}) {
   const opened: string[] = []
   const deleted: string[] = []
@@ -105,7 +105,7 @@ describe('a replica of which no directory is offline', () => {
   it('is opened', async () => {
     expect(await start({ isr: [1], directories: [unassigned, 'elsewhere'] }).apply()).toBe(1)
     expect(await start({ isr: [1], directories: [online, 'elsewhere'] }).apply()).toBe(1)
-    // The metadata has yet to hear where it is.
+    // The metadata does not have the replica's new directory yet.
     expect(await start({ isr: [1] }, { present: true }).apply()).toBe(1)
   })
 })

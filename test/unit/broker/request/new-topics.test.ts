@@ -1,4 +1,4 @@
-// A request for a topic that the client heard of elsewhere waits for it, for a moment.
+// A request for a topic that this broker does not know yet waits briefly for it.
 
 import { untilTopicsKnown } from '@samsa/broker/request/new-topics'
 import type { Services } from '@samsa/broker/services'
@@ -70,7 +70,7 @@ it('has nothing wait that can be worked on, or that no other broker knows', () =
   expect(toCome(produce('new'))).toBeNull()
 })
 
-// Who sends to it next does not wait any more, and would overtake this one.
+// The next request for that topic no longer waits, and would overtake this one.
 it('waits until the first of its topics is known, whichever that is', async () => {
   const waiting = toCome(produce('new', 'newer'))
   image.topicsByName.set('newer', {})

@@ -1,4 +1,4 @@
-// Who is told of clients that ask for what is not served, and how often.
+// Reporting of clients that send unsupported requests, and its limits.
 
 import type { Connection } from '@samsa/broker/network/connection'
 import { UnservedRequestError } from '@samsa/broker/request/dispatcher'

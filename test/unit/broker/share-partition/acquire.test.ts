@@ -1,5 +1,5 @@
-// Which records a member is given: both acquire modes, records that fail again and again, one that
-// is stuck, and what is there for nobody.
+// Which records a member acquires: both acquire modes, records that fail repeatedly, a stuck
+// record, and offsets with nothing to deliver.
 
 import type { AcquireRequest } from '@samsa/broker/share-partition/acquire'
 import { Deliveries } from '@samsa/broker/share-partition/deliveries'
@@ -17,7 +17,7 @@ const settings = {
   mayRenew: true,
 }
 
-/** Batches of so many records, one behind the other. */
+/** `count` consecutive batches of `size` records. */
 function batches(from: number, size: number, count: number): OffsetRange[] {
   return Array.from({ length: count }, (_, index) => {
     const first = from + size * index

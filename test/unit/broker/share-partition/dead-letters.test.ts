@@ -1,5 +1,5 @@
-// Dead letters (KIP-1191): what a group gives up goes to its topic for them, once, and is finished
-// only then.
+// Dead letters (KIP-1191): a record that a group gives up is written once to the dead-letter topic,
+// and is finished only after that.
 
 import type { DeadLetterSettings } from '@samsa/broker/config/share-groups'
 import { BrokerError } from '@samsa/broker/errors'

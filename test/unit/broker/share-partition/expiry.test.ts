@@ -1,4 +1,4 @@
-// Records that expire in a queue topic: no member gets them, and they are no lag.
+// Expired records in a queue topic are not delivered and do not count as lag.
 
 import { decodeRecords } from '@samsa/proto/record/records'
 import { expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-// Faults that share partitions of Apache Kafka had, each as what must not happen here. Those of
-// share sessions are in handlers/share-fetch.test.ts.
+// Regression tests for share partition bugs of Apache Kafka. Those for share sessions are in
+// handlers/share-fetch.test.ts.
 
 import { Deliveries } from '@samsa/broker/share-partition/deliveries'
 import { describe, expect, it } from 'vitest'
@@ -21,7 +21,7 @@ class Group {
     this.deliveries = deliveries
   }
 
-  /** What the member is given, as ranges. */
+  /** Returns the offset ranges that the member acquires. */
   fetch(owner: number, recordsMax = 10, batches = 1): [number, number][] {
     const from = this.deliveries.fetchOffset(settings)
     if (from === null) return []

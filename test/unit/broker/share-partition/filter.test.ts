@@ -1,4 +1,4 @@
-// A group with a filter: what does not pass it is done, whoever asks, and holds up nobody.
+// A group with a filter: records that do not match are finished for all members and block none.
 
 import { parseFilter } from '@samsa/broker/filter/parse'
 import { expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// What a group gives up: records that are too old, or not for it.
+// Records that a group gives up: those that are too old or filtered out.
 
 import { Deliveries } from '@samsa/broker/share-partition/deliveries'
 import { describe, expect, it } from 'vitest'

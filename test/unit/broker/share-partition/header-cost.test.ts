@@ -1,4 +1,4 @@
-// Records may have 100,000 headers, and filters ask for hundreds: neither holds up others.
+// Records may have 100,000 headers and filters may test hundreds: neither blocks other work.
 
 import { PriorityReader } from '@samsa/broker/share-partition/select/priorities'
 import { RecordHeaders } from '@samsa/broker/share-partition/select/record-headers'

@@ -72,7 +72,7 @@ it('are stored ahead of the start, from which the group goes on', async () => {
   expect((await takeFrom(shared)).offsets).toEqual(Array.from({ length: 10 }, (_, index) => index))
 })
 
-/** 6 MB, three times what a fetch looks through by itself, and then the urgent record 6000. */
+/** 6 MB, three times what one fetch scans, followed by the urgent record 6000. */
 async function fill({ produce }: Awaited<ReturnType<typeof open>>): Promise<void> {
   for (let batch = 0; batch < 60; batch++) await produce(100, { value: Buffer.alloc(1024) })
   await produce(1, of(9))

@@ -1,4 +1,4 @@
-// Release backoff (KIP-1395): a released record waits before anybody is given it again.
+// Release backoff (KIP-1395): a released record is redelivered only after a delay.
 
 import { releaseDelayMs } from '@samsa/broker/share-partition/release-backoff'
 import { expect, it } from 'vitest'

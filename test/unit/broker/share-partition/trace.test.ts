@@ -1,4 +1,4 @@
-// The story of a record: what each group has done with it, and for how many records it is told.
+// Record traces: what each group did with a record, and what fraction of records is traced.
 
 import type { TraceEvent } from '@samsa/broker/trace/event'
 import { isSampled } from '@samsa/broker/trace/event'

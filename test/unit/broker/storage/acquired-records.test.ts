@@ -1,4 +1,4 @@
-// Which records of a read are a member's, and which offsets have none.
+// Which records of a read a member has acquired, and which offsets have no record.
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { expect, it } from 'vitest'

@@ -1,5 +1,4 @@
-// The stream of appends against a call that is a model of grpc-js's: what is read when, what is
-// answered, and what is given back.
+// The append stream on a model of a grpc-js call: when it reads, what it answers and releases.
 
 import { EventEmitter } from 'node:events'
 import { ByteBudget } from '@samsa/broker/byte-budget'
@@ -16,7 +15,7 @@ class FakeCall extends EventEmitter {
   hasEnded = false
   readonly results: AppendResultInit[] = []
   readonly #unwritten: (() => void)[] = []
-  /** Whether the caller takes results. */
+  /** Whether the caller is reading results. */
   takes = true
 
   pause() {

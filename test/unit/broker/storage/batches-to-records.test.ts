@@ -65,7 +65,7 @@ describe('unpacking', () => {
     )
     const options = { fromOffset: 0, endOffset: 9, responseBytes: 1 << 20, aborted: null }
     const [{ content } = { content: Buffer.alloc(0) }] = unpackedRecords(stored, options)
-    // A response has its records in the field that an append has them in.
+    // A response carries its records in the same field as an append request.
     const taken = batchOfRecords(content, { batchBytesMax: 1 << 20, nowMs: 0 })
     expect(Array.from(decodeRecords(taken), ({ timestampMs }) => timestampMs)).toEqual(times)
   })

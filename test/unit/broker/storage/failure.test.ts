@@ -1,4 +1,4 @@
-// How what goes wrong is told over gRPC.
+// How errors are reported over gRPC.
 
 import { status } from '@grpc/grpc-js'
 import { BrokerError } from '@samsa/broker/errors'

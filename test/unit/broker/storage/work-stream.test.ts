@@ -20,7 +20,7 @@ class FakeCall extends EventEmitter {
   resume() {}
 }
 
-/** A look at the metadata is part of each attempt to find records. */
+/** Each attempt to find records reads the metadata. */
 const looksMax = 100
 
 async function open() {

@@ -1,4 +1,4 @@
-// The series that clients' metrics become, and what bounds them.
+// The time series created from client metrics, and their limits.
 
 import { ClientSeries } from '@samsa/broker/telemetry/client-series'
 import { seriesMax, seriesPerClientMax } from '@samsa/broker/telemetry/limits'

@@ -1,4 +1,4 @@
-// KIP-714 as Kafka answers it: subscriptions, intervals, refusals; and what is shown of a push.
+// KIP-714 as in Kafka: subscriptions, intervals and refusals; and how pushed metrics are exposed.
 
 import { ClientTelemetry, type Push } from '@samsa/broker/telemetry/client-telemetry'
 import type { MetadataImage } from '@samsa/controller/image'

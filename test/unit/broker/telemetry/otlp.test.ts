@@ -1,4 +1,4 @@
-// OTLP as clients push it: what is read of it, and what is refused.
+// Decoding of OTLP pushed by clients: the parts that are read, and refused input.
 
 import { pointsPerPushMax } from '@samsa/broker/telemetry/limits'
 import { OtlpError, readMetrics } from '@samsa/broker/telemetry/otlp'

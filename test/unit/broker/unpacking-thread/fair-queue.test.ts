@@ -1,9 +1,9 @@
-// TimeSlices at the unpacking thread: a producer of many large batches holds up nobody else.
+// The unpacking thread's queue: a producer of many large batches does not delay the others.
 
 import { FairQueue } from '@samsa/broker/unpacking-thread/fair-queue'
 import { expect, it } from 'vitest'
 
-/** Runs pieces of work that all come while the first is under way, and tells their order. */
+/** Submits all pieces while the first is running, and returns the order in which they ran. */
 async function orderOf(pieces: readonly (readonly [name: string, cost: number])[]) {
   const queue = new FairQueue()
   const order: string[] = []

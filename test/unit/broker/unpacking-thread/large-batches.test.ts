@@ -1,5 +1,5 @@
-// The thread that checks large batches: it goes when nothing is to be done, and comes back; and
-// nothing is left waiting when the node stops.
+// The thread that checks large batches: it exits when idle and restarts on demand, and no request
+// is left waiting when the node stops.
 
 import type { BatchCheck } from '@samsa/broker/log/batch-check'
 import { LargeBatches } from '@samsa/broker/unpacking-thread/large-batches'

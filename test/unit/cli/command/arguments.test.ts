@@ -1,5 +1,4 @@
-// The small languages inside arguments: pairs, assignments, escapes, addresses, units, places in a
-// log.
+// Argument syntax: pairs, assignments, escapes, addresses, units and log positions.
 
 import {
   isChosen,

@@ -1,4 +1,4 @@
-// What a shell offers for a command line that is being typed.
+// Shell completion of a partly typed command line.
 
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { expect, it, vi } from 'vitest'

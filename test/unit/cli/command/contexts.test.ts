@@ -1,4 +1,4 @@
-// Which cluster a command talks to, and what never goes with an address from elsewhere.
+// Which cluster a command talks to; an explicit address never gets the settings of a context.
 
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

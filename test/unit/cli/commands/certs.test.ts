@@ -1,4 +1,4 @@
-// `samsa certs`: files that nodes and clients can be given as they are.
+// `samsa certs` writes files that nodes and clients can use unchanged.
 
 import { X509Certificate } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// What `samsa cluster status` makes of a cluster: which nodes there are, and what is wrong.
+// `samsa cluster status`: the nodes and the problems that it reports.
 
 import { hintsOf } from '@samsa/cli/commands/cluster-status'
 import { healthOf, nodesOf, problemsOf, topicsBelow } from '@samsa/kafka-client/health'

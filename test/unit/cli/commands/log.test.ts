@@ -1,4 +1,4 @@
-// `samsa log`: encrypted segments for those who look at files.
+// `samsa log`: inspecting encrypted segment files.
 
 import {
   existsSync,
@@ -20,7 +20,7 @@ const dir = mkdtempSync(join(tmpdir(), 'samsa-log-'))
 const segment = join(dir, 'events-0/00000000000000000000.log')
 const plainSegment = join(dir, 'events-1/00000000000000000000.log')
 const keys = join(dir, 'keys')
-/** More than is read at once. */
+/** Larger than one read. */
 const content = Buffer.alloc(1_500_000, 'records ')
 
 beforeAll(async () => {

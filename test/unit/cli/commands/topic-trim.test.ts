@@ -1,4 +1,4 @@
-// What `samsa topic trim` would delete, which nothing brings back.
+// Which records `samsa topic trim` would delete; the deletion is irreversible.
 
 import { trimsTo } from '@samsa/cli/commands/topic-trim'
 import { latestTimestamp } from '@samsa/kafka-client/offsets'

@@ -1,4 +1,4 @@
-// Plans in print and in files: what is shown, and that what is printed as JSON is taken back.
+// Plans on screen and in files: the printed output, and that the JSON form can be read back.
 
 import { PassThrough } from 'node:stream'
 import type { Io } from '@samsa/cli/command/io'
@@ -94,7 +94,7 @@ describe('makePlan', () => {
   it('drops other replicas than the leader when there are to be fewer', () => {
     const wide = partitions.map((one) => ({ ...one, replicas: [3, 1, 2], leader: 2 }))
     const plan = makePlan({ brokers, partitions: wide, targets: [1, 2, 3], replicationFactor: 1 })
-    // The leaders all were broker 2, and then are spread.
+    // Broker 2 led every partition; the plan spreads the leaders.
     expect(plan.after.map(({ replicas }) => replicas)).toEqual([1, 2, 1])
     expect(plan.moves.filter(({ to }) => to[0] === 2)).toHaveLength(2)
   })

@@ -61,7 +61,7 @@ describe('lines', () => {
 
   it('match patterns byte for byte in text that is no ASCII', () => {
     const records = readAll('line', 'Größe=ü\n', { keyPattern: bytePattern('^Größe=(.)') })
-    // One byte of the two that ü has: patterns see bytes.
+    // The first of the two bytes of ü: patterns match bytes.
     expect(records[0]?.key?.toString('hex')).toBe('c3')
     const whole = readAll('line', 'Größe=ü\n', { keyPattern: bytePattern('^Größe=(.+)$') })
     expect(whole[0]?.key?.toString()).toBe('ü')

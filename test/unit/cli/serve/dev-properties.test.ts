@@ -1,4 +1,4 @@
-// The server.properties of `samsa dev`: its own lines anew, the user's as they are.
+// The server.properties of `samsa dev`: generated lines are rewritten, the user's are kept.
 
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'

@@ -13,7 +13,7 @@ it('is written again once there is room, and says how many lines are missing', a
   let isFull = true
   let written = ''
   type Done = (error: Error | null, count: number) => void
-  // What the library writes by, to stderr: nothing else uses it here.
+  // The logging library writes to stderr with fs.write; nothing else uses it here.
   vi.spyOn(fs, 'write').mockImplementation((_: number, chunk: unknown, ...rest: unknown[]) => {
     const done = rest.at(-1) as Done
     const text = String(chunk)

@@ -1,4 +1,4 @@
-// Which ports a node asks for, and what is said of one that is taken.
+// The ports that a node needs, and the message for one that is in use.
 
 import { createServer, type Server } from 'node:net'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'

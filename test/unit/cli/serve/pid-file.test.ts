@@ -1,4 +1,4 @@
-// The pid file: whose it is, and that the lock beside it tells whether a node runs.
+// The pid file: its owner, and the lock beside it that shows whether a node is running.
 
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

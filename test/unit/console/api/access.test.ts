@@ -9,7 +9,7 @@ interface Alter {
   readonly upsertions: readonly { readonly name: string; readonly mechanism: number }[]
 }
 
-/** Alice can log in by both mechanisms. Resolves with the numbers of those that were set. */
+/** Alice has both SCRAM mechanisms. Resolves with the numbers of the mechanisms that were set. */
 async function setPassword(fields: Readonly<Record<string, unknown>>): Promise<number[]> {
   const set: number[] = []
   const both = [1, 2].map((mechanism) => ({ mechanism, iterations: 8_192 }))

@@ -1,5 +1,5 @@
-// What a person is shown where people log in: all that the brokers show them, and nothing of what
-// only the console's own user may see.
+// With log-in enabled, a user sees all that the brokers allow them to see, and nothing that only
+// the console's own user may see.
 
 import { Watch } from '@samsa/console/history/watch'
 import { routes } from '@samsa/console/routes'
@@ -84,7 +84,7 @@ it('the page of a share group says where it begins, as it has committed nothing'
       findCoordinator: () => ({ coordinators: [{ key: 'queue', errorCode: 0, nodeId: 1 }] }),
       describeGroups: () => ({ groups: [{ errorCode: 0, groupState: 'Dead' }] }),
       shareGroupDescribe: () => ({ groups: [{ ...share, members: [] }] }),
-      // As brokers answer for what is no group of consumers: GROUP_ID_NOT_FOUND.
+      // Brokers answer GROUP_ID_NOT_FOUND for a group that is not a consumer group.
       offsetFetch: () => ({ groups: [{ groupId: 'queue', errorCode: 69, topics: [] }] }),
       describeShareGroupOffsets: () => ({
         groups: [{ groupId: 'queue', errorCode: 0, topics: [{ topicName: 'jobs', partitions }] }],

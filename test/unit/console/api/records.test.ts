@@ -1,4 +1,4 @@
-// Reads of records for browsers that have gone.
+// Record reads for browsers that have disconnected.
 
 import type { IncomingMessage } from 'node:http'
 import { routes } from '@samsa/console/routes'

@@ -1,4 +1,4 @@
-// Which transactions are said to hang. Those are aborted: what is under way must not be among them.
+// Detection of hanging transactions. These get aborted, so an active one must never be listed.
 
 import type { TransactionsView } from '@samsa/console/model'
 import { routes } from '@samsa/console/routes'
@@ -7,7 +7,7 @@ import { callOf } from '../../../support/console/call.ts'
 import { fakeCluster, fakeTopic } from '../../../support/fake-cluster.ts'
 
 interface Given {
-  /** What the partition says has begun at this offset, by producer, each time that it is asked. */
+  /** The open transactions that the partition reports; called for each request. */
   readonly open: () => readonly { readonly producerId: number; readonly startOffset: number }[]
   readonly state: string
   /** Whether the coordinator has the partition in the transaction. */

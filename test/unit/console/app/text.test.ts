@@ -1,4 +1,4 @@
-// Text of the page: numbers, times, and records that are seen as they are.
+// Text formatting on the page: numbers, times and the faithful display of records.
 
 import { fromBase64, hexLines, textOf } from '@samsa/console/app/text/bytes'
 import {

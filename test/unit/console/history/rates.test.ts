@@ -1,4 +1,4 @@
-// What two looks at a cluster say about the time between them.
+// Rates computed from two samples of a cluster.
 
 import { changesBetween, measure } from '@samsa/console/history/rates'
 import type { Survey } from '@samsa/console/history/survey'

@@ -1,4 +1,4 @@
-// Numbers over hours in bounded memory.
+// Hours of time series data in bounded memory.
 
 import { Timeline } from '@samsa/console/history/timeline'
 import { describe, expect, it } from 'vitest'

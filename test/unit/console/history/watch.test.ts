@@ -1,4 +1,4 @@
-// When the console looks at the cluster again, and who waits for it.
+// When the console polls the cluster again, and which callers wait for the result.
 
 import type { Survey } from '@samsa/console/history/survey'
 import { Watch } from '@samsa/console/history/watch'

@@ -1,4 +1,4 @@
-// Who the console answers to: its own pages, by names that it was given.
+// The console answers only its own pages, under its configured host names.
 
 import { type GuardedRequest, hostNameOf, refusalOf } from '@samsa/console/http/guard'
 import { describe, expect, it } from 'vitest'

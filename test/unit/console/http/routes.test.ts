@@ -1,4 +1,4 @@
-// Paths to handlers.
+// Routing of paths to handlers.
 
 import { findRoute, get } from '@samsa/console/http/routes'
 import { routes } from '@samsa/console/routes'

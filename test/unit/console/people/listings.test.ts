@@ -1,4 +1,4 @@
-// Listings of the whole cluster take turns.
+// Cluster-wide listings are queued.
 
 import { listingTurnMs } from '@samsa/console/limits'
 import { Listings } from '@samsa/console/people/listings'

@@ -1,4 +1,4 @@
-// What lists show of keys and values, and where a next page begins.
+// How lists show keys and values, and where the next page begins.
 
 import { cursorOf, parseCursor } from '@samsa/console/records/cursor'
 import { partOf, previewOf } from '@samsa/console/records/preview'

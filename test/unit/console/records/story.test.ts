@@ -1,4 +1,4 @@
-// What people are told of dead letters and of records that wait.
+// The descriptions shown for dead letters and held records.
 
 import { storyOf } from '@samsa/console/records/story'
 import { expect, it } from 'vitest'

@@ -1,5 +1,4 @@
-// Appends go through in the order of decisions; after one that was refused, nothing that was
-// decided on top of it does.
+// Appends pass in decision order; after a refused append, all that depend on it are refused too.
 
 import { setImmediate as turn } from 'node:timers/promises'
 import { LeavingError, LostLeadershipError, NotLeaderError } from '@samsa/controller/metadata-log'

@@ -1,4 +1,4 @@
-// A leader that wants another ISR: what it is answered, in Kafka's order of checks.
+// A leader's request for a new ISR: the responses, in Kafka's order of checks.
 
 import { lostDirectoryId, type MetadataImage } from '@samsa/controller/image'
 import { MetadataDraft } from '@samsa/controller/image/draft'
@@ -19,7 +19,7 @@ import {
 
 type Wish = Partial<Omit<AlterPartitionItem, 'newIsr'>> & { readonly isr?: readonly number[] }
 
-/** As the leader would ask that knows all this image says. */
+/** The request of a leader that is up to date with this image. */
 function wish(image: MetadataImage, { isr, ...rest }: Wish): AlterPartitionItem {
   const { leaderEpoch, partitionEpoch, isr: present, recovering } = partition(image)
   const newIsr = (isr ?? present).map((id) => ({ brokerId: id, brokerEpoch: epochOf(image, id) }))

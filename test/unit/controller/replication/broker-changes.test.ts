@@ -1,5 +1,4 @@
-// Who leads, who is in sync and who is eligible when brokers are fenced, come back, restart, stop
-// and lose disks.
+// Leaders, ISRs and eligible replicas when brokers are fenced, return, restart, stop or lose disks.
 
 import { beginControlledShutdown, fenceBroker, registerBroker } from '@samsa/controller/cluster'
 import type { MetadataImage } from '@samsa/controller/image'
@@ -150,7 +149,7 @@ describe('eligible leader replicas', () => {
     const image = withPartition(sketch, { ...elr, minInsync: 2 })
     expect(partition(restartCleanly(image, 2)).elr).toEqual([2])
     expect(partition(restart(image, 2)).elr).toEqual([])
-    // An epoch from before says nothing of the process that was there last.
+    // A stale epoch says nothing about how the most recent process ended.
     const stale = { previousBrokerEpoch: epochOf(image, 2) - 1 }
     expect(partition(restart(image, 2, stale)).elr).toEqual([])
   })
@@ -237,7 +236,7 @@ describe('a controlled shutdown', () => {
     expect(stop(alone, 1).response).toEqual({ remainingLeaders: 0 })
     const dead = fence(withPartition({ replicas: [1, 2] }), 2)
     expect(stop(dead, 1).response).toEqual({ remainingLeaders: 0 })
-    // It serves to its end.
+    // The broker stays the leader until it exits.
     expect(partition(applied(alone, stop(alone, 1).records)).leader).toBe(1)
   })
 

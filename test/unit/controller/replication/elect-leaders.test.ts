@@ -1,4 +1,4 @@
-// Elections that are asked for, and leadership that goes back by itself.
+// Requested elections, and the automatic return to preferred leaders.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { electLeaders, rebalanceLeaders } from '@samsa/controller/replication/elect-leaders'

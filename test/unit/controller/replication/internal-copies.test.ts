@@ -1,4 +1,4 @@
-// Internal topics that were made while there were fewer brokers than copies asked for.
+// Internal topics created when there were fewer brokers than the requested replication factor.
 
 import {
   growInternalTopics,

@@ -1,4 +1,4 @@
-// Reassignments: begun, replaced, cancelled, and refused. How they end is the leader's doing:
+// Starting, replacing, cancelling and refusing reassignments. The leader completes them: see
 // alter-partition.test.ts.
 
 import type { MetadataImage } from '@samsa/controller/image'

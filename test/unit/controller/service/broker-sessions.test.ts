@@ -1,4 +1,4 @@
-// Streams of brokers to a controller that comes and goes as the active one.
+// Broker streams to a controller that gains and loses the active role.
 
 import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'
@@ -19,7 +19,7 @@ class Host {
   readonly sessions: BrokerSessions
   canCommit = true
   nowMs = 1_000
-  /** Until the next tick. */
+  /** Delay until the next tick. */
   tickMs = 0
   #tick: () => void = () => undefined
 

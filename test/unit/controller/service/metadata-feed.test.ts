@@ -1,5 +1,4 @@
-// Followers of the metadata at all speeds: whatever way they take, they end with the image of the
-// controller.
+// Metadata followers of any speed all end up with the controller's image.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { emptyImage } from '@samsa/controller/image/draft'
@@ -39,7 +38,7 @@ class Source {
   }
 }
 
-/** Takes so many updates at a time. */
+/** A follower that accepts a limited number of updates at a time. */
 class Follower {
   image: MetadataImage = emptyImage
   leaderId = -2

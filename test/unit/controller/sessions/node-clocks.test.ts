@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 
 const trueMs = 1_700_000_000_000
 
-/** What each node is told 100 ms after all have reported, less the true time. */
+/** Each node's time error, 100 ms after all nodes have reported. */
 function errorsOf(offsetsMs: number[]): number[] {
   const clocks = new NodeClocks(1, 0)
   const at = (ms: number) => ({ monotonicMs: ms, wallMs: trueMs + (offsetsMs[0] ?? 0) + ms })

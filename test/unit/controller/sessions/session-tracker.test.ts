@@ -1,4 +1,4 @@
-// Who is fenced when, and who must not be: brokers and controllers moved by hand.
+// When brokers are fenced and when they must not be, with scripted brokers and controllers.
 
 import { describe, expect, it } from 'vitest'
 import { SessionCluster } from '../../../support/controller/sessions.ts'

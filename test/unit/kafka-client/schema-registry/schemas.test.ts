@@ -137,7 +137,7 @@ it('reads and writes Protobuf messages, also those within others', async () => {
   const json = '{"orderId":"9007199254740993","at":"2026-01-02T03:04:05Z","city":"ULM"}'
   expect(await read(write(Buffer.from(json)))).toMatchObject({ type: 'PROTOBUF', json })
   const numbers = protobuf.Writer.create().uint32(10).fork().sint64(-3).sint64(4).ldelim().finish()
-  // Two places, both zigzag: the second message, and the first in it.
+  // Two zigzag-encoded indexes: the second message, then its first nested message.
   const inner = Buffer.concat([Buffer.of(4, 2, 0), numbers])
   expect(await read(framed(2, inner))).toMatchObject({ json: '{"deltas":["-3","4"]}' })
   expect(() => write(Buffer.from('{"orderId":"x"}'))).toThrow('it is no Order')

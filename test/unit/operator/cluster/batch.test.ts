@@ -1,4 +1,4 @@
-// Calls that go together.
+// Batching of concurrent calls.
 
 import { describe, expect, it } from 'vitest'
 import { Batch } from '../../../../operator/cluster/batch.ts'

@@ -1,4 +1,4 @@
-// Which voters count as level with their leader.
+// Which voters count as caught up with their leader.
 
 import { describe, expect, it } from 'vitest'
 import { quorumFacts } from '../../../../operator/cluster/quorum-facts.ts'

@@ -1,5 +1,4 @@
-// What a listener is outside of the cluster: names that external DNS is asked for, and what the
-// status tells of large clusters.
+// External listeners: the names requested from external DNS, and the status of large clusters.
 
 import { expect, it } from 'vitest'
 import { type Exposed, hostPlaceholder } from '../../../../operator/desired/addresses.ts'

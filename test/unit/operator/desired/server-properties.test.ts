@@ -1,5 +1,5 @@
-// What the operator writes as a node's configuration is what a node takes: read by the broker's
-// own loader, for every kind of node and listener.
+// The broker's own loader accepts the configuration that the operator writes, for every kind of
+// node and listener.
 
 import { describe, expect, it } from 'vitest'
 import { loadBrokerConfig } from '../../../../broker/config/server-properties.ts'
@@ -54,7 +54,7 @@ describe.each([[['broker', 'controller']], [['broker']], [['controller']]])(
       expect(warnings).toEqual([])
       expect(config.nodeId).toBe(0)
       expect(config.isAuthorized).toBe(true)
-      // The operator looks after everything.
+      // The operator is a super user, because it manages everything.
       expect([...config.superUsers]).toEqual(['User:CN=samsa:operator', 'User:admin'])
       for (const { host } of config.advertisedControllerListeners) {
         expect(host).toBe('c-nodes-0.c-nodes.ns.svc')

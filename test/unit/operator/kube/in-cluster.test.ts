@@ -1,4 +1,4 @@
-// The service account of a pod: found, renewed, and left aside where KUBECONFIG is set.
+// A pod's service account: found, renewed, and ignored if KUBECONFIG is set.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import type { RequestOptions } from 'node:https'

@@ -1,4 +1,4 @@
-// Where the API server is found, and what is said to it.
+// How the API server is located, and which credentials are sent to it.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import type { RequestOptions } from 'node:https'

@@ -1,4 +1,4 @@
-// One operator acts: the lease under failures of the API server.
+// Only one operator is active: the leader lease under API server failures.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { KubeError } from '../../../../operator/kube/errors.ts'
@@ -155,7 +155,7 @@ describe('the lease by the clock', () => {
     events = []
   })
 
-  /** Lets the answers that are there come in. */
+  /** Advances time in steps, letting pending responses arrive. */
   async function pass(ms: number): Promise<void> {
     for (let left = ms; left > 0; left -= 100) {
       time.advance(100)
@@ -171,7 +171,7 @@ describe('the lease by the clock', () => {
     return present
   }
 
-  /** `delayOf`: how long its next request takes; null: there is no answer. */
+  /** `delayOf` returns the duration of the next request, or null for no response. */
   function start(identity: string, delayOf: (method: string) => number | null): LeaderLease {
     const answer = <T>(method: string, act: () => T): Promise<T> =>
       new Promise((resolve, reject) => {
@@ -186,7 +186,7 @@ describe('the lease by the clock', () => {
         if (delayMs === null) unanswered.push(tell)
         else if (delayMs === 0) tell()
         else {
-          // What it saw is of when it was asked.
+          // The response shows the state at the time of the request.
           const seen = act()
           time.schedule(delayMs, () => resolve(seen))
         }
@@ -226,7 +226,7 @@ describe('the lease by the clock', () => {
     let renewals = 0
     const a = start('a', (method) => {
       if (method !== 'replace' || ++renewals !== 3) return 0
-      // It was written, and nobody here heard of it.
+      // The write succeeds, but its response is lost.
       if (present !== null) write(present)
       return null
     })
@@ -277,7 +277,7 @@ describe('the lease by the clock', () => {
     start('a', (method) => (method === 'replace' && ++renewals === 3 ? null : 0))
     await pass(6_100)
     expect(unanswered).toHaveLength(1)
-    // The process stands still: past the end of the second renewal, and not of the third.
+    // The process stalls past the expiry of the second renewal, but not of the third.
     time.stall(8_500)
     unanswered[0]?.()
     await settled()

@@ -1,4 +1,4 @@
-// Sizes as Kubernetes writes them, and what volume claims say of their growth.
+// Kubernetes size notation, and the resize status of volume claims.
 
 import { describe, expect, it } from 'vitest'
 import { growthOf, quantityBytes } from '../../../../operator/observe/volumes.ts'

@@ -1,4 +1,4 @@
-// Certificates that the operator makes, held to Node's own TLS and to openssl.
+// The operator's certificates, checked with Node's TLS and with openssl.
 
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -18,7 +18,7 @@ async function authorityOf(name: string) {
   return { ...(await makeAuthority(name, validity)), untilMs: validity.untilMs }
 }
 
-/** Who the client turned out to be for the server. */
+/** Returns the client's identity as the server sees it. */
 function handshake(
   server: { cert: string; key: string; ca: string },
   client: ConnectionOptions,
@@ -79,7 +79,7 @@ describe('certificates', () => {
 })
 
 describe('an authority that openssl made', () => {
-  /** Its name is in UTF-8, as openssl has it by default, and its key id no digest of its key. */
+  /** Its name is UTF-8, as is openssl's default, and its key id is not a digest of its key. */
   const config = `
 [req]
 prompt = no

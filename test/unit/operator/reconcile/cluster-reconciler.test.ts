@@ -1,4 +1,4 @@
-// A KafkaCluster's stories, with the kubelet and the cluster played by fakes.
+// KafkaCluster scenarios, with a fake kubelet and a fake cluster.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
@@ -89,7 +89,7 @@ const uids = () =>
     .map(({ metadata }) => metadata.uid)
     .sort()
 
-/** Passes until the cluster is ready; the count of them. */
+/** Reconciles until the cluster is ready; returns the number of passes. */
 async function settle(passesMax = 30): Promise<number> {
   for (let count = 1; count <= passesMax; count++) {
     await pass()
@@ -122,7 +122,7 @@ describe('a cluster', () => {
   it('that does not answer holds up no pass for longer than a step', async () => {
     create(specOf())
     await settle()
-    // As connections do whose other side is gone without a word.
+    // Hangs like a connection whose peer has silently gone.
     const never = (signal: AbortSignal): Promise<never> =>
       new Promise((_, reject) => {
         signal.addEventListener('abort', () => reject(signal.reason as Error))
@@ -149,7 +149,7 @@ describe('a cluster', () => {
     expect(await pass()).toBeGreaterThanOrEqual(60_000)
     expect(status()).toEqual(before)
     expect(failures.splice(0)).not.toEqual([])
-    // What was never found for this spec is not taken from the one before.
+    // A condition never observed for this spec is not carried over from the previous one.
     change({ config: { 'num.io.threads': 4 } })
     await pass()
     expect(condition('Ready')?.status).toBe('False')

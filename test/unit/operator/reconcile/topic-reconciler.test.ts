@@ -1,4 +1,4 @@
-// A KafkaTopic's stories.
+// KafkaTopic scenarios.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { AdminError } from '../../../../operator/cluster/admin.ts'
@@ -175,7 +175,7 @@ describe('a KafkaTopic', () => {
         throw new Error('nobody answers')
       },
     }
-    // The operator may have been away meanwhile.
+    // The operator may have been down during this time.
     nowMs += 60_000
     expect(await pass('d')).toBe('Ready')
     nowMs += 31_000

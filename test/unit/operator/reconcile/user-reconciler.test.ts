@@ -1,4 +1,4 @@
-// A KafkaUser's stories.
+// KafkaUser scenarios.
 
 import { pbkdf2Sync } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -178,7 +178,7 @@ describe('a KafkaUser with a password', () => {
       stage.server.store.delete(place(name, namespace))
     }
     const nobody = vi.spyOn(stage.cluster, 'scramOf').mockRejectedValue(new Error('no answer'))
-    // The operator may have been away meanwhile.
+    // The operator may have been down during this time.
     stage.nowMs += 60_000
     for (const [name, namespace] of everywhere) {
       expect(await pass(name, namespace)).toMatchObject({ ready: 'ClusterUnreachable' })
@@ -280,7 +280,7 @@ describe('a KafkaUser with a certificate', () => {
     const first = secret('tina')['user.crt']
     await pass('tina')
     expect(secret('tina')['user.crt']).toBe(first)
-    // Another one of the same authority would end with it, too.
+    // No renewal yet: a new certificate from the same authority would expire with it too.
     stage.nowMs += 340 * dayMs
     await stage.pass()
     await pass('tina')
@@ -327,7 +327,7 @@ describe('a KafkaUser from elsewhere', () => {
     create('alice')
     expect(await pass('alice')).toMatchObject({ ready: 'ResourceConflict' })
     allow([])
-    // Not before brokers have forgotten the other one.
+    // The conflict lasts until the other user is removed from the brokers.
     expect(await pass('alice')).toMatchObject({ ready: 'ResourceConflict' })
     expect(await pass('alice', 'apps')).toMatchObject({ ready: 'NamespaceNotAllowed' })
     expect(stage.cluster.scram.has('alice')).toBe(false)

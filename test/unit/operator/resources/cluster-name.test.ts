@@ -1,4 +1,4 @@
-// The lengths that admission allows are those of the names that the operator makes.
+// The name lengths that admission allows match the names that the operator generates.
 
 import { describe, expect, it } from 'vitest'
 import {
@@ -15,7 +15,7 @@ const cluster = { metadata: { name: 'c' } } as KafkaCluster
 const listener = (type: Listener['type']) => ({ name: 'out', port: 9094, type, tls: false })
 const cel = clusterName.map((rule) => rule.cel).join('\n')
 
-/** What a name adds to that of the cluster, apart from the parts that people choose. */
+/** The length of a generated name without its user-chosen parts. */
 const added = (name: string, ...chosen: string[]) => name.length - chosen.join('').length
 
 describe('the rules for the name of a cluster', () => {

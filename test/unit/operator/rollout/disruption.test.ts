@@ -1,4 +1,4 @@
-// When others may take a pod away.
+// When a pod may be evicted.
 
 import { expect, it } from 'vitest'
 import { type DisruptionFacts, decideDisruption } from '../../../../operator/rollout/disruption.ts'

@@ -61,7 +61,7 @@ describe('an operator whose lease is over', () => {
   it('writes nothing, also where it stood still and has not heard of it', async () => {
     await client.apply(kinds.secret, secret)
     const before = server.requests.length
-    // No timer has run: all that tells is the clock.
+    // No timer has fired: only the clock shows that the lease is over.
     time.stall(10_000)
     await expect(client.apply(kinds.secret, secret)).rejects.toBeInstanceOf(LeaseOverError)
     await expect(client.delete(kinds.secret, secret)).rejects.toBeInstanceOf(LeaseOverError)

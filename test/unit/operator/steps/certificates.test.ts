@@ -136,7 +136,7 @@ describe('the certificates of a cluster', () => {
     const first = made()
     await stage.pass()
     expect(made()).toEqual(first)
-    // In the last days of the authority of nodes, which is made for a year.
+    // The last days of the node authority, which is valid for a year.
     stage.nowMs += 340 * dayMs
     await stage.pass()
     await stage.pass()
@@ -185,7 +185,7 @@ describe('the certificates of a cluster', () => {
       stage.nowMs += 2 * minuteMs
       await stage.pass()
       expect(signing()).toBe(next)
-      // The one before is over, and trusted no more.
+      // The previous authority has expired and is no longer trusted.
       stage.nowMs += 30 * dayMs
       await stage.pass()
       expect(bundle()).toEqual([next])
@@ -275,7 +275,7 @@ describe('the certificates of a cluster', () => {
     ask()
     await stage.pass()
     const next = bundle()
-    // As it is left by one who made it and died.
+    // The state left by an operator that made the new authority and then died.
     ask()
     await stage.pass()
     const { metadata } = stage.server.store.get(place('c-cluster-ca'))

@@ -1,4 +1,4 @@
-// spec.console: the console for browsers of a cluster, for whom it is open, and what is left of it.
+// spec.console: a cluster's web console, access to it, and its removal.
 
 import { parseProperties } from '@samsa/broker/config/properties'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'

@@ -56,7 +56,7 @@ it('is closed before a roll takes a pod, which waits for one that somebody else 
   stage.create()
   await stage.settle()
   const before = stage.podUids()
-  // Between the look of the pass and its decision.
+  // The pod is deleted between the pass's observation and its decision.
   const stop = stage.server.store.subscribe(({ type, collection }) => {
     if (type !== 'MODIFIED' || collection !== 'policy/v1/poddisruptionbudgets') return
     expect(minAvailable()).toBe(3)

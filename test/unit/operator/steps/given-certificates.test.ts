@@ -56,7 +56,7 @@ it('a listener shows the certificate that it is given, and the next one without 
   for (let count = 0; count < 4; count++) await stage.pass()
   const shown = () => dataOf('c-nodes-0-tls')['listener-web.pem']
   const found = () => stage.condition('CertificatesReady')
-  // Until it is there the node's own keeps the listener open.
+  // Until the Secret exists, the listener uses the node's own certificate.
   expect(found()?.message).toContain('listener web: Secret web-tls is not there')
   expect(shown()).toBe(dataOf('c-nodes-0-tls')['node.pem'])
   const properties = dataOf('c-nodes-0')['server.properties']
@@ -80,7 +80,7 @@ it('a listener shows the certificate that it is given, and the next one without 
   give('web-tls', second)
   await stage.pass()
   expect(shown()).toContain(second.certificate)
-  // What is no pair, or gone, takes nothing away.
+  // A mismatched pair or a deleted Secret leaves the current certificate in place.
   give('web-tls', { ...second, key: first.key })
   await stage.pass()
   expect(found()?.message).toContain('has no tls.crt and tls.key that are a pair')

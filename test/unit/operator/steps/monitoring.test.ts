@@ -1,4 +1,4 @@
-// Who may read the nodes' metrics: a token in a Secret, known to the nodes and to Prometheus.
+// Access to the nodes' metrics: a token in a Secret, known to the nodes and to Prometheus.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { Stage, specOf } from '../../../support/operator/stage.ts'

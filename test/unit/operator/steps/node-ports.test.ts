@@ -1,4 +1,4 @@
-// Node ports outlive the Services that had them: brokers tell them to clients.
+// Node ports outlive their Services, because brokers advertise them to clients.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { giveOutNodePorts } from '../../../support/kube-api/node-ports.ts'
@@ -34,7 +34,7 @@ const lose = (names: readonly string[]) => {
   for (const name of names) stage.server.store.delete(place(name))
 }
 
-/** Somebody else's Service is quicker. */
+/** An unrelated Service takes the port first. */
 function take(nodePort: number | undefined): void {
   stage.server.store.create(place('foreign'), {
     apiVersion: 'v1',

@@ -1,5 +1,5 @@
-// What the objects of a cluster are named by: clusters that version 0.1.0 made keep their
-// addresses, new ones stay out of the way of an application of their name.
+// The name prefix of a cluster's objects: clusters created by version 0.1.0 keep their addresses,
+// and new ones do not collide with an application of the same name.
 
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { newPrefix } from '../../../../operator/desired/object-prefix.ts'
@@ -41,7 +41,7 @@ it('a new cluster leaves the names of an application alone, and keeps its own', 
   expect(services()).toEqual(made)
   expect(accountsOfPods()).toEqual(new Set(['c-kafka']))
   const pods = stage.podUids()
-  // Whatever becomes of its status.
+  // The names stay the same even if the status loses the prefix.
   stage.server.store.mergePatch(clusterPlace, { status: { prefix: null } }, 'status')
   await stage.settle()
   expect(services()).toEqual(made)
@@ -137,7 +137,7 @@ it('an operator goes on that is newer than the definitions of its resources', as
   store.mergePatch(clusterPlace, { spec: { nodePools: [{ ...poolOf(3), volumes }] } })
   await stage.settle()
   const pods = stage.podUids()
-  // As its topics and users find it, by a status without a prefix.
+  // The names that its topics and users derive from a status without a prefix.
   const made = ['c-bootstrap', 'c-nodes', 'c-operator']
   expect(services()).toEqual(made)
   const [claim] = stage.list('v1/persistentvolumeclaims')

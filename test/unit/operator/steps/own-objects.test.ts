@@ -1,4 +1,4 @@
-// An application that is called as the cluster is: its objects are neither written nor deleted.
+// An application with the same name as the cluster: its objects are neither written nor deleted.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { StoredObject } from '../../../support/kube-api/store.ts'
@@ -36,7 +36,7 @@ function put(collection: string, kind: string, name: string, metadata: object = 
   const apiVersion = collection.slice(0, collection.lastIndexOf('/'))
   const place = { collection, namespace: 'ns', name }
   const object = { apiVersion, kind, metadata: { labels: { app: 'shop' }, ...metadata } }
-  // A pod of theirs runs: nothing of it is the played kubelet's to change.
+  // The application's pod is already running, so the fake kubelet leaves it alone.
   const given = kind === 'Pod' ? { ...object, status: { phase: 'Running' } } : object
   return stage.server.store.create(place, given)
 }
@@ -74,7 +74,7 @@ describe("an object of somebody else's, where the cluster's would be", () => {
     put('v1/serviceaccounts', 'ServiceAccount', 'c-kafka')
     stage.create(spec)
     expect(await stage.pass()).toBeLessThanOrEqual(60_000)
-    // Under the account of somebody else no pod is made.
+    // No pod is created under a foreign service account.
     expect(stage.podUids()).toEqual([])
     const place = { collection: 'v1/serviceaccounts', namespace: 'ns', name: 'c-kafka' }
     stage.server.store.delete(place)

@@ -1,4 +1,4 @@
-// Pods: zones, addresses from outside, releases, and what waits for what.
+// Pods: zones, external addresses, releases and the order of steps.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { ApiError } from '../../../support/kube-api/store.ts'
@@ -340,7 +340,7 @@ describe('a pod that has ended', () => {
     await stage.settle()
     const before = stage.podUids()
     evict(1)
-    // A node that refuses it would refuse the next one as well: not at once.
+    // The pod is not replaced at once: a node that refused it would refuse the next one too.
     await stage.pass()
     expect(stage.podUids()).toEqual(before)
     stage.nowMs += 60_000

@@ -1,5 +1,5 @@
-// Brokers that come take their share, brokers that go are emptied first, and who is on the way out
-// is kept alive until it has given everything away.
+// Scaling: new brokers get their share of replicas, and departing brokers are kept running until
+// they have been drained.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { poolOf, Stage, specOf } from '../../../support/operator/stage.ts'

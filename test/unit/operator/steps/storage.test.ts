@@ -1,4 +1,4 @@
-// Volumes: who owns them, who takes them up again, and that they grow and never shrink.
+// Volumes: ownership, reuse, and that they grow but never shrink.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { clusterPlace, poolOf, Stage, specOf } from '../../../support/operator/stage.ts'

@@ -1,4 +1,4 @@
-// The work queue on a clock that the test moves.
+// The work queue, on a fake clock.
 
 import { describe, expect, it } from 'vitest'
 import { PassTimeoutError, WorkQueue } from '../../../../operator/watch/work-queue.ts'
@@ -35,7 +35,7 @@ function setUp(concurrency = 2) {
   return { time, passes, failures, queue }
 }
 
-/** Lets what has been promised happen. */
+/** Runs pending promise callbacks. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 10; turn++) await Promise.resolve()
 }

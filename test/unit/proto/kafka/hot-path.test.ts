@@ -56,7 +56,7 @@ describe('memory', () => {
   })
 
   it('stays within reach for the most elements that a message may have', () => {
-    // Two million topics with empty names, two bytes each: the budget ends it at a million.
+    // Two million topics with empty names, two bytes each: the budget stops decoding at a million.
     const request = Buffer.alloc(4 + 2 * 2_000_000)
     request.writeInt32BE(2_000_000, 0)
     expect(() => metadataRequest.decode(new Reader(request), 1)).toThrow('more elements')

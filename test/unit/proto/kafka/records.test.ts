@@ -1,5 +1,5 @@
-// Messages that carry their own version: the records of the internal topics and what consumers of a
-// classic group say to each other. Bytes in hex are as Kafka writes them.
+// Messages that carry their own version: records of the internal topics and the messages between
+// consumers of a classic group. Hex bytes are as Kafka writes them.
 
 import {
   consumerProtocolAssignment,

@@ -60,7 +60,7 @@ describe('compression', () => {
       const compressed = compress(type, Buffer.from('some text, and some more text'.repeat(5)))
       for (let end = 0; end < compressed.length; end++) {
         const cut = compressed.subarray(0, end)
-        // A stream of snappy has no end mark: cut after its header it holds nothing.
+        // A snappy stream has no end mark: truncated after its header, it is valid and empty.
         if (type === 'snappy' && end === 16) expect(decompress(id, cut, mebibyte)).toHaveLength(0)
         else expect(() => decompress(id, cut, mebibyte), `cut at ${end}`).toThrow(RecordError)
       }
@@ -125,7 +125,7 @@ describe('lz4', () => {
       )
       if (read !== undefined) sound++
     }
-    // Those of letters.
+    // Some damage still decodes: changes to literal bytes.
     expect(sound).toBeGreaterThan(100)
   })
 
@@ -242,7 +242,7 @@ describe('gzip and zstd', () => {
   })
 })
 
-/** Undefined where it throws. */
+/** Returns undefined if `work` throws. */
 function resultOf(work: () => Buffer): Buffer | undefined {
   try {
     return work()

@@ -1,5 +1,5 @@
-// What proto/native takes without help, where it is built: all that clients write. That it takes
-// nothing else is held by the fuzz target packed-batches.
+// proto/native, if built, accepts everything that clients write without a fallback. The fuzz target
+// packed-batches checks that it accepts nothing else.
 
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { crc32, gzipSync } from 'node:zlib'
@@ -33,7 +33,7 @@ interface Rules {
   readonly keysRequired?: boolean
 }
 
-/** The greatest time of the records; NaN where they are not taken. */
+/** The largest record timestamp; NaN if the records are not accepted. */
 function check(batch: Buffer, rules: Rules): number | undefined {
   const { unpackedBytesMax = mebibyte, timeMin = -10, timeMax = 2 ** 40 } = rules
   return checkRecords?.(batch, unpackedBytesMax, timeMin, timeMax, rules.keysRequired ?? false)
@@ -47,7 +47,7 @@ function packed(like: Buffer, codec: number, content: Buffer): Buffer {
   return batch
 }
 
-// Where there is no compiler there is nothing to test.
+// Without a compiler there is nothing to test.
 describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
   it.each(codecs)('as Kafka packs them: %s', (codec) => {
     expect(latest(Buffer.from(golden[codec] ?? '', 'hex'))).toBe(3_000_000_000)
@@ -72,7 +72,7 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
     expect(latest(packed(plain, compressionIds.snappy, snappyRaw(content)))).toBe(999)
   })
 
-  // Java's reader refuses blocks that go on with those before.
+  // Java's reader refuses blocks that depend on earlier blocks.
   it.each([
     { blocks: 'stand alone', flags: 0x68, isTaken: true },
     { blocks: 'may depend on each other', flags: 0x48, isTaken: false },

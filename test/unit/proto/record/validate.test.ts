@@ -15,7 +15,7 @@ const records: RecordInput[] = [1, 2, 3].map((index) => ({
   timestampMs: nowMs + index,
 }))
 
-/** A sound batch, changed, and given the checksum of what it became. */
+/** A valid batch, modified and given a matching checksum. */
 function changed(change: (bytes: Buffer) => void, bytes = encodeBatch(records)): Buffer {
   change(bytes)
   batch.updateCrc(bytes, 0)

@@ -1,7 +1,6 @@
-// Every length, count and size in every request, of every version, claims what is not there: -2,
-// 2^31 - 1, more than remains. Where in a message a length stands is not looked up: each byte is
-// taken for the first one of a length in turn. Decoding refuses or goes on; what allocated as much
-// as is claimed would end this process.
+// Forges every length, count and size in every request and version: -2, 2^31 - 1, more than
+// remains. Lengths are not located: each byte in turn is treated as the start of one. Decoding must
+// refuse or continue; allocating the claimed size would end this process.
 
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
@@ -20,7 +19,7 @@ it('no claimed length makes a decoder allocate, or throw anything but its own er
   let [refused, decoded] = [0, 0]
   for (const { message, version, bytes } of oldestAndNewest()) {
     const schema = schemas.get(message)
-    // Some APIs are not served, and have none.
+    // APIs that are not served have no schema.
     if (schema === undefined) continue
     for (let at = 0; at < bytes.length; at++) {
       for (const claim of claims) {
@@ -39,7 +38,10 @@ it('no claimed length makes a decoder allocate, or throw anything but its own er
   expect(Math.min(refused, decoded)).toBeGreaterThan(10_000)
 })
 
-/** Of each request, by lengths of both kinds; of several vectors the longest, as it has the most. */
+/**
+ * Each request's oldest and newest version, to cover both length encodings. Among several vectors
+ * the longest is used, as it has the most lengths.
+ */
 function oldestAndNewest(): Vector[] {
   const chosen = new Map<string, { oldest: Vector; newest: Vector }>()
   for (const vector of loadVectors().vectors) {

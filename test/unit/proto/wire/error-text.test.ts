@@ -1,4 +1,4 @@
-// Texts of errors: whole where they fit, cut where a version cannot say so much.
+// Error messages: kept whole if they fit, truncated if the version's limit is lower.
 
 import { Reader } from '@samsa/proto/wire/reader'
 import { errorText, nullable } from '@samsa/proto/wire/types'

@@ -1,4 +1,4 @@
-// Quorums, joint ones among them: who counts, and which changes are allowed.
+// Quorums, including joint ones: which voters count, and which changes are allowed.
 
 import {
   change,

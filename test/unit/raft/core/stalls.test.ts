@@ -1,6 +1,5 @@
-// A machine with more to do than it can: voters that stand still themselves, leaders whose
-// heartbeats come late, and slow disks cost no leader; one that is gone, or whose disk is, is given
-// up in time all the same.
+// An overloaded machine: stalled voters, late heartbeats and slow disks do not depose a leader, but
+// a dead leader or one with a dead disk is still replaced in time.
 
 import { defaultRaftOptions as options } from '@samsa/raft/core/options'
 import { Patience } from '@samsa/raft/core/patience'
@@ -32,7 +31,7 @@ function makeVoter(voters: readonly VoterId[] = [self, other, third]): Voter {
   })
 }
 
-/** Has it elected in term 1, and its disk done at once. */
+/** A voter elected in term 1, with its disk writes completed at once. */
 function makeLeader(nowMs: number): Voter {
   const voter = makeVoter()
   const give = (...inputs: Parameters<Voter['stepAll']>[1]) => {
@@ -54,7 +53,7 @@ function heartbeat(voter: Voter, nowMs: number, from: VoterId = other): void {
   voter.step(nowMs, { type: 'message', from, message })
 }
 
-/** Ticks whenever it wants to, until it stands; how long it waited. */
+/** Ticks at each deadline until the voter stands for election; returns how long it waited. */
 function silenceUntilItStands(voter: Voter, fromMs: number): number {
   for (;;) {
     const nowMs = voter.nextDeadlineMs
@@ -82,8 +81,8 @@ describe('a leader that stood still', () => {
 })
 
 /**
- * Lets it lead under load, on a disk that takes so long for each write, while the others have all
- * at once. Returns when it stepped down; null when it still leads in the end.
+ * Runs the leader under load, with `writeMs` per disk write and followers that acknowledge at once.
+ * Returns when it stepped down, or null if it still leads at the end.
  */
 function leadOnDisk(voter: Voter, writeMs: number, endMs: number): number | null {
   let [asked, writing, written, writtenAtMs] = [0, 0, 0, 0]

@@ -1,5 +1,4 @@
-// What a voter bounds and refuses. How voters come to agree is told by the scenarios and tried by
-// the simulator.
+// A voter's limits and refusals. Consensus itself is covered by the scenarios and the simulator.
 
 import type { Effect } from '@samsa/raft/core/effects'
 import type { Message } from '@samsa/raft/core/messages'

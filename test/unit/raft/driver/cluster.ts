@@ -1,5 +1,5 @@
-// Voters with their drivers, on directories in memory, a network in the process, and a clock that a
-// test moves. The replicated state of each is the list of texts that it has applied.
+// Voters with their drivers, on in-memory directories, an in-process network and a fake clock. Each
+// voter's replicated state is the list of texts that it has applied.
 
 import { setImmediate as turn } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
@@ -42,7 +42,7 @@ export class TestClock implements RaftClock {
     setImmediate(call)
   }
 
-  /** Lets `stepMs` pass, and everything happen that this brings about. */
+  /** Advances the clock by `stepMs` and runs all resulting work. */
   async advance(): Promise<void> {
     this.#nowMs += stepMs
     const due = this.#timers.filter(({ dueMs }) => dueMs <= this.#nowMs)
@@ -97,7 +97,7 @@ export class Cluster {
     return member
   }
 
-  /** One that is in no quorum yet. */
+  /** Adds a member that is not in any quorum yet. */
   addMember(): Member {
     const member = new Member(voterId(this.members.length + 1, 'a'))
     this.members.push(member)
@@ -117,7 +117,7 @@ export class Cluster {
         setImmediate(() => target.receive?.(member.id, message))
       },
       close: () => {
-        // One that is still closing must not cut off the one that was started after it.
+        // A node that is still closing must not disconnect its successor.
         if (member.receive === own) member.receive = null
         return Promise.resolve()
       },
@@ -178,10 +178,10 @@ export class Cluster {
     for (const member of this.members) await this.start(member)
   }
 
-  /** The power of one goes. */
+  /** Simulates a power failure of one member. */
   crash(member: Member): void {
     member.directory.operationsLeft = 0
-    // It does not get to write anything more, and nobody hears of it.
+    // The node can write nothing more, so errors from closing are ignored.
     void member.node?.close().catch(() => undefined)
     member.node = null
     member.receive = null
@@ -199,7 +199,7 @@ export class Cluster {
     this.cut.clear()
   }
 
-  /** Lets time pass until something is so. */
+  /** Advances time until the condition holds. */
   async until(what: string, isSo: () => boolean, withinMs = 10_000): Promise<void> {
     const endMs = this.clock.nowMs() + withinMs
     while (!isSo()) {

@@ -1,4 +1,4 @@
-// A voter's storage in files: what is written is read back; torn tails are cut, damage is told.
+// A voter's file storage: writes are read back, torn tails are truncated, damage is reported.
 
 import { crc32 } from 'node:zlib'
 import type { Persist } from '@samsa/raft/core/effects'
@@ -218,7 +218,7 @@ describe('what a full disk had no room for', () => {
     },
   }
 
-  /** Entries 1 to 4 in short segments, a received snapshot, and room for so much more. */
+  /** Entries 1 to 4 in short segments, a received snapshot, and `roomBytes` of free space. */
   async function fill(group: readonly Persist[], roomBytes: number) {
     const directory = new MemoryDirectory()
     const { storage } = await open(directory, 100)

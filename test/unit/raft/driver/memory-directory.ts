@@ -1,6 +1,6 @@
-// A directory in memory that loses what a real one may lose. When the power fails, each unsynced
-// write got there, or did not, or a part of it did, whatever became of those before it; names
-// changed since the last directory sync up to some point only.
+// An in-memory directory that loses data as a real one can. On power failure, each unsynced write
+// independently survives in full, in part or not at all; of the name changes since the last
+// directory sync, only a prefix survives.
 
 import type { RaftDirectory, RaftFile } from '@samsa/raft/driver/directory'
 
@@ -12,7 +12,7 @@ type Change =
   | { readonly type: 'write'; readonly position: number; readonly bytes: Buffer }
   | { readonly type: 'truncate'; readonly size: number }
 
-/** What decides how much of the unsynced survives. */
+/** Decides how much unsynced data survives. */
 export interface Fate {
   /** A whole number from 0 through `max`. */
   upTo(max: number): number
@@ -79,11 +79,11 @@ function renamed(names: ReadonlyMap<string, Inode>, changes: readonly NameChange
 }
 
 export class MemoryDirectory implements RaftDirectory {
-  /** Operations until the power fails; each one after that does too. */
+  /** Operations left until the power fails; all later ones fail too. */
   operationsLeft = Number.POSITIVE_INFINITY
   operations = 0
   formerMayWrite = false
-  /** Makes the next sync fail, as a disk does that is going. */
+  /** Makes the next sync fail, as on a failing disk. */
   failsSync = false
   /** Syncs wait for it, as on a disk that hangs or is busy. */
   busy: Promise<void> | null = null
@@ -91,7 +91,7 @@ export class MemoryDirectory implements RaftDirectory {
   roomBytes = Number.POSITIVE_INFINITY
   #durableNames = new Map<string, Inode>()
   #names = new Map<string, Inode>()
-  /** Each group happens as a whole: a renaming is never half done. */
+  /** Each group is atomic: a rename is never half done. */
   #unsyncedNames: NameChange[][] = []
 
   async #operate(): Promise<void> {
@@ -180,7 +180,7 @@ export class MemoryDirectory implements RaftDirectory {
     this.#unsyncedNames = []
   }
 
-  /** The power comes back. */
+  /** Restarts after a power failure; `fate` decides which unsynced data survives. */
   crash(fate: Fate): void {
     const groups = this.#unsyncedNames.slice(0, fate.upTo(this.#unsyncedNames.length))
     this.#durableNames = renamed(this.#durableNames, groups.flat())
@@ -212,7 +212,7 @@ export class MemoryDirectory implements RaftDirectory {
     inode.durable = bytes
   }
 
-  /** Other content, as if it had been written and synced. */
+  /** Replaces a file's content as if it had been written and synced. */
   overwrite(name: string, content: Buffer): void {
     const inode = this.#inode(name)
     inode.current = content
@@ -230,7 +230,7 @@ export class MemoryDirectory implements RaftDirectory {
     this.#unsyncedNames = []
   }
 
-  /** A copy that goes its own way. */
+  /** An independent copy. */
   copy(): MemoryDirectory {
     const copy = new MemoryDirectory()
     for (const [name, { current }] of this.#names) {

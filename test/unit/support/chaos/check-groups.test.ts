@@ -1,4 +1,4 @@
-// Each anomaly of groups is planted in a sound history, and must be found as what it is.
+// Each group anomaly is injected into a valid history and must be reported as that anomaly.
 
 import { describe, expect, it } from 'vitest'
 import { checkGroups } from '../../../support/chaos/check-groups.ts'
@@ -38,7 +38,7 @@ describe('a sound history of a group', () => {
         commits(1, 2),
         givesUp(1),
         owns(2),
-        // What was read and not committed comes again.
+        // Records that were read but not committed are read again.
         ...read(2, 2, 3),
         commits(2, 4),
         left(2),

@@ -1,4 +1,4 @@
-// Each anomaly of queues is planted in the history of one job, and must be found as what it is.
+// Each queue anomaly is injected into one job's history and must be reported as that anomaly.
 
 import { expect, it } from 'vitest'
 import { checkQueues, lateMsMax } from '../../../support/chaos/check-queues.ts'

@@ -1,4 +1,4 @@
-// Each anomaly of transactions is planted in a sound history, and must be found as what it is.
+// Each transaction anomaly is injected into a valid history and must be reported as that anomaly.
 
 import { describe, expect, it } from 'vitest'
 import { checkTransactions } from '../../../support/chaos/check-transactions.ts'

@@ -1,5 +1,5 @@
-// The checker is only worth something if it finds what is wrong: each anomaly is planted in a sound
-// history, and must be found as what it is, and alone.
+// Tests the checker itself: each anomaly is injected into a valid history and must be reported as
+// that anomaly and no other.
 
 import { describe, expect, it } from 'vitest'
 import { largestGapMs, quantile } from '../../../support/chaos/check-progress.ts'

@@ -1,4 +1,4 @@
-// The judgement of a group's history is only worth something if it finds what is wrong.
+// The checker of group histories must detect faults.
 
 import { expect, it } from 'vitest'
 import { type GroupEvent, wrongWith } from '../../../support/conformance/group-history.ts'

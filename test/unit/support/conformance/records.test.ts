@@ -1,5 +1,4 @@
-// The conformance suites stand on this check: it must find every kind of fault that a reader can
-// show.
+// The conformance suites rely on this check: it must find every kind of fault a reader can show.
 
 import { describe, expect, it } from 'vitest'
 import {

@@ -1,6 +1,6 @@
-// Groups of the consumer protocol under random joins, leaves, deaths, restarts of the coordinator,
-// refused writes and changing topics: a partition has one owner at a time, epochs never go back,
-// the records hold all there is, and a group that is left in peace converges.
+// Consumer-protocol groups under random joins, leaves, member crashes, coordinator restarts,
+// refused writes and topic changes: a partition has one owner at a time, epochs never decrease, the
+// records hold the full state, and an undisturbed group converges.
 
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -52,7 +52,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
 class Simulation {
   readonly driver = new GroupDriver()
   readonly members: TestMember[]
-  /** When each was last heard of: a member that is not for its session gives its partitions up. */
+  /** Last contact per member: one that is silent for a session timeout gives up its partitions. */
   readonly #heardMs: number[]
   readonly #epochs = new Map<string, number>()
   #size = 2
@@ -75,7 +75,7 @@ class Simulation {
         this.#member(next.member).leave()
         break
       case 'pause':
-        // A static member that leaves for a while lets go of its partitions on its side.
+        // A static member that leaves temporarily releases its partitions on the client side.
         this.#member(next.member).leave(next.member >= 3 ? -2 : -1)
         break
       case 'die':
@@ -100,7 +100,7 @@ class Simulation {
     this.check()
   }
 
-  /** Long enough for a static member that died to be given up. */
+  /** Runs long enough for a dead static member to expire. */
   settle(): void {
     for (let round = 0; round < 18; round++) {
       for (const index of this.members.keys()) this.#beat(index)
@@ -121,7 +121,7 @@ class Simulation {
     this.#heardMs[index] = this.driver.nowMs
   }
 
-  /** Two members beat while nothing gets to the log, and then it refuses. */
+  /** Two members send heartbeats while writes are held; the log then refuses the writes. */
   #refuse(): void {
     this.driver.holdWrites = true
     this.#beat(0)
@@ -135,7 +135,7 @@ class Simulation {
     this.driver.advance(ms)
     for (const [index, member] of this.members.entries()) {
       const silentMs = this.driver.nowMs - (this.#heardMs[index] ?? 0)
-      // As a client that cannot reach its coordinator does.
+      // Like a client that cannot reach its coordinator.
       if (silentMs >= sessionMs) member.die()
     }
   }

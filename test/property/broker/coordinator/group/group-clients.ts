@@ -1,6 +1,5 @@
-// Clients of one group for the simulation: each does what a consumer would with the answers it
-// gets, in whatever order it is told to move. Keeps what the group handed out, so that promises can
-// be checked.
+// Simulated clients of one group: each reacts to responses as a consumer would, in any order of
+// steps. Records the group's assignments so that its guarantees can be checked.
 
 import type { GroupDriver } from '../../../../support/group-driver.ts'
 
@@ -36,7 +35,7 @@ export class GroupClient {
   readonly #driver: GroupDriver
   generationId = -1
   #isAssigned = false
-  /** Set on the leader: who is to get partitions. */
+  /** Set on the leader: the members to assign partitions to. */
   #members: readonly string[] = []
   #pending: Pending[] = []
 
@@ -80,7 +79,7 @@ export class GroupClient {
     this.generationId = -1
   }
 
-  /** Returns the token of the answer. */
+  /** Returns the token that identifies the response. */
   commit(key: string, offset: number): number {
     return this.#driver.commit(
       this.name,
@@ -103,12 +102,12 @@ export class GroupClient {
     this.generationId = -1
   }
 
-  /** The broker is gone, and with it what was asked. */
+  /** The broker is gone, so pending requests are lost. */
   lose(): void {
     this.#pending = []
   }
 
-  /** What a consumer does next that wants to be in the group and own partitions. */
+  /** Takes a consumer's next step towards joining the group and owning partitions. */
   carryOn(): void {
     if (this.#pending.length > 0) return
     if (this.generationId < 0) {
@@ -124,7 +123,7 @@ export class GroupClient {
     this.#driver.forget(this.name)
   }
 
-  /** Takes note of the answers that have come. */
+  /** Processes the responses that have arrived. */
   receive(onAssigned: (generationId: number, owner: string, assignment: string) => void): void {
     const answered = this.#pending.filter(({ token }) => this.#driver.responses.has(token))
     this.#pending = this.#pending.filter(({ token }) => !this.#driver.responses.has(token))
@@ -142,7 +141,7 @@ export class GroupClient {
     }
   }
 
-  /** REBALANCE_IN_PROGRESS asks the member back; other errors tell it that it is out. */
+  /** REBALANCE_IN_PROGRESS asks the member to rejoin; other errors mean it is out of the group. */
   #onHeartbeat({ errorCode }: HeartbeatAnswer): void {
     if (errorCode === 27) this.join(0)
     else if (errorCode !== 0) this.#leaveBehind()
@@ -152,7 +151,8 @@ export class GroupClient {
   #onJoined({ errorCode, memberId, generationId, members }: JoinAnswer): void {
     if (errorCode !== 0) {
       this.generationId = -1
-      // MEMBER_ID_REQUIRED brings the id to come back with; after other errors it is worth nothing.
+      // MEMBER_ID_REQUIRED returns the id to rejoin with; an empty, unknown or fenced id is
+      // dropped.
       if (memberId === '' || errorCode === 25 || errorCode === 82) this.#driver.forget(this.name)
       return
     }

@@ -1,7 +1,6 @@
-// A group under random joins, leaves, deaths, slow clients, refused and lost writes and crashes,
-// with what must hold checked after each step: one owner for a partition in a generation, offsets
-// that move by commits only, a reload that changes nothing, an answer for every request, no waiting
-// without end.
+// A group under random joins, leaves, member and broker crashes, slow clients, and refused or lost
+// writes. Invariants checked after each step: one owner per partition and generation, offsets
+// change only by commits, a reload changes nothing, every request is answered, every wait ends.
 
 import {
   type Arbitrary,
@@ -24,7 +23,7 @@ import { GroupShard } from '../../../../../broker/coordinator/group/group-shard.
 import { GroupDriver } from '../../../../support/group-driver.ts'
 import { clientCount, GroupClient, partitionCount } from './group-clients.ts'
 
-/** Mostly sound behaviour, or hardly a generation would ever come about. */
+/** Mostly correct behaviour; otherwise a generation would rarely form. */
 const moveType = oneof(
   { weight: 14, arbitrary: constant('tick') },
   { weight: 3, arbitrary: constant('commit') },
@@ -49,7 +48,7 @@ const moveType = oneof(
   },
 )
 
-/** One step of the simulation. `who` and `value` mean what each makes of them. */
+/** One step of the simulation. The meaning of `who` and `value` depends on the step's type. */
 const move = record({
   type: moveType,
   who: nat({ max: clientCount - 1 }),
@@ -68,7 +67,7 @@ interface Commit {
 class Simulation {
   readonly driver = new GroupDriver()
   readonly clients = Array.from({ length: clientCount }, (_, i) => new GroupClient(i, this.driver))
-  /** Who was given a partition in a generation: 'generation partition' to owner. */
+  /** Maps 'generation partition' to the partition's owner in that generation. */
   readonly #owners = new Map<string, string>()
   #lastGenerationId = 0
   /** Commits and removals that wait for their answer. */
@@ -89,9 +88,7 @@ class Simulation {
     if (this.driver.held.length === 0 && !this.#isInDoubt) checkReload(this.driver)
   }
 
-  /**
-   * All clients behave and the log works: the group must come to rest, and nobody be left waiting.
-   */
+  /** With correct clients and a working log, the group must stabilize and answer all requests. */
   comeToRest(): void {
     const { driver } = this
     driver.holdWrites = false
@@ -104,7 +101,7 @@ class Simulation {
     if (!this.#isInDoubt) checkReload(driver)
   }
 
-  /** Clients do what consumers do, and a second passes. Some may be slow and miss it. */
+  /** Clients take their next step and one second passes. Slow clients may miss the tick. */
   #tick(missing = 0): void {
     for (const [index, client] of this.clients.entries()) {
       if (missing % 7 === index + 1) continue
@@ -163,7 +160,7 @@ class Simulation {
     } else if (type === 'endWrite') {
       driver.endWrite()
     } else if (type === 'refuseWrite') {
-      // What nobody waits for is not written again: after a crash the generation before comes back.
+      // A write that no request waits for is not retried: a crash restores the previous generation.
       const after = driver.shard.state.writes.get(driver.held[0]?.writeId ?? -1)?.after
       this.#isInDoubt ||= after?.type === 'groupStored'
       driver.endWrite('NOT_ENOUGH_REPLICAS')
@@ -184,7 +181,7 @@ class Simulation {
     this.#isInDoubt = false
   }
 
-  /** Requests that no sound client sends: ids and generations of others, or of nobody. */
+  /** Requests that no correct client sends: foreign or unknown member ids and generations. */
   #wildRequest(value: number): void {
     const { driver } = this
     const who = [`c${value % clientCount}`, 'nobody', ''][value % 3] ?? ''
@@ -213,7 +210,7 @@ class Simulation {
   }
 
   #receive(): void {
-    // A group that is made anew counts its generations anew.
+    // A recreated group restarts its generation count.
     const group = this.driver.shard.state.classicGroup('g')
     if (group === undefined || group.generationId < this.#lastGenerationId) this.#owners.clear()
     this.#lastGenerationId = group?.generationId ?? 0
@@ -265,7 +262,7 @@ class Simulation {
   }
 }
 
-/** What holds of a group at any time. */
+/** Checks the invariants of a group. */
 function checkGroup(group: ClassicGroup, nowMs: number): void {
   const members = [...group.members.values()]
   const joined = members.filter(({ awaitingJoin }) => awaitingJoin !== null)
@@ -278,7 +275,7 @@ function checkGroup(group: ClassicGroup, nowMs: number): void {
     group.staticMembers,
   )
   if (group.state === 'Empty') expect(members).toEqual([])
-  // Nothing waits without a time at which the waiting ends.
+  // Every wait has a deadline.
   const deadlines = members.map(({ deadlineMs }) => deadlineMs)
   if (group.state === 'PreparingRebalance') {
     expect(group.joinPhase).not.toBeNull()
@@ -315,7 +312,7 @@ function projection(shard: GroupShard): unknown {
       leaderId: group.leaderId,
       emptySinceMs: group.state === 'Empty' ? group.stateTimestampMs : null,
       subscribedTopics: group.subscribedTopics,
-      // Their order means nothing, and changes when a replaced member gets its place back.
+      // Member order is irrelevant, and changes when a replaced member is restored.
       members: [...group.members.values()].sort(byMemberId).map((member) => ({
         memberId: member.memberId,
         groupInstanceId: member.groupInstanceId,
@@ -333,14 +330,14 @@ function projection(shard: GroupShard): unknown {
 
 function checkReload(driver: GroupDriver): void {
   const state = driver.shard.state.classicGroup('g')?.state
-  // While a group rebalances, what is stored of it is the generation before.
+  // During a rebalance, the stored state is still that of the previous generation.
   if (state === 'PreparingRebalance' || state === 'CompletingRebalance') return
   const again = new GroupShard()
   for (const record of driver.log) again.replay(record)
   expect(projection(again)).toEqual(projection(driver.shard))
 }
 
-/** More of them on demand: each finds its own way. A failing one prints how to replay it. */
+/** Set the variable for more runs; each is random. A failing run prints how to replay it. */
 const runs = Number(process.env['SAMSA_SIMULATION_RUNS'] ?? 150)
 
 describe('a group under random joins, deaths, refused writes and crashes', () => {

@@ -1,4 +1,4 @@
-// Records of groups and offsets: read as they were written, and never anything but a DecodeError.
+// Group and offset records round-trip, and decoding throws only DecodeError.
 
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'

@@ -1,4 +1,4 @@
-// Merged batches against a plain array with one cell an offset.
+// Merged batches compared with a plain array that has one cell per offset.
 
 import { mergeBatches } from '@samsa/broker/coordinator/share/merge-batches'
 import type { StateBatch } from '@samsa/broker/coordinator/share/persister'
@@ -19,7 +19,7 @@ const batch = fc
   })
 const startOffset = fc.integer({ min: -1, max: offsets })
 
-/** What holds for an offset, as one number that grows with it. */
+/** An offset's delivery count and state as one number; the higher rank wins. */
 const rank = ({ deliveryCount, deliveryState }: StateBatch) => deliveryCount * 10 + deliveryState
 
 function cellsOf(batches: readonly StateBatch[], start: number): (number | undefined)[] {

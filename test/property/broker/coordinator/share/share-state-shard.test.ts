@@ -1,5 +1,5 @@
-// The share coordinator's core under random questions, failing writes and pruning: a core that
-// reads the log anew knows what the one before knew.
+// The share coordinator's core under random requests, failing writes and pruning: a core that
+// reloads the log has the same state as its predecessor.
 
 import type { StateQuestion } from '@samsa/broker/coordinator/share/events'
 import * as fc from 'fast-check'
@@ -55,7 +55,7 @@ function knownOf(driver: ShareStateDriver) {
   return keys.map((each) => driver.ask({ type: 'read', key: each, leaderEpoch: -1 }))
 }
 
-/** What a coordinator does wrong with its log on purpose, to see that the check notices it. */
+/** Deliberate corruptions of the log, to verify that the check detects them. */
 const mistakes: Readonly<Record<string, (driver: ShareStateDriver) => unknown>> = {
   'prunes one record too many': ({ log }) => log.shift(),
   'answers before its last record is written': ({ log }) => log.pop(),

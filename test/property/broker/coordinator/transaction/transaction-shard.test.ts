@@ -1,5 +1,5 @@
-// Whatever producers, failures and time do: a transaction is decided once, its markers all say the
-// same, epochs never fall, and what was answered holds after every failure.
+// Under any producer actions, failures and timing: a transaction is decided once, its markers
+// agree, epochs never decrease, and acknowledged results survive every failure.
 
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -26,7 +26,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   }),
 )
 
-/** What producers believe, the newest last; and what every marker has said. */
+/** Tracks each producer's view, newest last, and the outcome in every marker. */
 class World {
   readonly d = new TransactionDriver()
   readonly producers: Producer[] = []
@@ -54,7 +54,7 @@ class World {
         const before = d.known(id)
         const answer = d.end(id, producer, one.commit ? 'commit' : 'abort', one.version)
         if (answer?.error !== 'NONE') break
-        // Only the newest producer is ever told that its transaction is over.
+        // Only the newest producer can end a transaction successfully.
         expect(producer.producerId).toBe(before?.producerId)
         this.producers.push(answer)
         break

@@ -1,5 +1,5 @@
-// An encrypted file against plain bytes: any mix of writes, also torn ones, cuts, reads and new
-// starts.
+// An encrypted file compared with plain bytes, under any mix of writes (also torn ones),
+// truncations, reads and reopens.
 
 import { randomBytes } from 'node:crypto'
 import type { DiskFile } from '@samsa/broker/disk/disk'
@@ -40,10 +40,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('reopen' as const) }) },
 )
 
-/** Repeats itself after a length that no frame and no block has. */
+/** The pattern's length matches no frame or block size. */
 const pattern = randomBytes(1009)
 
-/** Bytes that tell where they were written, and when. */
+/** Bytes that depend on their position and on the write that produced them. */
 function bytesOf(length: number, seed: number): Buffer {
   return Buffer.alloc(length, pattern.subarray(seed % 500))
 }
@@ -70,7 +70,7 @@ class Subject {
   async write(sizes: readonly number[]): Promise<void> {
     const buffers = sizes.map((length) => bytesOf(length, this.#writes++))
     this.#below.writesNow = this.#writes % 3 > 0
-    // Some fail at once, with a part of them written.
+    // Some immediate writes fail after writing part of their bytes.
     this.#below.onOperation = () =>
       this.#writes % 3 > 1 && this.#below.writesNow
         ? { kind: 'error', code: 'ENOSPC', writtenBytes: this.#writes }
@@ -97,7 +97,7 @@ class Subject {
     this.#model = Buffer.from(this.#model.subarray(0, length))
   }
 
-  /** As a full disk ends it; whoever wrote then cuts the file back, as the log does. */
+  /** A write torn by a full disk; the writer then truncates the file, as the log does. */
   async tornWrite(at: number): Promise<void> {
     const bytes = bytesOf(150_000, this.#writes++)
     this.#below.onOperation = ({ kind }) =>
@@ -107,7 +107,7 @@ class Subject {
     await expect(this.#file.write([bytes], this.#model.length)).rejects.toThrow('ENOSPC')
     this.#below.onOperation = () => undefined
     if (at < 0.5) return this.#file.truncate(this.#model.length)
-    // Or the process ends there: what was written whole may be there.
+    // Otherwise the process dies here: the fully written part may survive.
     await this.#file.close()
     this.#file = await this.#disk.open(path, 'update')
     const found = (await this.#disk.status(path))?.sizeBytes ?? 0

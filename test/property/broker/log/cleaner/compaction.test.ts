@@ -1,5 +1,5 @@
-// Any history, cleaned at any time, tells a reader the same: the last value of each key, at its
-// offset, nothing that was aborted, nothing that was deleted.
+// For any history and any cleaning schedule, a reader sees the last value of each key at its
+// offset, and no aborted or deleted record.
 
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
@@ -59,7 +59,7 @@ class Subject {
     }
     if (one === 'restart') await this.manager.close()
     this.disk = this.disk.afterCrash('process', () => 0)
-    // Nothing that was to happen in the process that is gone happens any more.
+    // Drop the timers of the previous process.
     const { now } = this.time
     this.events = new RecordedEvents()
     this.time = new FakeTime()

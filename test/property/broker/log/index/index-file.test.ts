@@ -1,5 +1,5 @@
-// The base of the indexes against a plain array: any mix of appends, writes, cuts and reloads gives
-// the same answers.
+// The index base class compared with a plain array: any mix of appends, writes, truncations and
+// reloads gives the same results.
 
 import { IndexFile } from '@samsa/broker/log/index/index-file'
 import { IndexPages } from '@samsa/broker/log/index/index-pages'

@@ -1,4 +1,4 @@
-// Who sets delivery.target needs WRITE on the topic that it names.
+// Setting delivery.target requires WRITE on the target topic.
 
 import type { Rights } from '@samsa/broker/authorization/authorizer'
 import { alterConfigs, incrementalAlterConfigs } from '@samsa/broker/authorization/guards/configs'

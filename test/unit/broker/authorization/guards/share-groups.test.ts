@@ -1,5 +1,4 @@
-// Who may fetch and acknowledge the records of a share group: who may read the group, and of its
-// topics those that they may read.
+// Fetching and acknowledging in a share group requires READ on the group and on each topic.
 
 import type { Rights } from '@samsa/broker/authorization/authorizer'
 import { shareAcknowledge, shareFetch } from '@samsa/broker/authorization/guards/share-groups'

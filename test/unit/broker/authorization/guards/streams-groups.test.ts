@@ -1,5 +1,5 @@
-// Who may join a group of Kafka Streams: who may read the group and see every topic that its
-// topology names.
+// Joining a Kafka Streams group requires the rights to read the group and to describe every topic
+// in its topology.
 
 import type { Rights } from '@samsa/broker/authorization/authorizer'
 import { streamsGroupHeartbeat } from '@samsa/broker/authorization/guards/streams-groups'
@@ -14,7 +14,7 @@ import { wordCount } from '../../../../support/streams-member.ts'
 const everything = ['READ GROUP g', 'DESCRIBE TOPIC words', 'DESCRIBE TOPIC by-word']
 const counts = 'DESCRIBE TOPIC counts'
 
-/** What a caller gets who may do this, and whose topology is the one of counting words. */
+/** The result of a join with the `allowed` rights; the default topology is word count. */
 function join(allowed: readonly string[], topology: typeof wordCount | null = wordCount) {
   const can: Rights['can'] = (operation, type, name) =>
     allowed.includes(`${operation} ${type} ${name}`)

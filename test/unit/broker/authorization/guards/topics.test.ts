@@ -1,4 +1,4 @@
-// What the guards of topics say of topics that this node does not know, or not yet.
+// Topic guards for topics that this node does not know, or not yet.
 
 import type { Rights } from '@samsa/broker/authorization/authorizer'
 import { deleteTopics, metadata } from '@samsa/broker/authorization/guards/topics'

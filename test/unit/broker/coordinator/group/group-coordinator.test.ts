@@ -1,4 +1,4 @@
-// The way of requests to the partition that keeps their group, through elections and stops.
+// Routing of requests to their group's partition, across elections and shutdowns.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
@@ -19,7 +19,7 @@ let writer: MemoryPartitionWriter
 let coordinator: GroupCoordinator
 let faults: [number, unknown][]
 
-/** The group 'g' has its partition here. */
+/** The partition that stores group 'g'. */
 const home = 3
 
 beforeEach(() => {
@@ -259,12 +259,12 @@ describe('a group in service', () => {
     await coordinator.syncGroup(syncRequest(memberId), caller())
     const beat = { groupId: 'g', generationId: 1, memberId, groupInstanceId: null }
     time.stall(12_000)
-    // The timers come first, then what waits in the sockets.
+    // After a stall, timers fire before the requests waiting in sockets are read.
     time.advance(0)
     expect(await coordinator.heartbeat(beat, caller())).toEqual({ errorCode: errorCodes.NONE })
     time.advance(9_000)
     expect(await coordinator.heartbeat(beat, caller())).toEqual({ errorCode: errorCodes.NONE })
-    // One that says nothing is lost a little later.
+    // A silent member still expires a little later.
     time.stall(12_000)
     time.advance(6_000)
     expect(await coordinator.heartbeat(beat, caller())).toEqual({

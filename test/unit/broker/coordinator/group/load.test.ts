@@ -1,4 +1,4 @@
-// A shard rebuilt from its partition: what a new leader knows.
+// A shard rebuilt from its partition, as a new leader loads it.
 
 import { describe, expect, it } from 'vitest'
 import { GroupDriver, stableGroup } from '../../../../support/group-driver.ts'

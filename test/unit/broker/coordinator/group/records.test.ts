@@ -1,4 +1,4 @@
-// The records of `__consumer_offsets`, held to the bytes that Kafka's coordinator writes.
+// The records of `__consumer_offsets`, compared with the bytes that Kafka's coordinator writes.
 
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'

@@ -1,4 +1,4 @@
-// The state of a share partition is begun and deleted in the order in which that is asked for.
+// The state of a share partition is initialized and deleted in request order.
 
 import { OrderedPersister } from '@samsa/broker/coordinator/share/ordered-persister'
 import type { Persister } from '@samsa/broker/coordinator/share/persister'
@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 
 const key = { groupId: 'g', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 }
 
-/** Ends what it is asked for when the test says so. */
+/** A store whose calls complete when the test says so. */
 function openStore() {
   const asked: string[] = []
   const ends: (() => void)[] = []

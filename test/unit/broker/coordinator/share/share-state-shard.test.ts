@@ -1,5 +1,5 @@
-// The share coordinator's core for one partition of its topic: who is fenced, when the whole state
-// is written, and what becomes of deleted topics, quiet share partitions and unreadable records.
+// The share coordinator's core for one partition of its topic: fencing, snapshots, deleted topics,
+// idle share partitions and unreadable records.
 
 import type { StateQuestion } from '@samsa/broker/coordinator/share/events'
 import type { StateBatch } from '@samsa/broker/coordinator/share/persister'
@@ -29,7 +29,7 @@ const write = (changes: object = {}, to = key): StateQuestion => ({
   },
 })
 
-/** What the int16 in front of the keys says: 0 is a snapshot, 1 an update. */
+/** The int16 prefix of each key: 0 is a snapshot, 1 an update. */
 const kinds = (driver: ShareStateDriver) => driver.log.map(({ record }) => record.key[1])
 
 describe('the state of a share partition', () => {

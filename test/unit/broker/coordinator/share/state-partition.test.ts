@@ -1,4 +1,4 @@
-// Where the state of a share partition is, as Apache Kafka 4.3.1 computes it.
+// The partition that stores a share partition's state, as Apache Kafka 4.3.1 computes it.
 
 import { statePartition } from '@samsa/broker/coordinator/share/share-coordinator'
 import { expect, it } from 'vitest'
@@ -7,7 +7,7 @@ it.each([
   ['orders:AAAAAAAAAAAAAAAAAAAAAQ:0', 19],
   ['orders:AAAAAAAAAAAAAAAAAAAAAQ:1', 20],
   ['a:b:AAAAAAAAAAAAAAAAAAAAAg:7', 40],
-  // The hash is the smallest of all.
+  // This key hashes to the smallest 32-bit integer.
   ['polygenelubricants', 0],
 ])('%s is in partition %i of 50', (key, partition) => {
   expect(statePartition(key, 50)).toBe(partition)

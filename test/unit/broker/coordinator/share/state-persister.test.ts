@@ -1,4 +1,4 @@
-// The Persister: which node is asked, what is asked together, and what is tried again.
+// The Persister: routing, batching and retries.
 
 import type { StateAnswer, StateQuestion } from '@samsa/broker/coordinator/share/events'
 import { StatePersister } from '@samsa/broker/coordinator/share/state-persister'
@@ -42,7 +42,7 @@ class Surroundings {
     timers: this.time,
   })
 
-  /** Lets time pass until the answer is there. */
+  /** Advances time until the promise settles. */
   async settled<T>(asked: Promise<T>): Promise<T> {
     const end = { isThere: false }
     void asked.then(() => {

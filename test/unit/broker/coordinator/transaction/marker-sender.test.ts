@@ -1,4 +1,4 @@
-// Markers on their way to leaders: gathered, sent again, given up, and fenced.
+// Sending markers to leaders: batching, retries, giving up and fencing.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { beforeEach, describe, expect, it } from 'vitest'
@@ -13,7 +13,7 @@ import { settle } from '../../../../support/memory-partition-writer.ts'
 let time: FakeTime
 let sender: MarkerSender
 let requests: { brokerId: number; request: WriteMarkersRequest }[]
-/** What the brokers answer for a producer. */
+/** The brokers' response for each producer. */
 let errors: Map<number, KafkaErrorName | 'unreachable'>
 let leader: number | 'gone' | null
 let written: string[]

@@ -13,7 +13,7 @@ beforeEach(() => {
 
 const id = 'tx'
 
-/** The transaction of this producer is aborted, its markers are still to be written. */
+/** Returns a producer whose transaction is aborted, with its markers still unwritten. */
 function timeOut(): Producer {
   const producer = d.begin(id, { timeoutMs: 1_000 })
   d.add(id, producer, 0)
@@ -23,7 +23,7 @@ function timeOut(): Producer {
   return producer
 }
 
-/** The epochs up to this one are used up. */
+/** Advances the stored producer epoch to this value. */
 function skipTo(producerEpoch: number): void {
   d.begin(id)
   const known = d.known(id)

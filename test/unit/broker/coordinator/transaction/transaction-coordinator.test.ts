@@ -1,4 +1,4 @@
-// The coordinator of transactions over partitions in memory: leaderships that begin and end.
+// The transaction coordinator on in-memory partitions, as leaderships begin and end.
 
 import { MarkerSender } from '@samsa/broker/coordinator/transaction/marker-sender'
 import {
@@ -65,7 +65,7 @@ describe('a coordinator', () => {
       lastUpdateMs: 0,
       clientVersion: 0,
     })
-    // The transaction after it, in a form that is not known.
+    // The next transaction, in an unknown record version.
     const later = { key: decided.key, value: Buffer.from([0, 99]) }
     await writer.append(home, [decided, later], { timestampMs: 0 })
     await coordinator.led.onElected(home, 5)
@@ -91,7 +91,7 @@ describe('a coordinator', () => {
     await coordinator.led.onElected(home, 6)
     expect((await first).error).toBe('NOT_COORDINATOR')
     writer.hold = false
-    // The write of the leadership before is in the log after all, or is not: both are read back.
+    // The previous leadership's write may or may not be in the log; the reload handles both.
     expect((await init()).producerEpoch).toBe(0)
   })
 })

@@ -1,5 +1,5 @@
-// The transaction coordinator's core: who may do what, what is decided when, and what is carried on
-// after a failure (KIP-98, KIP-360, KIP-890).
+// The transaction coordinator's core: allowed requests, decisions, and recovery after a failure
+// (KIP-98, KIP-360, KIP-890).
 
 import { beforeEach, describe, expect, it } from 'vitest'
 import { type Producer, TransactionDriver } from '../../../../support/transaction-driver.ts'

@@ -1,4 +1,4 @@
-// Encrypted segments on the disk: what a thief finds, what is noticed, and which key opens what.
+// Encrypted segments on disk: confidentiality, tamper detection, and which key opens which file.
 
 import type { Disk } from '@samsa/broker/disk/disk'
 import { EncryptedDisk, KeyMissingError } from '@samsa/broker/disk/encryption/encrypted-disk'
@@ -65,7 +65,7 @@ describe('bytes that were changed', () => {
       flip()
       if (found instanceof Error) continue
       expect(found, `bit ${bit}`).not.toBe(whole)
-      // A file that is no encrypted one any more is what it is: nothing that anybody wrote.
+      // A flip in the first 64 bits makes the file read as unencrypted: its content is garbage.
       if (bit < 64) continue
       for (let at = 0; at < found.length; at++) {
         if (found[at] !== '\0') expect(found[at], `bit ${bit}, byte ${at}`).toBe(whole[at])
@@ -188,7 +188,7 @@ describe('encryption that is off', () => {
     const on = new EncryptedDisk(below, { keys: await keysOf('a'), isOn: true })
     await append(on, secret, '/1.log')
     await append(on, secret, '/2.log')
-    // A file stays what it was begun as.
+    // A file stays encrypted or unencrypted, as it was created.
     await append(off, secret, '/2.log')
     expect(below.inode('/1.log').bytes().toString()).toBe(secret + secret)
     for (const file of ['/1.log', '/2.log']) {

@@ -27,7 +27,7 @@ it('tells of a process that may still write until one has seen to that', async (
   await new LeaseFiles(directory).take(1, { identity: '', formerMayWrite: false })
   const first = await DirectoryLease.take(directory, options)
   expect(first.formerMayWrite).toBe(true)
-  // Its start fails before it has looked at any log.
+  // The first holder's start-up fails before it has checked any log.
   await first.release()
   const second = await DirectoryLease.take(directory, options)
   expect(second.formerMayWrite).toBe(true)

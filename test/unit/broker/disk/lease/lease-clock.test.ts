@@ -1,4 +1,4 @@
-// The clock of a lease's holder, beside one that stands still while the machine sleeps.
+// The lease holder's clock, compared with one that stops while the machine sleeps.
 
 import { HolderClock } from '@samsa/broker/disk/lease/lease-clock'
 import { expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// The lease of a directory, among processes that stand still, die and have disks that hang.
+// A directory lease with processes that stall, die or have hanging disks.
 
 import { LeaseCore, type LeaseTimes } from '@samsa/broker/disk/lease/lease-core'
 import { expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// The files of a directory's lease, on disks that refuse some of what is asked.
+// The files of a directory lease, on disks that refuse some operations.
 
 import { mkdir, mkdtemp, open, rm, rmdir, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -24,7 +24,7 @@ afterEach(async () => {
 it('tells that a file was made where what follows it fails', async () => {
   const files = new LeaseFiles(directory)
   expect(await files.take(1, holder)).toBe(true)
-  // A folder in the place of an older file cannot be removed like one.
+  // A directory in place of an older lease file cannot be unlinked.
   const stubborn = join(directory, '.samsa-lease.0')
   await mkdir(stubborn)
   await expect(files.take(2, holder)).rejects.toThrow()

@@ -1,4 +1,4 @@
-// What may be written under a directory whose lease is held, and is not any more.
+// Writes under a directory while its lease is held and after it is lost.
 
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -17,7 +17,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true })
 })
 
-// Elsewhere there are no leases.
+// Leases exist only on Linux.
 it.runIf(process.platform === 'linux').each([
   ['whole', () => directory],
   ['relative', () => `./${relative('.', directory)}`],

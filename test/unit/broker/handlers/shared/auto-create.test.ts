@@ -1,4 +1,4 @@
-// Internal topics as they are made when a coordinator is first needed.
+// Creation of internal topics when a coordinator is first needed.
 
 import { autoCreateTopics } from '@samsa/broker/handlers/shared/auto-create'
 import type { Services } from '@samsa/broker/services'

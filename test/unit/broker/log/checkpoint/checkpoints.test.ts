@@ -1,4 +1,4 @@
-// The small text files beside the logs: Kafka's form both ways, and every kind of damage told.
+// The checkpoint files beside the logs: reading and writing Kafka's format, and reporting damage.
 
 import {
   CheckpointDamagedError,

@@ -1,4 +1,4 @@
-// What compaction keeps and what it drops, and how it lives with a log that is in use.
+// Which records compaction keeps and drops, also while the log is in use.
 
 import type { CleanedGroup } from '@samsa/broker/log/cleaner/clean-job'
 import { cleanLog } from '@samsa/broker/log/cleaner/clean-log'
@@ -42,7 +42,7 @@ const nextTurn = () => new Promise((resolve) => setImmediate(resolve))
 
 const withoutFiller = (texts: string[]) => texts.filter((text) => !text.includes('filler'))
 
-/** Lets the producer be forgotten and the markers' time pass; returns how many are left. */
+/** Lets the producer and the markers expire; returns how many are left. */
 async function dropMarkers(time: FakeTime, manager: LogManager, log: PartitionLog) {
   time.now += 90_000_000
   ;(log as DiskPartitionLog).expireProducers()
@@ -236,7 +236,7 @@ describe('compaction', () => {
     await cleanAll(manager)
     expect(withoutFiller(await textOf(log))).toEqual(['8 a=last'])
     expect((await batchesOf(log)).filter(({ records }) => records.length === 0)).toHaveLength(5)
-    // A start that finds no snapshot of the producers has the batches alone.
+    // Without a producer snapshot, start-up rebuilds the state from the batches alone.
     const crashed = disk.afterCrash('process', () => 0)
     for (const name of crashed.files()) if (name.endsWith('.snapshot')) await crashed.remove(name)
     const again = await openManager(crashed, options)

@@ -1,5 +1,5 @@
-// A node that dies at any step of a cleaning: nothing is lost, nothing that was deleted is back,
-// and the next cleaning comes to the same end.
+// A node that dies at any step of a cleaning: no record is lost, no deleted record returns, and the
+// next cleaning gives the same result.
 
 import { expect, it } from 'vitest'
 import {

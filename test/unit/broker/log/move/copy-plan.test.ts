@@ -1,4 +1,4 @@
-// What is copied next of a log that moves, for each state of the log and of its copy.
+// The next copy step of a moving log, for each state of the log and of its copy.
 
 import {
   type CopiedSegment,

@@ -36,7 +36,7 @@ class MovingLog {
     this.#flushMessages = flushMessages
   }
 
-  /** Rejects where the disk crashes on the way. */
+  /** Rejects if the disk crashes during the run. */
   async run(): Promise<void> {
     const config = {
       segmentBytes: 500,

@@ -1,5 +1,5 @@
-// Moves of replicas between the log directories of a node, on a disk in memory: what is in use goes
-// on, and what ends a move leaves the replica as it was.
+// Replica moves between a node's log directories, on an in-memory disk: the log stays usable, and
+// an aborted move leaves the replica unchanged.
 
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'

@@ -1,4 +1,4 @@
-// Producer snapshots: Kafka's form byte by byte, our addition behind it, and damage of every bit.
+// Producer snapshots: Kafka's format byte by byte, our extension after it, and every bit flip.
 
 import { ProducerEntry } from '@samsa/broker/log/producer/producer-entry'
 import {
@@ -121,7 +121,7 @@ describe('a producer snapshot', () => {
 
   it('whose older batches go past the end is refused', () => {
     const damaged = encodeSnapshot([entry(1, 1)])
-    // Behind it: a byte and a time.
+    // The count is followed by one byte and a timestamp.
     damaged.writeInt8(100, damaged.length - 10)
     damaged.writeUInt32BE(crc32c(damaged, 6), 2)
     expect(() => decodeSnapshot(damaged)).toThrow(SnapshotDamagedError)

@@ -1,4 +1,5 @@
-// Idempotence and transactions of one log: what is taken, repeated, refused, and remembered.
+// Idempotence and transactions of one log: accepted, duplicate and refused batches, and the state
+// that is kept.
 
 import { ProducerState } from '@samsa/broker/log/producer/producer-state'
 import { lastOffset, setBaseOffset } from '@samsa/proto/record/batch'
@@ -12,7 +13,7 @@ import {
 
 const intMax = 2_147_483_647
 
-/** Checks and, unless refused or repeated, applies, as a log does. */
+/** Checks a batch and applies it unless it is refused or a duplicate, as a log does. */
 class Appender {
   readonly state = new ProducerState()
   next = 0
@@ -32,7 +33,7 @@ class Appender {
     return this.append(sequencedBatch(options))
   }
 
-  /** The first batch of a producer that is not known is taken when it comes again. */
+  /** The first batch of an unknown producer is refused once, then accepted when resent. */
   goOn(options: SequencedBatch) {
     expect(() => this.send(options)).toThrow(sentBack)
     return this.send(options)

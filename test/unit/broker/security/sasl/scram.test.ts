@@ -1,4 +1,4 @@
-// SCRAM against the examples of RFC 5802's successors, and against what must not get in.
+// SCRAM against the examples of RFC 5802's successors, and log-ins that must be refused.
 
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 import { SaslError } from '@samsa/broker/security/sasl/mechanism'
@@ -35,7 +35,7 @@ function say(server: ScramExchange, text: string) {
   return { reply: step.reply.toString(), user: step.type === 'done' ? step.user : null }
 }
 
-/** A client that does as it is told, with a password. */
+/** The final message of a correct client with this password. */
 function finalMessage(bare: string, serverFirst: string, password: string, header = 'n,,') {
   const [, nonce = '', saltText = '', count = '0'] =
     /^r=(.*),s=(.*),i=(\d+)$/.exec(serverFirst) ?? []

@@ -1,4 +1,4 @@
-// The log-in of one connection: the order of its steps, and how long it holds.
+// The log-in of one connection: the order of its steps, and how long it stays valid.
 
 import type { SaslConfig } from '@samsa/broker/config/listener-sasl'
 import { PlainExchange } from '@samsa/broker/security/sasl/plain'

@@ -1,4 +1,4 @@
-// Names that make a certificate one of a node, and such that only look like it.
+// Names that identify a node's certificate, and look-alikes that do not.
 
 import { X509Certificate } from 'node:crypto'
 import { nodeIdsOf, nodeName } from '@samsa/broker/security/tls/node-names'

@@ -33,14 +33,14 @@ function attribute(type: keyof typeof types, tag: number, text: Buffer | string)
   return value(sequence, value(0x06, Buffer.from(types[type], 'hex')), value(tag, text))
 }
 
-/** As much of a certificate as there is up to its subject, of the first version or a later one. */
+/** A certificate up to and including its subject, in version 1 or later. */
 function certificateOf(subject: readonly Buffer[][], version = [value(0xa0, value(2, '\x02'))]) {
   const empty = value(sequence)
   const name = value(sequence, ...subject.map((attributes) => value(set, ...attributes)))
   return value(sequence, value(sequence, ...version, value(2, '\x01'), empty, empty, empty, name))
 }
 
-// What is expected is what Java 25 says of the same subjects.
+// The expected values are the output of Java 25 for the same subjects.
 describe('distinguishedName', () => {
   it('has the most specific part first', () => {
     const { raw } = new X509Certificate(readFileSync(certificatePath('alice')))

@@ -1,4 +1,4 @@
-// Certificates that change while a node runs: what is taken over, and what is not.
+// Certificates that change while a node runs: which changes are loaded and which are not.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// "Send it again": what is not edited in the form is sent as it was.
+// "Send it again": fields that are not edited in the form are sent unchanged.
 
 import { draftOf, type RecordForm, recordOf } from '@samsa/console/app/text/draft'
 import type { WholeRecord } from '@samsa/console/model'

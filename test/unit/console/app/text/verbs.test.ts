@@ -1,4 +1,4 @@
-// The links from a topic's rights to the question about each of them.
+// The links from a topic's rights to the access check for each right.
 
 import { rightsOn } from '@samsa/console/access/rights'
 import { verbOf, verbs } from '@samsa/console/app/text/verbs'

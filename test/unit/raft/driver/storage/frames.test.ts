@@ -1,4 +1,4 @@
-// What lies behind the last whole frame of a log.
+// The bytes after the last complete frame of a log.
 
 import {
   encodeHeader,
@@ -26,6 +26,6 @@ it('is damage where it begins a hundred thousand frames, which are not all looke
   const file = Buffer.concat([header, ...Array.from({ length: 100_000 }, () => beginning)])
   const startMs = process.cpuUsage().user / 1_000
   expect(wasDurable(file, headerBytes)).toBe(true)
-  // All of them would be 35 GB of checksums.
+  // Checking every candidate frame would mean checksumming 35 GB.
   expect(process.cpuUsage().user / 1_000 - startMs).toBeLessThan(2_000)
 })

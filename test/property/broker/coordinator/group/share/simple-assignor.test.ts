@@ -1,5 +1,5 @@
-// The simple assignor of share groups, held to what Kafka promises of it: not to its exact results,
-// which follow from the order of Java's hash maps.
+// The simple assignor of share groups, checked against Kafka's guarantees rather than its exact
+// results, which depend on the order of Java's hash maps.
 
 import { array, assert, constantFrom, integer, property, record, uniqueArray } from 'fast-check'
 import { describe, expect, it } from 'vitest'

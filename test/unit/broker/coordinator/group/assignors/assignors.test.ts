@@ -1,4 +1,4 @@
-// The server-side assignors against Kafka's own: what its classes made of random groups, through
+// The server-side assignors compared with the output of Kafka's classes for random groups, through
 // joins, leaves and new partitions (test/vectors, npm run gen:assignments).
 
 import { readFileSync } from 'node:fs'

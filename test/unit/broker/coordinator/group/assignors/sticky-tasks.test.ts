@@ -1,5 +1,5 @@
-// The assignor of streams groups against Kafka's own: what its class made of random groups, through
-// joins, leaves and changes of the standbys asked for (test/vectors, npm run gen:assignments).
+// The streams group assignor compared with the output of Kafka's class for random groups, through
+// joins, leaves and changes of the standby count (test/vectors, npm run gen:assignments).
 
 import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'

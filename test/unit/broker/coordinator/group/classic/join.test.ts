@@ -1,4 +1,4 @@
-// JoinGroup of classic groups: who comes in, under which id, and what that sets off.
+// JoinGroup of classic groups: admission, member ids and the effects of a join.
 
 import { describe, expect, it } from 'vitest'
 import {

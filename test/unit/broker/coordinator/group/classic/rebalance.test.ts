@@ -1,4 +1,4 @@
-// From one generation of a classic group to the next.
+// Rebalances of a classic group, from one generation to the next.
 
 import { describe, expect, it } from 'vitest'
 import { GroupDriver, joinedGroup, stableGroup } from '../../../../../support/group-driver.ts'

@@ -166,7 +166,7 @@ describe('a static member that comes back to a stable group', () => {
     driver.holdWrites = true
     driver.forget('s')
     driver.join('s', { groupInstanceId: 'i', supports: ['range', 'sticky'] })
-    // Its former self would have no protocol in common with this one.
+    // The replaced member would have no protocol in common with this one.
     driver.join('b', { supports: ['sticky'], version: 3 })
     driver.take()
     driver.endWrite('NOT_ENOUGH_REPLICAS')

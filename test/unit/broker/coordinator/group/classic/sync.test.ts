@@ -1,4 +1,4 @@
-// SyncGroup of classic groups: who waits, who answers, what is stored.
+// SyncGroup of classic groups: waiting, responses and the stored state.
 
 import { describe, expect, it } from 'vitest'
 import { assignmentsBytesMax } from '../../../../../../broker/coordinator/group/limits.ts'

@@ -1,4 +1,4 @@
-// What time does to a classic group.
+// Timeouts in a classic group.
 
 import { describe, expect, it } from 'vitest'
 import {

@@ -1,5 +1,5 @@
-// ConsumerGroupHeartbeat: joining, getting partitions one from another, being fenced, leaving, and
-// coming back under an instance id.
+// ConsumerGroupHeartbeat: joining, moving partitions between members, fencing, leaving, and
+// rejoining with an instance id.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { beforeEach, expect, it } from 'vitest'

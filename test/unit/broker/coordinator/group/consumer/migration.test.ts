@@ -1,5 +1,5 @@
-// Groups on their way between the protocols (KIP-848): a classic group with members takes one of
-// the consumer protocol in and goes on, and becomes classic again when the last of those leaves.
+// Migration between protocols (KIP-848): a non-empty classic group admits a consumer-protocol
+// member and keeps working, then becomes classic again when the last such member leaves.
 
 import { writeAssignment } from '@samsa/broker/coordinator/group/consumer/consumer-protocol'
 import { decodeConsumerAssignment } from '@samsa/proto/kafka/consumer-protocol'
@@ -23,14 +23,14 @@ interface Joined {
   readonly memberId: string
 }
 
-/** JoinGroup, again with the member id that it is told. */
+/** Sends JoinGroup, then repeats it with the assigned member id. */
 function join(who: string): Joined {
   driver.join(who)
   const token = driver.join(who)
   return driver.responses.get(token) as Joined
 }
 
-/** What a classic member has after SyncGroup; the error's name when refused. */
+/** A classic member's partitions after SyncGroup, or the error name if refused. */
 function sync(who: string, generationId: number): readonly number[] | string {
   const answer = driver.responses.get(driver.sync(who, generationId)) as {
     readonly errorCode: number
@@ -84,7 +84,7 @@ it('a classic group takes a member of the consumer protocol in, and both share',
   expect(heartbeat('old', 1)).toBe(errorCodes.REBALANCE_IN_PROGRESS)
   const revoking = driver.responses.get(driver.join('old')) as Joined
   expect(sync('old', revoking.generationId)).toHaveLength(2)
-  // It joins once more, as a consumer does that had to let go of partitions.
+  // It rejoins, like a consumer that had to revoke partitions.
   const rejoined = driver.responses.get(driver.join('old')) as Joined
   expect(rejoined.generationId).toBe(2)
   expect(sync('old', 2)).toHaveLength(2)
@@ -140,7 +140,7 @@ it('a classic group that comes back so does not wait for members longer than it 
   classicGroup()
   driver.holdWrites = true
   new TestMember(driver, 'new', { topics: ['t'] }).beat()
-  // Its time goes by while it is not there to be looked at.
+  // The classic member's session expires while the conversion is still being written.
   driver.advance(11_000)
   driver.holdWrites = false
   driver.endWrite('NOT_ENOUGH_REPLICAS')

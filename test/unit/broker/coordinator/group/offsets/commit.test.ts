@@ -1,4 +1,4 @@
-// OffsetCommit: who may, and from when on it counts.
+// OffsetCommit: which members may commit, and when a commit takes effect.
 
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { describe, expect, it } from 'vitest'
@@ -166,7 +166,7 @@ it.each([2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])('offset %s is committed as it
   const [record] = driver.log
   const decoded = record === undefined ? null : readGroupRecord(record)
   expect(decoded).toMatchObject({ value: { offset } })
-  // Nodes that do not know the exact one load no partition with a greater number in its place.
+  // Nodes that ignore the exact offset cannot load a partition with an unsafe integer here.
   const stored = record?.value?.readBigInt64BE(2) ?? offset
   expect(Number.isSafeInteger(Number(stored))).toBe(true)
 })

@@ -1,4 +1,4 @@
-// OffsetFetch: what is durable, for one group and several.
+// OffsetFetch returns durable offsets, for one group or several.
 
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// How offsets and groups go: deleted, or with their topics.
+// Removal of offsets and groups, by request or when their topics are deleted.
 
 import { describe, expect, it } from 'vitest'
 import { GroupDriver, joinedGroup, stableGroup } from '../../../../../support/group-driver.ts'

@@ -1,5 +1,5 @@
-// TxnOffsetCommit and the markers of transactions: offsets count once their transaction is
-// committed, and nobody goes on from before them while it may be (KIP-98, KIP-447).
+// TxnOffsetCommit and transaction markers: offsets take effect when their transaction commits, and
+// no member resumes from an older offset while it is undecided (KIP-98, KIP-447).
 
 import { GroupShard } from '@samsa/broker/coordinator/group/group-shard'
 import { offsetRecord } from '@samsa/broker/coordinator/group/records'
@@ -62,7 +62,7 @@ function end(driver: GroupDriver, isCommit: boolean): number {
   })
 }
 
-/** What a member that takes the partition over is told. */
+/** The stable offset, or the error, that the partition's next owner gets. */
 function stable(driver: GroupDriver): number | bigint | string {
   const token = driver.fetch({ requireStable: true, partitions: ['t-0'] })
   const fetched = driver.responses.get(token) as FetchedOffsets

@@ -24,7 +24,7 @@ beforeEach(() => {
 interface Told {
   readonly error: string
   readonly epoch: number
-  /** Null: not told. */
+  /** Null if the response has no assignment. */
   readonly partitions: readonly number[] | null
   readonly heartbeatIntervalMs: number
 }
@@ -64,7 +64,7 @@ function failing(error: KafkaErrorName, ...partitions: number[]): StateFailures 
   return new Map([[topicId(), new Map(partitions.map((partition) => [partition, error]))]])
 }
 
-/** Joined, with its partitions. */
+/** Joins a member and lets it receive its partitions. */
 function joined(memberId: string): Told {
   const { epoch } = beat(memberId)
   while (driver.stateJobs.length > 0) driver.endStateJob()
@@ -307,7 +307,7 @@ describe('offsets of a share group', () => {
     joined('a')
     beat('a', { memberEpoch: -1 })
     forget('t')
-    // The store deletes the state, and nobody gets its response.
+    // The store deletes the state, but its response is lost.
     expect(driver.stateJobs.splice(0)).toMatchObject([{ what: 'delete' }])
     driver.restart()
     expect(beat('a').partitions).toEqual([])

@@ -1,5 +1,5 @@
-// StreamsGroupHeartbeat: the topology and its topics, tasks that move from one process to another,
-// and what members are told besides.
+// StreamsGroupHeartbeat: the topology and its topics, tasks that move between processes, and the
+// other information in responses.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { beforeEach, describe, expect, it } from 'vitest'
@@ -39,7 +39,7 @@ function group() {
   return found
 }
 
-/** Heartbeats of all in turn, until the group is as it is to be. */
+/** Sends heartbeats from all members in turn until the group converges. */
 function settle(...members: readonly StreamsTestMember[]): void {
   for (let round = 0; round < 6; round++) for (const each of members) each.beat()
   expect(group().state).toBe('Stable')
@@ -206,7 +206,7 @@ describe('tasks', () => {
     b.beat()
     const had = a.active
     a.beat()
-    // It stays in touch, and holds on to what it had.
+    // The member keeps sending heartbeats but does not release its tasks.
     for (const task of had) a.owned.active.add(task)
     driver.advance(6_000)
     a.beat()
@@ -228,7 +228,7 @@ describe('tasks', () => {
     for (const each of [a, b]) {
       expect(each.standby.some((task) => each.active.includes(task))).toBe(false)
     }
-    // Whoever has the standby takes over.
+    // The member with the standby task takes over.
     const [standby = ''] = b.standby
     a.leave()
     settle(b)

@@ -1,4 +1,4 @@
-// What is refused of a StreamsGroupHeartbeat before any group is looked at.
+// Validation of a StreamsGroupHeartbeat before any group is looked up.
 
 import { topologySizeMax } from '@samsa/broker/coordinator/group/limits'
 import type { StreamsHeartbeatRequest } from '@samsa/broker/coordinator/group/messages'

@@ -1,4 +1,4 @@
-// OAUTHBEARER's one message, and how a token that is not taken is answered.
+// OAUTHBEARER's single message, and the response to a rejected token.
 
 import {
   BearerExchange,

@@ -1,4 +1,4 @@
-// The keys of an issuer between log-ins: kept, renewed, rotated, and how seldom they are fetched.
+// An issuer's keys between log-ins: caching, refresh, rotation and the limit on fetches.
 
 import { Jwks } from '@samsa/broker/security/sasl/oauth/jwks'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -109,7 +109,7 @@ describe('Jwks', () => {
     bed.takesMs = 10_000
     await bed.has('first')
     expect([bed.nowMs, bed.fetches]).toEqual([3_610_000, 2])
-    // The pause of 100 ms counts from the end of the try.
+    // The pause of 100 ms counts from the end of the attempt.
     await bed.has('first')
     expect(bed.fetches).toBe(2)
     bed.nowMs += 100

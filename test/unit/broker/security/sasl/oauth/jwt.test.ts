@@ -1,4 +1,4 @@
-// Which tokens are taken, and the classic attacks on those who verify them (RFC 8725, section 2).
+// Which tokens are accepted, and the classic attacks on verifiers (RFC 8725, section 2).
 
 import { createHmac } from 'node:crypto'
 import type { OauthConfig } from '@samsa/broker/config/listener-oauth'
