@@ -158,8 +158,11 @@ export class Deliveries {
   ): Acknowledged {
     const steps: AckStep[] = []
     let error: AckError | null = null
-    for (const step of stepsOf(batches)) {
-      const isRefused = step.type === 'renew' && !settings.mayRenew
+    for (const asked of stepsOf(batches)) {
+      const isRefused = asked.type === 'renew' && !settings.mayRenew
+      // Deleted records are finished, also those that are still in the window.
+      if (!isRefused && asked.last < this.#logStart) continue
+      const step = { ...asked, first: Math.max(asked.first, this.#logStart) }
       error = isRefused ? 'INVALID_RECORD_STATE' : refusalOf(this.#window, owner, step)
       if (error !== null) break
       if (step.type === 'renew') this.#renew(step, nowMs + settings.recordLockDurationMs)
@@ -249,12 +252,14 @@ export class Deliveries {
 
   /**
    * Finishes all records before the new log start offset, including acquired ones. Only records
-   * that wait for their dead letters are kept until those are written.
+   * that wait for their dead letters are kept until those are written. Returns whether the offset
+   * is new.
    */
-  logStartsAt(offset: number): void {
-    if (offset <= Math.max(this.#window.start, this.#logStart)) return
+  logStartsAt(offset: number): boolean {
+    if (offset <= Math.max(this.#window.start, this.#logStart)) return false
     this.#logStart = offset
     this.#finishDeleted()
+    return true
   }
 
   #finishDeleted(): void {

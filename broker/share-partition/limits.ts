@@ -74,3 +74,6 @@ export const deadLetterHopsMax = 16
 
 /** Groups with counters of their own; beyond that, those of the group idle longest are dropped. */
 export const countedGroupsMax = 1_000
+
+/** However many members come, a share partition asks the store whether it was reset only so often. */
+export const storeCheckEveryMs = 1_000

@@ -26,6 +26,8 @@ export interface LoadOptions {
 export interface LoadedDeliveries {
   readonly deliveries: Deliveries
   readonly stateEpoch: number
+  /** As it is stored; the window may begin later. */
+  readonly startOffset: number
 }
 
 export async function loadDeliveries(
@@ -40,7 +42,8 @@ export async function loadDeliveries(
   const { stateEpoch } = state
   const error = await begin(state, options)
   if (typeof error === 'string') return error
-  return { deliveries: Deliveries.load(error ?? state), stateEpoch }
+  const stored = error ?? state
+  return { deliveries: Deliveries.load(stored), stateEpoch, startOffset: stored.startOffset }
 }
 
 /**

@@ -26,6 +26,7 @@ import {
   retryMs,
   selectedBytesMax,
   settleMsMax,
+  storeCheckEveryMs,
 } from './limits.ts'
 import { type LoadedDeliveries, loadDeliveries } from './load.ts'
 import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
@@ -95,6 +96,9 @@ export class SharePartition implements AdvanceListener, Backlog {
   #leading: Leading | null = null
   #trace: DeliveryTrace | null = null
   #stateEpoch = 0
+  /** The highest start offset that the store is known to have. */
+  #storedStart = -1
+  #checkedMs = Number.NEGATIVE_INFINITY
   #ended: KafkaErrorName | null = null
   /** A read for one member is in progress; other fetches wait. */
   #isRead = false
@@ -155,6 +159,28 @@ export class SharePartition implements AdvanceListener, Backlog {
     if (archiving === 0 && this.#lettersWrite === 0) this.end(notLeader)
   }
 
+  /**
+   * Call when a member comes. The offsets can be reset, or the group deleted, while former members
+   * that hang still have their sessions; no write would notice that if the group had caught up.
+   */
+  checkStore(): void {
+    const nowMs = this.#options.clock.monotonicMs()
+    if (nowMs - this.#checkedMs < storeCheckEveryMs) return
+    this.#checkedMs = nowMs
+    void this.#endIfReplaced()
+  }
+
+  /** The state epoch alone does not tell: a new group with the same name may have the same. */
+  async #endIfReplaced(): Promise<void> {
+    if (this.#leading === null) return
+    const { persister, key } = this.#options
+    const knownStart = this.#storedStart
+    const stored = await persister.readSummary(key, this.#leading.leaderEpoch).catch(() => null)
+    if (stored === null || typeof stored === 'string') return
+    if (stored.stateEpoch !== this.#stateEpoch || stored.startOffset < knownStart)
+      this.end(notLeader)
+  }
+
   /** Whether the next fetch may find records. */
   get isReady(): boolean {
     if (this.#isRead || this.#unreadable !== null) return false
@@ -170,10 +196,7 @@ export class SharePartition implements AdvanceListener, Backlog {
   #fetchOffset(): number | null {
     const [deliveries, { log }] = [this.#deliveries, this.#options.partition]
     if (deliveries === null || log === null || this.#ended !== null) return null
-    if (log.logStartOffset > deliveries.startOffset) {
-      deliveries.logStartsAt(log.logStartOffset)
-      this.#store()
-    }
+    if (deliveries.logStartsAt(log.logStartOffset)) this.#store()
     return deliveries.fetchOffset(this.#options.settings())
   }
 
@@ -198,6 +221,7 @@ export class SharePartition implements AdvanceListener, Backlog {
       if (typeof loaded === 'string') return this.#afterFailedLoad(loaded)
       this.#leading = leading
       this.#stateEpoch = loaded.stateEpoch
+      this.#storedStart = loaded.startOffset
       this.#deliveries = loaded.deliveries
       this.#letters = this.#letterWriter(leading, loaded)
       metrics.onLoaded(clock.monotonicMs() - sinceMs)
@@ -434,6 +458,8 @@ export class SharePartition implements AdvanceListener, Backlog {
 
   async #writeLetters(due: readonly Readonly<Run>[]): Promise<void> {
     const done = (await this.#letters?.write(due)) ?? []
+    // The letters may have waited for days, and a group without members can be deleted.
+    if (this.isLeft && this.#ended === null) await this.#endIfReplaced()
     this.#writingLetters = null
     if (this.#ended !== null || this.#deliveries === null || done.length === 0) return
     this.#lettersWrite = this.#deliveries.endLetters(done)
@@ -464,6 +490,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     this.#storing = null
     metrics.onWritten(clock.monotonicMs() - sinceMs, error === null)
     this.#deliveries?.endWrite(error === null, clock.monotonicMs(), settings())
+    if (error === null) this.#storedStart = Math.max(this.#storedStart, write.startOffset)
     if (error === null && this.#writes >= this.#lettersWrite) this.#lettersWrite = 0
     const answer = error === null ? null : clientError(error)
     const waiting = this.#onStored.get(this.#writes) ?? []

@@ -9,6 +9,7 @@ import type { ShareGroupSettings } from '../config/share-groups.ts'
 import type { QueueConfig } from '../config/topic-configs.ts'
 import type { Persister, SharePartitionKey } from '../coordinator/share/persister.ts'
 import type { LookUps } from '../partition-io/look-up.ts'
+import type { Partition } from '../replica/partition.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
 import type { DeadLetterTopics } from './dead-letters/letter-writer.ts'
 import type { TellTrace } from './delivery-trace.ts'
@@ -90,10 +91,15 @@ export class SharePartitions {
     // A leader that may not write may have a successor that delivers the same records.
     const partition = this.#options.replicas.writable(topic, index)
     if (typeof partition === 'string') return partition
-    const { topicId } = partition
-    const known = this.existing(groupId, topicId, index)
+    const known = this.existing(groupId, partition.topicId, index)
     if (known !== undefined) return known
-    if (this.#count >= sharePartitionsMax) return 'UNKNOWN_SERVER_ERROR'
+    return this.#count < sharePartitionsMax
+      ? this.#create(groupId, partition)
+      : 'UNKNOWN_SERVER_ERROR'
+  }
+
+  #create(groupId: string, partition: Partition): SharePartition {
+    const { topicId, index } = partition
     const key = { groupId, topicId, partition: index }
     const made = new SharePartition({
       ...this.#options,
@@ -146,7 +152,7 @@ export class SharePartitions {
     connection: ClientConnection,
   ): ShareSession | null {
     if (connection.signal.aborted) return null
-    this.#endLeft(groupId)
+    this.#refresh(groupId)
     const old = this.sessions.find(groupId, memberId)
     // A client that restarts its session on the same connection keeps its acquired records.
     const owner = old?.connection === connection ? old.owner : null
@@ -164,12 +170,20 @@ export class SharePartitions {
   }
 
   /**
-   * Ends the group's unused share partitions, so that their state is loaded again: while a group
-   * has no members, its offsets can be reset and it can be deleted.
+   * While a group has no members, its offsets can be reset and it can be deleted. So its unused
+   * share partitions end, and their state is loaded again: at once if dead letters are pending,
+   * as the new member may never fetch from them.
    */
-  #endLeft(groupId: string): void {
-    for (const partition of this.#groups.get(groupId)?.values() ?? []) {
-      if (partition.isLeft) partition.end('NOT_LEADER_OR_FOLLOWER')
+  #refresh(groupId: string): void {
+    for (const known of Array.from(this.#groups.get(groupId)?.values() ?? [])) {
+      if (!known.isLeft) {
+        known.checkStore()
+        continue
+      }
+      const hasLetters = (known.deliveries?.archiving ?? 0) > 0
+      known.end('NOT_LEADER_OR_FOLLOWER')
+      const partition = this.#options.replicas.find(known.key.topicId, known.key.partition)
+      if (hasLetters && partition?.isLeader === true) this.#create(groupId, partition)
     }
   }
 

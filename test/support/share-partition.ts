@@ -7,6 +7,7 @@ import type {
   Persister,
   SharePartitionKey,
   SharePartitionState,
+  StateSummary,
   StateWrite,
 } from '@samsa/broker/coordinator/share/persister'
 import { BrokerError } from '@samsa/broker/errors'
@@ -97,8 +98,10 @@ export class MemoryPersister implements Persister {
     return null
   }
 
-  async readSummary(): Promise<KafkaErrorName> {
-    return 'INVALID_REQUEST'
+  async readSummary(): Promise<StateSummary | KafkaErrorName> {
+    const { deliveryCompleteCount, store } = this
+    const startOffset = this.isInitialized ? store.startOffset : -1
+    return { stateEpoch: 1, leaderEpoch: this.#leaderEpoch, startOffset, deliveryCompleteCount }
   }
 }
 

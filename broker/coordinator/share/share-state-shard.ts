@@ -382,7 +382,8 @@ function refusalOf(step: Step, entry: Entry, request: StateRequest): KafkaErrorN
     const { leaderEpoch } = epochs
     if (leaderEpoch !== -1 && leaderEpoch < known.leaderEpoch) return 'FENCED_LEADER_EPOCH'
     const stateEpoch = 'stateEpoch' in epochs ? epochs.stateEpoch : -1
-    if (stateEpoch !== -1 && stateEpoch < known.stateEpoch) return 'FENCED_STATE_EPOCH'
+    // A higher epoch is that of a deleted group with the same name. Kafka would accept it.
+    if (stateEpoch !== -1 && stateEpoch !== known.stateEpoch) return 'FENCED_STATE_EPOCH'
   }
   return step.hasPartition(key.topicId, key.partition) ? null : 'UNKNOWN_TOPIC_OR_PARTITION'
 }

@@ -4,11 +4,13 @@
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import { batchPositions } from '@samsa/proto/record/batches'
 import { deadLetterHeaders, headerText } from '@samsa/proto/record/dead-letter'
+import { delayHeaders } from '@samsa/proto/record/delay'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { recordCursor } from '@samsa/proto/record/records'
 import type { DeadLetterReason } from '../window.ts'
 
 const names: ReadonlySet<string> = new Set(Object.values(deadLetterHeaders))
+const delayNames: ReadonlySet<string> = new Set(Object.values(delayHeaders))
 
 /** The texts for `rejected` and `delivery_limit` are Kafka's. */
 const messages: Readonly<Record<DeadLetterReason, string>> = {
@@ -56,6 +58,16 @@ export function deadLetter(
   }))
   const { key, value } = original ?? { key: null, value: null }
   return { key, value, headers: [...copied, ...added] }
+}
+
+/**
+ * The letter in a form that every topic accepts. Compacted topics need a key, and queue topics
+ * refuse invalid delay headers, which the original's topic may never have checked.
+ */
+export function acceptable(letter: RecordInput, origin: Origin, offset: number): RecordInput {
+  const key = letter.key ?? Buffer.from(`${origin.topic}:${origin.partition}:${offset}`)
+  const headers = (letter.headers ?? []).filter((header) => !delayNames.has(header.key))
+  return { ...letter, key, headers }
 }
 
 /** How many dead letters led to a record. */

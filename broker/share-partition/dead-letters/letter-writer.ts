@@ -23,7 +23,14 @@ import {
 import type { ShareMetrics } from '../share-metrics.ts'
 import type { OffsetRange } from '../terms.ts'
 import type { Run } from '../window.ts'
-import { deadLetter, hopsOf, type Origin, type Original, offsetsIn } from './dead-letter.ts'
+import {
+  acceptable,
+  deadLetter,
+  hopsOf,
+  type Origin,
+  type Original,
+  offsetsIn,
+} from './dead-letter.ts'
 import { originals } from './originals.ts'
 
 export interface DeadLetterTopic {
@@ -61,6 +68,9 @@ export interface DeadLetterWriterOptions {
 }
 
 type Due = Pick<Run, 'first' | 'last' | 'deliveries' | 'reason'>
+
+/** Letters are changed only after their topic has refused them: see `acceptable`. */
+type Form = 'copied' | 'acceptable'
 
 /** A batch of dead letters and the offsets that it covers, including those that get no letter. */
 interface Letters {
@@ -130,12 +140,13 @@ export class DeadLetterWriter {
   async #attempt(
     due: readonly Due[],
     settings: DeadLetterSettings,
+    form: Form = 'copied',
   ): Promise<readonly OffsetRange[] | string> {
     const { topics, metrics } = this.#options
     try {
       const topic = await topics.find(settings.topic)
       if (typeof topic === 'string') return topic
-      const letters = await this.#build(due, settings, topic)
+      const letters = await this.#build(due, settings, topic, form)
       if (letters.records.length === 0) return letters.ranges
       const producer = { producerId: this.#producerId, producerEpoch: 0, baseSequence: 0 }
       const records = encodeBatch(letters.records, producer)
@@ -153,8 +164,10 @@ export class DeadLetterWriter {
       }
       return 'another node writes them, too'
     } catch (error) {
-      if (error instanceof BrokerError) return `${error.kafkaError}: ${error.message}`
-      return String(error)
+      if (!(error instanceof BrokerError)) return String(error)
+      const isInvalid = error.kafkaError === 'INVALID_RECORD' && form === 'copied'
+      if (isInvalid) return this.#attempt(due, settings, 'acceptable')
+      return `${error.kafkaError}: ${error.message}`
     }
   }
 
@@ -177,6 +190,7 @@ export class DeadLetterWriter {
     due: readonly Due[],
     { copiesRecords }: DeadLetterSettings,
     { batchBytesMax }: DeadLetterTopic,
+    form: Form,
   ): Promise<Letters> {
     const { clock, log, unpack, topics, settings } = this.#options
     const mayHaveHops = topics.hasDeadLetters(this.#origin.topic)
@@ -194,7 +208,8 @@ export class DeadLetterWriter {
         const hops = (mayHaveHops ? hopsOf(read?.headers ?? []) : 0) + 1
         const givenUp = { offset, deliveries, reason: reason ?? guessed }
         const letterOf = (original: Original | null) => {
-          return deadLetter(this.#origin, givenUp, { original, hops })
+          const made = deadLetter(this.#origin, givenUp, { original, hops })
+          return form === 'copied' ? made : acceptable(made, this.#origin, offset)
         }
         let letter = letterOf(copiesRecords ? read : null)
         // If too large, drop the copy: the headers still locate the original.

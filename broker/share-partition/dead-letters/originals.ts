@@ -1,5 +1,5 @@
-// Reads records by offset, to copy them into dead letters. Records that were deleted or cannot be
-// decompressed are skipped: their dead letters have only headers.
+// Reads records by offset, to copy them into dead letters. Records that were deleted, are delayed
+// or cannot be decompressed are skipped: their dead letters have only headers.
 
 import { baseOffset, batchHeaderBytes, batchSize, compressionId } from '@samsa/proto/record/batch'
 import { batchPositions } from '@samsa/proto/record/batches'
@@ -7,6 +7,7 @@ import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { BrokerError } from '../../errors.ts'
+import { withoutHeld } from '../../log/held-records.ts'
 import type { PartitionLog, UnpackBatch } from '../../log/partition-log.ts'
 import { unpacked } from '../select/read-batches.ts'
 import type { OffsetRange } from '../terms.ts'
@@ -24,7 +25,8 @@ export async function* originals(
     const next = ranges[index]
     if (next === undefined) return
     offset = Math.max(offset, next.first)
-    const { records, nextOffset } = await readAt(log, offset)
+    const { records: stored, nextOffset } = await readAt(log, offset)
+    const records = withoutHeld(stored)
     for (const at of batchPositions(records)) {
       const batch = records.subarray(at, at + batchSize(records, at))
       const payload = await payloadOf(batch, unpack)

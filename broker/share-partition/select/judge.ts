@@ -1,7 +1,7 @@
 // Decides for each record of a queue topic whether the group gets it or gives it up. Pure; works in
 // steps, so that a large batch does not block the event loop.
 
-import { baseOffset, maxTimestamp } from '@samsa/proto/record/batch'
+import { baseOffset, maxTimestamp, recordCount } from '@samsa/proto/record/batch'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { latestTimestampWithin, recordTimestamp } from '@samsa/proto/record/records'
 import type { Filter } from '../../filter/parse.ts'
@@ -43,6 +43,7 @@ export class Judge implements BatchReader {
     const { ttlMs, nowMs, filter } = this.#rules
     const { at } = batch
     this.#countBefore = this.ranges.length
+    if (recordCount(this.#records, at) !== batch.last - batch.first + 1) return false
     // With a filter each record is checked: those that it rejects must not count as expired.
     if (filter !== null || !isExpired(maxTimestamp(this.#records, at), ttlMs, nowMs)) return false
     const latest = latestTimestampWithin(this.#records, at, 0)
@@ -60,22 +61,25 @@ export class Judge implements BatchReader {
     const cursor = new RecordCursor(payload)
     let { first } = batch
     let fate: GiveUpReason | undefined
+    // Expired ranges leave out offsets without a record, which must not get dead letters.
+    let previous = first - 1
     let headerBytes = 0
     while (cursor.next()) {
       const next = this.#fateOf(cursor, batch.at)
       const offset = base + cursor.offsetDelta
-      if (next !== fate) {
-        this.#add({ first, last: offset - 1, fate })
+      if (next !== fate || (fate === 'expired' && offset > previous + 1)) {
+        this.#add({ first, last: fate === 'expired' ? previous : offset - 1, fate })
         first = offset
         fate = next
       }
+      previous = offset
       headerBytes += cursor.recordEnd - cursor.headersStart
       const isShort = this.#rules.filter === null && cursor.count % stepRecords !== 0
       if (isShort && headerBytes < stepHeaderBytes) continue
       headerBytes = 0
       yield
     }
-    this.#add({ first, last: batch.last, fate })
+    this.#add({ first, last: fate === 'expired' ? previous : batch.last, fate })
   }
 
   leave(batch: FoundBatch): void {

@@ -172,7 +172,7 @@ export class ModelPartition {
       if (lastOffset >= this.end) {
         return this.entries.length === 0 ? 'INVALID_RECORD_STATE' : 'INVALID_REQUEST'
       }
-      if (offset < this.start) continue
+      if (offset < Math.max(this.start, this.logStart)) continue
       // A renewal counts only once all of its range was found to be held.
       for (let other = offset; other <= lastOffset; other++) {
         const entry = this.at(other)

@@ -4,6 +4,7 @@
 import type { DeadLetterSettings } from '@samsa/broker/config/share-groups'
 import { BrokerError } from '@samsa/broker/errors'
 import { SharePartitions } from '@samsa/broker/share-partition/share-partitions'
+import { setHolding, updateCrc } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { describe, expect, it, vi } from 'vitest'
@@ -135,7 +136,123 @@ describe('a dead letter', () => {
   })
 })
 
+describe('a dead letter that the topic refuses as invalid', () => {
+  it('gets a key and loses its delay headers', async () => {
+    const { partition, shared, deadLetters } = await open({ copiesRecords: true })
+    const append = deadLetters.append.bind(deadLetters)
+    // As a compacted topic with queue.enable does.
+    deadLetters.append = async (request) => {
+      for (const { key, headers } of decodeRecords(request.records)) {
+        const isInvalid = key === null || headers.some((one) => one.key === 'x-delay-ms')
+        if (isInvalid) throw new BrokerError('INVALID_RECORD', 'refused')
+      }
+      return append(request)
+    }
+    await partition.produce(1, queueBatch([{ headers: { 'x-delay-ms': 'soon', kept: 'yes' } }]))
+    await takeFrom(shared)
+    await shared.acknowledge(1, reject(4))
+    await settled()
+    expect(deadLetters.letters).toMatchObject([{ kept: 'yes' }])
+    const [letter] = deadLetters.batches.flatMap((batch) => [...decodeRecords(batch)])
+    expect(String(letter?.key)).toBe('events:0:4')
+  })
+})
+
+describe('a delayed record between others', () => {
+  async function openWithDelayed(ttlMs: number) {
+    const settings = { deadLetters: { ...deadLetters, copiesRecords: true, takesExpired: true } }
+    const opened = await openSharePartitions(settings, { isEnabled: true, ttlMs })
+    const shared = await loaded(opened.sharePartitions)
+    const hidden = { value: 'hidden', headers: { 'x-delay-ms': '3600000' } }
+    const batch = queueBatch([{ value: 'a' }, hidden, { value: 'b' }, hidden])
+    setHolding(batch, 0, true)
+    updateCrc(batch, 0)
+    await opened.partition.log.appendAsFollower(batch).written
+    opened.partition.log.updateHighWatermark(4)
+    const values = () =>
+      opened.deadLetters.batches.flatMap((one) => [...decodeRecords(one)].map(({ value }) => value))
+    return { ...opened, shared, values }
+  }
+
+  it('gets no dead letter when they expire', async () => {
+    const { shared, deadLetters, persister, time } = await openWithDelayed(50)
+    time.advance(51)
+    await takeFrom(shared)
+    await settled()
+    expect(deadLetters.offsets).toEqual([0, 2])
+    expect(persister.store.read().startOffset).toBe(4)
+  })
+
+  it('is not copied when a client rejects the whole range', async () => {
+    const { shared, values } = await openWithDelayed(Number.POSITIVE_INFINITY)
+    await takeFrom(shared)
+    await shared.acknowledge(1, reject(0, 2))
+    await settled()
+    expect(values()).toEqual([Buffer.from('a'), null, Buffer.from('b')])
+  })
+})
+
+describe('a deleted record that waits for its dead letter', () => {
+  async function openDeleted() {
+    const opened = await open()
+    opened.deadLetters.fault = 'refused'
+    await opened.shared.acknowledge(1, reject(0))
+    await opened.partition.log.deleteRecords(2)
+    await takeFrom(opened.shared)
+    await settled()
+    return opened
+  }
+
+  it('does not fail the acknowledgements of the records behind it', async () => {
+    const { shared } = await openDeleted()
+    const accepted = [{ firstOffset: 1, lastOffset: 3, acknowledgeTypes: [1] }]
+    expect(await shared.acknowledge(1, accepted)).toBeNull()
+  })
+
+  it('does not cut the pause after a failed write short', async () => {
+    const { shared, persister } = await openDeleted()
+    persister.error = 'UNKNOWN_SERVER_ERROR'
+    await shared.acknowledge(1, reject(3))
+    const writes = persister.writes.length
+    await takeFrom(shared)
+    await settled()
+    expect(persister.writes).toHaveLength(writes)
+  })
+})
+
+describe('offsets that were set anew', () => {
+  it('are noticed by the next member, though a hanging one still has its session', async () => {
+    const { shared, persister, sharePartitions } = await open()
+    const connection = { signal: new AbortController().signal }
+    await shared.acknowledge(1, [{ firstOffset: 0, lastOffset: 3, acknowledgeTypes: [1] }])
+    persister.store.startOffset = 0
+    sharePartitions.openSession('group', 'another', connection)
+    await settled()
+    expect((await takeFrom(await loaded(sharePartitions))).offsets).toEqual([0, 1, 2, 3])
+  })
+
+  it("are not overwritten when a deleted group's dead letters are written at last", async () => {
+    const { deadLetters, persister, sharePartitions, time } = await openLeft()
+    persister.isInitialized = false
+    const writes = persister.writes.length
+    deadLetters.problem = null
+    time.advance(1_000)
+    await settled()
+    expect(persister.writes).toHaveLength(writes)
+    expect(sharePartitions.count).toBe(0)
+  })
+})
+
 describe('a record that is given up', () => {
+  it('gets its dead letter though the next member fetches other partitions', async () => {
+    const { connection, deadLetters, sharePartitions, time } = await openLeft()
+    sharePartitions.openSession('group', 'another', connection)
+    deadLetters.problem = null
+    time.advance(1_000)
+    await settled()
+    expect(deadLetters.offsets).toEqual([0, 1, 2, 3])
+  })
+
   it('is finished once its dead letter is committed, however long that takes', async () => {
     const { shared, deadLetters, persister, time } = await open()
     deadLetters.problem = 'the topic does not exist'

@@ -66,6 +66,8 @@ describe('the state of a share partition', () => {
     expect(driver.ask(write({ leaderEpoch: 3 })).error).toBe('FENCED_LEADER_EPOCH')
     expect(driver.ask({ type: 'read', key, leaderEpoch: 3 }).error).toBe('FENCED_LEADER_EPOCH')
     expect(driver.ask(write({ leaderEpoch: 4, stateEpoch: 0 })).error).toBe('FENCED_STATE_EPOCH')
+    const ofDeletedGroup = write({ leaderEpoch: 4, stateEpoch: 9 })
+    expect(driver.ask(ofDeletedGroup).error).toBe('FENCED_STATE_EPOCH')
     expect(driver.ask(initialize(0)).error).toBe('FENCED_STATE_EPOCH')
     expect(driver.ask(write({ leaderEpoch: 4 })).error).toBeNull()
   })
