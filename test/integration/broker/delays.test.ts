@@ -91,9 +91,9 @@ const until = { timeout: 10_000, interval: 20 }
 describe('a topic with delivery.target', () => {
   it('delivers at once, or when it is due and not earlier, in the order of due times', async () => {
     const { target, later } = await createPair()
-    const dueMs = Date.now() + 700
+    const dueMs = Date.now() + 2_700
     await produce(later, [
-      record('second', { 'x-delay-ms': 1_000 }),
+      record('second', { 'x-delay-ms': 3_000 }),
       record('first', { 'x-deliver-at': dueMs, kept: 'yes' }),
       record('now'),
     ])
@@ -118,12 +118,12 @@ describe('a topic with delivery.target', () => {
   it('replaces and cancels by x-delay-id', async () => {
     const { target, later } = await createPair()
     await produce(later, [
-      record('old', { 'x-delay-ms': 500, 'x-delay-id': 'a' }),
-      record('cancelled', { 'x-delay-ms': 500, 'x-delay-id': 'b' }),
-      record('other', { 'x-delay-ms': 500, 'x-delay-id': 'c' }),
+      record('old', { 'x-delay-ms': 3_000, 'x-delay-id': 'a' }),
+      record('cancelled', { 'x-delay-ms': 3_000, 'x-delay-id': 'b' }),
+      record('other', { 'x-delay-ms': 3_000, 'x-delay-id': 'c' }),
     ])
     await produce(later, [
-      record('new', { 'x-delay-ms': 600, 'x-delay-id': 'a' }),
+      record('new', { 'x-delay-ms': 3_100, 'x-delay-id': 'a' }),
       record('', { 'x-delay-cancel': '', 'x-delay-id': 'b' }),
     ])
     await vi.waitFor(async () => expect(await values(target)).toEqual(['other', 'new']), until)

@@ -79,7 +79,7 @@ describe('byte quotas', () => {
     const first = await produce(slow, 8_000)
     expect(first.responses[0]?.partitionResponses[0]?.errorCode).toBe(0)
     // Quota that accrued while the request was processed shortens the throttle time.
-    expect(first.throttleTimeMs).toBeGreaterThan(300)
+    expect(first.throttleTimeMs + performance.now() - startedAtMs).toBeGreaterThan(300)
     expect(first.throttleTimeMs).toBeLessThanOrEqual(850)
     expect((await produce(free, 8_000)).throttleTimeMs).toBe(0)
     expect((await produce(slow, 1)).throttleTimeMs).toBeLessThan(100)
@@ -111,13 +111,15 @@ describe('byte quotas', () => {
     await produce(await connect('free'), 30_000)
     await alter({ user: 'ANONYMOUS', 'client-id': 'reader' }, { consumer_byte_rate: 10_000 })
     const reader = await connect('reader')
+    const startedAtMs = performance.now()
     const fetched = await fetch(reader)
+    const tookMs = performance.now() - startedAtMs
     const bytes = fetched.responses[0]?.partitions[0]?.records?.length ?? 0
     // The first batch is returned whole, but no second one that exceeds a second of quota.
     expect(bytes).toBeGreaterThan(8_000)
     expect(bytes).toBeLessThan(12_000)
     // Quota that accrued between the read and the response shortens the throttle time.
-    expect(fetched.throttleTimeMs).toBeGreaterThan(bytes / 10 - 300)
+    expect(fetched.throttleTimeMs + tookMs).toBeGreaterThan(bytes / 10 - 300)
   })
 
   it('end at once when they are removed', async () => {

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../../support/conformance/cluster.ts'
+import { expectFigure } from '../../../support/conformance/figures.ts'
 import { samsaHttpPort } from '../../../support/conformance/samsa-server.ts'
 import { waitFor } from '../../../support/conformance/wait.ts'
 
@@ -83,7 +84,7 @@ describe('a broker whose process is killed', () => {
     await cluster.node(victim).kill9()
     const { afterMs, reason } = await fencingOf(victim, startMs)
     expect(reason).toBe('connection refused')
-    expect(afterMs).toBeLessThan(fencedWithinMs)
+    expectFigure(afterMs, fencedWithinMs, 'ms until it is fenced')
     await cluster.node(victim).start()
     await waitForAll()
     expect(fencingsSince(startMs).map(({ broker }) => broker)).toEqual([victim])
@@ -114,7 +115,7 @@ describe('the active controller', () => {
     await cluster.node(controller).kill9()
     const { afterMs, reason } = await fencingOf(controller, startMs)
     expect(reason).toBe('connection refused')
-    expect(afterMs).toBeLessThan(2 * fencedWithinMs)
+    expectFigure(afterMs, 2 * fencedWithinMs, 'ms until it is fenced')
     expect(await activeController()).not.toBe(controller)
     await cluster.node(controller).start()
     await waitForAll()

@@ -8,6 +8,7 @@ import type { ControllerError } from '@samsa/controller/errors'
 import type { Endpoint } from '@samsa/controller/image'
 import type { RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
 import { afterEach, describe, expect, it } from 'vitest'
+import { expectFigure } from '../../../support/conformance/figures.ts'
 import { type Member, QuorumCluster, until } from '../../../support/controller/quorum-cluster.ts'
 
 let cluster: QuorumCluster | null = null
@@ -68,7 +69,7 @@ describe('three voters', () => {
     const tookMs = performance.now() - killedMs
     expect(next.nodeId).not.toBe(first.nodeId)
     // About 60 ms on an idle machine; two election timeouts would be 900.
-    expect(tookMs).toBeLessThan(900)
+    expectFigure(tookMs, 900, 'ms until another leader')
     await quorum.append('after')
     expect(next.recorder.texts).toEqual(['before', 'after'])
     await quorum.start(first)

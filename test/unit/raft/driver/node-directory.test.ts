@@ -20,14 +20,14 @@ beforeEach(async () => {
 
 afterEach(() => rm(path, { recursive: true, force: true }))
 
-async function startSole() {
+async function startSole(options = defaultRaftOptions) {
   const id = voterId(1, 'a')
   const texts: string[] = []
   let isReady = false
   const ignore = () => undefined
   const node = new RaftNode({
     id,
-    options: defaultRaftOptions,
+    options,
     bootstrap: { voters: [id], outgoing: [], learners: [] },
     storage: new FileStorage(new NodeRaftDirectory(path), { segmentBytesMax: 10_000 }),
     transport: { start: ignore, send: ignore, close: () => Promise.resolve() },
@@ -74,9 +74,10 @@ describe('a voter on real files', () => {
   })
 
   it('leads without waiting for an election timeout: nobody else could', async () => {
-    const beganMs = performance.now()
-    const { node } = await startSole()
-    expect(performance.now() - beganMs).toBeLessThan(defaultRaftOptions.electionTimeoutMinMs)
+    const hour = { electionTimeoutMinMs: 3_600_000, electionTimeoutMaxMs: 7_200_000 }
+    const { node, texts } = await startSole({ ...defaultRaftOptions, ...hour })
+    await node.propose([Buffer.from('a')])
+    expect(texts).toEqual(['a'])
     await node.close()
   })
 })
