@@ -131,18 +131,15 @@ export async function serveRemote(
   args: Buffer,
 ): Promise<Buffer> {
   if (!isRemoteMethod(name)) throw new DecodeError(`no method ${name}`, 0)
-  return serve(controller, name, args)
-}
-
-async function serve<M extends RemoteMethod>(controller: Controller, name: M, bytes: Buffer) {
-  const codec = methods[name]
-  const call = controller[name] as (...given: ArgumentsOf<M>) => Promise<ResultOf<M>>
-  return codec.result.encode(await call.apply(controller, codec.arguments.decode(bytes)))
+  const codec = methods[name] as MethodCodec<unknown[], unknown>
+  const call = controller[name] as (...given: unknown[]) => Promise<unknown>
+  return codec.result.encode(await call.apply(controller, codec.arguments.decode(args)))
 }
 
 type Ask = <M extends RemoteMethod>(name: M, args: ArgumentsOf<M>) => Promise<ResultOf<M>>
 
 /** A base class with all methods of the table, each of which calls `ask`. */
+// oxlint-disable-next-line no-extraneous-class -- the constructor adds the members
 export const RemoteController = class {
   constructor(ask: Ask) {
     for (const name of Object.keys(methods) as RemoteMethod[]) {

@@ -7,7 +7,6 @@ import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { BrokerError } from '../../errors.ts'
-import { withoutHeld } from '../../log/held-records.ts'
 import type { PartitionLog, UnpackBatch } from '../../log/partition-log.ts'
 import { unpacked } from '../select/read-batches.ts'
 import type { OffsetRange } from '../terms.ts'
@@ -25,8 +24,7 @@ export async function* originals(
     const next = ranges[index]
     if (next === undefined) return
     offset = Math.max(offset, next.first)
-    const { records: stored, nextOffset } = await readAt(log, offset)
-    const records = withoutHeld(stored)
+    const { records, nextOffset } = await readAt(log, offset)
     for (const at of batchPositions(records)) {
       const batch = records.subarray(at, at + batchSize(records, at))
       const payload = await payloadOf(batch, unpack)
@@ -60,6 +58,7 @@ async function readAt(log: PartitionLog, offset: number) {
       minOneBatch: true,
       upTo,
       abortedTransactions: false,
+      forConsumer: true,
     })
   } catch (error) {
     // The log start offset has passed `offset` meanwhile.

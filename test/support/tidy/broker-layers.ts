@@ -52,7 +52,7 @@ export const broker: readonly Layer[] = [
   {
     path: 'broker/disk/node-disk.ts',
     values: ['broker/disk', 'proto/record/native.ts'],
-    packages: ['node:fs', 'node:fs/promises', 'node:perf_hooks'],
+    packages: ['node:fs', 'node:fs/promises', 'node:path', 'node:perf_hooks', 'node:util'],
   },
   {
     path: 'broker/disk/cached-file.ts',
