@@ -244,6 +244,12 @@ export function validateTopicOverrides(broker: BrokerConfig, overrides: Override
         'share group has yet to get',
     )
   }
+  if (overrides.has('queue.enable') && policy.includes('compact')) {
+    throw new ConfigError(
+      'with queue.enable=false, delayed records are still delivered, and compaction would remove ' +
+        'them: remove queue.enable once samsa topic held shows none',
+    )
+  }
   checkDelivery(broker, overrides)
   if (overrides.get('remote.storage.enable')?.trim().toLowerCase() === 'true') {
     throw new ConfigError(

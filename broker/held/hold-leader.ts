@@ -92,6 +92,9 @@ export class HoldLeader {
     const { feed, nextProducerId } = this.#options
     // Journal entries of earlier leaders count, even if those never saw them committed.
     if ((await this.leading.whenCaughtUp()) !== null) return
+    // So does that of a HoldLeader that this one replaces within a leadership.
+    const { logEndOffset, highWatermark } = this.leading.log
+    if (logEndOffset > highWatermark && !(await this.#untilCommitted(logEndOffset - 1))) return
     const open = await this.#untilDone(async () => {
       const producerId = await nextProducerId()
       await feed.catchUp()
@@ -204,11 +207,17 @@ export class HoldLeader {
       if (!this.#isOver) throw error
       return null
     }
+    return (await this.#untilCommitted(lastOffset)) ? true : null
+  }
+
+  /** False if the leadership has ended. */
+  async #untilCommitted(lastOffset: number): Promise<boolean> {
+    const { leading } = this
     while (!this.#isOver) {
       const error = await leading.committed({ lastOffset }, noTimeoutMs)
       if (error === null || leading.log.highWatermark > lastOffset) return true
     }
-    return null
+    return false
   }
 
   async #send(part: SentPart): Promise<void> {

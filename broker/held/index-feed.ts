@@ -122,7 +122,9 @@ export class IndexFeed implements Indexes {
     try {
       const end = log.highWatermark
       let status = await this.#opened(log)
-      while (status.position.offset < end) status = await this.#fold(log, status)
+      while (Math.max(status.position.offset, log.logStartOffset) < end) {
+        status = await this.#fold(log, status)
+      }
       if (log.logStartOffset > this.#startOffset) status = await this.#tell(log, null)
       log.keepFrom = status.firstOffset ?? status.position.offset
     } catch (error) {

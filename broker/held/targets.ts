@@ -53,10 +53,12 @@ export class Targets {
       const answer = await this.#try({ ...request, afterOffset })
       if (typeof answer !== 'string') {
         const { lastOffset, other } = answer
-        // A different last batch can only be this one, because the producer id is not shared.
-        if (other === null || lastOffset >= 0) return { lastOffset }
-        // The partition has expired the producer id, after days without a write.
-        afterOffset = -1
+        // The producer id is not shared, so a newer batch can only be this one.
+        const isOlder = lastOffset < Math.max(afterOffset, 0) || lastOffset === request.afterOffset
+        if (other === null || !isOlder) return { lastOffset }
+        // Replicas expire the producer id at different times, after a day without a write, and an
+        // unclean election can remove batches.
+        afterOffset = lastOffset
         continue
       }
       const isGone = absences.includes(answer) && !this.#options.exists(request)

@@ -73,7 +73,8 @@ async function appendAfter(
 ): Promise<Append | null> {
   try {
     const begun = await appends.append(leading, append)
-    return begun.duplicate ? null : begun
+    if (!begun.duplicate) return begun
+    throw new BrokerError('DUPLICATE_SEQUENCE_NUMBER', 'the log has a batch with this sequence')
   } catch (error) {
     const found = leading.log.lastBatchOf(producerId(append.batch, 0))
     if (found !== null && found.lastOffset !== last?.lastOffset) return null

@@ -76,6 +76,18 @@ export class ProducerEntry {
   setEpoch(epoch: number): void {
     if (epoch === this.producerEpoch) return
     this.producerEpoch = epoch
+    this.#forgetBatches()
+  }
+
+  /**
+   * Call before a batch with sequence 0. Unless the sequences wrap, the producer has begun again at
+   * a leader that had expired it, and its next batches must not be taken for the earlier ones.
+   */
+  beginAgain(): void {
+    if (addToSequence(this.lastSequence, 1) !== 0) this.#forgetBatches()
+  }
+
+  #forgetBatches(): void {
     this.#first = 0
     this.#count = 0
   }

@@ -204,6 +204,7 @@ export class ProducerState {
     const entry = this.#entry(id)
     entry.writtenMs = nowMs
     entry.setEpoch(producerEpoch(buffer, at))
+    if (baseSequence(buffer, at) === 0) entry.beginAgain()
     const delta = lastOffsetDelta(buffer, at)
     const last = lastOffset(buffer, at)
     entry.addBatch(lastSequence(buffer, at), last, delta, maxTimestamp(buffer, at))

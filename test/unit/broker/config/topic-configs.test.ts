@@ -106,6 +106,7 @@ describe('validation', () => {
     ],
     [{ 'remote.storage.enable': ' TRUE ' }, 'Tiered Storage functionality is disabled'],
     [{ 'queue.enable': 'true', 'cleanup.policy': 'compact' }, 'needs cleanup.policy=delete'],
+    [{ 'queue.enable': 'false', 'cleanup.policy': 'compact' }, 'remove queue.enable'],
     [{ 'queue.enable': 'true', 'cleanup.policy': 'compact,delete' }, 'needs cleanup.policy=delete'],
   ])('refuses %j', (settings, message) => {
     expect(() => validateTopicOverrides(broker(), overrides(settings))).toThrow(message)

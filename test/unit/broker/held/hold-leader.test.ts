@@ -33,7 +33,7 @@ function batchAt(offset: number): Buffer {
 }
 
 /** A leadership that begins with a part in flight. Its reads complete when the test says so. */
-function lead(indexes: HoldIndexes) {
+function lead(indexes: HoldIndexes, commit?: Promise<null>) {
   const reads = new Map<number, () => void>()
   const delivered: string[] = []
   const read = ({ offset }: ReadOptions) =>
@@ -49,7 +49,8 @@ function lead(indexes: HoldIndexes) {
   const leader = new HoldLeader({
     leading: {
       index: 0,
-      log: { logStartOffset: 0, highWatermark: 2_000, read },
+      log: { logStartOffset: 0, highWatermark: 2_000, logEndOffset: commit ? 2_001 : 2_000, read },
+      committed: () => commit,
       whenCaughtUp: async () => null,
     },
     feed: { path: 'held.index', catchUp: async () => undefined, ask },
@@ -76,7 +77,7 @@ function lead(indexes: HoldIndexes) {
     reads.get(offset)?.()
     for (let turn = 0; turn < 20; turn++) await Promise.resolve()
   }
-  return { leader, delivered, finishRead, timers, destinations }
+  return { leader, delivered, finishRead, timers, destinations, reads }
 }
 
 it('delivers all of a part that the leadership before was still reading', async () => {
@@ -92,11 +93,21 @@ it('delivers all of a part that the leadership before was still reading', async 
   next.leader.end()
 })
 
+it('begins once the journal entry of an earlier deliverer on this node is committed', async () => {
+  const { promise, resolve } = Promise.withResolvers<null>()
+  const { leader, reads } = lead(new HoldIndexes('boot'), promise)
+  await new Promise((next) => setImmediate(next))
+  expect(reads.size).toBe(0)
+  resolve(null)
+  await vi.waitFor(() => expect(reads.size).toBeGreaterThan(0))
+  leader.end()
+})
+
 it('plans for other targets while the read of one part hangs', async () => {
   const { leader, finishRead, timers, destinations } = lead(new HoldIndexes('boot'))
   await finishRead(0)
   expect(destinations).not.toHaveBeenCalled()
-  for (const fire of [...timers]) fire()
+  for (const fire of timers) fire()
   await vi.waitFor(() => expect(destinations).toHaveBeenCalled())
   leader.end()
 })

@@ -39,3 +39,23 @@ it.each(absences)('gives up after %s if the topic was deleted', async (absence) 
 it('gives up a batch that is too large', async () => {
   expect(await deliver(['MESSAGE_TOO_LARGE'], true)).toBe('refused')
 })
+
+it.each([
+  ['one leader has expired the producer and the next has not', [-1, 500], [500, -1, 500]],
+  ['an unclean election has removed the batch before', [400], [500, 400]],
+])('does not take an older batch for its own where %s', async (_, known, expected) => {
+  const asked: number[] = []
+  const targets = new Targets({
+    timers: { schedule: () => expect.unreachable() },
+    exists: () => true,
+    append: async ({ afterOffset }) => {
+      const lastOffset = known[asked.push(afterOffset) - 1]
+      return lastOffset === undefined
+        ? { lastOffset: 600, other: null }
+        : { lastOffset, other: request.records }
+    },
+  })
+  const { signal } = new AbortController()
+  const result = await targets.deliver({ ...request, afterOffset: 500 }, signal, () => undefined)
+  expect([result, asked]).toEqual([{ lastOffset: 600 }, expected])
+})

@@ -59,6 +59,16 @@ const outOfOrder = expect.objectContaining({ kafkaError: 'OUT_OF_ORDER_SEQUENCE_
 const oldEpoch = expect.objectContaining({ kafkaError: 'INVALID_PRODUCER_EPOCH' })
 
 describe('sequences', () => {
+  it('begin again on a follower where the leader had expired the producer', () => {
+    const follower = new Appender()
+    for (const sequence of [0, 1, 2]) follower.send({ producerId: 1, sequence })
+    const again = sequencedBatch({ producerId: 1, sequence: 0 })
+    setBaseOffset(again, 0, follower.next++)
+    follower.state.apply(again, 0, 0)
+    expect(follower.send({ producerId: 1, sequence: 0 })).toEqual({ duplicateOf: 3 })
+    expect(follower.send({ producerId: 1, sequence: 1 })).toMatchObject({ baseOffset: 4 })
+  })
+
   it('are taken one after the other', () => {
     const log = new Appender()
     for (let sequence = 0; sequence < 30; sequence += 3) {
