@@ -35,6 +35,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   #savedEpochs: number
   /** Files were created since the folder's entries were last forced to the device. */
   #hasNewFiles = false
+  /** The latest sync of the folder's entries; it may still be in progress. */
+  #folderSync: Promise<void> = Promise.resolve()
 
   constructor(state: LogState, environment: LogEnvironment, reader: LogReader) {
     this.#state = state
@@ -127,15 +129,18 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     this.#state.flushed(Math.max(baseOffset, endOffset - 1))
   }
 
-  async #syncNewFiles(): Promise<void> {
-    if (!this.#hasNewFiles) return
+  /** The writer and a flush may both need it, and each must wait for a sync that the other began. */
+  #syncNewFiles(): Promise<void> {
+    if (!this.#hasNewFiles) return this.#folderSync
     this.#hasNewFiles = false
-    try {
-      await this.#environment.context.files.disk.syncDirectory(this.#state.identity.directory)
-    } catch (error) {
-      this.#hasNewFiles = true
-      throw error
-    }
+    const { disk } = this.#environment.context.files
+    this.#folderSync = disk
+      .syncDirectory(this.#state.identity.directory)
+      .catch((error: unknown) => {
+        this.#hasNewFiles = true
+        throw error
+      })
+    return this.#folderSync
   }
 
   onPublished({ segment }: WriteCycle): void {

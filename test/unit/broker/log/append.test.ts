@@ -105,6 +105,28 @@ describe('an append', () => {
     expect((await readAll(log)).map(([, value]) => value)).toEqual(['a', 'b', 'c', 'd'])
   })
 
+  it("that must be durable waits for a flush that is syncing the folder's entries", async () => {
+    const disk = new MemoryDisk()
+    const log = await openLog(await openManager(disk), { flushMessages: 2 })
+    await log.append(batchOf(['a']), client).written
+    const [reached, held] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    let syncs = 0
+    disk.onOperation = ({ kind }) => {
+      // The first one is that of the leader epochs' file.
+      if (kind !== 'syncDirectory' || ++syncs !== 2) return undefined
+      reached.resolve()
+      return { kind: 'wait', until: held.promise }
+    }
+    const flushed = log.flush()
+    await reached.promise
+    const { written } = log.append(batchOf(['b']), client)
+    for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve))
+    expect(log.logEndOffset).toBe(1)
+    held.resolve()
+    await Promise.all([flushed, written])
+    expect(log.logEndOffset).toBe(2)
+  })
+
   it('that waits for a sync shares it', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk), { flushMessages: 1 })
