@@ -1,5 +1,5 @@
 // Lists a partition's folder for the loader, and reads ahead the small files that it will need.
-// With thousands of logs, reading them one by one would take most of a start.
+// Reading them in one go shortens a start with thousands of logs.
 
 import type { Disk } from '../disk/disk.ts'
 import { fileSuffix, leaderEpochFile, partitionMetadataFile } from './file-names.ts'
