@@ -2,6 +2,7 @@
 // converts them to typed values.
 
 import { type ConfigDefinition, ConfigTable } from './definition.ts'
+import { topicDefaultConfigs } from './tables/broker-topic-defaults.ts'
 import { nextGenerationGroupConfigs } from './tables/consumer-groups.ts'
 import { controllerConfigs } from './tables/controller.ts'
 import { groupCoordinatorConfigs } from './tables/groups.ts'
@@ -17,7 +18,6 @@ import { saslConfigs } from './tables/sasl.ts'
 import { shareGroupConfigs } from './tables/share-groups.ts'
 import { sslConfigs } from './tables/ssl.ts'
 import { tieredStorageConfigs } from './tables/tiered-storage.ts'
-import { topicDefaultConfigs } from './tables/topics.ts'
 import { transactionConfigs } from './tables/transactions.ts'
 
 export const brokerConfigs = new ConfigTable([

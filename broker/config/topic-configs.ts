@@ -4,7 +4,7 @@
 import type { BrokerConfig } from './broker-config.ts'
 import { ConfigTable, defaultText, formatConfig, parseConfig } from './definition.ts'
 import { type Overrides, toNumber } from './layers.ts'
-import { topicConfigs as rows } from './tables/topic.ts'
+import { topicConfigs as rows } from './tables/per-topic-configs.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
 
 export const topicConfigs = new ConfigTable(rows)
