@@ -1,17 +1,17 @@
 // The connections to brokers, one for each address. Owns them; callers must not close them.
 
 import { type ChannelCredentials, Client, credentials } from '@grpc/grpc-js'
+import * as proto from '@samsa/proto/address'
 import { channelOptions } from '@samsa/proto/grpc/options'
 import { SamsaError } from './errors.ts'
 import { flowControlWindowBytes } from './limits.ts'
 
-export interface Address {
-  readonly host: string
-  readonly port: number
-}
+/** @deprecated Kept because 0.1.0 exported it; the type is defined in proto/address.ts. */
+export interface Address extends proto.Address {}
 
-export function addressText({ host, port }: Address): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+/** @deprecated Kept because 0.1.0 exported it; the function is defined in proto/address.ts. */
+export function addressText(address: proto.Address): string {
+  return proto.addressText(address)
 }
 
 /** Parses 'host:port' addresses, given as an array or separated by commas. */

@@ -8,6 +8,7 @@ import { delayHeaders } from '@samsa/proto/record/delay'
 import { AppendLink } from './append-link.ts'
 import type { Connections } from './connections.ts'
 import { errorOfCall, SamsaError } from './errors.ts'
+import { FlushBarrier } from './flush-barrier.ts'
 import {
   batchBytesDefault,
   batchBytesMax,
@@ -15,7 +16,6 @@ import {
   deliveryTimeoutMsDefault,
   topicsAgeMaxMs,
 } from './limits.ts'
-import { Lot } from './lot.ts'
 import { acksOf, type Identity, type OutgoingRecord, PartitionQueue } from './partition-queue.ts'
 import { Partitioner } from './partitioner.ts'
 import { withRetries } from './retry.ts'
@@ -96,7 +96,7 @@ export class Producer {
   readonly #links = new Map<string, AppendLink>()
   #bufferedBytes = 0
   /** Records sent since the last flush. */
-  #lot = new Lot()
+  #barrier = new FlushBarrier()
   /** Flushes in progress; until they end, batches are sent without linger time. */
   #flushes = 0
   #closed: Promise<void> | null = null
@@ -120,15 +120,15 @@ export class Producer {
   send({ topic, partition, ...content }: RecordToSend): Promise<Appended> {
     if (this.#closed !== null) return Promise.reject(closedError())
     const record = outgoing(content)
-    const lot = this.#lot
-    lot.add()
+    const barrier = this.#barrier
+    barrier.add()
     return new Promise<Appended>((resolve, reject) => {
       const state = this.#state(topic)
       // Settle the record's own promise before those of flushes.
       const settling = <Outcome>(settle: (outcome: Outcome) => void) => {
         return (outcome: Outcome) => {
           settle(outcome)
-          lot.settle()
+          barrier.settle()
         }
       }
       const ends = { resolve: settling(resolve), reject: settling(reject) }
@@ -154,8 +154,8 @@ export class Producer {
 
   /** Resolves when every record sent before has been acknowledged or has failed. */
   async flush(): Promise<void> {
-    const settled = this.#lot.close()
-    this.#lot = new Lot(settled)
+    const settled = this.#barrier.close()
+    this.#barrier = new FlushBarrier(settled)
     this.#flushes++
     for (const queue of this.#queues.values()) queue.hurry()
     await settled

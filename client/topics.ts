@@ -1,6 +1,7 @@
 // Cached metadata of topics and partition leaders. Requested from any broker, and corrected by the
 // leaders that brokers' errors name.
 
+import { addressText } from '@samsa/proto/address'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import {
   type Broker,
@@ -10,7 +11,7 @@ import {
   type Topic,
 } from '@samsa/proto/grpc/gen/storage'
 import { setInterval } from '@samsa/proto/timers'
-import { addressText, type Connections } from './connections.ts'
+import type { Connections } from './connections.ts'
 import { errorOfCall, errorOfFailure, SamsaError } from './errors.ts'
 import { topicsAgeMaxMs } from './limits.ts'
 import { withRetries } from './retry.ts'

@@ -2,6 +2,7 @@
 // it says what became of it, or the lock runs out. Any number of workers share the records of the
 // topics. Stays a member of the group, and follows the leaders of its partitions.
 
+import { addressText } from '@samsa/proto/address'
 import { openServerStream } from '@samsa/proto/grpc/calls'
 import {
   AcknowledgeType,
@@ -11,7 +12,7 @@ import {
   type SharedRecord,
   Storage,
 } from '@samsa/proto/grpc/gen/storage'
-import { addressText, type Connections } from './connections.ts'
+import type { Connections } from './connections.ts'
 import { errorOfCall, SamsaError } from './errors.ts'
 import {
   closeTimeoutMs,

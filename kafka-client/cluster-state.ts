@@ -1,13 +1,12 @@
 // The cluster's brokers, including fenced ones (KIP-1073), and its feature levels.
 
+import type { Address } from '@samsa/proto/address'
 import type { Cluster } from './cluster.ts'
 import { ConnectionError, throwIfError } from './errors.ts'
 import { version } from './version.ts'
 
-export interface BrokerState {
+export interface BrokerState extends Address {
   readonly id: number
-  readonly host: string
-  readonly port: number
   readonly rack: string | null
   readonly fenced: boolean
 }

@@ -1,14 +1,13 @@
 // The controller quorum: its leader, the progress of its members, and changes of its voters
 // (KIP-595, KIP-853).
 
+import type { Address } from '@samsa/proto/address'
 import type { Cluster } from './cluster.ts'
 import type { ResponseOf } from './connection.ts'
 import { throwIfError } from './errors.ts'
 
-export interface Listener {
+export interface Listener extends Address {
   readonly name: string
-  readonly host: string
-  readonly port: number
 }
 
 export interface QuorumMember {

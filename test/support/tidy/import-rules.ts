@@ -231,7 +231,7 @@ const client: readonly Layer[] = [
   // A standalone library: uses the wire protocol and nothing of the broker.
   {
     path: 'client',
-    values: ['proto/grpc', 'proto/record', 'proto/timers.ts'],
+    values: ['proto/address.ts', 'proto/grpc', 'proto/record', 'proto/timers.ts'],
     packages: ['@grpc/grpc-js'],
   },
 ]
