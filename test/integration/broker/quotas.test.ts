@@ -55,6 +55,13 @@ function fetch(client: KafkaClient) {
   })
 }
 
+/** The throttle time plus the request's duration, in which quota accrued that shortened it. */
+async function owedMs(send: () => Promise<{ readonly throttleTimeMs: number }>): Promise<number> {
+  const startedAtMs = performance.now()
+  const { throttleTimeMs } = await send()
+  return throttleTimeMs + performance.now() - startedAtMs
+}
+
 const newTopic = (name: string, numPartitions: number) => {
   return { name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }
 }
@@ -125,7 +132,7 @@ describe('byte quotas', () => {
   it('end at once when they are removed', async () => {
     await alter({ 'client-id': 'brief' }, { producer_byte_rate: 10_000 })
     const brief = await connect('brief')
-    expect((await produce(brief, 5_000)).throttleTimeMs).toBeGreaterThan(0)
+    expect(await owedMs(() => produce(brief, 5_000))).toBeGreaterThan(490)
     await alter({ 'client-id': 'brief' }, { producer_byte_rate: null })
     expect((await produce(brief, 5_000)).throttleTimeMs).toBe(0)
   })
@@ -172,12 +179,14 @@ describe('controller_mutation_rate (KIP-599)', () => {
   it('refuses new clients item by item, and lets older ones wait', async () => {
     await alter({ 'client-id': 'maker' }, { controller_mutation_rate: 0.5 })
     const maker = await connect('maker')
+    const startedAtMs = performance.now()
     const made = await create(maker, 6, newTopic('m1', 5), newTopic('m2', 2), newTopic('m3', 1))
     const errors = new Map(made.topics.map(({ name, errorCode }) => [name, errorCode]))
     // The bucket holds 5.5 tokens: the second topic overdraws it, so the third is refused.
     expect([errors.get('m1'), errors.get('m2')]).toEqual([0, 0])
     expect(errors.get('m3')).toBe(code('THROTTLING_QUOTA_EXCEEDED'))
-    expect(made.throttleTimeMs).toBeGreaterThan(2_500)
+    // Tokens that accrued while the request was processed shorten the throttle time.
+    expect(made.throttleTimeMs + performance.now() - startedAtMs).toBeGreaterThan(2_500)
     await alter({ 'client-id': 'maker' }, { controller_mutation_rate: 50_000 })
     const other = await connect('maker')
     const request = { topics: [{ name: 'm2', topicId: zeroUuid }], timeoutMs: 5_000 }
@@ -275,5 +284,5 @@ describe('DescribeClientQuotas', () => {
 it('keeps quotas over a restart', async () => {
   await node.restart()
   const slow = await connect('slow')
-  expect((await produce(slow, 8_000)).throttleTimeMs).toBeGreaterThan(200)
+  expect(await owedMs(() => produce(slow, 8_000))).toBeGreaterThan(790)
 })

@@ -2,19 +2,27 @@
 
 import { BusyTime } from '@samsa/broker/busy-time'
 import { inTimeSlices, mapInTimeSlices } from '@samsa/broker/time-slices'
-import { expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 
 const stepMs = 3
 const steps = 20
 
-/** Blocks the thread and sums up the time spent. */
+/** The clock advances only by steps of work. */
+let nowMs = 0
+beforeEach(() => {
+  vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+})
+afterEach(() => {
+  vi.restoreAllMocks()
+})
+
+/** Advances the clock and sums up the time spent. */
 class Work {
   tookMs = 0
 
   step(): void {
-    const beganMs = performance.now()
-    while (performance.now() < beganMs + stepMs);
-    this.tookMs += performance.now() - beganMs
+    nowMs += stepMs
+    this.tookMs += stepMs
   }
 
   *inSteps(): Generator<void, string, void> {
@@ -26,17 +34,27 @@ class Work {
   }
 }
 
-it('goes on after others have had theirs', async () => {
-  let othersTurns = 0
-  const other = setInterval(() => othersTurns++, 0)
-  expect(await inTimeSlices(new Work().inSteps())).toBe('done')
-  clearInterval(other)
-  expect(othersTurns).toBeGreaterThan(5)
+/** Calls `action` in each iteration of the event loop; returns the function that stops it. */
+function inEachIteration(action: () => void): () => void {
+  let immediate = setImmediate(function again() {
+    action()
+    immediate = setImmediate(again)
+  })
+  return () => clearImmediate(immediate)
+}
+
+it('yields to the event loop after each step that fills a slice', async () => {
+  const work = new Work()
+  const seenMs = new Set<number>()
+  const stop = inEachIteration(() => seenMs.add(work.tookMs))
+  expect(await inTimeSlices(work.inSteps())).toBe('done')
+  stop()
+  expect([...seenMs]).toEqual(Array.from({ length: steps }, (_, step) => (step + 1) * stepMs))
 })
 
-it('costs a request all of its turns, once, and nothing of what others do in between', async () => {
+it('charges a request for all its slices, once, and not for other work in between', async () => {
   const others = new Work()
-  const other = setInterval(() => others.step(), 0)
+  const stop = inEachIteration(() => others.step())
   const work = new Work()
   const busyTime = new BusyTime()
   await busyTime.ofAll(async () => {
@@ -44,9 +62,7 @@ it('costs a request all of its turns, once, and nothing of what others do in bet
     const groups = Array.from({ length: 4 }, () => Array.from({ length: 50 }, () => 0))
     await mapInTimeSlices(groups, (group) => mapInTimeSlices(group, () => work.step()))
   })
-  clearInterval(other)
-  expect(others.tookMs).toBeGreaterThan(5 * stepMs)
-  expect(busyTime.ms).toBeGreaterThanOrEqual(work.tookMs)
-  // TimeSlices add some overhead of their own.
-  expect(busyTime.ms).toBeLessThan(work.tookMs + others.tookMs / 2)
+  stop()
+  expect(others.tookMs).toBeGreaterThan(steps * stepMs)
+  expect(busyTime.ms).toBe(work.tookMs)
 })

@@ -78,13 +78,12 @@ async function produceByKafka(topic: string, records: Buffer): Promise<void> {
   expect(responses[0]?.partitionResponses[0]?.errorCode).toBe(0)
 }
 
-/** Bytes in buffers that are still referenced. */
-async function arrayBufferBytes(): Promise<number> {
-  expect(globalThis.gc, 'vitest.config.ts has it shown').toBeDefined()
-  globalThis.gc?.()
-  await new Promise((resolve) => setImmediate(resolve))
-  globalThis.gc?.()
-  return process.memoryUsage().arrayBuffers
+/** Bytes that the broker has read from the topic for its readers. */
+async function bytesOut(topic: string): Promise<number> {
+  const text = await (await fetch(`http://127.0.0.1:${node.httpPort}/metrics`)).text()
+  const name = `samsa_topic_bytes_out_total{topic="${topic}"} `
+  const line = text.split('\n').find((one) => one.startsWith(name))
+  return Number(line?.slice(name.length))
 }
 
 const valuesOf = (
@@ -343,21 +342,18 @@ describe('read', () => {
     await Promise.all(appends)
     call.stream.end()
     const slow = new StorageClient(node.grpcPort, 65_535)
-    const bytesBefore = await arrayBufferBytes()
     const streams = Array.from({ length: 20 }, () =>
       openServerStream(slow.client, Storage.read, { topic, form: Form.FORM_BATCHES }),
     )
     for (const stream of streams) stream.on('error', () => undefined)
     await Promise.all(streams.map((s) => new Promise((resolve) => s.once('readable', resolve))))
-    // Both sides run in this process: measure the memory that 20 readers and the broker hold
-    // together, once it stops growing.
-    let heldBytes = 0
-    await vi.waitFor(async () => {
-      const before = heldBytes
-      heldBytes = (await arrayBufferBytes()) - bytesBefore
-      expect(Math.abs(heldBytes - before)).toBeLessThan(64 * 1024)
-    }, 15_000)
+    // A reader that keeps up gets everything meanwhile; so would the others, if nothing held them.
+    const all = await storage.read({ topic, form: Form.FORM_BATCHES, endOffset: 250 }).all()
+    const topicBytes = all.reduce((sum, { batches }) => sum + batches.length, 0)
+    expect(topicBytes).toBeGreaterThan(250 * value.length)
+    const heldBytes = (await bytesOut(topic)) - topicBytes
     // Per reader: one response being sent, one queued, and one being received.
+    expect(heldBytes).toBeGreaterThan(0)
     expect(heldBytes).toBeLessThan(20 * 3.5 * 1024 * 1024)
     for (const stream of streams.slice(1)) stream.cancel()
     let count = 0

@@ -154,6 +154,7 @@ describe('leadership', () => {
   })
 
   it('is described with what each voter has, and when it had it', async () => {
+    const startMs = Date.now()
     const quorum = await create(3)
     const leader = await quorum.form()
     await quorum.append('a', 'b')
@@ -163,8 +164,8 @@ describe('leadership', () => {
     })
     expect(status).toMatchObject({ leaderId: leader.nodeId, epoch: 1, highWatermark: 2 })
     for (const { lastFetchTimestampMs, lastCaughtUpTimestampMs } of status.voters) {
-      expect(Date.now() - lastFetchTimestampMs).toBeLessThan(5_000)
-      expect(Date.now() - lastCaughtUpTimestampMs).toBeLessThan(5_000)
+      expect(lastFetchTimestampMs).toBeGreaterThanOrEqual(startMs)
+      expect(lastCaughtUpTimestampMs).toBeGreaterThanOrEqual(startMs)
     }
   })
 })

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { loadBrokerConfig, nearestName } from '@samsa/broker/config/server-properties'
 import { describe, expect, it } from 'vitest'
+import { expectFigure } from '../../../support/conformance/figures.ts'
 
 const least = 'node.id=1\nprocess.roles=broker,controller\n'
 
@@ -68,18 +69,24 @@ describe('a server.properties', () => {
 })
 
 describe('a key', () => {
-  it('that is a megabyte long is refused as quickly as any other, and not repeated', () => {
-    const startedUs = process.threadCpuUsage().user
+  it('that is a megabyte long is refused, and not repeated', () => {
     expect(() => load('', [`${'x'.repeat(2 ** 20)}=1`])).toThrow(/^.{200,400}$/)
-    // Comparing the whole key with every known key would take a minute.
-    expect(process.threadCpuUsage().user - startedUs).toBeLessThan(1_000_000)
   })
 
-  it('that goes on for a megabyte of lines is joined quickly', () => {
+  // Comparing a megabyte with every known key would take a minute.
+  it('that is long is compared with the known ones by its start only', () => {
+    const start = '?'.repeat(1_000)
+    expect(nearestName(`${start}log.retention.hours`)).toBe(nearestName(start))
+    expect(nearestName(`${start}ssl.keystore.location`)).toBe(nearestName(start))
+  })
+
+  it('that goes on for a megabyte of lines is joined', () => {
     const startedUs = process.threadCpuUsage().user
     const text = `num.partitions=\\\n${'2\\\n'.repeat(300_000)}`
     expect(() => load(text)).toThrow(/num.partitions/)
-    expect(process.threadCpuUsage().user - startedUs).toBeLessThan(1_000_000)
+    const cpuMs = (process.threadCpuUsage().user - startedUs) / 1_000
+    console.log(`300,000 lines joined in ${cpuMs.toFixed(0)} CPU-ms`)
+    expectFigure(cpuMs, 1_000, 'CPU-ms to join the lines')
   })
 
   it('that is unknown stops the start and gets its nearest neighbour named', () => {

@@ -3,7 +3,8 @@
 import { PatternMatcher, patternCharsMax } from '@samsa/broker/pattern-thread/matcher'
 import { Patterns } from '@samsa/broker/pattern-thread/patterns'
 import { systemTimers } from '@samsa/broker/system-time'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { expectFigure } from '../../../support/conformance/figures.ts'
 
 const patterns = new Patterns(systemTimers)
 afterAll(() => patterns.close())
@@ -27,10 +28,15 @@ describe('patterns', () => {
   it('leave the node its thread, however long they take', async () => {
     // A different text each time, so that no earlier result can be reused.
     const texts = Array.from({ length: 400 }, (_, n) => 'ab'.repeat(n % 120) + 'a'.repeat(n % 7))
+    const matchHere = vi.spyOn(PatternMatcher.prototype, 'match')
+    onTestFinished(() => matchHere.mockRestore())
     const before = performance.eventLoopUtilization()
     expect((await patterns.match('((a?b?){30}){30}c', texts)).texts).toEqual([])
-    expect(performance.eventLoopUtilization(before).utilization).toBeLessThan(0.3)
+    const { utilization } = performance.eventLoopUtilization(before)
+    console.log(`the event loop was busy for ${(utilization * 100).toFixed(0)} % of a slow match`)
+    expectFigure(utilization, 0.3, 'utilization of the event loop')
     expect((await patterns.match('a', ['a'])).texts).toEqual(['a'])
+    expect(matchHere).not.toHaveBeenCalled()
   })
 
   it('are refused when they take too long', () => {

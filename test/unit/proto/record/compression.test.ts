@@ -10,10 +10,11 @@ import {
   compressionType,
   decompress,
 } from '@samsa/proto/record/compression/codecs'
+import { zlib } from '@samsa/proto/record/compression/zlib-options'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { compressFrameSync, decompressFrameSync } from 'lz4-napi'
 import { compressSync as snappyRaw } from 'snappy'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { batchOf, blockEnds, recordsOf } from '../../../support/lz4-blocks.ts'
 
 const codecs = ['gzip', 'snappy', 'lz4', 'zstd'] as const
@@ -212,9 +213,10 @@ describe('gzip and zstd', () => {
     const frame = zstdCompressSync(Buffer.from('x'))
     const frames = (count: number) => Buffer.concat(Array.from({ length: count }, () => frame))
     expect(decompress(4, frames(100), mebibyte).toString()).toBe('x'.repeat(100))
-    const startedUs = process.threadCpuUsage().user
+    const decompressFrame = vi.spyOn(zlib(), 'zstdDecompressSync')
+    onTestFinished(() => decompressFrame.mockRestore())
     expect(() => decompress(4, frames(50_000), mebibyte)).toThrow(/more than 100 frames/)
-    expect(process.threadCpuUsage().user - startedUs).toBeLessThan(1_000_000)
+    expect(decompressFrame).toHaveBeenCalledTimes(100)
   })
 
   it('read several members or frames in a row, within one limit', () => {

@@ -10,6 +10,7 @@ import { native } from '@samsa/proto/record/native'
 import { compressFrameSync } from 'lz4-napi'
 import { compressSync as snappyRaw } from 'snappy'
 import { describe, expect, it } from 'vitest'
+import { expectFigure } from '../../../support/conformance/figures.ts'
 import { batchOf, blockEnds } from '../../../support/lz4-blocks.ts'
 
 const file = new URL('./kafka-4.3.1-batches.json', import.meta.url)
@@ -113,12 +114,16 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
     expect(latest(packed(plain, compressionIds.snappy, claim))).toBeNaN()
   })
 
-  it('and keeps no memory of what was large inside', () => {
+  it('and goes on after a batch that was large inside', () => {
     const size = 256 * mebibyte
     const bomb = packed(plain, compressionIds.gzip, gzipSync(Buffer.alloc(size), { level: 1 }))
     const before = process.memoryUsage.rss()
     expect(check(bomb, { unpackedBytesMax: size })).toBeNaN()
-    expect(process.memoryUsage.rss() - before).toBeLessThan(size / 2)
+    // The memory belongs to the C code, so only a measurement shows that it is returned.
+    const keptMiB = (process.memoryUsage.rss() - before) / mebibyte
+    console.log(`${keptMiB.toFixed(0)} MiB kept after unpacking ${size / mebibyte} MiB`)
+    expectFigure(keptMiB, size / mebibyte / 2, 'MiB kept')
+    expect(latest(encodeBatch(records, { compression: 'gzip' }))).toBe(999)
   })
 
   it('and says so where it is called wrongly', () => {

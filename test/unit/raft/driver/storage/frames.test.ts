@@ -1,12 +1,18 @@
 // The bytes after the last complete frame of a log.
 
+import { crc32 } from 'node:zlib'
 import {
   encodeHeader,
   encodeMark,
   headerBytes,
   wasDurable,
 } from '@samsa/raft/driver/storage/frames'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
+
+vi.mock('node:zlib', async (original) => {
+  const zlib = await original<{ crc32: typeof crc32 }>()
+  return { ...zlib, crc32: vi.fn(zlib.crc32) }
+})
 
 const header = encodeHeader({ sequence: 1, base: { index: 0, term: 0 }, resets: false })
 const mark = (durableBytes: number) =>
@@ -24,8 +30,11 @@ it('is damage where it begins a hundred thousand frames, which are not all looke
   beginning.write('SRF1')
   beginning.writeUInt32BE(500_000, 4)
   const file = Buffer.concat([header, ...Array.from({ length: 100_000 }, () => beginning)])
-  const startMs = process.cpuUsage().user / 1_000
+  vi.mocked(crc32).mockClear()
   expect(wasDurable(file, headerBytes)).toBe(true)
+  const { calls } = vi.mocked(crc32).mock
+  const checkedBytes = calls.reduce((sum, [bytes]) => sum + Buffer.byteLength(bytes), 0)
+  expect(checkedBytes).toBeGreaterThan(0)
   // Checking every candidate frame would mean checksumming 35 GB.
-  expect(process.cpuUsage().user / 1_000 - startMs).toBeLessThan(2_000)
+  expect(checkedBytes).toBeLessThan(20 * file.length)
 })
