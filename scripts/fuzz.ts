@@ -1,9 +1,15 @@
 // Fuzzes the parsers of all external input: `npm run fuzz -- --minutes 10`. --target NAME selects
 // one target, --seed N sets the seed (default: the time in seconds), --runs N limits the inputs.
-// Prints each failure with the seed that replays it, and fails if there is one.
+// Prints each failure with the seed that replays it, and fails if there is one. The highest CPU
+// time and memory of an input are printed; they fail only with SAMSA_TEST_FIGURES=check.
 
 import { parseArgs } from 'node:util'
-import { describeFinding, type Finding, runTarget } from '../test/fuzz/engine/run-target.ts'
+import {
+  describeFinding,
+  describePeaks,
+  type Finding,
+  runTarget,
+} from '../test/fuzz/engine/run-target.ts'
 import { targets } from '../test/fuzz/targets.ts'
 
 const { values } = parseArgs({
@@ -36,7 +42,7 @@ for (const target of chosen) {
   const megabytes = (report.bytes / 1e6).toFixed(1)
   process.stdout.write(
     `${target.name}: ${report.runs} inputs from seed ${seed}, ${megabytes} MB in ${seconds} s, ` +
-      `${report.findings.length} findings\n`,
+      `${report.findings.length} findings; ${describePeaks(report)}\n`,
   )
 }
 

@@ -1,20 +1,26 @@
 // Measures the cost of one input: this thread's CPU time, and memory, both as bytes allocated and
-// as the process's high-water mark, which garbage collection cannot hide.
+// as the process's high-water mark, which garbage collection cannot hide. Costs are figures: they
+// are reported, and fail an input only with SAMSA_TEST_FIGURES=check.
 
 import { getHeapStatistics } from 'node:v8'
+import { figuresAreJudged } from '../../support/conformance/target.ts'
 import { BrokenPromiseError, type Limits, type OpenTarget } from './target.ts'
 
 /** Garbage collection or another process may disturb some runs, but not ten in a row. */
 const tries = 10
 
-interface Cost {
+export interface Cost {
   readonly cpuMs: number
   readonly memoryBytes: number
 }
 
-/** Runs one input; throws if it violates a guarantee or exceeds the limits on every try. */
-export async function judge(target: OpenTarget, input: Buffer, limits: Limits): Promise<void> {
+/**
+ * Runs one input and returns its cost. Throws if it violates a guarantee or, where figures are
+ * judged, exceeds the limits on every try.
+ */
+export async function judge(target: OpenTarget, input: Buffer, limits: Limits): Promise<Cost> {
   let cost = await costOf(target, input)
+  if (!figuresAreJudged()) return cost
   for (let again = 1; again < tries && excess(cost, limits) !== null; again++) {
     const next = await costOf(target, input)
     cost = {
@@ -25,6 +31,7 @@ export async function judge(target: OpenTarget, input: Buffer, limits: Limits): 
   }
   const reason = excess(cost, limits)
   if (reason !== null) throw new BrokenPromiseError(`${input.length} bytes cost ${reason}`)
+  return cost
 }
 
 function excess({ cpuMs, memoryBytes }: Cost, limits: Limits): string | null {

@@ -2,9 +2,9 @@
 // seed, smallest input, error. An uncaught exception is attributed to the current input.
 
 import { Random } from '../../simulation/shared/random.ts'
-import { judge } from './measure.ts'
+import { type Cost, judge } from './measure.ts'
 import { minimize } from './minimize.ts'
-import { BrokenPromiseError, defaultLimits, type Target } from './target.ts'
+import { BrokenPromiseError, defaultLimits, type Limits, type Target } from './target.ts'
 import { Watchdog } from './watchdog.ts'
 
 export interface RunOptions {
@@ -26,10 +26,18 @@ export interface Finding {
   readonly error: Error
 }
 
+/** The highest cost of one input, and that input's seed. */
+interface Peak {
+  readonly value: number
+  readonly seed: number
+}
+
 export interface Report {
   readonly runs: number
   readonly bytes: number
   readonly findings: readonly Finding[]
+  readonly peaks: Readonly<Record<keyof Cost, Peak>>
+  readonly limits: Limits
 }
 
 /** One finding fails the run; collect a few so that a frequent fault does not hide another. */
@@ -45,9 +53,14 @@ export async function runTarget(target: Target, options: RunOptions): Promise<Re
   const findings: Finding[] = []
   let runs = 0
   let bytes = 0
-  const broken = async (input: Buffer): Promise<Error | null> => {
+  const none: Peak = { value: 0, seed: options.seed }
+  const peaks = { cpuMs: none, memoryBytes: none }
+  const broken = async (input: Buffer, seed: number): Promise<Error | null> => {
     try {
-      await judge(open, input, limits)
+      const cost = await judge(open, input, limits)
+      for (const kind of ['cpuMs', 'memoryBytes'] as const) {
+        if (cost[kind] > peaks[kind].value) peaks[kind] = { value: cost[kind], seed }
+      }
     } catch (error) {
       return error instanceof Error ? error : new Error(String(error))
     }
@@ -60,11 +73,11 @@ export async function runTarget(target: Target, options: RunOptions): Promise<Re
       watchdog.begins(seed)
       const input = open.make(new Random(seed))
       bytes += input.length
-      const error = await broken(input)
+      const error = await broken(input, seed)
       if (error === null) continue
       const smallest = await minimize(input, async (one) => {
         watchdog.begins(seed)
-        return isAlike(await broken(one), error)
+        return isAlike(await broken(one, seed), error)
       })
       const finding = { target: target.name, seed, input, smallest, error }
       findings.push(finding)
@@ -75,7 +88,7 @@ export async function runTarget(target: Target, options: RunOptions): Promise<Re
     await watchdog.close()
     await open.close()
   }
-  return { runs, bytes, findings }
+  return { runs, bytes, findings, peaks, limits }
 }
 
 /** Whether the shrunk input fails with the same fault rather than a different one. */
@@ -105,6 +118,16 @@ function catchCrashes() {
       process.off('unhandledRejection', remember)
     },
   }
+}
+
+/** Formats the highest costs beside their limits, with the seeds that replay them. */
+export function describePeaks({ peaks: { cpuMs, memoryBytes }, limits }: Report): string {
+  const mebibytes = (bytes: number) => (bytes / 2 ** 20).toFixed(0)
+  return (
+    `at most ${cpuMs.value.toFixed(0)} of ${limits.cpuMsMax} CPU-ms (seed ${cpuMs.seed}), ` +
+    `${mebibytes(memoryBytes.value)} of ${mebibytes(limits.memoryBytesMax)} MiB ` +
+    `(seed ${memoryBytes.seed})`
+  )
 }
 
 const shownBytesMax = 2_048
