@@ -29,8 +29,11 @@ export interface Plan {
   readonly nextDueInMs: number | null
 }
 
-/** The batch's last offset in the target, or that the target refuses it. */
-export type SendResult = { readonly lastOffset: number } | 'refused'
+/**
+ * The batch's last offset in the target, or that the target refuses it. `abandoned`: refused, too,
+ * but an earlier attempt may still arrive and be appended.
+ */
+export type SendResult = { readonly lastOffset: number } | 'refused' | 'abandoned'
 
 interface UnderWay {
   readonly part: SentPart
@@ -50,7 +53,7 @@ const retryMs = 200
 
 export class Deliveries {
   /** This leader's producer id, used for all targets. */
-  readonly #producerId: number
+  #producerId: number
   readonly #underWay = new Map<string, UnderWay>()
   /** Where this leader's last batch ends in each partition. */
   readonly #lastOffsets = new Map<string, number>()
@@ -61,6 +64,15 @@ export class Deliveries {
 
   constructor(producerId: number) {
     this.#producerId = producerId
+  }
+
+  /**
+   * Call before `sent` for an abandoned part. If that is still appended, the next part of the same
+   * producer would be taken for its duplicate, and lost.
+   */
+  changeProducer(producerId: number): void {
+    this.#producerId = producerId
+    this.#lastOffsets.clear()
   }
 
   /** `open`: the parts that the previous leader left in flight. */
@@ -126,7 +138,7 @@ export class Deliveries {
     const sent = this.#underWay.get(keyOf(part))
     if (sent?.part !== part) return []
     const { topicId, partition, offsets, producerId } = part
-    const isRefused = result === 'refused'
+    const isRefused = typeof result === 'string'
     sent.result = { isRefused, atMs: nowMs }
     if (isRefused) {
       const records = Math.ceil(offsets.length / 2)

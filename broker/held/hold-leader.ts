@@ -92,8 +92,10 @@ export class HoldLeader {
     const { feed, nextProducerId } = this.#options
     // Journal entries of earlier leaders count, even if those never saw them committed.
     if ((await this.leading.whenCaughtUp()) !== null) return
-    // So does that of a HoldLeader that this one replaces within a leadership.
-    const { logEndOffset, highWatermark } = this.leading.log
+    // So does that of a HoldLeader that this one replaces within a leadership, written or not.
+    const { log } = this.leading
+    if (log.pendingBytes > 0) await this.#untilDone(() => log.flush())
+    const { logEndOffset, highWatermark } = log
     if (logEndOffset > highWatermark && !(await this.#untilCommitted(logEndOffset - 1))) return
     const open = await this.#untilDone(async () => {
       const producerId = await nextProducerId()
@@ -221,7 +223,7 @@ export class HoldLeader {
   }
 
   async #send(part: SentPart): Promise<void> {
-    const { targets, reachedMs, onRefused } = this.#options
+    const { targets, reachedMs, onRefused, nextProducerId } = this.#options
     const { topicId, partition, afterOffset } = part
     const made = await this.#untilDone(async () => ({ records: await this.#batchOf(part) }))
     if (made === null) return
@@ -238,7 +240,13 @@ export class HoldLeader {
               this.#end.signal,
               refused,
             )
-      if (records !== null && result !== 'refused') this.#trace(part, records, result.lastOffset)
+      if (result === 'abandoned') {
+        const producerId = await this.#untilDone(nextProducerId)
+        if (producerId === null) return
+        this.#deliveries?.changeProducer(producerId)
+      } else if (records !== null && result !== 'refused') {
+        this.#trace(part, records, result.lastOffset)
+      }
       this.#carryOut(this.#deliveries?.sent(part, result, reachedMs()) ?? [])
     } catch (error) {
       if (!this.#isOver) throw error

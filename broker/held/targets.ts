@@ -48,6 +48,7 @@ export class Targets {
     onRefused: (error: KafkaErrorName) => void,
   ): Promise<SendResult> {
     let { afterOffset } = request
+    let mayArrive = false
     for (let delayMs = retryMsMin; ; delayMs = Math.min(delayMs * 2, retryMsMax)) {
       signal.throwIfAborted()
       const answer = await this.#try({ ...request, afterOffset })
@@ -64,8 +65,9 @@ export class Targets {
       const isGone = absences.includes(answer) && !this.#options.exists(request)
       if (isGone || refusals.includes(answer)) {
         onRefused(answer)
-        return 'refused'
+        return mayArrive && !isGone ? 'abandoned' : 'refused'
       }
+      mayArrive = true
       await this.#pause(delayMs, signal)
     }
   }
