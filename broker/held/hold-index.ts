@@ -3,6 +3,7 @@
 // batches. Owns the table; fold.ts decides on its changes. Runs in the thread of held-thread/.
 
 import { DatabaseSync, type StatementSync } from 'node:sqlite'
+import { type DueQuery, type DueRecord, DueSearch } from './due-search.ts'
 import type { Location } from './locations.ts'
 
 export interface HeldRecord {
@@ -16,12 +17,6 @@ export interface ListedRecord extends HeldRecord {
   readonly isOnItsWay: boolean
   /** A half message: `dueMs` and `isOnItsWay` refer to the question to its producer. */
   readonly isUndecided: boolean
-}
-
-export interface DueRecord extends HeldRecord {
-  readonly sizeBytes: number
-  /** murmur2 of the key without its sign; null without a key. */
-  readonly keyHash: number | null
 }
 
 export interface HeldEntry extends DueRecord {
@@ -64,18 +59,6 @@ export interface QuestionTimes {
   readonly intervalMs: number
   /** Maximum number of questions. */
   readonly max: number
-}
-
-export interface DueQuery {
-  readonly nowMs: number
-  /** Selects half messages whose questions are due, instead of records to deliver. */
-  readonly isQuestion: boolean
-  readonly partitionCount: number
-  /** Target partitions that cannot take another part now. */
-  readonly busy: readonly number[]
-  readonly limit: number
-  /** The result ends with the record that exceeds this total size. */
-  readonly bytesMax?: number
 }
 
 const locationColumns = 'batch integer, start integer, stop integer, checksum integer'
@@ -122,7 +105,6 @@ const never = Number.POSITIVE_INFINITY
 
 type Value = number | string | Uint8Array | null
 type Row = Record<string, Value>
-type DueRow = [offset: number, due: number, size: number, keyHash: number | null]
 type LocationRow = [offset: number, batch: number, start: number, stop: number, checksum: number]
 
 export class HoldIndex {
@@ -133,6 +115,8 @@ export class HoldIndex {
   #position: HoldPosition = { offset: 0, leaderEpoch: -1 }
   #pending = 0
   #cancelled = 0
+  readonly #records = new DueSearch('asked is null', (sql) => this.#statement(sql))
+  readonly #questions = new DueSearch('asked is not null', (sql) => this.#statement(sql))
 
   /**
    * `boot` is the machine's boot id: unsynced writes survive a crash of the process, but not of the
@@ -262,14 +246,32 @@ export class HoldIndex {
       ...valuesOf(location),
     )
     this.#pending++
+    this.#search(isHalf).add(entry)
     this.watcher?.onAdded(entry)
   }
 
   /** Turns a half message into a due record, and clears its name so that nothing can undo that. */
   #commit(name: Buffer | null): void {
     const which = 'where name = ? and asked is not null'
-    this.#run(`update held set asked = -1, name = null ${which} and due < 0`, name)
-    this.#run(`update held set asked = null, name = null, due = 0 ${which} and due >= 0`, name)
+    const row = this.#get(`select offset from held ${which}`, name)
+    if (row === undefined) return
+    const offset = Number(row['offset'])
+    const changes = 'asked = iif(due < 0, -1, null), name = null, due = min(due, 0)'
+    this.#run(`update held set ${changes} where offset = ?`, offset)
+    this.#records.add({ offset, dueMs: 0 })
+  }
+
+  /** Runs an update after which a record waits again; returns whether it has found one. */
+  #reschedule(update: string, ...values: Value[]): boolean {
+    const rows = this.#all(`update held set ${update} returning offset, due, asked`, ...values)
+    for (const { offset, due, asked } of rows) {
+      this.#search(asked !== null).add({ offset: Number(offset), dueMs: Number(due) })
+    }
+    return rows.length > 0
+  }
+
+  #search(isQuestion: boolean): DueSearch {
+    return isQuestion ? this.#questions : this.#records
   }
 
   /** Adds a record of an open transaction; it takes effect when the transaction commits. */
@@ -301,8 +303,8 @@ export class HoldIndex {
     const ofKind = part.isQuestion ? 'asked is not null' : 'asked is null'
     const which = `offset = ? and ${ofKind}`
     for (const { offset, dueMs } of postponed) {
-      if (dueMs >= 0) this.#run(`update held set due = ? where ${which}`, dueMs, offset)
-      else this.#run(`update held set due = -due - 1 where ${which} and due < 0`, offset)
+      if (dueMs >= 0) this.#reschedule(`due = ? where ${which}`, dueMs, offset)
+      else this.#reschedule(`due = -due - 1 where ${which} and due < 0`, offset)
     }
     const kept = new Set([...offsets, ...postponed.map(({ offset }) => offset)])
     const before = this.#partTo(topicId, partition)
@@ -335,12 +337,12 @@ export class HoldIndex {
     isAsked: boolean,
     { atMs, intervalMs, max }: Omit<QuestionTimes, 'firstMs'> & { readonly atMs: number },
   ): void {
-    const committed = 'update held set asked = null, due = 0 where offset = ? and asked = -1'
-    if (this.#run(committed, offset) > 0 || !isAsked) return
-    const sql = `
-      update held set asked = asked + 1, due = case when asked + 1 < ? then ? else ? end
+    const committed = 'asked = null, due = 0 where offset = ? and asked = -1'
+    if (this.#reschedule(committed, offset) || !isAsked) return
+    const asked = `
+      asked = asked + 1, due = case when asked + 1 < ? then ? else ? end
       where offset = ? and asked is not null`
-    this.#run(sql, max, atMs + intervalMs, neverMs, offset)
+    this.#reschedule(asked, max, atMs + intervalMs, neverMs, offset)
   }
 
   #partTo(topicId: string, partition: number): SentPart | undefined {
@@ -358,27 +360,8 @@ export class HoldIndex {
   }
 
   /** Returns due records by due time and offset, except those keyed to a busy partition. */
-  due({ nowMs, isQuestion, partitionCount, busy, limit, bytesMax = never }: DueQuery): DueRecord[] {
-    const which = isQuestion ? 'asked is not null' : 'asked is null'
-    const free =
-      busy.length === 0
-        ? ''
-        : `and (key_hash is null or key_hash % ${partitionCount} not in (${busy.join(',')}))`
-    const sql = `
-      select offset, due, size, key_hash from held where due between 0 and ? and ${which} ${free}
-      order by due, offset limit ?`
-    // Cache the statement only if its text is constant.
-    const statement = busy.length === 0 ? this.#statement(sql) : this.#db.prepare(sql)
-    statement.setReturnArrays(true)
-    const rows = statement.iterate(nowMs, limit) as unknown as Iterable<DueRow>
-    const due: DueRecord[] = []
-    let bytes = 0
-    for (const [offset, dueMs, sizeBytes, keyHash] of rows) {
-      due.push({ offset, dueMs, sizeBytes, keyHash })
-      bytes += sizeBytes
-      if (bytes > bytesMax) break
-    }
-    return due
+  due(query: DueQuery): DueRecord[] {
+    return this.#search(query.isQuestion).find(query)
   }
 
   /** Returns the locations by offset; records without a location are left out. */

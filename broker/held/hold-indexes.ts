@@ -4,14 +4,9 @@
 import { rmSync } from 'node:fs'
 import { assertNever } from '../assert.ts'
 import type { TraceEvent } from '../trace/event.ts'
+import type { DueQuery } from './due-search.ts'
 import { type FoldOptions, fold, nameDigest } from './fold.ts'
-import {
-  type DueQuery,
-  HoldIndex,
-  type HoldPosition,
-  type ListedRecord,
-  type SentPart,
-} from './hold-index.ts'
+import { HoldIndex, type HoldPosition, type ListedRecord, type SentPart } from './hold-index.ts'
 import { HoldTrace, type Traced } from './hold-trace.ts'
 import { type Location, planReads, type Read } from './locations.ts'
 import { Outgoing } from './outgoing.ts'

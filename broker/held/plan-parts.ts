@@ -1,7 +1,7 @@
 // Divides due records among the target's partitions: keyed records as a producer would, others to a
 // partition with room. Pure. Records for one partition keep the order of their due times.
 
-import type { DueRecord } from './hold-index.ts'
+import type { DueRecord } from './due-search.ts'
 
 export interface PlannedPart {
   readonly partition: number

@@ -3,6 +3,7 @@
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { fold } from '@samsa/broker/held/fold'
 import { HoldIndex } from '@samsa/broker/held/hold-index'
 import { HoldIndexes } from '@samsa/broker/held/hold-indexes'
@@ -10,7 +11,7 @@ import { dueAsBefore, journalBatch, type Part } from '@samsa/broker/held/journal
 import { setBaseOffset } from '@samsa/proto/record/batch'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 
 const appendedMs = 1_000
 const questions = { firstMs: 60, intervalMs: 100, max: 2 }
@@ -232,5 +233,60 @@ describe('the index of a hold log', () => {
     expect(open()).toMatchObject({ position: { offset: 0 }, pending: 0 })
     expect(list()).toEqual([])
     indexes.answer({ type: 'close', path })
+  })
+})
+
+describe('the backlog of a stalled partition', () => {
+  const backlog = 1_000
+  const entry = { sizeBytes: 1, name: null, location: null, kind: 'record' } as const
+
+  /** Partition 0 of 2 is stalled; `plan` also counts the rows that its query looks at. */
+  function stalled(dueMs: number) {
+    const exec = vi.spyOn(DatabaseSync.prototype, 'exec')
+    index.close()
+    index = new HoldIndex(':memory:', 'one')
+    const db = exec.mock.contexts.at(-1) as DatabaseSync
+    exec.mockRestore()
+    let rows = 0
+    db.function('seen', (_offset) => ++rows)
+    for (let offset = 0; offset < backlog; offset++) {
+      index.add({ ...entry, offset, dueMs, keyHash: 0 })
+    }
+    return (nowMs: number, busy: number[]) => {
+      rows = 0
+      db.exec('create temp view held as select * from main.held where seen(offset)')
+      const offsets = due(nowMs, busy).map(([offset]) => offset)
+      db.exec('drop view temp.held')
+      return { offsets, rows }
+    }
+  }
+
+  it.each([
+    [0, 0],
+    [0, 50],
+    [50, 0],
+    [50, 50],
+  ])('due at %i is passed once, while records due at %i go on', (backlogMs, dueMs) => {
+    const plan = stalled(backlogMs)
+    expect(plan(100, [0])).toEqual({ offsets: [], rows: backlog })
+    for (let offset = backlog; offset < backlog + 3; offset++) {
+      index.add({ ...entry, offset, dueMs, keyHash: 1 })
+      const { offsets, rows } = plan(100, [0])
+      expect(offsets).toEqual([offset])
+      expect(rows).toBeLessThan(10)
+      journal({ ...part(offsets), partition: 1 })
+    }
+    expect(plan(100, []).offsets[0]).toBe(0)
+  })
+
+  it('is not passed again for each of its own parts when the partition recovers', () => {
+    const plan = stalled(50)
+    plan(100, [0])
+    for (const first of [0, 100, 200]) {
+      const { offsets } = plan(100, [])
+      expect(offsets[0]).toBe(first)
+      journal(part(offsets))
+      expect(plan(100, [0])).toEqual({ offsets: [], rows: 0 })
+    }
   })
 })
