@@ -26,12 +26,12 @@ import {
   retryMs,
   selectedBytesMax,
   settleMsMax,
-  storeCheckEveryMs,
 } from './limits.ts'
 import { type LoadedDeliveries, loadDeliveries } from './load.ts'
 import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
 import { QueueReads } from './select/queue-reads.ts'
 import type { ShareMetrics } from './share-metrics.ts'
+import { StoreChecks } from './store-checks.ts'
 import { clientError, isPassing } from './store-errors.ts'
 import type { FoundRecords, GiveUpReason, OffsetRange } from './terms.ts'
 import { WaitingFetches } from './waiting-fetches.ts'
@@ -98,7 +98,7 @@ export class SharePartition implements AdvanceListener, Backlog {
   #stateEpoch = 0
   /** The highest start offset that the store is known to have. */
   #storedStart = -1
-  #checkedMs = Number.NEGATIVE_INFINITY
+  #checks: StoreChecks | null = null
   #ended: KafkaErrorName | null = null
   /** A read for one member is in progress; other fetches wait. */
   #isRead = false
@@ -152,11 +152,16 @@ export class SharePartition implements AdvanceListener, Backlog {
     while (this.#storing !== null) await this.#storing
   }
 
+  /** Whether dead letters are unfinished, or the state that is still loading may have such. */
+  get mayHaveLetters(): boolean {
+    if (this.#deliveries === null) return this.#options.settings().deadLetters !== null
+    return this.#deliveries.archiving > 0 || this.#lettersWrite > 0
+  }
+
   /** Marks it as unused. It ends once its dead letters are written: nothing else writes them. */
   leave(): void {
     this.isLeft = true
-    const archiving = this.#deliveries?.archiving ?? 0
-    if (archiving === 0 && this.#lettersWrite === 0) this.end(notLeader)
+    if (!this.mayHaveLetters) this.end(notLeader)
   }
 
   /**
@@ -164,21 +169,24 @@ export class SharePartition implements AdvanceListener, Backlog {
    * that hang still have their sessions; no write would notice that if the group had caught up.
    */
   checkStore(): void {
-    const nowMs = this.#options.clock.monotonicMs()
-    if (nowMs - this.#checkedMs < storeCheckEveryMs) return
-    this.#checkedMs = nowMs
-    void this.#endIfReplaced()
+    this.#checks ??= new StoreChecks(this.#options, () => this.#endIfReplaced())
+    this.#checks.ask()
   }
 
-  /** The state epoch alone does not tell: a new group with the same name may have the same. */
-  async #endIfReplaced(): Promise<void> {
-    if (this.#leading === null) return
+  /**
+   * The state epoch alone does not tell: a new group with the same name may have the same. Returns
+   * false if that cannot be known yet.
+   */
+  async #endIfReplaced(): Promise<boolean> {
+    if (this.#leading === null) return false
     const { persister, key } = this.#options
     const knownStart = this.#storedStart
     const stored = await persister.readSummary(key, this.#leading.leaderEpoch).catch(() => null)
-    if (stored === null || typeof stored === 'string') return
+    if (stored === null) return false
+    if (typeof stored === 'string') return !isPassing(stored)
     if (stored.stateEpoch !== this.#stateEpoch || stored.startOffset < knownStart)
       this.end(notLeader)
+    return true
   }
 
   /** Whether the next fetch may find records. */
@@ -226,6 +234,7 @@ export class SharePartition implements AdvanceListener, Backlog {
       this.#letters = this.#letterWriter(leading, loaded)
       metrics.onLoaded(clock.monotonicMs() - sinceMs)
       this.#afterChange()
+      if (this.isLeft) this.leave()
     } catch (error) {
       this.#afterFailedLoad(
         error instanceof BrokerError ? error.kafkaError : 'UNKNOWN_SERVER_ERROR',
@@ -235,7 +244,8 @@ export class SharePartition implements AdvanceListener, Backlog {
 
   #afterFailedLoad(error: KafkaErrorName): void {
     if (this.#ended !== null) return
-    if (!isPassing(error)) return this.#refuse(error)
+    // A group without members may have been deleted, which is not worth a warning.
+    if (!isPassing(error)) return this.isLeft ? this.end(notLeader) : this.#refuse(error)
     this.#retry = this.#options.timers.schedule(retryMs, () => {
       void this.#load(Promise.resolve())
     })
@@ -554,6 +564,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     this.#retry?.cancel()
     this.#unreadable?.cancel()
     this.#letters?.close()
+    this.#checks?.close()
     const underWay = this.#storing === null ? 0 : this.#writes
     for (const [write, waiting] of this.#onStored) {
       if (write === underWay) continue

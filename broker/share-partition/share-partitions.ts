@@ -171,8 +171,8 @@ export class SharePartitions {
 
   /**
    * While a group has no members, its offsets can be reset and it can be deleted. So its unused
-   * share partitions end, and their state is loaded again: at once if dead letters are pending,
-   * as the new member may never fetch from them.
+   * share partitions end, and their state is loaded again: at once if dead letters may be
+   * pending, as the new member may never fetch from them.
    */
   #refresh(groupId: string): void {
     for (const known of Array.from(this.#groups.get(groupId)?.values() ?? [])) {
@@ -180,10 +180,10 @@ export class SharePartitions {
         known.checkStore()
         continue
       }
-      const hasLetters = (known.deliveries?.archiving ?? 0) > 0
+      const { mayHaveLetters } = known
       known.end('NOT_LEADER_OR_FOLLOWER')
       const partition = this.#options.replicas.find(known.key.topicId, known.key.partition)
-      if (hasLetters && partition?.isLeader === true) this.#create(groupId, partition)
+      if (mayHaveLetters && partition?.isLeader === true) this.#create(groupId, partition)
     }
   }
 

@@ -231,6 +231,52 @@ describe('offsets that were set anew', () => {
     expect((await takeFrom(await loaded(sharePartitions))).offsets).toEqual([0, 1, 2, 3])
   })
 
+  /** The group has caught up, and a member hangs. */
+  async function openCaughtUp() {
+    const opened = await open()
+    const { shared, persister, sharePartitions } = opened
+    await shared.acknowledge(1, [{ firstOffset: 0, lastOffset: 3, acknowledgeTypes: [1] }])
+    const join = async (memberId: string) => {
+      sharePartitions.openSession('group', memberId, { signal: new AbortController().signal })
+      await settled()
+    }
+    const aSecondLater = async () => {
+      opened.time.advance(1_000)
+      await settled()
+      return (await takeFrom(await loaded(sharePartitions))).offsets
+    }
+    const summary = await persister.readSummary()
+    return { ...opened, join, aSecondLater, summary, check: vi.spyOn(persister, 'readSummary') }
+  }
+
+  it('are noticed though the store was away when the next member came', async () => {
+    const { persister, join, aSecondLater, check } = await openCaughtUp()
+    persister.store.startOffset = 0
+    check.mockResolvedValueOnce('COORDINATOR_NOT_AVAILABLE')
+    await join('another')
+    expect(await aSecondLater()).toEqual([0, 1, 2, 3])
+  })
+
+  it.each(['runs', 'has just ended'])('are noticed if an earlier check %s', async (when) => {
+    const { persister, join, aSecondLater, summary, check } = await openCaughtUp()
+    const { promise, resolve } = Promise.withResolvers<typeof summary>()
+    check.mockReturnValueOnce(promise)
+    if (when !== 'runs') resolve(summary)
+    await join('one')
+    persister.store.startOffset = 0
+    await join('another')
+    resolve(summary)
+    await settled()
+    expect(await aSecondLater()).toEqual([0, 1, 2, 3])
+  })
+
+  it('are looked for twice, however many members come at once', async () => {
+    const { join, aSecondLater, check } = await openCaughtUp()
+    for (const member of upTo(5)) await join(`member-${member}`)
+    for (const _ of upTo(3)) await aSecondLater()
+    expect(check).toHaveBeenCalledTimes(2)
+  })
+
   it("are not overwritten when a deleted group's dead letters are written at last", async () => {
     const { deadLetters, persister, sharePartitions, time } = await openLeft()
     persister.isInitialized = false
@@ -415,5 +461,61 @@ describe('a record that is given up', () => {
     sharePartitions.openSession('group', 'another', connection)
     const next = await loaded(sharePartitions)
     expect((await takeFrom(next)).offsets).toEqual([0, 1, 2, 3])
+  })
+})
+
+describe('a share partition whose last member leaves while it is loading', () => {
+  /** The new leader cannot read the state at first; the member fetches once and leaves. */
+  async function leaveEarly(opened: Awaited<ReturnType<typeof openSharePartitions>>) {
+    const { deadLetters, partition, persister, sharePartitions } = opened
+    partition.resign()
+    partition.elect()
+    deadLetters.problem = null
+    const read = vi.spyOn(persister, 'read').mockResolvedValue('COORDINATOR_LOAD_IN_PROGRESS')
+    const connection = new AbortController()
+    sharePartitions.openSession('group', 'member', connection)
+    await loaded(sharePartitions)
+    connection.abort()
+    await settled()
+    return read
+  }
+
+  it.each([
+    ['and ends', [], 0],
+    ['though the next member fetches other partitions', ['another'], 1],
+  ])('writes its dead letters %s', async (_, members, count) => {
+    const opened = await openLeft()
+    const { connection, deadLetters, sharePartitions, time } = opened
+    const read = await leaveEarly(opened)
+    read.mockRestore()
+    for (const member of members) sharePartitions.openSession('group', member, connection)
+    time.advance(1_000)
+    await settled()
+    expect(deadLetters.offsets).toEqual([0, 1, 2, 3])
+    expect(sharePartitions.count).toBe(count)
+  })
+
+  it('ends once it finds no dead letters', async () => {
+    const opened = await open()
+    const read = await leaveEarly(opened)
+    read.mockRestore()
+    opened.time.advance(1_000)
+    await settled()
+    expect(opened.sharePartitions.count).toBe(0)
+  })
+
+  it('ends without a warning if the group was deleted', async () => {
+    const opened = await openLeft()
+    const read = await leaveEarly(opened)
+    read.mockResolvedValue('INVALID_REQUEST')
+    opened.time.advance(1_000)
+    await settled()
+    expect([opened.sharePartitions.count, opened.refusals]).toEqual([0, []])
+  })
+
+  it('ends at once if the group has no dead-letter topic', async () => {
+    const opened = await openSharePartitions()
+    await leaveEarly(opened)
+    expect(opened.sharePartitions.count).toBe(0)
   })
 })
