@@ -27,6 +27,8 @@ export class LogState {
   readonly snapshots: SnapshotFiles
   /** Why appends are refused (the log is being truncated, or is closed); else null. */
   blocked: string | null = null
+  /** The reasons in force, oldest first: they may overlap, and end in any order. */
+  readonly #blocks: string[] = []
   /**
    * In a topic with held records, retention keeps everything from this offset on. 0 until the
    * undelivered records are known, so that nothing is deleted.
@@ -64,6 +66,17 @@ export class LogState {
   relocated(directory: string): void {
     this.#identity = { ...this.#identity, directory }
     this.snapshots.relocate(directory)
+  }
+
+  /** Refuses appends until `unblock` is called with the same reason. */
+  block(reason: string): void {
+    this.#blocks.push(reason)
+    this.blocked = reason
+  }
+
+  unblock(reason: string): void {
+    this.#blocks.splice(this.#blocks.indexOf(reason), 1)
+    this.blocked = this.#blocks.at(-1) ?? null
   }
 
   get logStartOffset(): number {

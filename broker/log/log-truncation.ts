@@ -4,11 +4,12 @@
 
 import type { LogEnvironment } from './log-environment.ts'
 import type { LogState } from './log-state.ts'
+import { ProducerState } from './producer/producer-state.ts'
 import { reloadProducers } from './producer/reload.ts'
 import { Segment } from './segment.ts'
 import { locateBatch } from './segment-locate.ts'
 
-/** Keeps the records below `offset`. No appends or reads may run meanwhile. */
+/** Keeps the records below `offset`. No appends may run meanwhile. */
 export async function truncateLog(
   state: LogState,
   environment: LogEnvironment,
@@ -23,14 +24,18 @@ export async function truncateLog(
   await active.truncate(offset, position, environment.clock.nowMs())
   state.cut(offset)
   await state.snapshots.removeAbove(offset)
+  // Rebuilt apart, because readers rely on the last stable offset meanwhile.
+  const producers = new ProducerState()
   await reloadProducers({
-    producers: state.producers,
+    producers,
     snapshots: state.snapshots,
     segments: segments.all,
     endOffset: offset,
     nowMs: environment.clock.nowMs(),
     expirationMs: environment.producerIdExpirationMs,
   })
+  state.producers.replaceBy(producers)
+  state.producers.onHighWatermark(state.highWatermark)
 }
 
 /** Empties the log; its next batch gets `offset`. */

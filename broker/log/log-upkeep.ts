@@ -272,12 +272,11 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   }
 
   async #whileBlocked(reason: string, change: () => Promise<void>): Promise<void> {
-    const before = this.#state.blocked
-    this.#state.blocked = reason
+    this.#state.block(reason)
     try {
       await change()
     } finally {
-      if (this.#state.blocked === reason) this.#state.blocked = before
+      this.#state.unblock(reason)
     }
   }
 
@@ -324,11 +323,26 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       reason,
     }
     this.#environment.events.info(fields, 'old segments are deleted')
-    await this.#environment.checkpointLogStartOffsets()
+    await this.#saveLogStart()
     for (const segment of removed) await segment.markDeleted()
     await state.snapshots.removeBelow(state.segments.first.baseOffset)
     this.removeLater(removed)
     return count
+  }
+
+  /**
+   * A full disk has no room for the checkpoint until segments are deleted. Then the name of the
+   * first segment tells where the log begins.
+   */
+  async #saveLogStart(): Promise<void> {
+    try {
+      await this.#environment.checkpointLogStartOffsets()
+    } catch (error) {
+      if (!isDiskFull(error)) throw error
+      this.#environment.noteFull(error)
+      await this.#state.segments.first.make()
+      await this.#environment.context.files.disk.syncDirectory(this.#state.identity.directory)
+    }
   }
 
   removeLater(removed: readonly Segment[]): void {
@@ -349,7 +363,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
 
   /** Closes the log, leaving its files so that the next start need not scan them. */
   async close(): Promise<void> {
-    this.#state.blocked = 'the log is closed'
+    this.#state.block('the log is closed')
     await this.#writer?.idle()
     await this.#background.stop()
     await this.#tasks.run(async () => {
@@ -373,7 +387,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
 
   /** Closes the files of a deleted log for good. */
   async retire(): Promise<void> {
-    this.#state.blocked = 'the log is deleted'
+    this.#state.block('the log is deleted')
     await this.#writer?.idle()
     await this.#background.stop()
     await this.#tasks.run(async () => {

@@ -282,6 +282,12 @@ export class ProducerState {
     this.#ongoing = new Map(open.map((entry) => [entry.producerId, entry.currentTxnFirstOffset]))
   }
 
+  /** Takes over the entries of `other`, which must not be used afterwards. */
+  replaceBy(other: ProducerState): void {
+    this.restore([...other.entries()], other.endOffset)
+    this.#unreplicated = other.#unreplicated
+  }
+
   clear(endOffset: number): void {
     this.#producers.clear()
     this.#guards.clear()

@@ -1,0 +1,89 @@
+// A disk without a free byte: what readers see while a write is undone, and how room comes back.
+
+import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
+import type { LogConfig } from '@samsa/broker/log/log-config'
+import { describe, expect, it, vi } from 'vitest'
+import { endTransaction } from '../../../support/disk/compacted-log.ts'
+import {
+  appendAll,
+  batchOf,
+  FakeTime,
+  openLog,
+  openManager,
+  sequencedBatch,
+} from '../../../support/disk/log-fixture.ts'
+import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+
+const client = { leaderEpoch: 0, origin: 'client' } as const
+const transactional = () => sequencedBatch({ producerId: 7, sequence: 0, isTransactional: true })
+
+async function open(config: Partial<LogConfig> = {}) {
+  const disk = new MemoryDisk()
+  const time = new FakeTime()
+  const log = (await openLog(await openManager(disk, { time }), config)) as DiskPartitionLog
+  const overflow = () => {
+    disk.capacityBytes = disk.usedBytes
+    return expect(log.append(batchOf(['refused']), client).written).rejects.toThrow('no room')
+  }
+  return { disk, time, log, overflow }
+}
+
+describe('undoing a write', () => {
+  it('keeps an open transaction from readers all the while', async () => {
+    const { disk, log, overflow } = await open()
+    await appendAll(log, [batchOf(['plain']), transactional()])
+    const seen = new Set<number>()
+    disk.onOperation = () => void seen.add(log.lastStableOffset)
+    await overflow()
+    expect([...seen]).toEqual([1])
+  })
+
+  it('leaves ended transactions readable', async () => {
+    const { log, overflow } = await open()
+    await appendAll(log, [transactional()])
+    await endTransaction(log, { type: 'commit', producerId: 7 })
+    await overflow()
+    expect(log.lastStableOffset).toBe(2)
+  })
+
+  it('and a truncation that begins meanwhile leave the log open for appends', async () => {
+    const { disk, time, log, overflow } = await open()
+    await appendAll(log, [batchOf(['a']), batchOf(['b'])])
+    let cut: Promise<void> | undefined
+    disk.onOperation = ({ kind }) => {
+      if (kind === 'truncate') cut ??= log.truncateTo(1)
+      return undefined
+    }
+    await overflow()
+    await cut
+    disk.capacityBytes = Number.MAX_SAFE_INTEGER
+    await vi.waitFor(async () => {
+      time.advance(1000)
+      await appendAll(log, [batchOf(['later'])])
+    })
+    expect(log.logEndOffset).toBe(2)
+  })
+})
+
+describe('retention', () => {
+  it.each([
+    ['some segments', { retentionBytes: 200 }, 2],
+    ['all segments', { retentionMs: 1 }, 3],
+  ])('of %s makes room, and the offsets stay', async (_, config, start) => {
+    const { disk, time, log } = await open({ segmentBytes: 300, ...config })
+    for (const value of 'abc') await appendAll(log, [batchOf([value.repeat(200)])])
+    await log.flush()
+    const fullBytes = disk.usedBytes
+    disk.capacityBytes = fullBytes
+    time.now += 2
+    await log.applyRetention()
+    time.advance(1000)
+    await vi.waitFor(() => {
+      expect(disk.usedBytes).toBeLessThan(fullBytes - 400)
+      expect(disk.files().filter((path) => path.endsWith('.deleted'))).toEqual([])
+    })
+    await disk.syncDirectory(log.directory)
+    const again = await openLog(await openManager(disk.afterCrash('power', () => 0)))
+    expect([again.logStartOffset, again.logEndOffset]).toEqual([start, 3])
+  })
+})
