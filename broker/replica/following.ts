@@ -32,6 +32,8 @@ export class Following implements LinkSubscriber {
   readonly #options: FollowingOptions
   readonly #state: FollowerState
   #lastWrite: PendingWrite | null = null
+  /** The latest follow of which an append failed. */
+  #failedFollow = -1
   #retry: { cancel(): void } | null = null
   #isConnected = false
   /** The last logged append error; null after a successful append. */
@@ -150,6 +152,8 @@ export class Following implements LinkSubscriber {
   }
 
   #append(follow: number, records: Buffer): void {
+    // The log would accept what comes after the failed records: compaction leaves gaps, too.
+    if (follow === this.#failedFollow) return
     const { log, onChange } = this.#options
     try {
       const { write } = log.appendAsFollower(records)
@@ -169,6 +173,7 @@ export class Following implements LinkSubscriber {
 
   /** After earlier appends are written or undone. */
   #notWritten(follow: number): void {
+    this.#failedFollow = follow
     this.#whenSettled(() => this.#step({ type: 'notWritten', follow }))
   }
 

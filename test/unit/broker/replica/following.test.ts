@@ -1,0 +1,35 @@
+// A followed partition on a real log: what it takes from the leader after an append has failed.
+
+import { setBaseOffset, setLeaderEpoch } from '@samsa/proto/record/batch'
+import { expect, it } from 'vitest'
+import { batchOf } from '../../../support/disk/log-fixture.ts'
+import { imageWith, LoneBroker, quiet } from '../../../support/replica/lone-broker.ts'
+
+function batchAt(offset: number): Buffer {
+  const batch = batchOf([`record ${offset}`])
+  setBaseOffset(batch, 0, offset)
+  setLeaderEpoch(batch, 0, 0)
+  return batch
+}
+
+it('takes nothing that was sent after a refused batch, and asks for that one again', async () => {
+  const broker = await LoneBroker.open()
+  await broker.start(imageWith([{ leader: 2 }]))
+  await quiet()
+  const send = (records: Buffer) => {
+    const asked = broker.follows.at(-1)
+    asked?.subscriber.onData(asked.follow, { records, highWatermark: 0, logStartOffset: 0 })
+  }
+  const damaged = batchAt(1)
+  damaged.writeUInt8(0xff, damaged.length - 2)
+  for (const records of [batchAt(0), damaged, batchAt(2)]) send(records)
+  await quiet()
+  expect(broker.progress).toEqual([1])
+
+  broker.time.advance(1_000)
+  await quiet()
+  expect(broker.follows.map(({ logEndOffset }) => logEndOffset)).toEqual([0, 1])
+  for (const records of [batchAt(1), batchAt(2)]) send(records)
+  await quiet()
+  expect(broker.progress).toEqual([1, 3])
+})
