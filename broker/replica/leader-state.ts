@@ -44,6 +44,9 @@ interface Follower {
   /** The leader's log end when the follower last reported, and the time of that report. */
   leaderEndWhenHeard: number
   heardMs: number
+  /** The same at an earlier report, kept until the follower has reached that offset. */
+  goalOffset: number
+  goalMs: number
 }
 
 /** A follower's progress, for metrics and APIs. */
@@ -54,9 +57,16 @@ export interface FollowerProgress {
   readonly isFollowing: boolean
 }
 
+/**
+ * Commits wait for a replica outside the ISR that is at most this far behind, so that it can join.
+ * Longer than a round trip between regions, and far shorter than the timeouts of producers.
+ */
+const joiningLagMsMax = 1000
+
 function newFollower(id: BrokerId, nowMs: number): Follower {
   const unknown = { brokerEpoch: -1, logEndOffset: -1, isFollowing: false, leaderEndWhenHeard: -1 }
-  return { id, ...unknown, caughtUpMs: Number.NEGATIVE_INFINITY, heardMs: nowMs }
+  const never = Number.NEGATIVE_INFINITY
+  return { id, ...unknown, caughtUpMs: never, heardMs: nowMs, goalOffset: -1, goalMs: never }
 }
 
 export class LeaderState {
@@ -186,7 +196,23 @@ export class LeaderState {
     follower.logEndOffset = logEndOffset
     follower.leaderEndWhenHeard = this.#logEndOffset
     follower.heardMs = nowMs
+    this.#checkGoal(nowMs, follower)
     return this.#advance(nowMs)
+  }
+
+  /**
+   * Records are pushed without waiting for reports. While several writes are on their way, a
+   * follower reaches the log end of one report only some reports later.
+   */
+  #checkGoal(nowMs: number, follower: Follower): void {
+    const { id, logEndOffset, goalOffset, goalMs } = follower
+    const isMissed = nowMs - goalMs > joiningLagMsMax && !this.#isr.maximal.includes(id)
+    if (!isMissed) {
+      if (logEndOffset < goalOffset) return
+      follower.caughtUpMs = Math.max(follower.caughtUpMs, goalMs)
+    }
+    follower.goalOffset = this.#logEndOffset
+    follower.goalMs = nowMs
   }
 
   /** The follower's stream broke, or it stopped following. It stays in the ISR for the lag time. */

@@ -225,6 +225,43 @@ describe('leaving the ISR', () => {
   })
 })
 
+describe('a follower to which several writes are always on their way', () => {
+  /** A record is appended every 10 ms, and follower 2 reports each of them `behindMs` later. */
+  function run(state: LeaderState, behindMs: number): number {
+    follow(state, 2, 0, behindMs)
+    let nowMs = behindMs
+    while (nowMs < 3 * lagTimeMaxMs) {
+      nowMs += 10
+      state.appended(nowMs, nowMs / 10)
+      state.progressed(nowMs, 2, (nowMs - behindMs) / 10)
+    }
+    return nowMs
+  }
+  const inSync = { replicas: [1, 2], isr: [1, 2] }
+  const outside = { replicas: [1, 2], isr: [1] }
+
+  it.each([50, 5_000])('stays in the ISR when it is %i ms behind', (behindMs) => {
+    const state = leader({ image: inSync, logEndOffset: behindMs / 10 })
+    expect(state.propose(run(state, behindMs))).toBeNull()
+  })
+
+  it('leaves the ISR when it is further behind than the lag time', () => {
+    const state = leader({ image: inSync, logEndOffset: 3_100 })
+    expect(state.propose(run(state, 31_000))?.newIsr).toEqual(members(1))
+  })
+
+  it('joins the ISR when it is a round trip behind', () => {
+    const state = leader({ image: outside, logEndOffset: 5 })
+    expect(state.propose(run(state, 50))?.newIsr).toEqual(members(1, 2))
+  })
+
+  it('delays no commit from outside the ISR while it is seconds behind', () => {
+    const state = leader({ image: outside, logEndOffset: 500 })
+    expect(state.propose(run(state, 5_000))).toBeNull()
+    expect(state.highWatermark).toBe(state.logEndOffset)
+  })
+})
+
 describe('an answer of the controller', () => {
   function pending() {
     const state = leader({ image: { isr: [1] } })
