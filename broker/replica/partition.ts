@@ -46,6 +46,8 @@ export class Partition implements PartitionIdentity {
   #image: PartitionImage
   #isGone = false
   #leading: Leading | null = null
+  /** From `onElected` until `onResigned`; this includes the time between two leader epochs. */
+  #isElected = false
   #following: Following | null = null
   /** Counts role changes, so that a pending one can detect that a later one replaced it. */
   #roleChanges = 0
@@ -211,7 +213,10 @@ export class Partition implements PartitionIdentity {
     const leading = this.#leading
     this.#leading = null
     leading?.end('NOT_LEADER_OR_FOLLOWER')
-    if (leading !== null && !this.isLeader) this.#listener.onResigned(this)
+    if (this.#isElected && !this.isLeader) {
+      this.#isElected = false
+      this.#listener.onResigned(this)
+    }
     this.#releaseListeners()
     this.#isBeginning = true
     this.#roleBegun = this.#beginRole(change)
@@ -243,6 +248,7 @@ export class Partition implements PartitionIdentity {
       onAppended: (write) => this.#noteChange(write),
       onAdvance: () => this.#onAdvance(log),
     })
+    this.#isElected = true
     this.#listener.onElected(this)
   }
 

@@ -1,0 +1,15 @@
+// The changes of a replica's role, as the coordinators hear of them.
+
+import { expect, it } from 'vitest'
+import { imageWith, LoneBroker, quiet } from '../../../support/replica/lone-broker.ts'
+
+it('resigns when another is elected before its own next epoch has begun', async () => {
+  const broker = await LoneBroker.open()
+  await broker.start(imageWith([{}]))
+  broker.apply(imageWith([{ leaderEpoch: 1, partitionEpoch: 1 }]))
+  expect(broker.leaderships).toEqual(['elected'])
+  broker.apply(imageWith([{ leader: 2, leaderEpoch: 2, partitionEpoch: 2 }]))
+  broker.apply(imageWith([{ leader: -1, leaderEpoch: 3, partitionEpoch: 3 }]))
+  await quiet()
+  expect(broker.leaderships).toEqual(['elected', 'resigned'])
+})
