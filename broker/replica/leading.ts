@@ -241,6 +241,8 @@ export class Leading implements WriteWaiter {
   }
 
   #proposeIsr(): void {
+    // After a failure of the disk the followers fall behind, but only they can take over.
+    if (this.#ended !== null) return
     if (this.#image.replicas.length === 1 && !this.#image.recovering) return
     const proposal = this.#state.propose(this.#context.clock.monotonicMs())
     if (proposal !== null) this.#context.askForIsr(this, proposal)
