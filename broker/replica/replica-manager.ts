@@ -87,7 +87,12 @@ export class ReplicaManager {
   readonly #repairing = new Set<Partition>()
   /** Replicas removed by metadata older than this process's registration: see #deferDeletion. */
   readonly #deferredDeletions = new Set<Partition>()
+  /** Replicas that wait for this process's registration to open their log: see #mayReplaceLog. */
+  readonly #deferredOpenings = new Set<Partition>()
+  /** Replicas whose log could not be created, as on a full disk; tried again with each tick. */
+  readonly #notCreated = new Set<Partition>()
   #tick: { cancel(): void } | null = null
+  #isClosed = false
   /** Whether the metadata contains this process. Before that, no replica is deleted. */
   #mayBegin = false
   #logChangeCount = 0
@@ -200,6 +205,7 @@ export class ReplicaManager {
     this.#mayBegin = this.#options.isRegistered()
     for (const topic of image.topicsById.values()) this.#applyTopic(topic)
     await Promise.all([...this.all()].map(({ ready }) => ready))
+    if (this.#isClosed) return
     this.#reportStrays(image)
     this.#scheduleTick()
   }
@@ -208,12 +214,16 @@ export class ReplicaManager {
     this.#tick = this.#options.timers.schedule(isrTickMs, () => {
       for (const partition of this.all()) partition.leading?.tick()
       for (const partition of this.#damaged.keys()) this.#repair(partition)
+      for (const partition of this.#notCreated) {
+        if (partition.openError !== null) this.#open(partition)
+      }
       this.#scheduleTick()
     })
   }
 
   /** Ends all roles; the logs stay open. */
   async close(): Promise<void> {
+    this.#isClosed = true
     this.#tick?.cancel()
     this.#timeouts.close()
     for (const partition of this.all()) partition.drop()
@@ -231,6 +241,8 @@ export class ReplicaManager {
     for (const partition of this.#deferredDeletions)
       if (this.#isAbsent(partition)) this.#delete(partition)
     this.#deferredDeletions.clear()
+    for (const partition of this.#deferredOpenings) this.#open(partition)
+    this.#deferredOpenings.clear()
     for (const partition of this.all()) {
       partition.begin()
       if (partition.openError !== null) this.#repair(partition)
@@ -260,8 +272,27 @@ export class ReplicaManager {
   #add(topic: TopicImage, image: PartitionImage): Partition {
     const identity = { topic: topic.name, topicId: topic.id, index: image.index }
     const partition = new Partition(identity, image, this.#context, this.#options.leadership)
-    this.#open(partition)
+    if (this.#mayReplaceLog(partition)) this.#open(partition)
+    else this.#deferredOpenings.add(partition)
     return partition
+  }
+
+  /**
+   * Opening or deleting a replica removes any other log of its name. With metadata older than this
+   * process's registration, that may be the log of a later topic.
+   */
+  #mayReplaceLog({ topic, topicId, index }: Partition): boolean {
+    if (this.#mayBegin) return true
+    return (this.#stored(topic, index)?.topicId ?? topicId) === topicId
+  }
+
+  /** The log of that name, even if it is unusable. */
+  #stored(topic: string, index: number): { readonly topicId: TopicId | null } | undefined {
+    const { logs } = this
+    return (
+      logs.get(topic, index) ??
+      logs.damaged.find((log) => log.topic === topic && log.partition === index)
+    )
   }
 
   #open(partition: Partition): void {
@@ -275,8 +306,11 @@ export class ReplicaManager {
     }
     void partition.opened.then(() => {
       this.#logChangeCount++
+      const isReported = this.#notCreated.delete(partition)
       if (partition.openError === null || partition.isGone) return
-      this.#reportUnusable(partition)
+      if (!isReported) this.#reportUnusable(partition)
+      const isMissing = this.#stored(topic, index) === undefined
+      if (isMissing && !this.#inOfflineDirectory.has(partition)) this.#notCreated.add(partition)
       this.#repair(partition)
     })
   }
@@ -391,6 +425,8 @@ export class ReplicaManager {
 
   #forget(partition: Partition): void {
     this.#inOfflineDirectory.delete(partition)
+    this.#deferredOpenings.delete(partition)
+    this.#notCreated.delete(partition)
     this.#damaged.delete(partition)
     this.#blockingFollowers.delete(partition)
     partition.drop()
@@ -409,7 +445,9 @@ export class ReplicaManager {
     return this.find(topicId, index) === undefined
   }
 
-  #delete({ topic, index }: Partition): void {
+  #delete(partition: Partition): void {
+    if (!this.#mayReplaceLog(partition)) return
+    const { topic, index } = partition
     // Started synchronously: if the replica is added again right away, its log must be created
     // after this deletion.
     this.logs.delete(topic, index).catch((error: unknown) => {

@@ -1,0 +1,69 @@
+// Which logs the replica manager opens and deletes, on a real log manager.
+
+import { emptyImage } from '@samsa/controller/image/draft'
+import { describe, expect, it } from 'vitest'
+import {
+  appendAll,
+  batchOf,
+  openLog,
+  openManager,
+  otherTopicId,
+  readAll,
+} from '../../../support/disk/log-fixture.ts'
+import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+import { imageWith, LoneBroker, quiet } from '../../../support/replica/lone-broker.ts'
+
+describe('a start with metadata that has another topic under the name of a stored log', () => {
+  async function restarted(): Promise<LoneBroker> {
+    const disk = new MemoryDisk()
+    const logs = await openManager(disk)
+    await appendAll(await openLog(logs), [batchOf(['acknowledged'])])
+    await logs.close()
+    const broker = await LoneBroker.open(disk)
+    broker.isRegistered = false
+    await broker.start(imageWith([{}], otherTopicId))
+    return broker
+  }
+
+  it('keeps the log if that topic was deleted since, and made again', async () => {
+    const broker = await restarted()
+    broker.apply(emptyImage)
+    await quiet()
+    broker.isRegistered = true
+    broker.apply(imageWith([{}]))
+    const { log } = await broker.partition().lead()
+    expect(await readAll(log)).toEqual([[0, 'acknowledged']])
+  })
+
+  it('replaces the log once current metadata says the same', async () => {
+    const broker = await restarted()
+    broker.isRegistered = true
+    broker.apply(imageWith([{}], otherTopicId))
+    const { log } = await broker.partition(0, otherTopicId).lead()
+    expect([log.topicId, log.logEndOffset]).toEqual([otherTopicId, 0])
+  })
+})
+
+it('creates a log that a full disk refused once there is room, and reports that once', async () => {
+  const broker = await LoneBroker.open()
+  broker.disk.onOperation = ({ kind }) => {
+    return kind === 'write' ? { kind: 'error', code: 'ENOSPC' } : undefined
+  }
+  await broker.start(imageWith([{}]))
+  broker.time.advance(1_000)
+  await quiet()
+  expect(broker.partition().openError).toMatchObject({ kafkaError: 'KAFKA_STORAGE_ERROR' })
+  broker.disk.onOperation = () => undefined
+  broker.time.advance(1_000)
+  await quiet()
+  expect(broker.leaderships).toEqual(['elected'])
+  expect(broker.events.messages('error')).toEqual(['partition is offline: its log is unusable'])
+})
+
+it('leaves no timer when it is closed while it starts', async () => {
+  const broker = await LoneBroker.open()
+  const started = broker.start(imageWith([{}]))
+  await broker.replicas.close()
+  await started
+  expect(broker.time.pendingCount).toBe(0)
+})
