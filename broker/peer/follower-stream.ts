@@ -46,10 +46,12 @@ export interface StreamHost {
 
 export class FollowerStream implements FeedStream {
   readonly brokerId: BrokerId
-  readonly #brokerEpoch: number
+  readonly brokerEpoch: number
   readonly #call: FollowerCall
   readonly #host: StreamHost
   readonly #bySlot = new Map<number, Feed>()
+  /** Slots whose request waits for a leadership to start. */
+  readonly #waitingSlots = new Set<number>()
   /** Channels that wait until unacknowledged bytes are below the limit. */
   readonly #blocked = new Set<PartitionChannel>()
   readonly #ownThrottle: Throttle
@@ -57,13 +59,15 @@ export class FollowerStream implements FeedStream {
   #isFlushDue = false
   #isDraining = false
   #unacknowledgedBytes = 0
+  /** The most that the reads in progress will add to the unacknowledged bytes. */
+  #reservedBytes = 0
   #isClosed = false
 
   constructor(call: FollowerCall, hello: Hello, host: StreamHost, ownThrottle: Throttle) {
     this.#call = call
     this.#host = host
     this.brokerId = hello.brokerId
-    this.#brokerEpoch = hello.brokerEpoch
+    this.brokerEpoch = hello.brokerEpoch
     this.#ownThrottle = ownThrottle
     call.on('drain', () => {
       this.#isDraining = false
@@ -74,8 +78,10 @@ export class FollowerStream implements FeedStream {
   onEvent(event: FollowerEvent): void {
     if (this.#isClosed) return
     if (event.event === 'follow') this.#follow(event.follow)
-    else if (event.event === 'unfollow') this.#bySlot.get(event.unfollow)?.drop()
-    else if (event.event === 'leave') {
+    else if (event.event === 'unfollow') {
+      this.#waitingSlots.delete(event.unfollow)
+      this.#bySlot.get(event.unfollow)?.drop()
+    } else if (event.event === 'leave') {
       const feed = this.#bySlot.get(event.leave)
       feed?.channel.leading.left(feed)
     } else if (event.event === 'progress') {
@@ -90,18 +96,22 @@ export class FollowerStream implements FeedStream {
     const channel = this.#host.channelOf(start)
     if (channel instanceof Promise) {
       // The leadership is starting.
+      this.#waitingSlots.add(start.slot)
       void channel.then(() => {
-        if (!this.#isClosed) this.#follow(start)
+        if (this.#waitingSlots.delete(start.slot) && !this.#isClosed) this.#follow(start)
       })
       return
     }
     if (typeof channel === 'string') return this.#refuse(start.slot, channel, null)
     const { slot, leaderEpoch, logEndOffset, lastEpoch, throttled: isThrottled } = start
     const feed = new Feed(this, channel, { slot, nextOffset: logEndOffset, isThrottled })
-    const member = { brokerId: this.brokerId, brokerEpoch: this.#brokerEpoch }
+    const member = { brokerId: this.brokerId, brokerEpoch: this.brokerEpoch }
     this.#bySlot.get(start.slot)?.drop()
-    // Drop the follower's earlier subscription of the partition; it no longer uses it.
-    channel.feedOf(this.brokerId)?.drop()
+    // This request may be a late one, of a stream that the follower gave up: then the subscription
+    // that it replaces is in use, and must be made again. Not so that of an earlier process.
+    const replaced = channel.feedOf(this.brokerId)
+    if (replaced !== undefined && replaced.brokerEpoch < this.brokerEpoch) replaced.drop()
+    else replaced?.end('NOT_LEADER_OR_FOLLOWER')
     const answer = channel.leading.follow(feed, member, { leaderEpoch, logEndOffset, lastEpoch })
     switch (answer.kind) {
       case 'accepted':
@@ -151,6 +161,25 @@ export class FollowerStream implements FeedStream {
     return !feed.isThrottled || this.#ownThrottle.admits(channel.wake)
   }
 
+  reserve(feed: Feed, bytes: number): boolean {
+    if (!this.hasRoom(feed)) return false
+    if (!this.#hasRoomForRead) {
+      this.#blocked.add(feed.channel)
+      return false
+    }
+    this.#reservedBytes += bytes
+    return true
+  }
+
+  get #hasRoomForRead(): boolean {
+    return this.#unacknowledgedBytes + this.#reservedBytes < unacknowledgedBytesMax
+  }
+
+  release(bytes: number): void {
+    this.#reservedBytes -= bytes
+    this.#unblock()
+  }
+
   noteSent(feed: Feed, bytes: number): void {
     this.#unacknowledgedBytes += bytes
     if (this.#host.isThrottled(feed.channel)) this.#host.throttle.spend(bytes)
@@ -159,10 +188,16 @@ export class FollowerStream implements FeedStream {
 
   noteAcknowledged(bytes: number): void {
     this.#unacknowledgedBytes -= bytes
-    if (this.#blocked.size === 0 || this.#unacknowledgedBytes >= unacknowledgedBytesMax) return
-    const blocked = [...this.#blocked]
-    this.#blocked.clear()
-    for (const channel of blocked) channel.wake()
+    this.#unblock()
+  }
+
+  /** Gives the room to the channels that waited longest; thousands may wait, and few get some. */
+  #unblock(): void {
+    for (const channel of this.#blocked) {
+      if (!this.#hasRoomForRead) return
+      this.#blocked.delete(channel)
+      channel.pump()
+    }
   }
 
   #pushMessage(message: LeaderMessageInit): void {

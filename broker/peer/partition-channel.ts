@@ -9,7 +9,7 @@ import { batchSize } from '@samsa/proto/record/batch'
 import { checkCrc } from '@samsa/proto/record/batches'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { BrokerError } from '../errors.ts'
-import type { LogRead, PublishedBatches } from '../log/partition-log.ts'
+import type { LogRead, PublishedBatches, ReadOptions } from '../log/partition-log.ts'
 import type { FollowerFeed, Leading } from '../replica/leading.ts'
 import type { ReplicaMetrics } from '../replica/replica-metrics.ts'
 import type { YoungMemory } from '../young-memory.ts'
@@ -19,6 +19,8 @@ import { allocateWithHeadroom, type DataFields, dataPiece, dataPieceInPlace } fr
  * Size of one read, like replica.fetch.max.bytes: large enough for the disk, small enough to share.
  */
 const readBytesMax = 1024 * 1024
+
+type WantedRead = Pick<ReadOptions, 'offset' | 'maxBytes'>
 
 export class PartitionChannel {
   readonly id: number
@@ -76,17 +78,18 @@ export class PartitionChannel {
    */
   pump(): void {
     const places = new Map<number, Feed[]>()
-    const { logEndOffset } = this.leading.log
+    const { logEndOffset, sizeBytes } = this.leading.log
+    const maxBytes = Math.min(readBytesMax, sizeBytes)
     for (const feed of this.#feeds.values()) {
       if (feed.isReading) continue
-      if (feed.nextOffset >= logEndOffset || !feed.hasRoom()) this.#sendProgress(feed)
+      if (feed.nextOffset >= logEndOffset || !feed.reserve(maxBytes)) this.#sendProgress(feed)
       else {
         const there = places.get(feed.nextOffset)
         if (there === undefined) places.set(feed.nextOffset, [feed])
         else there.push(feed)
       }
     }
-    for (const [offset, feeds] of places) void this.#send(offset, feeds)
+    for (const [offset, feeds] of places) void this.#send({ offset, maxBytes }, feeds)
   }
 
   /**
@@ -119,28 +122,29 @@ export class PartitionChannel {
     feed.send(dataPiece(fields, []), fields)
   }
 
-  async #send(offset: number, feeds: readonly Feed[]): Promise<void> {
+  async #send(wanted: WantedRead, feeds: readonly Feed[]): Promise<void> {
     for (const feed of feeds) feed.isReading = true
     let read: LogRead | null = null
     let error: KafkaErrorName | null = null
     try {
-      read = await this.#read(offset)
+      read = await this.#read(wanted)
     } catch (cause) {
       error = cause instanceof BrokerError ? cause.kafkaError : 'UNKNOWN_SERVER_ERROR'
-      if (error !== 'OFFSET_OUT_OF_RANGE') this.#report(offset, cause)
+      if (error !== 'OFFSET_OUT_OF_RANGE') this.#report(wanted.offset, cause)
     }
     for (const feed of feeds) feed.isReading = false
     const present = feeds.filter((feed) => this.#feeds.get(feed.brokerId) === feed)
     if (read === null) for (const feed of present) feed.end(error ?? 'UNKNOWN_SERVER_ERROR')
     else this.#deliver(read, present)
+    for (const feed of feeds) feed.release(wanted.maxBytes)
     this.wake()
   }
 
-  async #read(offset: number): Promise<LogRead> {
+  async #read({ offset, maxBytes }: WantedRead): Promise<LogRead> {
     const { log } = this.leading
     const read = await log.read({
       offset,
-      maxBytes: Math.min(readBytesMax, log.sizeBytes),
+      maxBytes,
       minOneBatch: true,
       upTo: log.logEndOffset,
       abortedTransactions: false,
@@ -181,9 +185,13 @@ export class PartitionChannel {
 /** The stream to the follower's broker. */
 export interface FeedStream {
   readonly brokerId: BrokerId
+  readonly brokerEpoch: number
   push(piece: Buffer): void
   /** Whether more may be sent before an acknowledgement; if not, the channel is woken later. */
   hasRoom(feed: Feed): boolean
+  /** Like `hasRoom`, for a read: its bytes count against other reads until they are released. */
+  reserve(feed: Feed, bytes: number): boolean
+  release(bytes: number): void
   noteSent(feed: Feed, bytes: number): void
   noteAcknowledged(bytes: number): void
   onFeedDropped(feed: Feed): void
@@ -226,6 +234,10 @@ export class Feed implements FollowerFeed {
     return this.#stream.brokerId
   }
 
+  get brokerEpoch(): number {
+    return this.#stream.brokerEpoch
+  }
+
   onUpdate(): void {
     this.channel.wake()
   }
@@ -259,6 +271,14 @@ export class Feed implements FollowerFeed {
 
   hasRoom(): boolean {
     return this.#stream.hasRoom(this)
+  }
+
+  reserve(bytes: number): boolean {
+    return this.#stream.reserve(this, bytes)
+  }
+
+  release(bytes: number): void {
+    this.#stream.release(bytes)
   }
 
   hasChanged(highWatermark: number, logStartOffset: number): boolean {

@@ -1,0 +1,89 @@
+// The leader's side of a follower's stream: requests that come late or wait, and the limit of
+// unacknowledged bytes.
+
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { describe, expect, it } from 'vitest'
+import { batchOf, topicId } from '../../../support/disk/log-fixture.ts'
+import {
+  imageWith,
+  LoneBroker,
+  quiet,
+  type StreamOfFollower,
+} from '../../../support/replica/lone-broker.ts'
+
+/** The request of a replica with an empty log. */
+function follow(slot: number, partition = 0) {
+  return { follow: { slot, topicId, partition, leaderEpoch: 0, logEndOffset: 0, lastEpoch: -1 } }
+}
+
+function refusals({ received }: StreamOfFollower) {
+  return received.flatMap((event) => (event.event === 'refused' ? [event.refused] : []))
+}
+
+/** The channel of each message with records. */
+function sentChannels({ received }: StreamOfFollower): number[] {
+  return received.flatMap((event) => {
+    return event.event === 'data' && event.data.records.length > 0 ? [event.data.channel] : []
+  })
+}
+
+describe('a subscription that is replaced by one on another stream', () => {
+  it('is told so, because the other stream may be one that the follower gave up', async () => {
+    const broker = await LoneBroker.open()
+    await broker.start(imageWith([{}]))
+    const current = broker.connect()
+    current.send(follow(2))
+    const late = broker.connect()
+    late.send(follow(1))
+    late.cancel()
+    await quiet()
+    expect(refusals(current)).toMatchObject([{ slot: 2, error: errorCodes.NOT_LEADER_OR_FOLLOWER }])
+  })
+
+  it('is not made to ask again if it is of an earlier process of the broker', async () => {
+    const broker = await LoneBroker.open()
+    await broker.start(imageWith([{}]))
+    const earlier = broker.connect(2)
+    earlier.send(follow(1))
+    broker.connect(3).send(follow(1))
+    await quiet()
+    expect(refusals(earlier)).toEqual([])
+  })
+})
+
+it('sends nothing for a request that was withdrawn while the leadership began', async () => {
+  const broker = await LoneBroker.open()
+  await broker.start()
+  broker.apply(imageWith([{}, {}]))
+  const stream = broker.connect()
+  stream.send(follow(1, 0), follow(2, 1), { unfollow: 1 })
+  await quiet()
+  const accepted = stream.received.filter((event) => event.event === 'accepted')
+  expect(accepted).toMatchObject([{ accepted: { slot: 2 } }])
+})
+
+it('keeps the limit of unacknowledged bytes when many partitions are behind', async () => {
+  const indexes = Array.from({ length: 30 }, (_, index) => index)
+  const broker = await LoneBroker.open()
+  await broker.start(imageWith(indexes.map(() => ({}))))
+  for (const index of indexes) {
+    const leading = await broker.partition(index).lead()
+    await leading.append(batchOf([Buffer.alloc(1_000_000)]), 'client').written
+  }
+  const stream = broker.connect()
+  stream.send(...indexes.map((index) => follow(index + 1, index)))
+  const slots = new Map<number, number>()
+  for (let acknowledged = 0; acknowledged < indexes.length; ) {
+    await quiet()
+    for (const event of stream.received) {
+      if (event.event === 'accepted') slots.set(event.accepted.channel, event.accepted.slot)
+    }
+    const sent = sentChannels(stream).slice(acknowledged)
+    // The ninth batch is the one that reaches 8 MiB.
+    expect(sent).toHaveLength(Math.min(9, indexes.length - acknowledged))
+    for (const channel of sent) {
+      stream.send({ progress: { slot: slots.get(channel) ?? 0, logEndOffset: 1 } })
+    }
+    acknowledged += sent.length
+  }
+})
