@@ -239,6 +239,8 @@ class LogLoader {
       }
       const recovered = await this.#recover(segment, segments.slice(index + 1))
       endOffset = recovered.nextOffset
+      // No flush covers a segment below the recovery point, and the next start may trust it.
+      if (endOffset <= this.#options.recoveryPoint) await segment.transactionIndex.sync()
       if (recovered.isCut) return { endOffset, cutAt: index + 1 }
     }
     return { endOffset, cutAt: null }

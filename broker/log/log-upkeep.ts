@@ -185,17 +185,22 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   async #flushTo(endOffset: number): Promise<void> {
     const { segments, recoveryPoint, epochs } = this.#state
     if (endOffset <= recoveryPoint) return
+    // The segment whose indexes stay in memory. An append may close it before this flush ends.
+    let open: Segment | null = null
     for (const segment of segments.all.slice(segments.indexFor(recoveryPoint))) {
       if (segment.baseOffset >= endOffset) break
       await segment.sync()
-      if (segment === segments.active) continue
+      if (segment === segments.active) {
+        open = segment
+        break
+      }
       await segment.freeze()
       await segment.syncIndexes()
     }
     if (epochs.version !== 0) await this.#writeEpochs('durable')
     await this.#syncNewFiles()
     if (endOffset >= this.#state.logEndOffset) this.#unflushedRecords = 0
-    if (endOffset > segments.active.baseOffset) this.#flushed(segments.active, endOffset)
+    if (open !== null) this.#flushed(open, endOffset)
     else this.#state.flushed(endOffset)
   }
 
@@ -225,8 +230,10 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       await this.#lowerCleaned(offset)
       // Nothing remains at the log start, either. It may lie within a batch: then a segment that
       // begins below it would restore a wrong end after a crash.
-      if (offset <= logStartOffset) await this.#restart(offset)
-      else await truncateLog(this.#state, this.#environment, offset)
+      if (offset <= logStartOffset) return this.#restart(offset)
+      await truncateLog(this.#state, this.#environment, offset)
+      // The recovery point may be at the end: if the next append rolls, a restart trusts this file.
+      await this.#state.segments.active.transactionIndex.sync()
     })
   }
 

@@ -1,0 +1,79 @@
+// A start scans only a part of a log. What it trusts must be complete, whatever came before.
+
+import { OffsetCheckpoint } from '@samsa/broker/log/checkpoint/offset-checkpoint'
+import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
+import type { PartitionLog } from '@samsa/broker/log/partition-log'
+import { describe, expect, it } from 'vitest'
+import { endTransaction } from '../../../support/disk/compacted-log.ts'
+import {
+  appendAll,
+  batchOf,
+  openLog,
+  openManager,
+  sequencedBatch,
+} from '../../../support/disk/log-fixture.ts'
+import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+
+const config = { segmentBytes: 1000 }
+const rolling = () => batchOf(['x'.repeat(900)])
+const aborted = [{ producerId: 7, firstOffset: 0 }]
+
+async function abortOne(log: PartitionLog): Promise<void> {
+  await appendAll(log, [sequencedBatch({ producerId: 7, sequence: 0, isTransactional: true })])
+  await endTransaction(log, { type: 'abort', producerId: 7 })
+}
+
+async function abortedAfter(disk: MemoryDisk, kind: 'process' | 'power') {
+  const log = await openLog(await openManager(disk.afterCrash(kind, () => 0.5)), config)
+  const limits = { maxBytes: 1, minOneBatch: true, upTo: log.logEndOffset }
+  return (await log.read({ ...limits, offset: 0, abortedTransactions: true })).abortedTransactions
+}
+
+function writeCheckpoint(disk: MemoryDisk, name: string, offset: number): Promise<void> {
+  return new OffsetCheckpoint(disk, '/data', name).write(new Map([['events-0', offset]]))
+}
+
+describe('a segment keeps its aborted transactions', () => {
+  it('when it was closed during a flush', async () => {
+    const disk = new MemoryDisk()
+    const log = (await openLog(await openManager(disk), config)) as DiskPartitionLog
+    await abortOne(log)
+    let rolled: Promise<void> | undefined
+    disk.onOperation = ({ kind }) => {
+      if (kind === 'syncDirectory') rolled ??= appendAll(log, [rolling()])
+      return undefined
+    }
+    await log.flush()
+    await rolled
+    await log.flush()
+    await writeCheckpoint(disk, 'recovery-point-offset-checkpoint', log.recoveryPoint)
+    expect(await abortedAfter(disk, 'power')).toEqual(aborted)
+  })
+
+  it('when it was cut, and closed by the next append', async () => {
+    const disk = new MemoryDisk()
+    const log = await openLog(await openManager(disk), config)
+    await abortOne(log)
+    await appendAll(log, [batchOf(['a']), batchOf(['b'])])
+    await log.flush()
+    await log.truncateTo(2)
+    await appendAll(log, [rolling()])
+    await log.flush()
+    expect(await abortedAfter(disk, 'power')).toEqual(aborted)
+  })
+
+  it('when it was rebuilt, and closed by the first append', async () => {
+    const first = new MemoryDisk()
+    const manager = await openManager(first)
+    await abortOne(await openLog(manager, config))
+    await manager.close()
+    await openManager(first)
+    const disk = first.afterCrash('process', () => 0)
+    const log = await openLog(await openManager(disk), config)
+    const never = new Promise<void>(() => {})
+    disk.onOperation = ({ path }) =>
+      path.endsWith('index') ? { kind: 'wait', until: never } : undefined
+    await appendAll(log, [rolling()])
+    expect(await abortedAfter(disk, 'process')).toEqual(aborted)
+  })
+})
