@@ -70,18 +70,18 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       // Waits for success or failure: failed writes are undone, and then the segment is active
       // again.
       await this.#writer?.settled()
-      await this.change(() => this.#finishSegment(closed, snapshot, next.baseOffset))
+      await this.change(() => this.#finishSegment(closed, snapshot, next))
     })
     return next
   }
 
-  async #finishSegment(closed: Segment, snapshot: Buffer, endOffset: number): Promise<void> {
+  async #finishSegment(closed: Segment, snapshot: Buffer, next: Segment): Promise<void> {
     const { segments, snapshots } = this.#state
-    const isClosed = segments.all.includes(closed) && closed !== segments.active
-    if (!isClosed || !this.#environment.online) return
-    await closed.freeze()
-    await snapshots.write(endOffset, snapshot, 'rebuildable')
-    await this.#flushTo(endOffset)
+    if (!segments.all.includes(next) || !this.#environment.online) return
+    // If retention has deleted the segment, the snapshot is all that is left of its producers.
+    if (segments.all.includes(closed)) await closed.freeze()
+    await snapshots.write(next.baseOffset, snapshot, 'rebuildable')
+    await this.#flushTo(next.baseOffset)
   }
 
   saveEpochs(): Promise<void> | undefined {

@@ -24,13 +24,16 @@ export interface ReloadOptions {
 
 export async function reloadProducers(options: ReloadOptions): Promise<void> {
   const { producers, snapshots, segments, endOffset, nowMs, expirationMs } = options
-  const snapshot = await snapshots.loadLatest(endOffset, options.readAhead)
+  const firstOffset = segments[0]?.baseOffset ?? 0
+  const latest = await snapshots.loadLatest(endOffset, options.readAhead)
+  // A crash may leave one from before the first segment. Its transactions may have ended since.
+  const snapshot = latest !== null && latest.offset >= firstOffset ? latest : null
   const entries = snapshot?.entries ?? []
   for (const entry of entries) {
     if (entry.writtenMs < 0) entry.writtenMs = writtenMsOf(entry, nowMs)
   }
   const live = entries.filter((entry) => !isExpired(entry, nowMs, expirationMs))
-  producers.restore(live, snapshot?.offset ?? segments[0]?.baseOffset ?? 0)
+  producers.restore(live, snapshot?.offset ?? firstOffset)
   for (const [index, segment] of segments.entries()) {
     const from = producers.endOffset
     const nextBase = segments[index + 1]?.baseOffset ?? Number.MAX_SAFE_INTEGER
