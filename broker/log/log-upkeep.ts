@@ -28,6 +28,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   readonly #tasks = new SerialTasks()
   readonly #epochWrites = new SerialTasks()
   readonly #background: Background
+  /** Segments that have left the log and wait for file.delete.delay.ms; they may be open. */
+  readonly #leaving = new Set<Segment>()
   #writer: LogWriter | null = null
   #unflushedRecords = 0
   #isFlushDue = false
@@ -355,8 +357,12 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   removeLater(removed: readonly Segment[]): void {
     const delayMs = this.#state.config.fileDeleteDelayMs
     this.#reader.forget()
+    for (const segment of removed) this.#leaving.add(segment)
     this.#background.later('removing old segments', delayMs, async () => {
-      for (const segment of removed) await segment.remove()
+      for (const segment of removed) {
+        await segment.remove()
+        this.#leaving.delete(segment)
+      }
     })
   }
 
@@ -398,7 +404,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     await this.#writer?.idle()
     await this.#background.stop()
     await this.#tasks.run(async () => {
-      for (const segment of this.#state.segments.all) await segment.retire()
+      for (const segment of [...this.#state.segments.all, ...this.#leaving]) await segment.retire()
     })
   }
 

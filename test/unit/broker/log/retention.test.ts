@@ -249,6 +249,15 @@ describe('the files of removed segments', () => {
     expect(segmentsOf(fixture)).toEqual([])
   })
 
+  it('are closed when their topic is deleted before that', async () => {
+    const fixture = await open({ retentionMs: hourMs, fileDeleteDelayMs: 10 ** 9 })
+    await append(fixture, 'a')
+    fixture.time.advance(2 * hourMs)
+    await retain(fixture)
+    await fixture.manager.delete('events', 0)
+    expect(fixture.disk.openFiles, 'open files keep their space').toBe(0)
+  })
+
   it('are removed by the next start where the node stopped before', async () => {
     const fixture = await open({
       retentionMs: hourMs,
