@@ -332,13 +332,14 @@ export class Segment {
    */
   async truncate(offset: number, position: number, now: number): Promise<void> {
     this.content = {}
+    // Together with `content`, or a move would copy the bytes that are being removed as its own.
+    this.writtenBytes = position
     await this.offsetIndex.truncateTo(offset)
     await this.timeIndex.truncateTo(offset)
     await this.transactionIndex.truncateTo(offset)
     await this.file.truncate(position)
     this.#addedUpTo = -1
     this.sizeBytes = position
-    this.writtenBytes = position
     this.syncedBytes = position
     this.#bytesSinceIndexEntry = 0
     this.#hidden = null
