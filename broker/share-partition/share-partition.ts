@@ -1,56 +1,38 @@
 // A share partition on the leader of its partition, for one leader epoch: the shell around
-// deliveries.ts. Loads the state from the store, reads the log for one member at a time, stores
-// changes with one write at a time, and keeps a timer for the next lock to expire. Ends with the
-// leadership, or when the store refuses it, and is never reused.
+// deliveries.ts. Loads the state from the store, stores changes with one write at a time, and keeps
+// a timer for the next lock to expire; member-reads.ts reads the log. Ends with the leadership, or
+// when the store refuses it, and is never reused.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Clock, Timers } from '../clock.ts'
-import type { ShareGroupSettings } from '../config/share-groups.ts'
-import type { QueueConfig } from '../config/topic-configs.ts'
 import type { Persister, SharePartitionKey } from '../coordinator/share/persister.ts'
 import { BrokerError } from '../errors.ts'
-import type { PartitionLog } from '../log/partition-log.ts'
 import type { LookUps } from '../partition-io/look-up.ts'
-import { type ConsumerRead, readForConsumer, visibleEnd } from '../partition-io/read.ts'
 import type { Leading } from '../replica/leading.ts'
-import type { AdvanceListener, Partition } from '../replica/partition.ts'
+import type { AdvanceListener } from '../replica/partition.ts'
 import type { AcknowledgementBatch } from './acknowledgements.ts'
-import type { Acquired, AcquireRequest } from './acquire.ts'
 import { type DeadLetterTopics, DeadLetterWriter } from './dead-letters/letter-writer.ts'
-import { Deliveries, type WindowWrite } from './deliveries.ts'
-import { DeliveryTrace, type TellTrace } from './delivery-trace.ts'
-import { foundRecords, packed, sliceOf } from './found-records.ts'
-import {
-  backlogRecordsMin,
-  readBytesMin,
-  retryMs,
-  selectedBytesMax,
-  settleMsMax,
-} from './limits.ts'
+import type { Deliveries, WindowWrite } from './deliveries.ts'
+import { retryMs, settleMsMax } from './limits.ts'
 import { type LoadedDeliveries, loadDeliveries } from './load.ts'
-import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
-import { QueueReads } from './select/queue-reads.ts'
-import type { ShareMetrics } from './share-metrics.ts'
+import {
+  MemberReads,
+  type MemberReadsOptions,
+  type ReadsHost,
+  type Taken,
+  type TakeRequest,
+} from './member-reads.ts'
 import { StoreChecks } from './store-checks.ts'
 import { clientError, isPassing } from './store-errors.ts'
-import type { FoundRecords, GiveUpReason, OffsetRange } from './terms.ts'
+import type { GiveUpReason, OffsetRange } from './terms.ts'
 import { WaitingFetches } from './waiting-fetches.ts'
-import { noOwner, type Run } from './window.ts'
+import type { Run } from './window.ts'
 
-export interface SharePartitionOptions {
-  readonly key: SharePartitionKey
-  readonly partition: Partition
+export type { Taken, TakeRequest }
+
+export interface SharePartitionOptions extends MemberReadsOptions {
   readonly persister: Persister
   readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
-  readonly settings: () => ShareGroupSettings
-  readonly queue: () => QueueConfig
   readonly deadLetters: DeadLetterTopics
-  /** Returns the receiver of trace events; null until one is set. */
-  readonly tellTrace: () => TellTrace | null
-  readonly clock: Clock
-  readonly timers: Timers
-  readonly metrics: ShareMetrics
-  readonly scans: BacklogScans
   /** Resolves once the previous instance for this key has no write in progress. */
   readonly after: Promise<void>
   readonly onEnd: (partition: SharePartition) => void
@@ -58,35 +40,13 @@ export interface SharePartitionOptions {
   readonly onRefused: (key: SharePartitionKey, error: KafkaErrorName) => void
 }
 
-export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
-  readonly maxBytes: number
-  readonly allocate: (sizeBytes: number) => Buffer
-  readonly memberId: string
-  /** False once the member has left: nothing is acquired for it. */
-  readonly isWanted: () => boolean
-}
-
-export interface Taken extends Acquired {
-  /** Whole batches; `ranges` lists the records in them that were acquired. */
-  readonly batches: Buffer
-}
-
-const noBytes = Buffer.alloc(0)
-const nothing: Taken = { ranges: [], records: 0, batches: noBytes }
 const notLeader = 'NOT_LEADER_OR_FOLLOWER'
-
-/** Counts deliverable records, at least 1: the fewer a read finds, the larger the next read is. */
-function countForGroup({ batches }: FoundRecords): number {
-  let count = 0
-  for (const { first, last, fate } of batches) if (fate === undefined) count += last - first + 1
-  return Math.max(1, count)
-}
 
 type OnStored = (error: KafkaErrorName | null) => void
 
-export class SharePartition implements AdvanceListener, Backlog {
+export class SharePartition implements AdvanceListener, ReadsHost {
   readonly #options: SharePartitionOptions
-  readonly #queueReads: QueueReads
+  readonly #reads: MemberReads
   readonly waiting = new WaitingFetches(() => this.isReady)
   /** No member uses it any more; it stays only to write its dead letters. */
   isLeft = false
@@ -94,17 +54,11 @@ export class SharePartition implements AdvanceListener, Backlog {
   readonly #loaded: Promise<void>
   #deliveries: Deliveries | null = null
   #leading: Leading | null = null
-  #trace: DeliveryTrace | null = null
   #stateEpoch = 0
   /** The highest start offset that the store is known to have. */
   #storedStart = -1
   #checks: StoreChecks | null = null
   #ended: KafkaErrorName | null = null
-  /** A read for one member is in progress; other fetches wait. */
-  #isRead = false
-  /** Set after a failed read of the log; all fetches wait for the retry. */
-  #unreadable: { readonly error: KafkaErrorName; cancel(): void } | null = null
-  #bytesPerRecord = 1024
   /** Callbacks of waiting acknowledgements, by write number. One write runs at a time. */
   readonly #onStored = new Map<number, OnStored[]>()
   #writes = 0
@@ -119,7 +73,7 @@ export class SharePartition implements AdvanceListener, Backlog {
 
   constructor(options: SharePartitionOptions) {
     this.#options = options
-    this.#queueReads = new QueueReads(options)
+    this.#reads = new MemberReads(options, this)
     options.partition.listen(this)
     this.#loaded = this.#load(options.after)
   }
@@ -137,9 +91,13 @@ export class SharePartition implements AdvanceListener, Backlog {
     return this.#deliveries
   }
 
+  get hasEnded(): boolean {
+    return this.#ended !== null
+  }
+
   /** The error for clients if it has ended or its log is unreadable; otherwise null. */
   get error(): KafkaErrorName | null {
-    return this.#ended ?? this.#unreadable?.error ?? null
+    return this.#ended ?? this.#reads.error
   }
 
   /** Resolves when the write in progress, if any, has ended. */
@@ -189,35 +147,6 @@ export class SharePartition implements AdvanceListener, Backlog {
     return true
   }
 
-  /** Whether the next fetch may find records. */
-  get isReady(): boolean {
-    if (this.#isRead || this.#unreadable !== null) return false
-    const offset = this.#fetchOffset()
-    return offset !== null && offset < this.#visibleEnd
-  }
-
-  get #visibleEnd(): number {
-    const { log } = this.#options.partition
-    return log === null ? 0 : visibleEnd(log, this.#options.settings().isReadCommitted)
-  }
-
-  #fetchOffset(): number | null {
-    const [deliveries, { log }] = [this.#deliveries, this.#options.partition]
-    if (deliveries === null || log === null || this.#ended !== null) return null
-    if (deliveries.logStartsAt(log.logStartOffset)) this.#store()
-    return deliveries.fetchOffset(this.#options.settings())
-  }
-
-  /** A lower bound of the bytes that can be read now, counted up to `enough`. */
-  async bytesThere(enough: number): Promise<number> {
-    const [offset, { log }] = [this.#fetchOffset(), this.#options.partition]
-    if (offset === null || log === null || this.#isRead) return 0
-    const end = this.#visibleEnd
-    if (offset >= end) return 0
-    // On an error, let the fetch go on to its read, which reports it.
-    return log.bytesWithin(offset, end, enough).catch(() => enough)
-  }
-
   async #load(after: Promise<void>): Promise<void> {
     const { partition, metrics, clock } = this.#options
     const sinceMs = clock.monotonicMs()
@@ -251,155 +180,32 @@ export class SharePartition implements AdvanceListener, Backlog {
     })
   }
 
-  /** Acquires available records for a member; none while a read for another is in progress. */
-  async take(request: TakeRequest): Promise<Taken> {
-    const offset = this.#fetchOffset()
-    const [deliveries, { log }] = [this.#deliveries, this.#options.partition]
-    if (deliveries === null || log === null || offset === null || !this.isReady) return nothing
-    const { isReadCommitted: committed } = this.#options.settings()
-    const end = this.#visibleEnd
-    const queue = this.#options.queue()
-    const bytesMax = queue.isEnabled ? selectedBytesMax : Number.POSITIVE_INFINITY
-    const wanted = Math.max(readBytesMin, request.recordsMax * this.#bytesPerRecord)
-    const maxBytes = Math.min(request.maxBytes, Math.ceil(wanted), bytesMax)
-    const { allocate, recordsMax } = request
-    const read = { offset, maxBytes, minOneBatch: true, committed, allocate }
-    let hasUrgent = false
-    this.#follow(queue, deliveries, request)
-    this.#isRead = true
-    try {
-      if (queue.isEnabled) {
-        const urgent = await this.#takeUrgent({ ...read, recordsMax }, log, request)
-        hasUrgent = urgent.records > 0
-        if (hasUrgent) return urgent
-        const { found, records } = await this.#queueReads.read(log, read)
-        return this.#acquire(found, records, request)
-      }
-      const { records, ...rest } = await readForConsumer(log, read)
-      return this.#acquire(foundRecords(offset, { records, ...rest }), records, request)
-    } catch (error) {
-      // The log start offset has advanced; the next #fetchOffset call picks that up.
-      const isGone = error instanceof BrokerError && error.kafkaError === 'OFFSET_OUT_OF_RANGE'
-      if (isGone && offset < log.logStartOffset) return nothing
-      if (!(error instanceof BrokerError)) throw error
-      this.#tryLater(error.kafkaError)
-      return nothing
-    } finally {
-      this.#isRead = false
-      // If nothing has changed, as in a log that ends in a gap, other fetches would find nothing.
-      const hasChanged = this.#fetchOffset() !== offset || this.#visibleEnd !== end
-      if (hasChanged || hasUrgent) this.waiting.wakeNext()
-      this.#scanBacklog()
-    }
+  /** Whether the next fetch may find records. */
+  get isReady(): boolean {
+    return this.#reads.isReady
   }
 
-  /** Starts a background scan of a large backlog. A group that keeps up reads records once. */
-  #scanBacklog(): void {
-    const deliveries = this.#deliveries
-    if (deliveries === null || !this.#hasPriorities) return
-    const next = deliveries.fetchOffset(this.#options.settings()) ?? deliveries.endOffset
-    const unseen = this.#visibleEnd - Math.max(next, this.#queueReads.scannedEnd)
-    if (unseen >= backlogRecordsMin) this.#options.scans.add(this)
+  bytesThere(enough: number): Promise<number> {
+    return this.#reads.bytesThere(enough)
   }
 
-  get #hasPriorities(): boolean {
-    if (this.#ended !== null || this.isLeft) return false
-    return this.#options.queue().isEnabled && this.#options.settings().hasPriorities
+  take(request: TakeRequest): Promise<Taken> {
+    return this.#reads.take(request)
   }
 
-  async scanNext(allocate: Allocate): Promise<boolean> {
-    const [deliveries, { log }] = [this.#deliveries, this.#options.partition]
-    if (deliveries === null || log === null || !this.#hasPriorities) return false
-    const { isReadCommitted: committed } = this.#options.settings()
-    const { startOffset } = deliveries
-    try {
-      return await this.#queueReads.scan(log, { startOffset, committed, allocate })
-    } catch {
-      // The next fetch makes the same read, and reports its error.
-      return false
-    }
-  }
-
-  /** Switches the tracing of sampled records on or off, as the topic's config says. */
-  #follow({ traceShare: share }: QueueConfig, deliveries: Deliveries, request: TakeRequest): void {
-    const tell = share > 0 ? this.#options.tellTrace() : null
-    if (tell === null && this.#trace === null) return
-    if (tell === null) this.#trace = null
-    else if (this.#trace?.share !== share) {
-      const { groupId: group, partition } = this.key
-      this.#trace = new DeliveryTrace({ topic: this.topic, partition, group, share, tell })
-    }
-    this.#trace?.name(request.owner, request.memberId)
-    deliveries.watch(this.#trace)
-  }
-
-  /** Pauses reads after an error of the log; the fetch continues with its other partitions. */
-  #tryLater(error: KafkaErrorName): void {
-    if (this.#ended !== null) return
-    const timer = this.#options.timers.schedule(retryMs, () => {
-      this.#unreadable = null
-      this.waiting.wakeNext()
-    })
-    this.#unreadable = { error: clientError(error), cancel: () => timer.cancel() }
-  }
-
-  /** Acquires urgent records, if any should overtake the oldest ones. */
-  async #takeUrgent(
-    read: ConsumerRead & Pick<TakeRequest, 'recordsMax'>,
-    log: PartitionLog,
-    request: TakeRequest,
-  ): Promise<Taken> {
-    const deliveries = this.#deliveries
-    if (deliveries === null || read.recordsMax === 0) return nothing
-    const settings = this.#options.settings()
-    const urgent = await this.#queueReads.readUrgent(log, {
-      ...read,
-      startOffset: deliveries.startOffset,
-      standingOf: (offset) => deliveries.standingOf(offset, settings),
-    })
-    return urgent === null ? nothing : this.#acquire(urgent.found, urgent.records, request)
-  }
-
-  #acquire(found: FoundRecords, read: Buffer, request: TakeRequest): Taken {
-    const deliveries = this.#deliveries
-    if (deliveries === null || this.#ended !== null || !request.isWanted()) return nothing
-    const nowMs = this.#options.clock.monotonicMs()
-    const acquired = deliveries.acquire(found, { ...request, nowMs }, this.#options.settings())
+  afterRead(): void {
     this.#store()
     this.#watchLocks()
-    const { isEnabled: isQueue } = this.#options.queue()
-    const offsets = isQueue ? countForGroup(found) : found.end - found.from
-    if (offsets > 0 && found.isSparse !== true)
-      this.#bytesPerRecord = Math.max(1, read.length / offsets)
-    if (acquired.records === 0) return nothing
-    this.#options.metrics.onAcquired(acquired)
-    const { ranges, records } = acquired
-    return { ranges, records, batches: isQueue ? packed(read, ranges) : sliceOf(read, ranges) }
   }
 
   /** Finishes expired records at the start offset, as a member's fetch would. */
   async settle(): Promise<void> {
-    const { clock, timers } = this.#options
+    const { timers } = this.#options
     const { promise: isOver, resolve } = Promise.withResolvers<void>()
     const timer = timers.schedule(settleMsMax, resolve)
     await Promise.race([this.#loaded, isOver])
     timer.cancel()
-    const endMs = clock.monotonicMs() + settleMsMax
-    for (let before = -1; clock.monotonicMs() < endMs && this.isReady; ) {
-      const offset = this.#fetchOffset()
-      if (offset === null || offset === before) break
-      before = offset
-      await this.take({
-        owner: noOwner,
-        memberId: '',
-        recordsMax: 0,
-        batchSize: 1,
-        isRecordLimited: true,
-        maxBytes: selectedBytesMax,
-        allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
-        isWanted: () => true,
-      })
-    }
+    await this.#reads.finishExpired()
     await this.flushed()
   }
 
@@ -433,7 +239,7 @@ export class SharePartition implements AdvanceListener, Backlog {
   release(owner: number): void {
     const { clock, settings } = this.#options
     this.#deliveries?.release(owner, clock.monotonicMs(), settings())
-    this.#trace?.forget(owner)
+    this.#reads.forget(owner)
     this.#afterChange()
   }
 
@@ -539,7 +345,7 @@ export class SharePartition implements AdvanceListener, Backlog {
 
   onAdvance(): void {
     this.waiting.wakeNext()
-    this.#scanBacklog()
+    this.#reads.scanBacklog()
   }
 
   /** Called when the leadership ends or restarts, or the log fails. */
@@ -562,7 +368,7 @@ export class SharePartition implements AdvanceListener, Backlog {
     this.#options.partition.unlisten(this)
     this.#lockTimer?.cancel()
     this.#retry?.cancel()
-    this.#unreadable?.cancel()
+    this.#reads.close()
     this.#letters?.close()
     this.#checks?.close()
     const underWay = this.#storing === null ? 0 : this.#writes
