@@ -8,6 +8,7 @@ import { AttackedNode } from '../../support/conformance/attacked-node.ts'
 import { createTopic } from '../../support/conformance/kafkajs-client.ts'
 import { exchangeRaw, openMany, openRaw } from '../../support/conformance/raw-connections.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
+import { waitFor } from '../../support/conformance/wait.ts'
 import { KafkaClient, requestFrame } from '../../support/kafka-client.ts'
 
 const MiB = 1024 * 1024
@@ -74,6 +75,7 @@ conformanceSuite('14. connections', [], () => {
             delay(endMs - performance.now()),
           ])
         }
+        await waitFor(() => answered > 1_000, { what: 'a thousand answers', timeoutMs: 60_000 })
         socket.destroy()
       },
     })

@@ -59,7 +59,9 @@ conformanceSuite('14. ten thousand connections', [], () => {
         await Promise.all(
           clients.map(async (client, index) => {
             const value = Buffer.alloc(10_000, index)
-            while (performance.now() < endMs) {
+            // At least two batches on each connection, however slow the machine is.
+            let own = 0
+            while (own < 2 || performance.now() < endMs) {
               const records = encodeBatch([{ key: null, value, timestampMs: Date.now() }])
               const partition = index % 12
               const { error } = await produceRaw(client, { topic: 'busy', partition, records })
@@ -69,6 +71,7 @@ conformanceSuite('14. ten thousand connections', [], () => {
                 continue
               }
               errors.add(error)
+              own++
               produced++
             }
           }),

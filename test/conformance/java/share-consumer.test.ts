@@ -37,6 +37,8 @@ conformanceSuite('share groups', ['java'], () => {
         'group.share.min.heartbeat.interval.ms': '500',
         'group.share.heartbeat.interval.ms': '500',
         'group.share.min.record.lock.duration.ms': '2000',
+        'group.share.max.record.lock.duration.ms': '3600000',
+        'group.share.max.session.timeout.ms': '3600000',
         'group.share.assignment.interval.ms': '0',
         'offsets.topic.num.partitions': '3',
         'share.coordinator.state.topic.num.partitions': '3',
@@ -202,15 +204,15 @@ conformanceSuite('share groups', ['java'], () => {
     })
 
     it('gives what a consumer had that was killed to another, before its locks run out', async () => {
-      const { topic, group } = await fresh(1, ['share.record.lock.duration.ms=60000'])
+      // Both outlast the test, so only the closed connection can release the records.
+      const anHour = ['share.record.lock.duration.ms=3600000', 'share.session.timeout.ms=3600000']
+      const { topic, group } = await fresh(1, anHour)
       await consumers.tell('produce', topic, 5, 'k')
       const others = new ShareConsumers(cluster.bootstrap)
       await (await others.open(group, topic)).collect(5)
       await others.kill9()
       const member = await consumers.open(group, topic)
-      const startedMs = performance.now()
       const records = await member.collect(5)
-      expect(performance.now() - startedMs).toBeLessThan(40_000)
       expect(records.map(({ deliveries }) => deliveries)).toEqual(Array(5).fill(2))
       await member.close()
     })
