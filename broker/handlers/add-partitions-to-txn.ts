@@ -4,6 +4,7 @@
 // Differs from Kafka: nothing known.
 
 import type { MetadataImage } from '@samsa/controller/image'
+import { isInternalTopic, offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
@@ -73,12 +74,16 @@ async function addOrVerify(
       answer.partitions.get(topic)?.has(partition) === true ? 'NONE' : 'TRANSACTION_ABORTABLE'
   }
   const image = services.metadata()
-  if (topics.every((topic) => exists(topic, image))) {
+  // Of the internal topics only `__consumer_offsets` takes markers, and only brokers add it here.
+  const isClosed = (name: string) =>
+    isInternalTopic(name) && (name !== offsetsTopic || clientVersion === 0)
+  if (topics.every((topic) => !isClosed(topic.name) && exists(topic, image))) {
     const error = await services.transactions.addPartitions({ ...producer, clientVersion })
     return () => error
   }
   // All or nothing, as in Kafka.
   return (name, partition) => {
+    if (isClosed(name)) return 'TOPIC_AUTHORIZATION_FAILED'
     const isThere = exists({ name, partitions: [partition] }, image)
     return isThere ? 'OPERATION_NOT_ATTEMPTED' : 'UNKNOWN_TOPIC_OR_PARTITION'
   }

@@ -9,6 +9,7 @@ import { mayRecover, recoveryError } from './recovery.ts'
 import type { Step } from './step.ts'
 import {
   countOf,
+  epochMax,
   epochPerTransactionSince,
   includesAll,
   isPrepared,
@@ -68,5 +69,7 @@ function refusalOf(
   if (isNext) return 'CONCURRENT_TRANSACTIONS'
   if (known.producerId !== producerId) return 'INVALID_PRODUCER_ID_MAPPING'
   if (known.producerEpoch !== producerEpoch) return 'PRODUCER_FENCED'
+  // Only markers have this epoch: no higher one could end a transaction in it.
+  if (producerEpoch === epochMax) return 'PRODUCER_FENCED'
   return isPrepare ? 'CONCURRENT_TRANSACTIONS' : null
 }

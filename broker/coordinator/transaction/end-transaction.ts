@@ -176,7 +176,9 @@ function prepare(step: Step, entry: Entry, ended: Transaction, onWritten: AfterW
  * Also sends them after a change of the coordinator, when it is unknown which ones were written.
  */
 export function sendMarkers(step: Step, entry: Entry, ended: Transaction): void {
-  entry.markersDue = new Map(Array.from(ended.partitions, ([topic, ids]) => [topic, new Set(ids)]))
+  // A client may add a topic without partitions, for which no marker is ever reported.
+  const due = [...ended.partitions].filter(([, ids]) => ids.size > 0)
+  entry.markersDue = new Map(due.map(([topic, ids]) => [topic, new Set(ids)]))
   if (countOf(ended.partitions) === 0) return complete(step, entry, ended)
   const { transactionalId, producerId, partitions } = ended
   step.effects.push({

@@ -50,6 +50,15 @@ const retryMsMax = 1_000
 /** A new topic may not be known on this broker yet. */
 const goneAfterMs = 5_000
 
+/** Responses after which a marker is not sent again. */
+const done: ReadonlySet<KafkaErrorName | undefined> = new Set<KafkaErrorName>([
+  'NONE',
+  // A higher epoch exists, so the transaction has already ended.
+  'INVALID_PRODUCER_EPOCH',
+  // An internal topic never takes a marker; a stored transaction may still name one.
+  'INVALID_TOPIC_EXCEPTION',
+])
+
 /** A newer coordinator has ended a transaction of this producer and continues this one, too. */
 const fenced: KafkaErrorName = 'TRANSACTION_COORDINATOR_FENCED'
 
@@ -151,8 +160,7 @@ export class MarkerSender {
       if (this.#isOver(due)) continue
       const { topic, partition, job } = due
       const error = answers.get(answerKey(job.producerId, topic, partition))
-      // INVALID_PRODUCER_EPOCH: a higher epoch exists, so the transaction has already ended.
-      if (error === 'NONE' || error === 'INVALID_PRODUCER_EPOCH') due.onWritten(topic, partition)
+      if (done.has(error)) due.onWritten(topic, partition)
       else if (error === fenced) this.#dropped.add(job)
       else this.#later(due)
     }

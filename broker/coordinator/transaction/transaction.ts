@@ -49,7 +49,7 @@ export const noPartitions: TopicPartitions = new Map()
 export const epochPerTransactionSince = 2
 
 /** Clients get lower epochs, so that the coordinator can always fence them with a higher one. */
-const epochMax = 0x7fff
+export const epochMax = 0x7fff
 
 export function isEpochExhausted(epoch: number): boolean {
   return epoch >= epochMax - 1

@@ -221,6 +221,22 @@ describe('a producer', () => {
     expect(await produce()).toBe('NONE')
     expect(await one.read(topic, 0)).toEqual(['a'])
   })
+
+  it('of the first protocol cannot add an internal topic, which would take no marker', async () => {
+    const topic = await createTopic()
+    const one = await producer()
+    const added = await (await one.coordinator()).send('addPartitionsToTxn', 3, {
+      v3AndBelowTransactionalId: one.transactionalId,
+      v3AndBelowProducerId: one.producerId,
+      v3AndBelowProducerEpoch: one.producerEpoch,
+      v3AndBelowTopics: [transactionTopic, topic].map((name) => ({ name, partitions: [0] })),
+    })
+    const errors = added.resultsByTopicV3AndBelow.flatMap(({ resultsByPartition }) =>
+      resultsByPartition.map(({ partitionErrorCode }) => nameOf(partitionErrorCode)),
+    )
+    expect(errors).toEqual(['TOPIC_AUTHORIZATION_FAILED', 'OPERATION_NOT_ATTEMPTED'])
+    expect(await one.init()).toBe('NONE')
+  })
 })
 
 describe('a coordinator that moves in mid-commit', () => {

@@ -116,6 +116,13 @@ describe('markers', () => {
     expect(written).toEqual(['7/t-0', '7/t-1'])
   })
 
+  it('are given up with an internal topic, which never takes them', async () => {
+    errors.set(7, 'INVALID_TOPIC_EXCEPTION')
+    add(7)
+    await settle()
+    expect(written).toEqual(['7/t-0', '7/t-1'])
+  })
+
   it('that a newer coordinator has fenced take none of other transactions with them', async () => {
     errors.set(7, 'TRANSACTION_COORDINATOR_FENCED')
     errors.set(8, 'NOT_LEADER_OR_FOLLOWER')

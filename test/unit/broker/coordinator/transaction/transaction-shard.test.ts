@@ -2,7 +2,7 @@
 // (KIP-98, KIP-360, KIP-890).
 
 import { beforeEach, describe, expect, it } from 'vitest'
-import { type Producer, TransactionDriver } from '../../../../support/transaction-driver.ts'
+import { type Producer, TransactionDriver, topicT } from '../../../../support/transaction-driver.ts'
 
 let d: TransactionDriver
 
@@ -127,6 +127,22 @@ describe('a producer', () => {
 })
 
 describe('a transaction', () => {
+  it('is completed although one of its topics was added without partitions', () => {
+    const producer = d.begin(id)
+    const partitions = new Map([
+      ['t', new Set([0])],
+      ['u', new Set<number>()],
+    ])
+    const asked = { ...producer, transactionalId: id, clientVersion: 2, partitions }
+    d.feed({ type: 'addPartitions', token: 0, ...asked })
+    d.end(id, producer, 'commit')
+    // Markers are reported partition by partition.
+    const { producerId, producerEpoch } = d.markers[0] ?? producer
+    const written = { producerId, producerEpoch, partitions: topicT([0]) }
+    d.feed({ type: 'markersWritten', transactionalId: id, ...written })
+    expect(state()).toBe('CompleteCommit')
+  })
+
   it('begins with its first partition, and is over when all markers are written', () => {
     const producer = d.begin(id)
     expect(d.add(id, producer, 0, 1)).toBe('NONE')
@@ -230,6 +246,14 @@ describe('EndTxn of a client that keeps its epoch', () => {
 })
 
 describe('EndTxn of a client whose epoch rises with each transaction', () => {
+  it('always finds an epoch for its markers: no transaction begins in the highest', () => {
+    const last = exhaust()
+    d.add(id, last, 0)
+    d.init(id)
+    expect(d.writeMarkers()).toMatchObject([{ producerEpoch: 32_767 }])
+    expect(d.add(id, { ...last, producerEpoch: 32_767 }, 0)).toBe('PRODUCER_FENCED')
+  })
+
   it('gives the next epoch, the same again when it is asked again', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
