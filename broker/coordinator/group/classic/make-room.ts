@@ -8,6 +8,7 @@ import type { JoinGroupEvent } from '../events.ts'
 import type { GroupKind } from '../kind.ts'
 import type { Group } from '../shard-state.ts'
 import type { Step } from '../step.ts'
+import { joinError, unknownMemberId } from './answers.ts'
 import { joinGroup } from './join.ts'
 
 export function joinInPlaceOf<G extends Group>(
@@ -15,6 +16,12 @@ export function joinInPlaceOf<G extends Group>(
   { group, tombstones }: { readonly group: G } & Pick<GroupKind<G>, 'tombstones'>,
   event: JoinGroupEvent,
 ): void {
+  const { memberId } = event.request
+  // No classic group would be created, and the offsets would be left without a group.
+  if (memberId !== unknownMemberId) {
+    step.respond(event.token, joinError(memberId, 'UNKNOWN_MEMBER_ID'))
+    return
+  }
   const changes = new Changes(step.state, group.groupId)
   changes.add(tombstones(group), removeGroup(step.state, group))
   commitChanges(step, changes, null)

@@ -85,7 +85,8 @@ function join(
     downgradeGroup(step, changes, {
       group,
       leaving: new Set(),
-      rebalances: changed,
+      // Members that still wait for their targets would not be told to join again.
+      rebalances: changed || group.state !== 'Stable',
     })
   } else {
     extendSession(step, group, member)

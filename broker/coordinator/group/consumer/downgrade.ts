@@ -53,6 +53,8 @@ export function downgradeGroup(step: Step, changes: Changes, downgrade: Downgrad
   step.state.groups.set(group.groupId, classic)
   changes.add([groupRecord(classic, ({ assignment }) => assignment)], () => {
     onConsumerGroupLoaded(step, group)
+    // The result of a search may have arrived meanwhile without an effect.
+    group.resolvingRegexes = false
   })
   changes.convertsGroup = true
   changes.afterwards(() => {

@@ -103,6 +103,25 @@ it('the last member of the consumer protocol leaves a classic group behind', () 
   expect(driver.shard.state.classicGroup('g')?.members.size).toBe(1)
 })
 
+it('a group that a static member turns classic rebalances if partitions were on their way', () => {
+  const fresh = new TestMember(driver, 'new', { topics: ['t'], instanceId: 'i' })
+  fresh.beat()
+  const { generationId } = join('old')
+  expect(sync('old', generationId)).toEqual([])
+  fresh.leave(-2)
+  driver.join('back', { groupInstanceId: 'i' })
+  expect(driver.shard.state.groups.get('g')?.type).toBe('classic')
+  expect(heartbeat('old', generationId)).toBe(errorCodes.REBALANCE_IN_PROGRESS)
+})
+
+it('a group that a static member turns classic does not rebalance if it was stable', () => {
+  const fresh = new TestMember(driver, 'new', { topics: ['t'], instanceId: 'i' })
+  fresh.beat()
+  fresh.leave(-2)
+  driver.join('back', { groupInstanceId: 'i' })
+  expect(driver.shard.state.classicGroup('g')?.state).toBe('Stable')
+})
+
 it('what is asked while a group turns classic waits until it is one', () => {
   classicGroup()
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
@@ -116,6 +135,21 @@ it('what is asked while a group turns classic waits until it is one', () => {
   expect(driver.shard.state.groups.get('g')?.type).toBe('consumer')
   expect(driver.shard.state.groups.get('g')?.members.size).toBe(2)
   expect(driver.waiting).toEqual([])
+})
+
+it('patterns are matched again if their result came during a conversion that failed', () => {
+  classicGroup()
+  const fresh = new TestMember(driver, 'new', { regex: 't.*' })
+  fresh.beat()
+  driver.holdWrites = true
+  fresh.leave()
+  expect(driver.resolving.splice(0)).toHaveLength(1)
+  const matches = new Map([['t.*', new Set(['t'])]])
+  driver.feed({ type: 'regexesResolved', groupId: 'g', matches, version: 1 })
+  driver.holdWrites = false
+  driver.endWrite('NOT_ENOUGH_REPLICAS')
+  fresh.beat()
+  expect(driver.resolving).toHaveLength(1)
 })
 
 it('a classic group that comes back, since its conversion failed, gets its assignment', () => {
@@ -185,6 +219,17 @@ it('an empty group of either kind makes room for the other, and keeps its offset
   expect([fresh.lastError, fresh.owned.size]).toEqual([0, 4])
   driver.restart()
   expect(driver.shard.state.groups.get('g')?.type).toBe('consumer')
+})
+
+it('an empty group makes no room for a member id that it does not know', () => {
+  const fresh = new TestMember(driver, 'new', { topics: ['t'] })
+  fresh.beat()
+  fresh.leave()
+  driver.commit('admin', { 't-0': 5 })
+  driver.take()
+  driver.join('old', { memberId: 'removed' })
+  expect(driver.take()).toEqual(['old joinGroup: UNKNOWN_MEMBER_ID'])
+  expect(driver.shard.list()).toMatchObject([{ groupId: 'g' }])
 })
 
 it('a member of the classic protocol gets no id that is longer than a record can hold', () => {
