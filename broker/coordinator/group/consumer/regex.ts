@@ -16,8 +16,8 @@ import { refreshEpoch } from './subscription.ts'
 const refreshIntervalMsMin = 10_000
 
 /**
- * How the member's subscription changed; 'resolved' if the topics of its new pattern are already
- * known.
+ * How the member's subscription changed; 'resolved' if that needs a new assignment at once:
+ * the member leaves topics of its old pattern, or those of its new one are known.
  */
 export type RegexChange = 'none' | 'changed' | 'resolved'
 
@@ -28,9 +28,10 @@ export function onRegexChange(
   { before, after }: { before: ConsumerMember; after: ConsumerMember },
 ): RegexChange {
   if (before.subscribedRegex === after.subscribedRegex) return 'none'
+  const hadTopics = (group.regexes.get(before.subscribedRegex)?.topics.size ?? 0) > 0
   dropUnused(changes, group, regexOf(before))
   const regex = regexOf(after)
-  return regex !== null && group.regexes.has(regex) ? 'resolved' : 'changed'
+  return hadTopics || (regex !== null && group.regexes.has(regex)) ? 'resolved' : 'changed'
 }
 
 /** Removes the result of a pattern that no member subscribes to any more. */

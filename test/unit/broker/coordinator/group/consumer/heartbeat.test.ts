@@ -304,6 +304,30 @@ it('members that subscribe by a pattern get the topics that match it, also later
   expect(a.owned.size).toBe(7)
 })
 
+it.each([
+  ['no pattern', ''],
+  ['a pattern that matches nothing', 'x.*'],
+])('the partitions of a member that changes to %s go to the others', (_, regex) => {
+  const options = { topics: [], regex: 't.*' }
+  const [a, b] = [new TestMember(driver, 'a', options), member('b', options)]
+  const settle = () => {
+    for (let round = 0; round < 4; round++) {
+      for (const each of [a, b]) each.beat()
+      for (const { regexes } of driver.resolving.splice(0)) {
+        const matches = new Map(regexes.map((one) => [one, new Set(one === 't.*' ? ['t'] : [])]))
+        driver.feed({ type: 'regexesResolved', groupId: 'g', matches, version: 1 })
+      }
+      driver.advance(5_000)
+    }
+  }
+  settle()
+  expect([a.owned.size, b.owned.size]).toEqual([3, 3])
+  options.regex = regex
+  a.subscribe([])
+  settle()
+  expect([a.owned.size, b.owned.size]).toEqual([0, 6])
+})
+
 it('the group is the same after a restart, and its members go on', () => {
   const [a, b] = [member('a'), member('b', { instanceId: 'i' })]
   for (const each of [a, b, a, a, b]) each.beat()
