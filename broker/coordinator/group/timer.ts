@@ -1,5 +1,6 @@
 // Each group has one timer, set to the earliest of its deadlines.
 
+import { appendBytesMax } from '../limits.ts'
 import type { Step } from './step.ts'
 
 export interface Timed {
@@ -21,12 +22,26 @@ export interface MemberTimes<Deadlines> {
   readonly earliest: (deadlines: Deadlines) => number
 }
 
-/** The ids of the members that have missed a deadline. */
-export function overdueMembers<D>(step: Step, times: MemberTimes<D>): string[] {
-  return [...times.members.keys()].filter((memberId) => {
+const tombstonesPerMember = 3
+/** Approximate size of a tombstone besides the group id and member id in its key. */
+const tombstoneOverheadBytes = 32
+
+/**
+ * The ids of the members that have missed a deadline, as many as one write can remove: a larger one
+ * would be refused each time. The timer fires again at once for the others.
+ */
+export function overdueMembers<D>(step: Step, { groupId }: Timed, times: MemberTimes<D>): string[] {
+  const overdue: string[] = []
+  let bytes = 0
+  for (const memberId of times.members.keys()) {
     const deadlines = times.deadlines.get(memberId)
-    return deadlines !== undefined && times.earliest(deadlines) <= step.now.monotonicMs
-  })
+    if (deadlines === undefined || times.earliest(deadlines) > step.now.monotonicMs) continue
+    const idBytes = Buffer.byteLength(groupId) + Buffer.byteLength(memberId)
+    bytes += tombstonesPerMember * (idBytes + tombstoneOverheadBytes)
+    if (overdue.length > 0 && bytes > appendBytesMax) break
+    overdue.push(memberId)
+  }
+  return overdue
 }
 
 /** Sets the group's timer to the next deadline of a member, or to `ownMs` if that is earlier. */

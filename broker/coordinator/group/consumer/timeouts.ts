@@ -12,7 +12,7 @@ import { removeMembers } from './leave.ts'
 export function onConsumerTimeout(step: Step, group: ConsumerGroup): void {
   group.timerAtMs = noDeadline
   const times = { members: group.members, deadlines: group.deadlines, earliest }
-  const members = overdueMembers(step, times).flatMap((id) => group.members.get(id) ?? [])
+  const members = overdueMembers(step, group, times).flatMap((id) => group.members.get(id) ?? [])
   const changes = new Changes(step.state, group.groupId)
   removeMembers(step, changes, { group, members })
   commitChanges(step, changes, null)

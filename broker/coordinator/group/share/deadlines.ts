@@ -26,7 +26,7 @@ export function onShareGroupLoaded(step: Step, group: ShareGroup): void {
 export function onShareTimeout(step: Step, group: ShareGroup): void {
   group.timerAtMs = noDeadline
   const times = { members: group.members, deadlines: group.sessions, earliest: (ms: number) => ms }
-  const overdue = overdueMembers(step, times)
+  const overdue = overdueMembers(step, group, times)
   const changes = new Changes(step.state, group.groupId)
   removeShareMembers(step, changes, { group, memberIds: overdue })
   commitChanges(step, changes, null)

@@ -14,7 +14,7 @@ import { refreshTarget } from './target.ts'
 export function onStreamsTimeout(step: Step, group: StreamsGroup): void {
   group.timerAtMs = noDeadline
   const times = { members: group.members, deadlines: group.deadlines, earliest }
-  const overdue = overdueMembers(step, times)
+  const overdue = overdueMembers(step, group, times)
   const changes = new Changes(step.state, group.groupId)
   if (group.initialDelayUntilMs <= step.now.monotonicMs) {
     group.initialDelayUntilMs = noDeadline
