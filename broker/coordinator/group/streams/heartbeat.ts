@@ -231,8 +231,11 @@ function answer(
   group: StreamsGroup,
   { request, before, member, status }: Answering,
 ): StreamsHeartbeatResult {
-  const mustTell = request.memberEpoch === joinEpoch || !sameTasks(before.assigned, member.assigned)
-  if (mustTell && member.userEndpoint !== null) group.endpointEpoch++
+  const isNews = request.memberEpoch === joinEpoch || !sameTasks(before.assigned, member.assigned)
+  if (isNews && member.userEndpoint !== null) group.endpointEpoch++
+  // A member that reports other tasks may have missed the response with its own.
+  const owned = ownedOf(request)
+  const mustTell = isNews || (owned !== null && !sameTasks(owned, member.assigned))
   const { problem, missingTopics } = group.configured ?? { problem: null, missingTopics: [] }
   if (problem !== null) status.push(problem)
   const asker = group.shutdownAskedBy ?? (request.shutdownApplication ? request.memberId : null)

@@ -170,6 +170,20 @@ describe('the topology', () => {
 })
 
 describe('tasks', () => {
+  it('are sent again to a member that missed the response with them', () => {
+    const [a, b] = [member('a'), member('b')]
+    settle(a, b)
+    b.leave()
+    // The change is stored, and the coordinator fails before it responds.
+    driver.holdWrites = true
+    a.beat()
+    driver.endWrite('REQUEST_TIMED_OUT', { appended: true })
+    driver.holdWrites = false
+    driver.restart()
+    settle(a)
+    expect(a.active).toEqual(all)
+  })
+
   it('move to a second process when the first has let go of them, and not before', () => {
     const [a, b] = [member('a'), member('b')]
     a.beat()
