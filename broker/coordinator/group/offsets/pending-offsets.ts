@@ -1,7 +1,7 @@
 // Offsets committed in transactions that have not ended yet, for all groups of a shard (KIP-98).
 // They are durable, and become valid when the transaction is committed.
 
-import type { OffsetChange, OffsetKey } from './offset-store.ts'
+import type { CommittedOffset, OffsetChange, OffsetKey } from './offset-store.ts'
 
 interface Pending {
   readonly change: OffsetChange
@@ -105,6 +105,18 @@ export class PendingOffsets {
   /** Whether the group has pending offsets, or some are being written. */
   hasGroup(groupId: string): boolean {
     return this.#producersOf.has(groupId) || this.#underWay.has(groupId)
+  }
+
+  /** The groups with pending offsets, or some that are being written; may have duplicates. */
+  groupIds(): string[] {
+    return [...this.#producersOf.keys(), ...this.#underWay.keys()]
+  }
+
+  /** The durable pending offsets of a partition, one for each transaction. */
+  values(groupId: string, key: OffsetKey): CommittedOffset[] {
+    return [...(this.#producersOf.get(groupId) ?? [])].flatMap(
+      (id) => this.#byProducer.get(id)?.get(groupId)?.get(nameOf(key))?.change.value ?? [],
+    )
   }
 
   /** Whether an offset is pending or being written. */

@@ -150,12 +150,18 @@ export function removeTopics(step: Step, topics: readonly DeletedTopic[]): void 
   }
   const names = new Set(topics.map(({ name }) => name))
   const ids = new Set([zeroUuid, ...topics.map(({ id }) => id)])
-  for (const [groupId, offsets] of step.state.offsets) {
+  const { pendingOffsets } = step.state
+  for (const groupId of new Set([...step.state.offsets.keys(), ...pendingOffsets.groupIds()])) {
     const deletionWriteId = step.state.groups.get(groupId)?.deletionWriteId ?? null
     if (deletionWriteId !== null) continue
-    const keys = offsets
-      .keys(names)
-      .filter(({ topic, partition }) => ids.has(offsets.get(topic, partition)?.topicId ?? zeroUuid))
+    const offsets = step.state.offsets.get(groupId)
+    const pending = pendingOffsets.keys(groupId).filter(({ topic }) => names.has(topic))
+    // A tombstone removes the committed offset and the pending ones together.
+    const keys = [...(offsets?.keys(names) ?? []), ...pending].filter((key) =>
+      [offsets?.get(key.topic, key.partition), ...pendingOffsets.values(groupId, key)].every(
+        (value) => ids.has(value?.topicId ?? zeroUuid),
+      ),
+    )
     writeRemoval(step, groupId, keys)
   }
 }

@@ -10,6 +10,7 @@ import type {
   FetchedOffsets,
   TxnOffsetCommitResponse,
 } from '../../../../../../broker/coordinator/group/messages.ts'
+import { topicIdOf } from '../../../../../support/consumer-member.ts'
 import { GroupDriver, joinedGroup } from '../../../../../support/group-driver.ts'
 
 const producer = { producerId: 7, producerEpoch: 1 }
@@ -18,6 +19,7 @@ function commit(
   driver: GroupDriver,
   offset: number,
   member: { readonly generationId?: number; readonly memberId?: string } = {},
+  topicIds = new Map<string, string>(),
 ): number {
   const token = driver.newToken()
   const partitions = [
@@ -33,7 +35,7 @@ function commit(
     groupId: 'g',
     token,
     guard: null,
-    topicIds: new Map(),
+    topicIds,
     request: {
       ...producer,
       transactionalId: 'tx',
@@ -163,6 +165,25 @@ describe('an offset of a transaction', () => {
       end(driver, true)
       expect(driver.committed()).toEqual([])
     })
+  })
+
+  it.each([false, true])('is gone with its topic, being written: %s', (isBeingWritten) => {
+    const driver = new GroupDriver()
+    driver.holdWrites = isBeingWritten
+    commit(driver, 9)
+    driver.deleteTopics([{ name: 't', id: topicIdOf('t') }])
+    for (driver.holdWrites = false; driver.held.length > 0; ) driver.endWrite()
+    end(driver, true)
+    expect(driver.committed()).toEqual([])
+  })
+
+  it('stays if it is for the successor of a deleted topic', () => {
+    const driver = new GroupDriver()
+    driver.commit('a', { 't-0': 5 })
+    commit(driver, 9, {}, new Map([['t', topicIdOf('successor')]]))
+    driver.deleteTopics([{ name: 't', id: topicIdOf('t') }])
+    end(driver, true)
+    expect(driver.committed()).toEqual(['t-0=9'])
   })
 
   it('is there again when the partition is read back, as long as nobody removed it', () => {
