@@ -91,7 +91,8 @@ export class BatchCleaner {
     this.recordsKept += this.#keptCount
     const waits = this.#hasTombstone || (isMarker && fate.isNeedlessMarker)
     const newHorizonMs = waits && horizonMs === null ? this.#newHorizonMs() : null
-    this.#noteHorizon(newHorizonMs ?? horizonMs, waits)
+    // If the horizon has passed, the record was kept for another reason.
+    if (waits && !isDue) this.#noteHorizon(newHorizonMs ?? horizonMs)
     const isWhole = this.#keptCount === recordCount(buffer, at)
     if (isWhole && newHorizonMs === null && this.#hasItsCodec(buffer, at)) {
       return buffer.subarray(at, at + batchSize(buffer, at))
@@ -138,9 +139,8 @@ export class BatchCleaner {
     return offset >= lastOffsetOf(cursor.payload, cursor.keyStart, cursor.keySize)
   }
 
-  #noteHorizon(horizonMs: number | null, waits: boolean): void {
-    // If the horizon has passed, the record was kept for another reason.
-    if (horizonMs === null || !waits || horizonMs <= this.#rules.nowMs) return
+  #noteHorizon(horizonMs: number | null): void {
+    if (horizonMs === null) return
     if (this.nextHorizonMs === null || horizonMs < this.nextHorizonMs) {
       this.nextHorizonMs = horizonMs
     }

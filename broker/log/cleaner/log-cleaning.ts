@@ -94,7 +94,7 @@ export class LogCleaning {
     for (const { transactionIndex } of this.#state.segments.all) {
       if (transactionIndex.count === 0) continue
       const entries = await transactionIndex.all()
-      aborted.push(...entries.filter(({ firstOffset }) => firstOffset < endOffset))
+      for (const entry of entries) if (entry.firstOffset < endOffset) aborted.push(entry)
     }
     return aborted
   }
