@@ -21,6 +21,8 @@ export async function closeDirectory(directory: LogDirectory, brokerEpoch: numbe
     await directory.checkpointRecoveryPoints()
     await directory.checkpointLogStartOffsets()
     await directory.checkpointHighWatermarks()
+    // The next start would trust a log that was never recovered.
+    if ([...directory.unloaded.values()].some((log) => log.needsRecovery)) return
     const content = Buffer.from(JSON.stringify({ version: 0, brokerEpoch }))
     await replaceFile(directory.disk, join(directory.path, cleanShutdownFile), content, 'durable')
   } catch (error) {

@@ -16,6 +16,7 @@ import {
   metadataLogFolder,
   parseFutureDirectory,
   parsePartitionDirectory,
+  partitionDirectoryName,
   partitionMetadataFile,
 } from './file-names.ts'
 import { openLogsAtOnce } from './limits.ts'
@@ -105,8 +106,17 @@ class DirectoryOpener {
     await this.#removeDeleted(names)
     const tasks = new LimitedTasks(openLogsAtOnce)
     await Promise.all(partitions.map((name) => tasks.run(() => this.#openLog(name))))
+    await this.#lowerLogStarts()
     await this.#directory.checkSpace()
     return this.#damaged
+  }
+
+  /** After another crash, an entry above a log's start would hide the records appended below it. */
+  async #lowerLogStarts(): Promise<void> {
+    const isOutdated = [...this.#directory.logs].some(
+      ([name, log]) => log.logStartOffset < (this.#logStartOffsets.get(name) ?? 0),
+    )
+    if (isOutdated) await this.#directory.checkpointLogStartOffsets()
   }
 
   /** Deleted before anything is written, so that a crash from here on is recovered from. */
@@ -156,6 +166,12 @@ class DirectoryOpener {
   ): void {
     const isLocked = error instanceof KeyMissingError
     this.#damaged.push({ topic, partition, topicId, directory, error, isLocked })
+    const name = partitionDirectoryName(topic, partition)
+    this.#directory.unloaded.set(name, {
+      logStartOffset: this.#logStartOffsets.get(name) ?? 0,
+      recoveryPoint: this.#recoveryPoints.get(name) ?? 0,
+      needsRecovery: !this.#clean,
+    })
     const fields = { topic, partition, directory, error }
     const what = isLocked ? 'a key of a log is missing' : 'a log is damaged'
     this.#options.events.error(fields, `${what}: the partition is offline, its files are kept`)

@@ -34,6 +34,14 @@ export interface DirectoryOptions {
   readonly lock: DirectoryLock
 }
 
+/** What a start knew of a log that it could not load: it is damaged, or its key is missing. */
+export interface UnloadedLog {
+  readonly logStartOffset: number
+  readonly recoveryPoint: number
+  /** Whether the node had crashed, so that the log's files must not be trusted. */
+  readonly needsRecovery: boolean
+}
+
 export class LogDirectory implements LogEnvironment {
   readonly path: string
   readonly directoryId: string
@@ -49,6 +57,8 @@ export class LogDirectory implements LogEnvironment {
   readonly logs = new Map<string, DiskPartitionLog>()
   /** Logs of other directories that are moving here: included in the checkpoints already. */
   readonly arriving = new Map<string, DiskPartitionLog>()
+  /** Their offsets stay in the checkpoints, for the start that can load them. */
+  readonly unloaded = new Map<string, UnloadedLog>()
   readonly recoveryPoints: OffsetCheckpoint
   readonly logStartOffsets: OffsetCheckpoint
   readonly highWatermarks: OffsetCheckpoint
@@ -187,6 +197,7 @@ export class LogDirectory implements LogEnvironment {
    * `syncEntries`.
    */
   async forget(name: string): Promise<void> {
+    this.unloaded.delete(name)
     const all = [
       this.recoveryPoints,
       this.logStartOffsets,
@@ -212,11 +223,11 @@ export class LogDirectory implements LogEnvironment {
   }
 
   checkpointRecoveryPoints(): Promise<void> {
-    return this.recoveryPoints.write(this.#offsets((log) => log.recoveryPoint))
+    return this.recoveryPoints.write(this.#withUnloaded((log) => log.recoveryPoint))
   }
 
   checkpointLogStartOffsets(): Promise<void> {
-    return this.logStartOffsets.write(this.#offsets((log) => log.logStartOffset))
+    return this.logStartOffsets.write(this.#withUnloaded((log) => log.logStartOffset))
   }
 
   checkpointHighWatermarks(): Promise<void> {
@@ -227,6 +238,12 @@ export class LogDirectory implements LogEnvironment {
   checkpointCleanerOffsets(): Promise<void> {
     const offsets = [...this.#offsets((log) => log.cleanedTo)].filter(([, offset]) => offset > 0)
     return this.cleanerOffsets.write(new Map(offsets))
+  }
+
+  #withUnloaded(offsetOf: (log: DiskPartitionLog | UnloadedLog) => number): Map<string, number> {
+    const offsets = this.#offsets(offsetOf)
+    for (const [name, log] of this.unloaded) offsets.set(name, offsetOf(log))
+    return offsets
   }
 
   #offsets(offsetOf: (log: DiskPartitionLog) => number): Map<string, number> {

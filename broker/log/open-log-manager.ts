@@ -342,6 +342,7 @@ class DiskLogManager implements LogManager {
     }
     const damaged = this.#damaged.get(name)
     this.#damaged.delete(name)
+    for (const directory of this.#directories) directory.unloaded.delete(name)
     if (damaged !== undefined) await this.#discard(damaged.directory, damaged, 0)
   }
 

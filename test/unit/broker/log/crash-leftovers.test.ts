@@ -69,7 +69,11 @@ describe('after kill -9', () => {
     await log.truncateFullyAndStartAt(5)
     const before = new OffsetCheckpoint(disk, '/data', 'log-start-offset-checkpoint')
     await before.write(new Map([['events-0', 15]]))
-    expect(ends(await openLog(await afterKill(disk)))).toEqual([5, 5])
+    const between = disk.afterCrash('process', () => 0)
+    const again = await openLog(await openManager(between))
+    expect(ends(again)).toEqual([5, 5])
+    await put(again, 20)
+    expect(ends(await openLog(await afterKill(between)))).toEqual([5, 25])
   })
 })
 
