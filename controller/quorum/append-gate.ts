@@ -3,6 +3,7 @@
 // shuts, and opens again when no append is in progress and the controller has gone back to the
 // committed state.
 
+import { defaultRaftOptions } from '@samsa/raft/core/options'
 import type { RaftClock } from '@samsa/raft/driver/clock'
 import {
   LostLeadershipError,
@@ -57,7 +58,12 @@ export class AppendGate {
     if (term === null || term.epoch !== epoch || term.isShut) {
       throw new NotLeaderError(`this node cannot append in epoch ${epoch}`)
     }
-    if (term.inFlight > 0 && term.bytes + bytes > inFlightBytesMax) {
+    // The quorum would refuse it only in its next step, and accept those that follow in this turn.
+    if (bytes > defaultRaftOptions.entryBytesMax) {
+      this.#shut(term)
+      throw new NotLeaderError(`a batch of ${bytes} bytes is too large for the metadata log`)
+    }
+    if (term.bytes + bytes > inFlightBytesMax) {
       this.#shut(term)
       throw new NotLeaderError('too much is waiting to be committed')
     }

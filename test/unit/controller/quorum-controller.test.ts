@@ -197,6 +197,30 @@ describe('a decision', () => {
   })
 })
 
+describe('a decision that is too large for the log', () => {
+  it('is refused together with what was decided on top of it', async () => {
+    const directory = new MemoryDirectory()
+    const faults: Error[] = []
+    const log = soleVoterLog(directory)
+    const controller = makeController({ log, onFault: (error) => faults.push(error) })
+    await controller.start()
+    await controller.registerBroker(member(controller))
+    const configs = [{ name: 'long', value: 'x'.repeat(30_000) }]
+    const topics = Array.from({ length: 300 }, (_, at) => newTopic(`t${at}`, { configs }))
+    const answers = await Promise.allSettled([
+      controller.createTopics({ topics, validateOnly: false }),
+      controller.deleteTopics(remove('t0')),
+    ])
+    expect(faults).toEqual([])
+    expect(answers.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
+    await vi.waitFor(() => controller.createTopics(create('small')))
+    await controller.close()
+    const again = await onDisk(directory)
+    expect(namesOf(again.image())).toEqual(['small'])
+    await again.close()
+  })
+})
+
 describe('leadership', () => {
   it('that is lost takes undecided things with it', async () => {
     const { log, controller } = await onScriptedLog()

@@ -82,14 +82,14 @@ describe('the gate of appends', () => {
     await expect(gate.append(3, 1, () => Promise.resolve('again'))).resolves.toBe('again')
   })
 
-  it('refuses by itself when too much is under way, but never the only one', async () => {
+  it('refuses by itself when too much is under way', async () => {
     const { gate, reopened } = setUp()
     const slow = Promise.withResolvers<string>()
-    const large = gate.append(3, 100 * mebibyte, () => slow.promise)
+    const large = [1, 2, 3].map(() => gate.append(3, 8 * mebibyte, () => slow.promise))
     const more = gate.append(3, 1, () => expect.unreachable('too much is under way'))
     await expect(more).rejects.toThrow(NotLeaderError)
     slow.resolve('done')
-    await expect(large).resolves.toBe('done')
+    await expect(Promise.all(large)).resolves.toEqual(['done', 'done', 'done'])
     await turn()
     await turn()
     expect(reopened).toEqual([3])
