@@ -142,6 +142,7 @@ function alterEach<R extends ConfigResource>(
 ): Decision<AlterConfigsResult[]> {
   const records: NewRecord[] = []
   const seen = new Set<string>()
+  const pending = new Map<string, ConfigOverrides>()
   const response = request.resources.map((resource) => {
     const { type, name } = resource
     const outcome = outcomeOf(() => {
@@ -154,7 +155,10 @@ function alterEach<R extends ConfigResource>(
       checkExists(image, resource)
       checkMinInsyncReplicas(image, resource, { before, after: altered.after })
       checkConfigFeatures(image, resource, { before, after: altered.after })
-      if (type === 'topic') checkDeliveryTarget(image, name, { before, after: altered.after })
+      if (type === 'topic') {
+        checkDeliveryTarget({ image, pending }, name, { before, after: altered.after })
+        pending.set(name, altered.after)
+      }
       records.push(...recordsOf(resource, before, altered))
     })
     return { type, name, ...outcome }

@@ -8,8 +8,14 @@ import { isInternalTopic } from './topic-names.ts'
 const targetConfig = 'delivery.target'
 const configNames = [targetConfig, 'delivery.questions.topic']
 
+/** The configs of topics: those accepted earlier in the request, otherwise the image's. */
+export interface TopicConfigs {
+  readonly image: MetadataImage
+  readonly pending: ReadonlyMap<string, ConfigOverrides>
+}
+
 export function checkDeliveryTarget(
-  image: MetadataImage,
+  configs: TopicConfigs,
   topic: string,
   { before, after }: { readonly before: ConfigOverrides; readonly after: ConfigOverrides },
 ): void {
@@ -20,23 +26,23 @@ export function checkDeliveryTarget(
   for (const name of configNames) {
     const target = after.get(name) ?? ''
     if (target === '' || target === before.get(name)) continue
-    const fault = faultOf(image, topic, target)
+    const fault = faultOf(configs, topic, target)
     if (fault !== null) throw new Refusal('INVALID_CONFIG', `${name} ${fault}`)
   }
 }
 
-function faultOf(image: MetadataImage, topic: string, target: string): string | null {
+function faultOf(configs: TopicConfigs, topic: string, target: string): string | null {
   if (isInternalTopic(topic)) return `is not for the internal topic '${topic}'`
   if (isInternalTopic(target)) return `cannot be the internal topic '${target}'`
   const path = [topic]
-  for (let next = target; next !== ''; next = targetOf(image, next)) {
+  for (let next = target; next !== ''; next = targetOf(configs, next)) {
     path.push(next)
     if (next === topic) return `makes a loop: ${path.join(' -> ')}`
   }
-  if (image.topicsByName.has(target)) return null
+  if (configs.image.topicsByName.has(target)) return null
   return `names the topic '${target}', which does not exist: create it first`
 }
 
-function targetOf(image: MetadataImage, topic: string): string {
-  return configOverrides(image, 'topic', topic).get(targetConfig) ?? ''
+function targetOf({ image, pending }: TopicConfigs, topic: string): string {
+  return (pending.get(topic) ?? configOverrides(image, 'topic', topic)).get(targetConfig) ?? ''
 }

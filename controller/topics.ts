@@ -12,7 +12,7 @@ import {
   outcomeOf,
   Refusal,
 } from './decision.ts'
-import { checkDeliveryTarget } from './delivery-target.ts'
+import { checkDeliveryTarget, type TopicConfigs } from './delivery-target.ts'
 import { MetadataRecordError } from './errors.ts'
 import type { MetadataDraft } from './image/draft.ts'
 import type { BrokerId, ConfigOverrides, MetadataImage, TopicImage } from './image.ts'
@@ -42,6 +42,7 @@ export function createTopics(
   const duplicates = duplicatesOf(request.topics.map(({ name }) => name))
   // Names created by this request, to find collisions between its own topics.
   const taken = new Map<string, string>()
+  const pending = new Map<string, ConfigOverrides>()
   const records: NewRecord[] = []
   const response: CreateTopicResult[] = []
   for (const topic of request.topics) {
@@ -49,9 +50,10 @@ export function createTopics(
     let created: Created | undefined
     const outcome = outcomeOf(() => {
       checkName(image, topic.name, taken)
-      created = createTopic(image, topic, context, records.length)
+      created = createTopic({ image, pending }, topic, context, records.length)
       refuseExcess(records.length + created.records.length)
       records.push(...created.records)
+      pending.set(topic.name, created.configs)
       if (hasCollisionChars(topic.name)) taken.set(unifiedName(topic.name), topic.name)
     })
     response.push(topicResult(topic, outcome, created))
@@ -109,7 +111,7 @@ function checkName(image: MetadataImage, name: string, taken: ReadonlyMap<string
 }
 
 function createTopic(
-  image: MetadataImage,
+  { image, pending }: TopicConfigs,
   topic: NewTopic,
   context: DecideContext,
   /** Records of the request so far; the limit is checked before replicas are placed. */
@@ -117,7 +119,7 @@ function createTopic(
 ): Created {
   refuseExcess(recordCount + Math.max(topic.assignments.length, topic.numPartitions))
   const configs = checkedConfigs(image, topic, context)
-  checkDeliveryTarget(image, topic.name, { before: noConfigs, after: configs })
+  checkDeliveryTarget({ image, pending }, topic.name, { before: noConfigs, after: configs })
   const replicas =
     topic.assignments.length > 0 ? assigned(image, topic) : placed(image, topic, context)
   refuseExcess(replicas.length)
