@@ -53,7 +53,10 @@ function without(members: readonly BrokerId[], brokerId: BrokerId): readonly Bro
   return members.includes(brokerId) ? members.filter((id) => id !== brokerId) : members
 }
 
-/** The broker is fenced: it leads no partition, and leaves every ISR. */
+/**
+ * The broker is fenced: it leads no partition, and leaves every ISR. It stays an eligible leader,
+ * unless it has registered again without the replica's directory.
+ */
 export function changesOfFencing(
   image: MetadataImage,
   brokerId: BrokerId,
@@ -61,9 +64,10 @@ export function changesOfFencing(
 ): NewRecord[] {
   const scope = { defaults, changed: { without: brokerId } }
   return changesOn(image, brokerId, scope, ({ partition }, surroundings) => {
-    if (partition.leader !== brokerId && !partition.isr.includes(brokerId)) return null
-    const isr = without(partition.isr, brokerId)
-    return changePartition(partition, { isr }, surroundings)
+    const { leader, isr, elr } = partition
+    const isEligibleFollower = leader !== noLeader && elr.includes(brokerId)
+    if (leader !== brokerId && !isr.includes(brokerId) && !isEligibleFollower) return null
+    return changePartition(partition, { isr: without(isr, brokerId) }, surroundings)
   })
 }
 

@@ -47,6 +47,8 @@ export interface Surroundings {
   readonly mayLead: (partition: PartitionImage, brokerId: BrokerId) => boolean
   /** Whether a current leader can continue if necessary: it is active or in controlled shutdown. */
   readonly mayStay: (partition: PartitionImage, brokerId: BrokerId) => boolean
+  /** Whether the broker is registered without the log directory of its replica. */
+  readonly lacksDirectory: (partition: PartitionImage, brokerId: BrokerId) => boolean
   /** The log directory for a new replica on the broker. */
   readonly directoryOf: (brokerId: BrokerId) => string
 }
@@ -74,6 +76,10 @@ export function changePartition(
   after.elr = eligibleReplicas(partition, after, target, surroundings.rules)
   after.lastKnownElr = electableLastLeaders(partition, target)
   elect(partition, after, target, surroundings)
+  if (after.leader !== noLeader) {
+    // A broker does not create an eligible replica anew, and the ISR may be too small without it.
+    after.elr = after.elr.filter((id) => !surroundings.lacksDirectory(after, id))
+  }
   if (after.isr.length === 0 && !surroundings.rules.eligibleLeaders) {
     // Keep the last ISR member, the only replica known to hold every committed record.
     after.isr = partition.isr.filter((id) => after.replicas.includes(id))

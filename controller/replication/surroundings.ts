@@ -69,6 +69,8 @@ export function surroundingsOf(
       brokerId !== changed.without &&
       image.brokers.get(brokerId)?.fenced === false &&
       hasOnline(image, partition, brokerId),
+    lacksDirectory: (partition, brokerId) =>
+      image.brokers.has(brokerId) && !hasOnline(image, partition, brokerId),
     directoryOf: (brokerId) => defaultDirectory(image.brokers.get(brokerId)),
   }
 }

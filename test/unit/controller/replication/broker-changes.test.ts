@@ -328,6 +328,24 @@ describe('log directories', () => {
     },
   )
 
+  /** Broker 1 stopped cleanly, and starts with two directories that lack its replica. */
+  const withoutItsDisk = (image: MetadataImage) =>
+    restart(image, 1, { logDirs: disks, previousBrokerEpoch: epochOf(image, 1), fenced: false })
+
+  // A broker does not create an eligible replica anew, and the ISR could never grow without it.
+  it('that are gone after a clean stop leave no eligible replica beside a leader', () => {
+    const image = fence(withPartition({ replicas: [1, 2] }, { elr: true, minInsync: 2 }), 1)
+    expect(partition(image)).toMatchObject({ leader: 2, isr: [2], elr: [1] })
+    expect(partition(withoutItsDisk(image))).toMatchObject({ leader: 2, isr: [2], elr: [] })
+  })
+
+  it('that are gone after a clean stop are waited for only until another replica leads', () => {
+    const image = fence(withPartition({ replicas: [1, 2] }, { elr: true, minInsync: 2 }), 1)
+    const waiting = withoutItsDisk(fence(image, 2))
+    expect(partition(waiting)).toMatchObject({ leader: -1, elr: [1, 2] })
+    expect(partition(unfence(waiting, 2))).toMatchObject({ leader: 2, isr: [2], elr: [] })
+  })
+
   it('that are replaced make no last known leader, unless nobody else ever had anything', () => {
     const last = { isr: [], leader: -1, lastKnownElr: [1] }
     const shared = fence(withPartition({ replicas: [1, 2], ...last }, elr), 1)
