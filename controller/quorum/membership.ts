@@ -116,11 +116,28 @@ export class Membership {
       if (voters.length === 1) {
         throw new ControllerError('INVALID_REQUEST', `${voter} is the last voter.`)
       }
+      this.#checkMajorityWithout(voter)
       const isOwn = voter === this.#node.status.leader
       if (isOwn) await this.#transferLeadership()
       const stays = isOwn || this.#isHeard(voter, connectedWithinMs) ? [voter] : []
       await this.#change(excluding(voters, [voter]), [...learners, ...stays], deadlineMs)
     })
+  }
+
+  /**
+   * A configuration applies once it is appended: without a majority in it, nothing could be
+   * committed any more, not even the way back.
+   */
+  #checkMajorityWithout(voter: VoterId): void {
+    const remaining = excluding(this.#configuration.voters, [voter])
+    const silent = remaining.filter(
+      (id) => id !== this.#node.status.leader && !this.#isHeard(id, connectedWithinMs),
+    )
+    if (2 * silent.length < remaining.length) return
+    throw new ControllerError(
+      'INVALID_REQUEST',
+      `Without ${voter} the quorum would have no majority: no answer from ${silent.join(', ')}.`,
+    )
   }
 
   /**

@@ -78,6 +78,8 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
   /** The leader last reported to the listener. */
   #reportedLeader: QuorumLeader = unknownLeader
   #reportedVoters = ''
+  /** Whether a configuration delivered since the start had a voter besides this one. */
+  #hadOtherVoters = false
   #leader: VoterId | null = null
   #onSelfLeads: () => void = () => undefined
   /** Set during start(): rejects it when the log fails. */
@@ -285,6 +287,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     this.#transport.expect(membersOf(configuration))
     this.#learnAddresses()
     const { voters, outgoing } = configuration
+    this.#hadOtherVoters ||= [...votersOf(configuration)].some((id) => id !== this.id)
     const now = voters.join()
     if (outgoing.length > 0 || now === this.#reportedVoters) return
     this.#reportedVoters = now
@@ -350,12 +353,13 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
 
   /**
    * The founder starts as the only voter and adds the other configured ones together, once all have
-   * answered.
+   * answered. Voters that were removed are observers, too, and must stay so.
    */
   #completeFounding(): void {
     if (!this.#isSoleVoter || !this.#formation.isFounder || this.#formation.isAlone) return
     const node = this.#running
-    const isComing = (voter: VoterId) => node.status.configuration.learners.includes(voter)
+    const isComing = (voter: VoterId) =>
+      !this.#hadOtherVoters && node.status.configuration.learners.includes(voter)
     this.#background(async () => {
       const others = await this.#formation.blankOthers(isComing)
       if (others === null || this.#closed !== null) return

@@ -119,6 +119,42 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
     await until('it follows', () => isObserver(quorum, other) && follows(other, 'meanwhile'))
   })
 
+  it('stays a voter where the others that answer would be no majority', async () => {
+    const quorum = await create(3)
+    const leader = await quorum.form()
+    const [down = leader, other = leader] = quorum.members.filter((member) => member !== leader)
+    await down.kill()
+    await until('it is missed', () => {
+      const voter = leader.running.status().voters.find((each) => each.replicaId === down.nodeId)
+      return Date.now() - (voter?.lastFetchTimestampMs ?? 0) > 1_500
+    })
+    for (const member of [other, leader]) {
+      await expect(remove(leader.running, member)).rejects.toMatchObject({
+        kafkaError: 'INVALID_REQUEST',
+      })
+    }
+    await quorum.append('later')
+    expect(voterIds(quorum)).toEqual([1, 2, 3])
+  })
+
+  it('is not added again by the founder, when that is the last voter and restarts', async () => {
+    const quorum = await create(2)
+    await quorum.form()
+    const [founder, removed] = [quorum.member(1), quorum.member(2)]
+    await until('the founder leads', () => founder.leads)
+    await remove(founder.running, removed)
+    await founder.kill()
+    const { askedCount } = removed
+    await quorum.start(founder)
+    await until('the founder has asked who it is', () => removed.askedCount > askedCount)
+    // Time for a change of voters, which takes two commits.
+    for (let count = 0; count < 20; count++) {
+      await quorum.append(`${count}`)
+      await until('it follows', () => follows(removed, `${count}`))
+    }
+    expect(voterIds(quorum)).toEqual([1])
+  })
+
   it('and leads hands over before it leaves, and follows whoever leads next', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
