@@ -486,7 +486,10 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
   }
 }
 
-/** Whether the log has never had an entry or a snapshot. */
+/**
+ * Whether the log has neither metadata nor a quorum. A founder's first entry is a no-op, and the
+ * quorum after it can be torn or damaged.
+ */
 function isBlank({ state: { snapshot, base, entries } }: OpenedStorage): boolean {
-  return snapshot === null && base.index === 0 && entries.length === 0
+  return snapshot === null && base.index === 0 && entries.every(({ type }) => type === 'noop')
 }

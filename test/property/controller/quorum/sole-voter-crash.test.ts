@@ -116,6 +116,36 @@ describe('the metadata log of a node that is alone', () => {
     }
   })
 
+  const firstSegment = '0000000000000001.log'
+
+  /** A new log: a no-op entry, then the quorum. */
+  async function founded() {
+    const directory = new MemoryDirectory()
+    const log = soleVoterLog(directory)
+    await log.start(new Recorder())
+    await log.close()
+    return { directory, quorumAt: (await directory.read(firstSegment)).indexOf('{"voters"') }
+  }
+
+  it('is founded again when its first write was torn before the quorum in it', async () => {
+    const { directory, quorumAt } = await founded()
+    directory.erase('log-end')
+    directory.truncate(firstSegment, quorumAt)
+    const recorder = new Recorder()
+    const log = soleVoterLog(directory)
+    await log.start(recorder)
+    await log.close()
+    expect(recorder.leader.leaderId).toBe(1)
+  })
+
+  it('does not start when the entry with its quorum is damaged', async () => {
+    const { directory, quorumAt } = await founded()
+    directory.flipBit(firstSegment, quorumAt)
+    const log = soleVoterLog(directory)
+    await expect(log.start(new Recorder())).rejects.toThrow('the only voter cannot heal by itself')
+    await log.close()
+  })
+
   it('keeps its files few over many lives', async () => {
     const life = new Life(1)
     for (let round = 0; round < 10; round++) await life.live(`round-${round}`)
