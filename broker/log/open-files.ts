@@ -214,6 +214,11 @@ export class LogFile {
     })
   }
 
+  /** Waits for a rename in progress, during which the file may not be at `path`. */
+  exists(): Promise<boolean> {
+    return this.#opening.run(async () => (await this.#files.disk.status(this.#path)) !== null)
+  }
+
   async sizeBytes(): Promise<number> {
     const status = await this.#files.disk.status(this.#path)
     return status?.sizeBytes ?? 0

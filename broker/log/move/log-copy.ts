@@ -200,8 +200,8 @@ export class LogCopy {
     ]
     for (const { from, suffix } of indexes) {
       const to = new LogFile(this.#files, this.#path(baseOffset, suffix))
-      if ((await this.#disk.status(from.path)) === null) await onTarget(() => to.remove())
-      else await copyFile(from, to)
+      if (await from.exists()) await copyFile(from, to)
+      else await onTarget(() => to.remove())
     }
   }
 
