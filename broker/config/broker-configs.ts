@@ -2,10 +2,10 @@
 // converts them to typed values.
 
 import { type ConfigDefinition, ConfigTable } from './definition.ts'
+import { groupCoordinatorConfigs } from './tables/broker-group-coordinator.ts'
 import { topicDefaultConfigs } from './tables/broker-topic-defaults.ts'
 import { nextGenerationGroupConfigs } from './tables/consumer-groups.ts'
 import { controllerConfigs } from './tables/controller.ts'
-import { groupCoordinatorConfigs } from './tables/groups.ts'
 import { logConfigs } from './tables/log.ts'
 import { metricsConfigs } from './tables/metrics.ts'
 import { networkConfigs } from './tables/network.ts'

@@ -6,7 +6,7 @@ import { brokerConfigs } from './broker-configs.ts'
 import { ConfigTable, parseConfig } from './definition.ts'
 import type { BrokerValues, Overrides } from './layers.ts'
 import { clientMetricsConfigs as clientMetricsRows } from './tables/client-metrics.ts'
-import { groupConfigs as groupRows } from './tables/group.ts'
+import { groupConfigs as groupRows } from './tables/per-group-configs.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
 
 export const groupConfigs = new ConfigTable(groupRows)
