@@ -146,6 +146,8 @@ export class Connection {
    */
   #leavingTimer: NodeJS.Timeout | null = null
   #closed = false
+  /** Not `socket.closed`, which `destroy()` sets while TLS may still write to its buffer. */
+  #hasSocketClosed = false
 
   constructor(accepted: Socket, options: ConnectionOptions) {
     this.#options = options
@@ -163,7 +165,10 @@ export class Connection {
       filled: (count) => this.#filled(count),
     })
     this.#socket.on('error', (error) => this.#onDisconnect(error))
-    this.#socket.on('close', () => this.#onDisconnect(null))
+    this.#socket.on('close', () => {
+      this.#hasSocketClosed = true
+      this.#onDisconnect(null)
+    })
     this.#socket.on('end', () => this.#onDisconnect(null))
     this.#socket.on('drain', () => this.#advance())
     this.#socketReader.resume()
@@ -230,7 +235,9 @@ export class Connection {
     }
     this.#arrivingBytes = largeFrameBytes
     const room = this.#options.frameBudgets.of(largeFrameBytes)
-    this.#awaitsFrameBudget = !room.take(this.#sender, largeFrameBytes)
+    // Set first, because `take` may close a stalled connection and admit this one at once.
+    this.#awaitsFrameBudget = true
+    if (room.take(this.#sender, largeFrameBytes)) this.#awaitsFrameBudget = false
   }
 
   #freeFrame(bytes: number): void {
@@ -298,7 +305,6 @@ export class Connection {
     const { length } = frame
     const slot: Slot = { overlaps, response: null }
     this.#slots.push(slot)
-    if (overlaps) this.#freeFrame(frameBudgetBytes)
     const done = () => {
       request.chunk?.release()
       if (overlaps) this.#options.budget.give(length)
@@ -311,9 +317,11 @@ export class Connection {
     if (monotonicMs() - startedAtMs > iterationMaxMs)
       this.#requestsStarted = requestsPerIterationMax
     if (this.#requestsStarted >= requestsPerIterationMax) this.#resumeNextIteration()
+    // Only after `serve`: freed memory may start this connection's next request.
+    if (overlaps) this.#freeFrame(frameBudgetBytes)
     // The response may take long (waiting for records or group members), so the budget is freed
     // now.
-    if (!overlaps) this.#options.budget.give(length)
+    else this.#options.budget.give(length)
     served.then(
       (response) => {
         slot.response = response
@@ -443,11 +451,14 @@ export class Connection {
 
   /**
    * The client disconnected. Produce requests it had sent are still appended, as in Kafka: with
-   * acks=0 it need not wait for a response.
+   * acks=0 it need not wait for a response. TLS reports the end even while reading is paused, so
+   * some of them may not be queued yet.
    */
   #onDisconnect(cause: Error | null): void {
     if (this.#closed || this.#leavingTimer !== null) return
-    if (!this.#queued.some(({ overlaps }) => overlaps)) return this.close(cause)
+    const next = this.#reader.nextFrame()
+    const hasNext = next !== null && this.#options.service.overlaps(next)
+    if (!hasNext && !this.#queued.some(({ overlaps }) => overlaps)) return this.close(cause)
     clearTimeout(this.#mute?.timer)
     this.#mute = null
     this.#leavingTimer = setTimeout(() => this.close(cause), answerTakenMaxMs).unref()
@@ -455,7 +466,14 @@ export class Connection {
   }
 
   #closeIfAllStarted(): void {
-    if (this.#queued.length === 0) this.close(null)
+    try {
+      while (!this.#closed && this.#queued.length === 0) {
+        if (this.#reader.nextFrame() === null) this.close(null)
+        else this.#reader.deliver()
+      }
+    } catch (error) {
+      this.close(error as Error)
+    }
   }
 
   close(cause: Error | null): void {
@@ -468,7 +486,7 @@ export class Connection {
     this.#abort.abort(closedReason)
     this.#socket.destroy()
     // The socket may read into its buffer until it is closed.
-    if (this.#socket.closed) this.#reader.close()
+    if (this.#hasSocketClosed) this.#reader.close()
     else this.#socket.once('close', () => this.#reader.close())
     this.#options.onClosed(this, cause)
   }

@@ -67,7 +67,7 @@ export class FrameBudget {
     return this.#usedBytes
   }
 
-  /** Reserves memory. False: the sender waits, and `admitted` is called later. */
+  /** Reserves memory. False: the sender waits until `admitted`, which may be called at once. */
   take(sender: FrameSender, bytes: number): boolean {
     if (this.#waiting.size === 0 && this.#hasRoomFor(bytes)) {
       this.#admit(sender, bytes)

@@ -157,6 +157,13 @@ export class FrameReader {
     }
   }
 
+  /** The frame that `deliver` would pass on next; null unless it is complete. */
+  nextFrame(): Buffer | null {
+    const size = this.#pendingFrameBytes()
+    if (size < sizeBytes || size > this.#end - this.#start) return null
+    return this.#chunk.buffer.subarray(this.#start + sizeBytes, this.#start + size)
+  }
+
   close(): void {
     this.#chunk.release()
   }

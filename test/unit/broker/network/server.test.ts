@@ -1,6 +1,9 @@
 // Connections over real loopback sockets, with a service that answers when the test says so.
 
+import { readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import type { Chunk } from '@samsa/broker/network/chunk-pool'
 import type {
   ConnectionService,
   IncomingRequest,
@@ -9,15 +12,19 @@ import type {
 import { ConnectionRates } from '@samsa/broker/network/connection-rates'
 import {
   bytesPerIterationMax,
+  frameBudgetHeldMaxMs,
   iterationMaxMs,
   largeFrameBudgetBytesMax,
   pipelinedRequestsMax,
+  receiveBytesMin,
   receivedHeldMaxMs,
   requestsPerIterationMax,
 } from '@samsa/broker/network/limits'
 import { NetworkServer, type ServerOptions } from '@samsa/broker/network/server'
+import { TlsAcceptor } from '@samsa/broker/network/tls-acceptor'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { freePort } from '../../../support/conformance/ports.ts'
+import { certificatePath } from '../../../support/tls/certificates.ts'
 
 interface Held {
   readonly text: string
@@ -63,6 +70,13 @@ function frame(text: string): Buffer {
   buffer.writeInt32BE(text.length)
   buffer.write(text, 4)
   return buffer
+}
+
+/** The start of a frame that needs nearly all memory for large frames. */
+function startOfHugeFrame(): Buffer {
+  const start = Buffer.alloc(10_000)
+  start.writeInt32BE(largeFrameBudgetBytesMax - 1_000)
+  return start
 }
 
 const noRates = {
@@ -234,9 +248,7 @@ describe('NetworkServer', () => {
     const { server, service, port } = await start({ frameBytesMax: largeFrameBudgetBytesMax })
     const largeRoom = server.frameBudgets.of(largeFrameBudgetBytesMax)
     const half = open(port)
-    const size = Buffer.alloc(4)
-    size.writeInt32BE(largeFrameBudgetBytesMax - 1_000)
-    half.socket.write(Buffer.concat([size, Buffer.alloc(10_000)]))
+    half.socket.write(startOfHugeFrame())
     await eventually(() => expect(largeRoom.usedBytes).toBeGreaterThan(0))
     const [whole, ordinary] = [open(port), open(port)]
     const text = `p${'x'.repeat(300_000)}`
@@ -249,6 +261,32 @@ describe('NetworkServer', () => {
     expect(largeRoom.usedBytes).toBe(0)
     service.take(text).answer()
     await eventually(() => expect(whole.texts()).toEqual([text]))
+  })
+
+  it('reads a large frame for which a stalled one gives way at once', async () => {
+    let nowMs = 0
+    const frameBytesMax = largeFrameBudgetBytesMax
+    const { server, service, port } = await start({ frameBytesMax, monotonicMs: () => nowMs })
+    const stalled = open(port)
+    stalled.socket.write(startOfHugeFrame())
+    await eventually(() => expect(server.frameBudgets.of(frameBytesMax).usedBytes).not.toBe(0))
+    nowMs += 2 * frameBudgetHeldMaxMs
+    open(port).send(`p${'x'.repeat(300_000)}`)
+    await eventually(() => expect(stalled.isClosed()).toBe(true))
+    await eventually(() => expect(service.held).toHaveLength(1))
+  })
+
+  it('starts requests in order when one frees the memory that a later frame awaits', async () => {
+    const frameBytesMax = largeFrameBudgetBytesMax
+    const { server, service, port } = await start({ frameBytesMax, monotonicMs: () => 0 })
+    const take = vi.spyOn(server.frameBudgets.of(frameBytesMax), 'take')
+    const client = open(port)
+    client.send('a', `p1${'x'.repeat(300_000)}`, 'p2')
+    client.socket.write(startOfHugeFrame())
+    await eventually(() => expect(take).toHaveLastReturnedWith(false))
+    service.take('a').answer()
+    await eventually(() => expect(service.held).toHaveLength(2))
+    expect(service.held.map(({ text }) => text.slice(0, 2))).toEqual(['p1', 'p2'])
   })
 
   it('sends nothing for a request that gets no response', async () => {
@@ -279,7 +317,7 @@ describe('NetworkServer', () => {
     service.take('p1').fail(new Error('broken'))
     await eventually(() => expect(client.isClosed()).toBe(true))
     expect(server.connectionCount).toBe(0)
-    expect(server.pool.usedBytes).toBe(0)
+    await eventually(() => expect(server.pool.usedBytes).toBe(0))
     expect(server.budget.usedBytes).toBe(0)
   })
 
@@ -421,7 +459,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(client.texts()).toEqual(['p1', 'p2']))
     await server.close(0)
     expect(server.connectionCount).toBe(0)
-    expect(server.pool.usedBytes).toBe(0)
+    await eventually(() => expect(server.pool.usedBytes).toBe(0))
     expect(server.budget.usedBytes).toBe(0)
   })
 
@@ -495,5 +533,59 @@ describe('NetworkServer', () => {
     await server.open()
     open(chosen)
     await eventually(() => expect(server.connectionCount).toBe(1))
+  })
+})
+
+describe('NetworkServer with TLS', () => {
+  async function startEncrypted(overrides: Partial<ServerOptions>) {
+    const pem = readFileSync(certificatePath('server'))
+    const context = { material: { cert: pem, key: pem }, clientAuth: 'none' } as const
+    const tls = new TlsAcceptor({ context, handshakeTimeoutMs: 5_000 })
+    const host = '127.0.0.1'
+    const listeners = [{ name: 'PLAINTEXT', host, port: 0, tls, principalOf: nobody }]
+    const { server, port } = await start({ listeners, ...overrides })
+    const socket = connectTls({ port, host, ca: readFileSync(certificatePath('ca')) })
+    socket.on('error', () => {}).resume()
+    cleanups.push(() => socket.destroy())
+    await eventually(() => expect(server.connectionCount).toBe(1))
+    return { server, socket }
+  }
+
+  it('writes nothing more to the memory that a closed connection has returned', async () => {
+    const service = new HoldingService()
+    service.serve = () => Promise.reject(new Error('refused'))
+    const taken: Chunk[] = []
+    const onConnectionClosed = () => {
+      for (const times of [1, 2, 4]) taken.push(server.pool.acquire(times * receiveBytesMin))
+      for (const { buffer } of taken) buffer.fill(0)
+    }
+    const { server, socket } = await startEncrypted({ service, onConnectionClosed })
+    // One TLS record, which is passed on in several reads.
+    socket.write(Buffer.concat([frame('a'), frame('x'.repeat(15_000))]))
+    await eventually(() => expect(socket.closed).toBe(true))
+    expect(taken.map(({ buffer }) => buffer.includes('x'))).toEqual([false, false, false])
+    for (const chunk of taken) chunk.release()
+    await eventually(() => expect(server.pool.usedBytes).toBe(0))
+  })
+
+  it.each([50, 5_000])('starts all %d requests that a client sent as it left', async (count) => {
+    const service = new HoldingService()
+    const served: string[] = []
+    const left = Promise.withResolvers<void>()
+    service.serve = async ({ frame }) => {
+      served.push(frame.toString())
+      await left.promise
+      return new Promise((resolve) => setImmediate(resolve, { chunks: null }))
+    }
+    const { server, socket } = await startEncrypted({ service })
+    const texts = Array.from({ length: count }, (_, index) => `p${index}`)
+    // These pause the connection, so that the rest is read together with the end of the stream.
+    socket.write(Buffer.concat(texts.slice(0, pipelinedRequestsMax).map(frame)))
+    await eventually(() => expect(served).toHaveLength(pipelinedRequestsMax))
+    socket.end(Buffer.concat(texts.slice(pipelinedRequestsMax).map(frame)), () => left.resolve())
+    await eventually(() => expect(server.connectionCount).toBe(0))
+    expect(served).toHaveLength(count)
+    expect(served).toEqual(texts)
+    await eventually(() => expect(server.pool.usedBytes).toBe(0))
   })
 })
