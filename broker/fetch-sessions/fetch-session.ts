@@ -136,6 +136,8 @@ export class FetchSession implements FetchedPartitions {
   *update({ topics, forgottenTopicsData }: FetchRequest): Generator<void, void, void> {
     let count = 0
     for (const asked of topics) {
+      // Limits count partitions, so such topics could pile up.
+      if (asked.partitions.length === 0) continue
       const topic = this.#topic(asked)
       for (const partition of asked.partitions) {
         this.#partition(topic, partition.partition).ask(partition)

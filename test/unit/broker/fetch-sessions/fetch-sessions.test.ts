@@ -55,6 +55,13 @@ it('no more partitions are kept than there may be, nor any without slots', () =>
   expect(sessionsOf(0).keep(sessionOf(1), owner, 0)).toBe(0)
 })
 
+it('a session keeps no topics without partitions, which no limit would count', () => {
+  const session = sessionOf(1)
+  const topics = [{ topic: 'nothing', topicId: '', partitions: [] }]
+  Array.from(session.update({ topics, forgottenTopicsData: [] } as unknown as RequestOf<'fetch'>))
+  expect(Array.from(session.topics, ({ asked }) => asked.topic)).toEqual(['events'])
+})
+
 it('a session belongs to its principal', () => {
   const sessions = sessionsOf(1)
   const sessionId = sessions.keep(sessionOf(1), owner, 0)
