@@ -12,7 +12,7 @@ import type { Partition } from '../replica/partition.ts'
 import type { Services } from '../services.ts'
 import type { AppendMessage } from './append-decoding.ts'
 import { StorageError } from './failure.ts'
-import { appendTimeoutMsDefault, appendTimeoutMsMax } from './limits.ts'
+import { appendBytesMax, appendTimeoutMsDefault, appendTimeoutMsMax } from './limits.ts'
 import { ledPartition } from './partitions.ts'
 import { batchOfRecords } from './records-to-batch.ts'
 
@@ -41,8 +41,13 @@ export class Appender {
     const acks = message.acks === Acks.ACKS_ALL ? 'all' : 'leader'
     const begun = this.#services.appends.append(leading, { batch, acks })
     const append = begun instanceof Promise ? await begun : begun
-    // With acks 0 the result is not reported.
-    if (message.acks === Acks.ACKS_NONE) return notWaitedFor
+    if (message.acks === Acks.ACKS_NONE) {
+      // The answer lets the caller send more, so it waits while the disks are far behind. With
+      // acks 0 the result is not reported.
+      const isBehind = this.#services.replicas.logs.pendingBytes > appendBytesMax
+      if (isBehind) await append.write.promise.catch(() => undefined)
+      return notWaitedFor
+    }
     const timeoutMs = message.timeoutMs === 0 ? appendTimeoutMsDefault : message.timeoutMs
     await acked(leading, append, { acks, timeoutMs })
     const { baseOffset, logAppendTimeMs, logStartOffset } = append
