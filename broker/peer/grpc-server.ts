@@ -8,7 +8,7 @@ import type { TLSSocket } from 'node:tls'
 import type { Server, ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js'
 import type { Address } from '@samsa/proto/address'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
-import { serverOptions } from '@samsa/proto/grpc/options'
+import { brokerServerOptions } from '@samsa/proto/grpc/options'
 import { status } from '@samsa/proto/grpc/status-codes'
 import { setTimeout } from '@samsa/proto/timers'
 import { callerHost, listeningHost } from '../address.ts'
@@ -184,7 +184,7 @@ function makeServed(
   const { logVerbosity, Server: GrpcJsServer, ServerCredentials, setLogVerbosity } = grpcJs()
   // Errors are reported by the callers and handlers; grpc-js would log them again.
   setLogVerbosity(logVerbosity.NONE)
-  const server = new GrpcJsServer(serverOptions)
+  const server = new GrpcJsServer(brokerServerOptions)
   for (const [methods, handlers] of services) server.addService(methods, handlers)
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure())
   return { server, take: (socket) => injector.injectConnection(socket) }

@@ -14,7 +14,7 @@ import {
   Replication,
 } from '@samsa/proto/grpc/gen/replication'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
-import { channelOptions } from '@samsa/proto/grpc/options'
+import { replicationChannelOptions } from '@samsa/proto/grpc/options'
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
 import { assertNever } from '../assert.ts'
@@ -235,7 +235,7 @@ export class LeaderLink implements PeerLink {
   #clientTo({ host, port }: Address): Client {
     const target = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
     const { credentials, leaderId } = this.#options
-    const client = new (grpcJs().Client)(target, credentials(leaderId), channelOptions)
+    const client = new (grpcJs().Client)(target, credentials(leaderId), replicationChannelOptions)
     this.#client = client
     return client
   }

@@ -8,6 +8,12 @@ const mebibyte = 1024 * 1024
 export const messageBytesMax = 64 * mebibyte
 
 /**
+ * A batch is replicated in one message, and max.message.bytes allows up to 2 GiB. A message that
+ * fails would end the stream of all partitions that two brokers share.
+ */
+const replicationBytesMax = 2049 * mebibyte
+
+/**
  * Flow-control window for data to a client, per stream and connection. With HTTP/2's default of 64
  * KiB, a stream between zones waits a round trip for every 64 KiB. grpc-js has no such option for
  * data to a server, so large data should flow to the client.
@@ -46,4 +52,16 @@ export const serverOptions: ServerOptions = {
   ...sizes,
   ...keepalive,
   'grpc.enable_channelz': 0,
+}
+
+/** For a follower's channel to a leader. */
+export const replicationChannelOptions: ChannelOptions = {
+  ...channelOptions,
+  'grpc.max_receive_message_length': replicationBytesMax,
+}
+
+/** For the server that leaders replicate from; grpc-js has no limits per service. */
+export const brokerServerOptions: ServerOptions = {
+  ...serverOptions,
+  'grpc.max_send_message_length': replicationBytesMax,
 }

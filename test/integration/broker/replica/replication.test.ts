@@ -1,6 +1,7 @@
 // Three brokers over real gRPC: when records are committed and what followers hold, also when
 // leaders change, followers lag and logs diverge.
 
+import { messageBytesMax } from '@samsa/proto/grpc/options'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { afterEach, describe, expect, it } from 'vitest'
 import { batchOf, readAll } from '../../../support/disk/log-fixture.ts'
@@ -67,6 +68,14 @@ describe('a partition of three replicas', () => {
     expect((await Promise.all(work)).every((error) => error === null)).toBe(true)
     expect(ends()).toEqual([30, 30, 30])
   })
+
+  it('takes a batch that is larger than other messages of gRPC may be', async () => {
+    cluster = await startReplicaCluster(2, { maxMessageBytes: 2 * messageBytesMax })
+    const first = await leader(1)
+    expect(await produce(first, 'x'.repeat(messageBytesMax), 20_000)).toBeNull()
+    expect(await produce(first, 'after')).toBeNull()
+    expect(ends()).toEqual([2, 2])
+  }, 60_000)
 
   it('goes on without a member that stopped, once it is out of the ISR', async () => {
     cluster = await startReplicaCluster(3, { lagTimeMaxMs: 1000 })
