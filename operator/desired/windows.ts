@@ -34,6 +34,17 @@ export function isOpen({ schedule, durationMinutes }: Window, nowMs: number): bo
   return false
 }
 
+/** Why the schedule is invalid; null if it is valid. */
+export function problemOf({ schedule }: Window): string | null {
+  try {
+    parseSchedule(schedule)
+    return null
+  } catch (error) {
+    if (error instanceof WindowError) return error.message
+    throw error
+  }
+}
+
 /** minute, hour, day of month, month, day of week: *, a, a-b, a,b and * /n of each. */
 export function parseSchedule(schedule: string): (time: Date) => boolean {
   const parts = schedule.trim().split(/\s+/)

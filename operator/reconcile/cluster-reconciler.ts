@@ -248,7 +248,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
   const [knownId] = clusterIdsOf(pass.claims)
   const clusterId = pass.live?.clusterId ?? knownId
   const version = imageOf(pass.cluster, pass.image).split(':').at(-1)
-  const { listeners, rebalance: balanced, prefix } = pass.cluster.status ?? {}
+  const { listeners, rebalance: balanced, voters, prefix } = pass.cluster.status ?? {}
   const fields = {
     // Keep the previous values of steps that got no answer.
     ...(busyMs !== null && pass.cluster.status),
@@ -256,6 +256,8 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
     ...(listeners !== undefined && { listeners }),
     // Brokers that still have to receive their share of replicas.
     ...(balanced !== undefined && { rebalance: balanced }),
+    // Controllers being removed that a cluster without a leader may need.
+    ...(voters !== undefined && { voters }),
     ...status,
     ...(prefix !== undefined && { prefix }),
     ...(clusterId !== undefined && { clusterId }),

@@ -17,7 +17,7 @@ import {
   podName,
 } from '../desired/names.ts'
 import { nodeHosts } from '../desired/node-hosts.ts'
-import { isOpen } from '../desired/windows.ts'
+import { isOpen, problemOf } from '../desired/windows.ts'
 import { type KubeObject, kinds, type Secret } from '../kube/objects.ts'
 import {
   authorityFacts,
@@ -36,6 +36,7 @@ import { type CertificateFacts, isPair, readCertificate } from '../pki/read.ts'
 import { bad, good } from '../status/conditions.ts'
 import { filesFor, type GivenCertificates, givenCertificates } from './given-certificates.ts'
 import { takenText } from './own-objects.ts'
+import { leavingNodes } from './pod-facts.ts'
 import type { Pass, Step } from './step.ts'
 
 const dayMs = 86_400_000
@@ -65,12 +66,14 @@ export const certificates: Step = {
   condition: 'CertificatesReady',
   async run(pass) {
     const outcome: Outcome = { problems: [], waiting: [] }
+    const windows = pass.cluster.spec.certificates?.windows ?? []
+    outcome.problems.push(...windows.flatMap((window) => problemOf(window) ?? []))
     const given = await givenCertificates(pass, outcome.problems)
     const cluster = await keepAuthority(pass, 'cluster', outcome, given.authorities)
     await keepAuthority(pass, 'clients', outcome)
     const inner = await keepAuthority(pass, 'nodes', outcome)
     await keepAuthority(pass, 'operator', outcome)
-    for (const node of pass.nodes) {
+    for (const node of [...pass.nodes, ...leavingNodes(pass)]) {
       const name = podName(pass.cluster.metadata.name, node)
       const identity = { name: `${name}-identity`, hosts: identityHosts(pass.cluster, node) }
       if (inner !== null) await keepLeaf(pass, inner, { node, ...identity }, outcome)
@@ -96,9 +99,12 @@ function policyOf({ cluster }: Pass, role: Role) {
   return { generate, validityDays, renewalDays, secretName }
 }
 
+/** An invalid window never opens; what is missing or urgent does not wait for one. */
 function isWindowOpen({ cluster, nowMs }: Pass): boolean {
   const windows = cluster.spec.certificates?.windows ?? []
-  return windows.length === 0 || windows.some((window) => isOpen(window, nowMs))
+  return (
+    windows.length === 0 || windows.some((one) => problemOf(one) === null && isOpen(one, nowMs))
+  )
 }
 
 /** Returns the authority that signs now; null if there is none, with the reason in `outcome`. */

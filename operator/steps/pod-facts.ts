@@ -53,14 +53,17 @@ function withoutAddress({ nodes, exposed }: Pass, { name, type }: Listener): num
   return brokers.flatMap(({ id }) => (known?.has(id) === true ? [] : [id]))
 }
 
-/** Nodes being removed that still have replicas or a vote. */
+/**
+ * Nodes being removed that still have replicas or a vote. While the cluster does not answer, these
+ * are the voters last known, or else all controllers: it may have no majority without them.
+ */
 export function leavingNodes({ cluster, surplus, live }: Pass): ClusterNode[] {
-  if (live === null) return []
-  return surplus.flatMap(({ id, pool: name, zone = null }) => {
+  const voters = live?.quorum.voters ?? cluster.status?.voters
+  return surplus.flatMap(({ id, pool: name, zone = null, isController = false }) => {
     const pool = cluster.spec.nodePools.find((one) => one.name === name)
     const isNeeded =
-      live.quorum.voters.includes(id) ||
-      live.partitions.some(({ replicas }) => replicas.includes(id))
+      (voters?.includes(id) ?? isController) ||
+      live?.partitions.some(({ replicas }) => replicas.includes(id)) === true
     return pool !== undefined && isNeeded ? [{ id, pool, zone }] : []
   })
 }

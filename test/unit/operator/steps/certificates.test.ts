@@ -8,7 +8,7 @@ import type { KafkaCluster } from '../../../../operator/resources/kafka-cluster.
 import { ownCredentials } from '../../../../operator/run/own-credentials.ts'
 import type { Json } from '../../../support/kube-api/field-sets.ts'
 import { giveOutNodePorts } from '../../../support/kube-api/node-ports.ts'
-import { clusterPlace, Stage, specOf } from '../../../support/operator/stage.ts'
+import { clusterPlace, poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
 
 const dayMs = 86_400_000
 const minuteMs = 60_000
@@ -204,6 +204,34 @@ describe('the certificates of a cluster', () => {
     stage.nowMs += 20 * dayMs
     await stage.pass()
     expect(bundle()).toHaveLength(2)
+  })
+
+  it('are made, and renewed in time, where a window cannot be read', async () => {
+    const windows = [{ schedule: '0 3 * * SUN', durationMinutes: 60 }]
+    stage.create(specOf({ certificates: { windows } }))
+    await stage.pass()
+    expect(stage.names('v1/secrets')).toContain('c-nodes-0-identity')
+    expect(stage.condition('CertificatesReady')?.status).toBe('False')
+    expect(stage.condition('CertificatesReady')?.message).toContain("'SUN' in '0 3 * * SUN'")
+    stage.nowMs += 340 * dayMs
+    await stage.pass()
+    expect(bundle()).toHaveLength(1)
+    stage.nowMs += 20 * dayMs
+    await stage.pass()
+    expect(bundle()).toHaveLength(2)
+  })
+
+  it('are renewed for a node that is to be removed and still holds replicas', async () => {
+    const topics = [{ name: 't', partitions: 1, replicas: 1 }]
+    await comeUp({ nodePools: [poolOf(5)], topics })
+    stage.cluster.topics.get('t')?.replicas.splice(0, 1, [4])
+    stage.change(specOf({ rebalance: { onScaleDown: false } }))
+    stage.nowMs += 340 * dayMs
+    await stage.pass()
+    stage.nowMs += 6 * minuteMs
+    await stage.pass()
+    const leaf = readCertificate(dataOf('c-nodes-4-identity')['tls.crt'])
+    expect(leaf?.untilMs).toBeGreaterThan(stage.nowMs + 300 * dayMs)
   })
 
   it('are made anew where they have run out or were deleted', async () => {

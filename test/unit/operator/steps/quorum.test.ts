@@ -1,0 +1,83 @@
+// Controllers that are removed: the quorum keeps a majority, whichever of them are down.
+
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { clusterPlace, poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
+
+const spec = (replicas: number) => specOf({ nodePools: [poolOf(replicas)] })
+
+let stage: Stage
+
+beforeEach(async () => {
+  stage = await Stage.open()
+})
+
+afterEach(async () => {
+  expect(stage.failures).toEqual([])
+  await stage.close()
+})
+
+describe('controllers that are taken away', () => {
+  it.each([
+    { from: 3, to: 1, down: [2], removed: [2, 1] },
+    { from: 5, to: 3, down: [2, 4], removed: [4, 3] },
+  ])('lose their votes first if they are down ($from to $to)', async (given) => {
+    stage.create(spec(given.from))
+    await stage.settle()
+    for (const id of given.down) stage.cluster.lagging.add(id)
+    stage.change(spec(given.to))
+    await stage.settle()
+    const removals = stage.cluster.calls.filter((call) => call.startsWith('remove voter'))
+    expect(removals).toEqual(given.removed.map((id) => `remove voter ${id}`))
+  })
+})
+
+describe('controllers that are taken away while the cluster does not answer', () => {
+  /** Like a real cluster, it cannot describe itself without a majority of its voters. */
+  function needMajority(): void {
+    const describe = stage.cluster.describe.bind(stage.cluster)
+    vi.spyOn(stage.cluster, 'describe').mockImplementation(async () => {
+      const facts = await describe()
+      const { voters, caughtUp } = facts.quorum
+      if (caughtUp.length <= voters.length / 2) throw new Error('the quorum has no leader')
+      return facts
+    })
+  }
+
+  const deletePod = (id: number) =>
+    stage.server.store.delete({ collection: 'v1/pods', namespace: 'ns', name: `c-nodes-${id}` })
+
+  it('are brought back, because the quorum needs their votes', async () => {
+    stage.create(spec(3))
+    await stage.settle()
+    needMajority()
+    stage.change(spec(1))
+    for (const id of [1, 2]) deletePod(id)
+    await stage.settle()
+    expect([...stage.cluster.voters]).toEqual([0])
+    expect(stage.names('v1/pods')).toEqual(['c-nodes-0'])
+  })
+
+  it('are brought back with certificates in a cluster that is made again', async () => {
+    stage.create(spec(3))
+    await stage.settle()
+    needMajority()
+    stage.server.store.delete(clusterPlace)
+    stage.create(spec(1))
+    await stage.pass()
+    expect(stage.names('v1/pods')).toHaveLength(3)
+    expect(stage.names('v1/secrets')).toContain('c-nodes-2-identity')
+    await stage.settle()
+    expect(stage.names('v1/secrets')).not.toContain('c-nodes-2-identity')
+  })
+
+  it('stay away once they have no vote', async () => {
+    stage.create(spec(3))
+    await stage.settle()
+    stage.change(spec(1))
+    for (let count = 0; count < 3; count++) await stage.pass()
+    expect(stage.names('v1/pods')).toEqual(['c-nodes-0'])
+    vi.spyOn(stage.cluster, 'describe').mockRejectedValue(new Error('a timeout'))
+    for (let count = 0; count < 3; count++) await stage.pass()
+    expect(stage.names('v1/pods')).toEqual(['c-nodes-0'])
+  })
+})
