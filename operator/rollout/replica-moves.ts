@@ -31,10 +31,14 @@ interface ClusterState {
 /**
  * Moves all replicas off the brokers being removed. Internal topics may lose replicas if too few
  * brokers remain, and get them back when brokers are added; other topics keep their replication
- * factor.
+ * factor. `coming` are brokers that have not registered yet: they count as remaining.
  */
-export function planDrain(cluster: ClusterState, leaving: readonly number[]): ReplicaMoves {
-  const staying = cluster.brokers.filter(({ id }) => !leaving.includes(id)).length
+export function planDrain(
+  cluster: ClusterState,
+  leaving: readonly number[],
+  coming: readonly number[] = [],
+): ReplicaMoves {
+  const staying = cluster.brokers.filter(({ id }) => !leaving.includes(id)).length + coming.length
   return plan(cluster, {
     leaving,
     isMovable: ({ replicas }) => replicas.some((id) => leaving.includes(id)),

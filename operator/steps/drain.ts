@@ -2,7 +2,7 @@
 // deletes its pod, then unregisters it; waits until a controller is no longer a voter. Keeps or
 // deletes the volumes by the cluster's deletion policy.
 
-import { isOwnedBy, labelKeys } from '../desired/names.ts'
+import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
 import { isNotFound } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
 import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
@@ -60,12 +60,16 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
     return { finding: bad('BrokersNotEmpty', message), againMs: notEmptyAgainMs }
   }
   if (live.reassigning === 0) {
-    const plan = planDrain(live, leaving)
+    const coming = pass.nodes
+      .filter(({ id, pool }) => hasRole(pool, 'broker') && live.brokers.every((b) => b.id !== id))
+      .map(({ id }) => id)
+    const plan = planDrain(live, leaving, coming)
     if (plan.problem !== null) {
-      const down = live.brokers.filter(({ id, isFenced }) => isFenced && !leaving.includes(id))
+      const fenced = live.brokers.filter(({ id, isFenced }) => isFenced && !leaving.includes(id))
+      const down = [...fenced.map(({ id }) => id), ...coming]
       const advice =
         down.length > 0
-          ? `broker ${down.map(({ id }) => id).join(', ')} is down`
+          ? `broker ${down.join(', ')} is down`
           : 'give it fewer replicas, or keep the brokers'
       return { finding: bad('CannotDrain', `${plan.problem}: ${advice}`), againMs }
     }

@@ -122,6 +122,23 @@ describe('a pool whose place others take', () => {
     )
   })
 
+  it('keeps the replicas of internal topics until all new brokers are there', async () => {
+    const name = '__consumer_offsets'
+    const copies = () => stage.cluster.topics.get(name)?.replicas[0]?.toSorted()
+    await replaced()
+    await stage.cluster.createTopic({ name, partitions: 1, replicas: 3, config: {} })
+    stage.kubelet.isHanging = ({ metadata }) => /^c-brokers-[78]$/.test(metadata.name)
+    for (let count = 0; count < 4; count++) await stage.pass()
+    expect(copies()).toEqual([0, 1, 2])
+    expect(stage.condition('ScaleSettled')?.message).toContain('broker 7, 8 is down')
+    stage.kubelet.isHanging = () => false
+    for (const id of [7, 8]) {
+      stage.server.store.delete({ collection: 'v1/pods', namespace: 'ns', name: `c-brokers-${id}` })
+    }
+    await stage.settle()
+    expect(copies()).toEqual([6, 7, 8])
+  })
+
   it('keeps its nodes where another cluster answers', async () => {
     await replaced()
     const before = stage.podUids()
