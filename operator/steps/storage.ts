@@ -1,11 +1,23 @@
 // Step: creates volume claims and grows them, also in use; adopts those that a removed node or a
 // deleted cluster of the same name left. Never shrinks or deletes a volume.
 
-import { annotationKeys, type ClusterNode, labelKeys, ownerOf } from '../desired/names.ts'
+import {
+  annotationKeys,
+  type ClusterNode,
+  isOwnedBy,
+  labelKeys,
+  ownerOf,
+} from '../desired/names.ts'
 import { volumeClaims } from '../desired/pods.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type KubeObject, kinds } from '../kube/objects.ts'
-import { clusterIdsOf, growthOf, quantityBytes, type VolumeClaim } from '../observe/volumes.ts'
+import {
+  clusterIdsOf,
+  growthOf,
+  nodeIdOf,
+  quantityBytes,
+  type VolumeClaim,
+} from '../observe/volumes.ts'
 import { bad, good } from '../status/conditions.ts'
 import type { Pass, Step } from './step.ts'
 
@@ -29,6 +41,7 @@ export const storage: Step = {
     }
     const clusterId = pass.live?.clusterId ?? (ids.length === 1 ? (ids[0] ?? null) : null)
     for (const node of pass.nodes) await keepVolumes(pass, node, clusterId, outcome)
+    await disownSurplus(pass)
     const { problems, growing } = outcome
     if (problems.length > 0) {
       return { finding: bad('VolumeProblem', problems.join('; ')), againMs: problemAgainMs }
@@ -39,6 +52,17 @@ export const storage: Step = {
     }
     return { finding: good('VolumesReady'), againMs: null }
   },
+}
+
+/** The volumes of nodes being removed follow a change of the deletion policy to Retain, too. */
+async function disownSurplus({ cluster, surplus, claims, client, signal }: Pass): Promise<void> {
+  if (cluster.spec.deletionPolicy === 'Delete') return
+  for (const claim of claims) {
+    if (!isOwnedBy(cluster, claim) || surplus.every(({ id }) => id !== nodeIdOf(claim))) continue
+    const owners = claim.metadata.ownerReferences ?? []
+    const ownerReferences = owners.filter(({ uid }) => uid !== cluster.metadata.uid)
+    await client.merge(kinds.volumeClaim, claim, { metadata: { ownerReferences } }, signal)
+  }
 }
 
 async function keepVolumes(

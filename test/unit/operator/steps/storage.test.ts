@@ -68,6 +68,20 @@ describe('the volumes of a cluster that is deleted', () => {
     stage.server.store.delete(clusterPlace)
     expect(stage.names(claims)).toEqual([])
   })
+
+  it.each([true, false])(
+    'stay also for nodes being removed, once the policy says so (onScaleDown: %s)',
+    async (onScaleDown) => {
+      const topics = [{ name: 't', partitions: 1, replicas: 1 }]
+      stage.create(specOf({ nodePools: [poolOf(5)], topics, deletionPolicy: 'Delete' }))
+      await stage.settle()
+      stage.cluster.topics.get('t')?.replicas.splice(0, 1, [4])
+      stage.change(specOf({ deletionPolicy: 'Retain', rebalance: { onScaleDown } }))
+      for (let count = 0; count < 8; count++) await stage.pass()
+      stage.server.store.delete(clusterPlace)
+      expect(stage.names(claims)).toHaveLength(5)
+    },
+  )
 })
 
 describe('the volumes of a node that was scaled away', () => {
