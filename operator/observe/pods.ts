@@ -17,6 +17,7 @@ export interface Pod extends KubeObject {
     readonly conditions?: readonly {
       readonly type: string
       readonly status: string
+      readonly lastTransitionTime?: string
       readonly reason?: string
       readonly message?: string
     }[]
@@ -49,6 +50,16 @@ export interface PodView {
 /** Evicted, or shut down with its Kubernetes node: such a pod never starts again. */
 export function hasEnded({ status }: Pod): boolean {
   return status?.phase === 'Failed' || status?.phase === 'Succeeded'
+}
+
+/** As long as Strimzi waits for a pod. */
+const readyWithinMs = 300_000
+
+/** Whether it runs, and has not been ready for a long time. */
+export function isOverdue(pod: Pod | undefined, nowMs: number): boolean {
+  if (viewOf(pod).state !== 'starting') return false
+  const ready = pod?.status?.conditions?.find(({ type }) => type === 'Ready')
+  return nowMs - Date.parse(ready?.lastTransitionTime ?? '') >= readyWithinMs
 }
 
 export function viewOf(pod: Pod | undefined): PodView {

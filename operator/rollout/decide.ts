@@ -72,11 +72,17 @@ const stateText = {
   missing: 'missing',
 } as const
 
-/** Not ready before ready, brokers before controllers, the active controller last. */
+/**
+ * Brokers before controllers, each not ready before ready, the active controller last. Overdue pods
+ * come before all: the others wait until they are ready, which may need their replacement.
+ */
 function inOrder(nodes: readonly RolloutNode[], { live }: RolloutFacts): RolloutNode[] {
   const leaderId = live?.quorum.leaderId ?? -1
   const rank = (node: RolloutNode) =>
-    (node.id === leaderId ? 4 : 0) + (node.isController ? 2 : 0) + (node.state === 'ready' ? 1 : 0)
+    (node.isOverdue === true ? 0 : 8) +
+    (node.id === leaderId ? 4 : 0) +
+    (node.isController ? 2 : 0) +
+    (node.state === 'ready' ? 1 : 0)
   return [...nodes].sort((a, b) => rank(a) - rank(b) || a.id - b.id)
 }
 

@@ -19,6 +19,8 @@ export interface RolloutNode {
   readonly isBroker: boolean
   readonly isController: boolean
   readonly state: PodState
+  /** Running, and not ready for so long that it is not waited for. */
+  readonly isOverdue?: boolean
   /** Why the pod must be replaced; null if it is up to date. */
   readonly restartReason: string | null
 }

@@ -6,7 +6,7 @@ import { prefixOf } from '../desired/object-prefix.ts'
 import { configSecret, type PodFacts, pod } from '../desired/pods.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
-import { viewOf } from '../observe/pods.ts'
+import { isOverdue, viewOf } from '../observe/pods.ts'
 import { decideRollout } from '../rollout/decide.ts'
 import type { RolloutDecision, RolloutNode } from '../rollout/facts.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
@@ -112,6 +112,7 @@ function rolloutNode(pass: Pass, facts: PodFacts): RolloutNode {
     isBroker: hasRole(node.pool, 'broker'),
     isController: hasRole(node.pool, 'controller'),
     state: viewOf(present).state,
+    isOverdue: isOverdue(present, pass.nowMs),
     restartReason: isOther ? 'the pod is not what the spec says' : isAsked ? 'asked for' : null,
   }
 }

@@ -206,6 +206,25 @@ describe('a roll', () => {
     expect(stage.podUids().filter((uid) => before.includes(uid))).toEqual([])
   })
 
+  it('begins with an outdated controller that has not been ready for minutes', async () => {
+    const nodePools = [
+      poolOf(3, { roles: ['controller'] }),
+      poolOf(1, { name: 'b', roles: ['broker'] }),
+    ]
+    stage.create(specOf({ nodePools }))
+    await stage.settle()
+    const before = stage.podUids()
+    const lastTransitionTime = new Date(stage.nowMs).toISOString()
+    const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime }]
+    stage.server.store.mergePatch(podPlace(1), { status: { conditions } }, 'status')
+    stage.change(specOf({ nodePools, ...needsRestart }))
+    await stage.pass()
+    expect(stage.podUids()).toEqual(before)
+    stage.nowMs += 301_000
+    await stage.settle()
+    expect(stage.kubelet.started.slice(4, 6)).toEqual(['c-nodes-1', 'c-b-3'])
+  })
+
   it('goes on over a topic that has no replica to spare', async () => {
     stage.create(specOf({ topics: [{ name: 'one', partitions: 1, replicas: 1 }] }))
     await stage.settle()
