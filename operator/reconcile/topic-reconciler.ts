@@ -127,7 +127,10 @@ function refusalOf(
   if (refusal !== null) return refusal
   const name = nameInKafka(topic)
   const key = clusterKeyOf(topic)
-  const rivals = [...topicsNamed(name)].filter((one) => clusterKeyOf(one) === key)
+  const rivals = [...topicsNamed(name)].filter(
+    (one) =>
+      clusterKeyOf(one) === key && namespaceRefusal(cluster, one.metadata.namespace) === null,
+  )
   const older = olderRival(topic, rivals)
   if (older === null) return null
   const owner = `${older.metadata.namespace}/${older.metadata.name}`

@@ -144,6 +144,15 @@ describe('a KafkaTopic', () => {
     expect(await pass('t', 'apps')).toBe('Ready')
   })
 
+  it('is not held up by an older one from a namespace that is not allowed', async () => {
+    create('t', { clusterRef: { name: 'c', namespace: 'ns' } }, 'apps')
+    create('t', { clusterRef })
+    const { metadata } = topic('t', 'apps')
+    const older = { ...topic('t', 'apps'), metadata: { ...metadata, creationTimestamp: '2000' } }
+    options = { ...options, topicsNamed: () => [older, topic('t')] }
+    expect(await pass('t')).toBe('Ready')
+  })
+
   it('keeps its records when it is deleted, unless it says otherwise', async () => {
     create('t', { clusterRef, partitions: 1, replicas: 1, deletionPolicy: 'Retain' })
     await pass('t')
