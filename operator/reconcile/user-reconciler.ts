@@ -214,6 +214,8 @@ async function certificateOf(
   if (signer === null || bundle === undefined || !isPair(signer, key)) {
     return failed(`the authority in Secret ${authorityName} is not there yet`)
   }
+  const nowMs = wallMs()
+  if (signer.untilMs <= nowMs) return failed(`the authority in Secret ${authorityName} is over`)
   const { validityDays = 365, renewalDays = 30 } = user.spec.authentication ?? {}
   const before = decoded(present?.data)
   const leaf = readCertificate(before['user.crt'])
@@ -224,7 +226,6 @@ async function certificateOf(
     renewalDays,
     isWindowOpen: true,
   }
-  const nowMs = wallMs()
   const isDue = leafDue(leaf, policy, nowMs) !== null || isRotationDue(user, present)
   let pair = { certificate: before['user.crt'] ?? '', key: before['user.key'] ?? '' }
   if (isDue) {
@@ -289,7 +290,7 @@ async function seedOf(
 const rotationOf = ({ metadata }: KafkaUser) => metadata.annotations?.[rotateAnnotation] ?? ''
 
 function isRotationDue(user: KafkaUser, present: Secret | null): boolean {
-  return present?.metadata.annotations?.[rotationAnnotation] !== rotationOf(user)
+  return (present?.metadata.annotations?.[rotationAnnotation] ?? '') !== rotationOf(user)
 }
 
 /** False if the Secret must be written, even if only to set its owner. */

@@ -253,6 +253,19 @@ describe('a KafkaUser with a password', () => {
     expect(now.metadata.ownerReferences).toMatchObject([{ uid: user('alice').metadata.uid }])
   })
 
+  it('is that of a backup that has labels and no annotations', async () => {
+    const labels = { 'app.kubernetes.io/managed-by': 'samsa-operator', 'samsa.io/user': 'alice' }
+    const data = { password: Buffer.from('former').toString('base64') }
+    const restored = { apiVersion: 'v1', kind: 'Secret', metadata: { labels }, data }
+    stage.server.store.create(secretPlace('alice'), restored)
+    create('alice')
+    await pass('alice')
+    expect(secret('alice')['password']).toBe('former')
+    rotate('alice', '1')
+    await pass('alice')
+    expect(secret('alice')['password']).not.toBe('former')
+  })
+
   it('takes a given one, and waits for it', async () => {
     const valueFrom = { name: 'given', key: 'pw' }
     create('alice', { authentication: { ...scram, password: { valueFrom } } })
@@ -289,6 +302,16 @@ describe('a KafkaUser with a certificate', () => {
     await stage.pass()
     await pass('tina')
     expect(secret('tina')['user.crt']).not.toBe(first)
+  })
+
+  it('is not ready once its authority has expired', async () => {
+    create('tina', { authentication: { type: 'tls' } })
+    for (let count = 0; count < 3; count++) await stage.pass()
+    expect(await pass('tina')).toMatchObject({ ready: 'Ready' })
+    stage.nowMs += 366 * dayMs
+    expect(await pass('tina')).toMatchObject({ ready: 'NoCredentials' })
+    await stage.pass()
+    expect(await pass('tina')).toMatchObject({ ready: 'Ready' })
   })
 
   it('keeps a short one for half of its life', async () => {
