@@ -75,11 +75,12 @@ export class WorkQueue {
     this.#enqueue(item)
   }
 
-  /** Removes a key, for a resource that was deleted. */
+  /** Removes the key of a deleted resource, and aborts its pass: another may take its name. */
   forget(key: string): void {
     const item = this.#items.get(key)
     if (item === undefined) return
     item.timer?.cancel()
+    item.abort?.abort(new PreemptedError(`${key} is deleted`))
     this.#items.delete(key)
     const position = this.#queue.indexOf(item)
     if (position >= 0) this.#queue.splice(position, 1)

@@ -107,6 +107,16 @@ describe('the work queue', () => {
     expect(passes).toHaveLength(3)
   })
 
+  it('ends the pass of a key that is forgotten: its name may be used again', async () => {
+    const { queue, passes, failures } = setUp()
+    queue.add('a')
+    queue.forget('a')
+    queue.add('a')
+    await settle()
+    expect(passes.map(({ signal }) => signal.aborted)).toEqual([true, false])
+    expect(failures).toEqual([])
+  })
+
   it('forgets a key, and stops what is under way when it is closed', async () => {
     const { queue, passes, time } = setUp()
     queue.add('a')
