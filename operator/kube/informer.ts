@@ -4,7 +4,7 @@
 
 import type { Timers } from '../timers.ts'
 import { errorOf, type KubeClient, type Listed } from './client.ts'
-import { isExpired, KubeError } from './errors.ts'
+import { isExpired, KubeError, KubeUnreachableError } from './errors.ts'
 import { type Kind, type KubeObject, keyOf, pathOf } from './objects.ts'
 import type { KubeStream } from './transport.ts'
 import { WatchProbe } from './watch-probe.ts'
@@ -145,7 +145,12 @@ export class Informer<T extends KubeObject> {
       ending.abort(new Error('the watch is overdue'))
     })
     const hasNews = async () => this.#isBehind(await this.#ask(signal))
-    const probe = new WatchProbe({ timers, hasNews, onDead: (error) => ending.abort(error) })
+    const onDead = (error: Error) => {
+      // A watch from the same version may be as silent, for example after a restore of etcd.
+      if (!(error instanceof KubeUnreachableError)) this.#resourceVersion = ''
+      ending.abort(error)
+    }
+    const probe = new WatchProbe({ timers, hasNews, onDead })
     try {
       for await (const line of stream.lines) {
         if (stream.status >= 300) throw errorOf(stream.status, parsed(line), stream.retryAfterMs)

@@ -194,6 +194,19 @@ describe('an informer', () => {
       expect(troubles).toHaveLength(1)
     })
 
+    it('lists again when no watch from its version tells what has changed', async () => {
+      server.deafenWatches()
+      // As after a restore of etcd, where the versions of changes are below the known one.
+      const known = String(server.store.version)
+      server.fault = ({ query }) =>
+        query.get('resourceVersion') === known ? { status: 200, isSilent: true } : undefined
+      create('late')
+      end(150_000)
+      await waitFor(() => running(10_000) !== undefined, { what: 'a suspicion', timeoutMs: 5_000 })
+      end(10_000)
+      await waitFor(() => quiet.get('ns/late') !== undefined, { what: 'late', timeoutMs: 5_000 })
+    })
+
     it('begins a new one when the server does not end it in time, and takes it for no trouble', async () => {
       server.deafenWatches()
       create('late')
