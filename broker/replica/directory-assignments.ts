@@ -1,7 +1,8 @@
 // Reports to the controller which log directory each replica of this broker is in (KIP-858), where
 // the metadata differs: the broker places new replicas itself, and the controller must know which
-// replicas a failed directory takes offline. For a leader whose log is damaged it reports a lost
-// directory, which moves the leadership. After any change it compares everything.
+// replicas a failed directory takes offline. For a replica whose log is damaged it reports a lost
+// directory, which moves the leadership and keeps it out of the ISR. After any change it compares
+// everything.
 
 import { type BrokerId, lostDirectoryId, type MetadataImage } from '@samsa/controller/image'
 import type {
@@ -16,7 +17,7 @@ import type { Partition } from './partition.ts'
 export interface DirectoryAssignmentsOptions {
   readonly nodeId: BrokerId
   readonly partitions: () => Iterable<Partition>
-  /** Whether this broker leads the partition but should hand the leadership over. */
+  /** Whether the replica should neither lead nor join the ISR, because of damage. */
   readonly givesUp: (partition: Partition) => boolean
   /** Changes whenever a log was opened, or `givesUp` may have another answer. */
   readonly logChangeCount: () => number

@@ -5,6 +5,7 @@
 import {
   type BrokerId,
   isReservedDirectory,
+  lostDirectoryId,
   type MetadataDelta,
   type MetadataImage,
   type PartitionImage,
@@ -63,6 +64,11 @@ function isCountedOn({ isr, elr, lastKnownElr }: PartitionImage, nodeId: BrokerI
   return isr.includes(nodeId) || elr.includes(nodeId) || lastKnownElr.includes(nodeId)
 }
 
+/** Whether this replica cannot be elected, and has a leader to fetch its records from. */
+function isReplaceable({ isr, elr, leader }: PartitionImage, nodeId: BrokerId): boolean {
+  return leader >= 0 && leader !== nodeId && !isr.includes(nodeId) && !elr.includes(nodeId)
+}
+
 /** How long a follower may take to acknowledge and still count as following: one session. */
 const followerPatienceMs = 1000
 
@@ -85,6 +91,8 @@ export class ReplicaManager {
   readonly #blockingFollowers = new Set<Partition>()
   /** Replicas whose damaged log is being deleted. */
   readonly #repairing = new Set<Partition>()
+  /** Replicas whose leader may not know yet that their log was replaced, with its leader epoch. */
+  readonly #replaced = new Map<Partition, number>()
   /** Replicas removed by metadata older than this process's registration: see #deferDeletion. */
   readonly #deferredDeletions = new Set<Partition>()
   /** Replicas that wait for this process's registration to open their log: see #mayReplaceLog. */
@@ -214,6 +222,7 @@ export class ReplicaManager {
     this.#tick = this.#options.timers.schedule(isrTickMs, () => {
       for (const partition of this.all()) partition.leading?.tick()
       for (const partition of this.#damaged.keys()) this.#repair(partition)
+      this.#forgetKnownReplacements()
       for (const partition of this.#notCreated) {
         if (partition.openError !== null) this.#open(partition)
       }
@@ -344,10 +353,14 @@ export class ReplicaManager {
       return log.topic === topic && log.partition === index && !log.isLocked
     })
     const isDamaged = wasFoundAtStart || damage !== undefined
-    const isNeeded = image.isr.includes(nodeId) || image.elr.includes(nodeId)
-    const hasSource = image.leader >= 0 && image.leader !== nodeId
-    if (!isDamaged || !hasSource || !this.#mayBegin || this.#repairing.has(partition)) return
-    if (isNeeded) return this.#leaveIsr(partition)
+    if (!isDamaged || !this.#mayBegin || this.#repairing.has(partition)) return
+    if (!isReplaceable(image, nodeId)) return this.#leaveIsr(partition)
+    if (damage !== undefined) {
+      // The leader has seen this log, and may have asked to add it to the ISR. The controller
+      // refuses that once the replica is reported as lost: see givesUp.
+      if (image.directories[image.replicas.indexOf(nodeId)] !== lostDirectoryId) return
+      this.#replaced.set(partition, image.leaderEpoch)
+    }
     this.#repairing.add(partition)
     this.#damaged.delete(partition)
     this.#blockingFollowers.delete(partition)
@@ -371,6 +384,16 @@ export class ReplicaManager {
     )
   }
 
+  /** A leader that has answered the new log knows its end; a later one never knew the old log. */
+  #forgetKnownReplacements(): void {
+    for (const [partition, leaderEpoch] of this.#replaced) {
+      const isAnswered = (partition.following?.lagRecords ?? null) !== null
+      if (!isAnswered && partition.leaderEpoch === leaderEpoch) continue
+      this.#replaced.delete(partition)
+      this.#logChangeCount++
+    }
+  }
+
   #leaveIsr(partition: Partition): void {
     if (this.#isDispensable(partition)) partition.following?.leave()
   }
@@ -381,9 +404,13 @@ export class ReplicaManager {
     return image.isr.includes(nodeId) && image.isr.length > topicConfig(topic).minInsyncReplicas
   }
 
-  /** Whether another replica should take over the leadership, because this log is damaged. */
+  /**
+   * Whether the controller should count this replica as lost, because its log is damaged: another
+   * one takes over from a leader, and a follower cannot join the ISR while its log is replaced.
+   */
   givesUp(partition: Partition): boolean {
-    if (!this.#damaged.has(partition) || !partition.isLeader) return false
+    if (!this.#damaged.has(partition)) return this.#replaced.has(partition)
+    if (!partition.isLeader) return isReplaceable(partition.image, this.#options.nodeId)
     // While this replica leads, none can catch up: the ISR would stay too small.
     const blocksFollowers = this.#blockingFollowers.has(partition) && partition.image.isr.length > 1
     return blocksFollowers || this.#isDispensable(partition)
@@ -428,6 +455,7 @@ export class ReplicaManager {
     this.#deferredOpenings.delete(partition)
     this.#notCreated.delete(partition)
     this.#damaged.delete(partition)
+    this.#replaced.delete(partition)
     this.#blockingFollowers.delete(partition)
     partition.drop()
   }

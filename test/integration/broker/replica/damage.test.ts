@@ -53,6 +53,10 @@ async function contents({ partition }: TestBroker): Promise<[number, string][]> 
   return partition.log === null ? [] : readAll(partition.log)
 }
 
+function isHealed({ replicas }: TestBroker): boolean {
+  return replicas.metrics.healedLogs === 1
+}
+
 describe('a log that is damaged when its broker comes back', () => {
   it('is fetched again from the leader', async () => {
     const first = await startWith(10)
@@ -106,6 +110,51 @@ describe('a batch that is damaged in the log of the leader', () => {
     expect(first.replicas.metrics.healedLogs).toBe(1)
     expect(await contents(third)).toEqual(expected)
     expect(await contents(first)).toEqual(expected)
+  })
+})
+
+describe('damage at a follower that the leader has asked to add to the ISR', () => {
+  /** The follower has found damage; the leader's request is on its way to the controller. */
+  async function damagedWhileJoining() {
+    const first = await startWith(10)
+    const { controller } = cluster
+    const third = cluster.broker(3)
+    const decide = controller.alterPartition.bind(controller)
+    const [asked, arrived] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const decided = Promise.withResolvers<void>()
+    controller.alterPartition = async (request) => {
+      asked.resolve()
+      await arrived.promise
+      return decide(request).finally(decided.resolve)
+    }
+    const { topicId } = first.partition
+    controller.apply([{ type: 'partitionChange', topicId, partitionId: 0, isr: [1, 2] }])
+    await asked.promise
+    third.replicas.onDamage(third.partition, new Error('a bit has flipped'))
+    const arrive = () => {
+      arrived.resolve()
+      return decided.promise
+    }
+    return { first, third, arrive }
+  }
+
+  it('is healed only once that request cannot be granted any more', async () => {
+    const { first, third, arrive } = await damagedWhileJoining()
+    await until('the log is dropped', () => isHealed(third))
+    await arrive()
+    expect(first.leading.isr).toEqual([1, 2])
+    await until('it is in sync', () => first.leading.isr.length === 3)
+    expect(await contents(third)).toEqual(await contents(first))
+  })
+
+  it('is healed if the request is granted first', async () => {
+    const { first, third, arrive } = await damagedWhileJoining()
+    await arrive()
+    expect(first.leading.isr).toContain(3)
+    expect(third.partition.log?.logEndOffset).toBe(10)
+    await until('it is healed', () => isHealed(third))
+    await until('it is in sync', () => first.leading.isr.length === 3)
+    expect(await contents(third)).toEqual(await contents(first))
   })
 })
 

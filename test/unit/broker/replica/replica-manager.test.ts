@@ -1,5 +1,6 @@
 // Which logs the replica manager opens and deletes, on a real log manager.
 
+import { lostDirectoryId } from '@samsa/controller/image'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { describe, expect, it } from 'vitest'
 import {
@@ -66,4 +67,40 @@ it('leaves no timer when it is closed while it starts', async () => {
   await broker.replicas.close()
   await started
   expect(broker.time.pendingCount).toBe(0)
+})
+
+describe('a damaged follower outside the ISR', () => {
+  const outside = { leader: 2, isr: [2] }
+  const lost = { ...outside, directories: [lostDirectoryId], partitionEpoch: 1 }
+
+  async function replaced(): Promise<LoneBroker> {
+    const broker = await LoneBroker.open()
+    await broker.start(imageWith([outside]))
+    broker.replicas.onDamage(broker.partition(), new Error('a bit has flipped'))
+    await quiet()
+    expect(broker.replicas.metrics.healedLogs).toBe(0)
+    expect(broker.replicas.givesUp(broker.partition())).toBe(true)
+    broker.apply(imageWith([lost]))
+    await quiet()
+    expect(broker.replicas.metrics.healedLogs).toBe(1)
+    broker.time.advance(1_000)
+    expect(broker.replicas.givesUp(broker.partition())).toBe(true)
+    return broker
+  }
+
+  it('counts as lost until the leader knows that its log is empty', async () => {
+    const broker = await replaced()
+    const asked = broker.follows.at(-1)
+    const news = { records: Buffer.alloc(0), highWatermark: 0, logStartOffset: 0 }
+    asked?.subscriber.onData(asked.follow, news)
+    broker.time.advance(1_000)
+    expect(broker.replicas.givesUp(broker.partition())).toBe(false)
+  })
+
+  it('counts as lost no longer than that leader leads', async () => {
+    const broker = await replaced()
+    broker.apply(imageWith([{ ...lost, leader: -1, leaderEpoch: 1, partitionEpoch: 2 }]))
+    broker.time.advance(1_000)
+    expect(broker.replicas.givesUp(broker.partition())).toBe(false)
+  })
 })
