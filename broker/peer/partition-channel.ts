@@ -6,9 +6,11 @@ import type { BrokerId } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
 import { batchSize } from '@samsa/proto/record/batch'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { checkCrc } from '@samsa/proto/record/batches'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { BrokerError } from '../errors.ts'
+import { BatchDamagedError } from '../log/log-errors.ts'
 import type { LogRead, PublishedBatches, ReadOptions } from '../log/partition-log.ts'
 import type { FollowerFeed, Leading } from '../replica/leading.ts'
 import type { ReplicaMetrics } from '../replica/replica-metrics.ts'
@@ -126,8 +128,15 @@ export class PartitionChannel {
     for (const feed of feeds) feed.isReading = true
     let read: LogRead | null = null
     let error: KafkaErrorName | null = null
+    let reservedBytes = wanted.maxBytes
     try {
-      read = await this.#read(wanted)
+      const found = await this.#read(wanted)
+      if (found.records.length === 0) {
+        // What follows may take long, and other partitions wait for the room.
+        for (const feed of feeds) feed.release(reservedBytes)
+        reservedBytes = 0
+        read = await this.#readGap(wanted)
+      } else read = found
     } catch (cause) {
       error = cause instanceof BrokerError ? cause.kafkaError : 'UNKNOWN_SERVER_ERROR'
       if (error !== 'OFFSET_OUT_OF_RANGE') this.#report(wanted.offset, cause)
@@ -136,7 +145,7 @@ export class PartitionChannel {
     const present = feeds.filter((feed) => this.#feeds.get(feed.brokerId) === feed)
     if (read === null) for (const feed of present) feed.end(error ?? 'UNKNOWN_SERVER_ERROR')
     else this.#deliver(read, present)
-    for (const feed of feeds) feed.release(wanted.maxBytes)
+    for (const feed of feeds) feed.release(reservedBytes)
     this.wake()
   }
 
@@ -152,8 +161,29 @@ export class PartitionChannel {
     })
     const { records } = read
     for (let at = 0; at < records.length; at += batchSize(records, at)) checkCrc(records, at)
-    if (records.length === 0) throw new BrokerError('KAFKA_STORAGE_ERROR', 'a read found nothing')
     return read
+  }
+
+  /**
+   * After a read that found nothing. A log that was truncated within a gap of compaction has no
+   * batch at its end; one without records takes the followers there. But a damaged header hides
+   * batches in the same way, and followers must not pass over those.
+   */
+  async #readGap(wanted: WantedRead): Promise<LogRead> {
+    const cause = await this.leading.findDamage()
+    if (cause !== null) {
+      throw new BrokerError('KAFKA_STORAGE_ERROR', 'a read found nothing', { cause })
+    }
+    const { log } = this.leading
+    const nextOffset = log.logEndOffset
+    const read = await this.#read(wanted)
+    if (read.records.length > 0) return read
+    const lastOffset = nextOffset - 1
+    const leaderEpoch = log.epochForOffset(lastOffset)
+    const batch = encodeBatch([], { baseOffset: lastOffset, lastOffset, leaderEpoch })
+    const records = allocateWithHeadroom(batch.length)
+    batch.copy(records)
+    return { ...read, records, nextOffset }
   }
 
   #deliver({ records, nextOffset }: LogRead, feeds: readonly Feed[]): void {
@@ -173,7 +203,7 @@ export class PartitionChannel {
     const fields = { topicId, partition, offset, error }
     // When a batch header is damaged, the read itself fails with this cause.
     const cause = error instanceof BrokerError ? error.cause : error
-    if (cause instanceof RecordError) {
+    if (cause instanceof RecordError || cause instanceof BatchDamagedError) {
       this.#events.error(fields, 'a batch at rest is damaged: it is not sent to followers')
       this.#onDamage(cause)
     } else {

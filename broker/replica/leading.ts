@@ -44,6 +44,9 @@ export interface LeadingOptions {
 
 const none: FollowAnswer = { kind: 'refused', error: 'NOT_LEADER_OR_FOLLOWER' }
 
+/** Size of one read while the log is checked for damage. */
+const checkBytesMax = 1024 * 1024
+
 export class Leading implements WriteWaiter {
   readonly topicId: TopicId
   readonly index: number
@@ -59,6 +62,8 @@ export class Leading implements WriteWaiter {
   #image: PartitionImage
   #lastWrite: PendingWrite | null = null
   #ended: KafkaErrorName | null = null
+  /** A check of the log that is in progress, or that has found damage. */
+  #damage: Promise<Error | null> | null = null
 
   constructor(options: LeadingOptions) {
     const { image, log, context, topic } = options
@@ -195,6 +200,28 @@ export class Leading implements WriteWaiter {
     this.#feeds.delete(feed.brokerId)
     if (this.#feeds.size === 0) this.log.onPublished = null
     this.#state.unfollowed(feed.brokerId)
+  }
+
+  /** Reads the whole log; resolves with its first damage, or null if there is none. */
+  findDamage(): Promise<Error | null> {
+    this.#damage ??= this.#check()
+    return this.#damage
+  }
+
+  async #check(): Promise<Error | null> {
+    const check = this.log.check()
+    let damage: Error | null = null
+    try {
+      let piece = await check.next(checkBytesMax)
+      while (!piece.isLast) {
+        if (this.#ended !== null) throw new BrokerError(this.#ended, 'the leadership has ended')
+        piece = await check.next(checkBytesMax)
+      }
+      damage = piece.damage
+      return damage
+    } finally {
+      if (damage === null) this.#damage = null
+    }
   }
 
   /** The follower asks to be removed from the ISR. */

@@ -113,6 +113,21 @@ describe('a batch that is damaged in the log of the leader', () => {
   })
 })
 
+it('a last batch that reads cannot find is damage, and is not taken for a gap', async () => {
+  const first = await startWith(2)
+  const [second, third] = [cluster.broker(2), cluster.broker(3)]
+  const expected = await contents(first)
+  const file = first.disk.inode(`/data/${topicName}-0/00000000000000000000.log`)
+  // The highest byte of the batch's length.
+  file.write(Buffer.of(1), file.sizeBytes / 2 + 8)
+  const { topicId } = first.partition
+  const change = { type: 'partitionChange', topicId, partitionId: 0 } as const
+  cluster.controller.apply([{ ...change, replicas: [1, 2], isr: [1, 2] }])
+  cluster.controller.apply([{ ...change, replicas: [1, 2, 3] }])
+  await until('all are in sync', () => second.partition.leading?.isr.length === 3)
+  for (const broker of [first, third]) expect(await contents(broker)).toEqual(expected)
+})
+
 describe('damage at a follower that the leader has asked to add to the ISR', () => {
   /** The follower has found damage; the leader's request is on its way to the controller. */
   async function damagedWhileJoining() {

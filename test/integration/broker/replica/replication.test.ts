@@ -3,6 +3,7 @@
 
 import { messageBytesMax } from '@samsa/proto/grpc/options'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterEach, describe, expect, it } from 'vitest'
 import { batchOf, readAll } from '../../../support/disk/log-fixture.ts'
 import {
@@ -144,6 +145,34 @@ describe('a partition of three replicas', () => {
     ]
     for (const broker of cluster.brokers) expect(await contents(broker)).toEqual(expected)
     expect(first.replicas.metrics.truncations).toBe(1)
+  })
+
+  it('has followers in sync with a leader whose log ends in a gap of compaction', async () => {
+    cluster = await startReplicaCluster(2)
+    const [first, second] = [await leader(1), cluster.broker(2)]
+    const { topicId, log } = first.leading
+    const change = { type: 'partitionChange', topicId, partitionId: 0 } as const
+    cluster.controller.apply([{ ...change, leader: -1, isr: [1] }])
+    for (const baseOffset of [0, 9]) {
+      const batch = encodeBatch([{ key: null, value: Buffer.from('kept') }], {
+        baseOffset,
+        leaderEpoch: 0,
+      })
+      await log.appendAsFollower(batch).written
+    }
+    await log.truncateTo(5)
+    cluster.controller.apply([{ ...change, leader: 1 }])
+    await until('it is in sync', () => first.partition.leading?.isr.length === 2)
+    expect(ends()).toEqual([5, 5])
+    expect(await produce(first, 'after')).toBeNull()
+
+    cluster.controller.apply([{ ...change, leader: 2 }])
+    expect(await produce(await leader(2), 'last')).toBeNull()
+    for (const broker of [first, second]) {
+      expect((await contents(broker)).map(([offset]) => offset)).toEqual([0, 5, 6])
+      expect(broker.replicas.metrics.truncations).toBe(0)
+    }
+    expect((await second.leading.log.check().next(1 << 20)).damage).toBeNull()
   })
 
   it('ends the waits of producers when leadership moves', async () => {
