@@ -329,6 +329,17 @@ describe('NetworkServer', () => {
     expect(service.held).toHaveLength(0)
   })
 
+  it('reserves no memory for a frame past the limit that waits behind others', async () => {
+    const { server, service, port } = await start()
+    const client = open(port)
+    const before = Array.from({ length: pipelinedRequestsMax }, (_, index) => frame(`p${index}`))
+    client.socket.write(Buffer.concat([...before, startOfHugeFrame()]))
+    await eventually(() => expect(service.held).toHaveLength(pipelinedRequestsMax))
+    expect(server.frameBudgets.of(largeFrameBudgetBytesMax).usedBytes).toBe(0)
+    service.take('p0').answer()
+    await eventually(() => expect(client.isClosed()).toBe(true))
+  })
+
   it('bounds the bytes that all connections together have in the works', async () => {
     const { server, service, port } = await start({ requestBytesMax: 1000 })
     const [first, second] = [open(port), open(port)]
