@@ -65,6 +65,7 @@ export class SamsaClient {
   readonly #producers: Producer[] = []
   readonly #readers: Reader[] = []
   readonly #workers: Worker[] = []
+  #closed: Promise<void> | null = null
 
   constructor(options: ClientOptions) {
     const { bootstrap, requestTimeoutMs = requestTimeoutMsDefault } = options
@@ -154,7 +155,12 @@ export class SamsaClient {
   }
 
   /** Waits until producers have delivered their records, then closes readers and connections. */
-  async close(): Promise<void> {
+  close(): Promise<void> {
+    this.#closed ??= this.#close()
+    return this.#closed
+  }
+
+  async #close(): Promise<void> {
     for (const reader of this.#readers.splice(0)) reader.close()
     await Promise.all(this.#workers.splice(0).map((worker) => worker.close()))
     await Promise.all(this.#producers.splice(0).map((producer) => producer.close()))

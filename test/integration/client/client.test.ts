@@ -186,3 +186,14 @@ describe('questions', () => {
     expect(await client.committedOffsets('nobody')).toEqual([])
   })
 })
+
+describe('a client that is closed twice', () => {
+  it('delivers what was sent before either call returns', async () => {
+    const topic = await createTopic()
+    const own = await connect({ bootstrap: `127.0.0.1:${node.grpcPort}` })
+    const sent = own.producer().send({ topic, value: 'last' })
+    const closed = Promise.all([own.close(), own.close()])
+    await expect(sent).resolves.toMatchObject({ offset: 0 })
+    await closed
+  })
+})
