@@ -42,6 +42,8 @@ export class WorkLink {
   /** Records that were asked for, or have come, and are not yet taken. */
   #ahead = 0
   #isOpen = true
+  /** A write after the stream's end would break it, and lose the results that are on their way. */
+  #isClosing = false
   readonly #ended = Promise.withResolvers<void>()
 
   constructor(options: WorkLinkOptions) {
@@ -82,7 +84,7 @@ export class WorkLink {
 
   /** Resolves once the broker has stored it. */
   acknowledge(acknowledgement: AcknowledgementInit): Promise<void> {
-    if (!this.#isOpen) {
+    if (!this.#isOpen || this.#isClosing) {
       const text = 'the connection that it came by has ended: it is delivered again'
       return Promise.reject(new SamsaError('INVALID_RECORD_STATE', text))
     }
@@ -129,6 +131,7 @@ export class WorkLink {
   /** What was said of records is stored first; the others go to other workers. */
   async close(timeoutMs: number): Promise<void> {
     if (!this.#isOpen) return
+    this.#isClosing = true
     this.#send()
     this.#stream.end()
     const timer = setTimeout(() => this.#stream.cancel(), timeoutMs)

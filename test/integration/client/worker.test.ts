@@ -169,6 +169,24 @@ it('refuses what is said too late, and a topic that does not exist is no reason 
   expect(await take(topic, 1, acknowledge, { topics: [topic, 'not-there'] })).toEqual(['a:2'])
 })
 
+it('stores what was said before it closes, and refuses what is said while it does', async () => {
+  const topic = await fill(['a', 'b'])
+  const worker = client.worker({ group: topic, topics: [topic] })
+  const records = worker[Symbol.asyncIterator]()
+  const [first, second] = [(await records.next()).value, (await records.next()).value]
+  const said = await Promise.allSettled([
+    first?.acknowledge(),
+    worker.close(),
+    second?.acknowledge(),
+  ])
+  expect(said).toMatchObject([
+    { status: 'fulfilled' },
+    { status: 'fulfilled' },
+    { reason: { code: 'INVALID_RECORD_STATE' } },
+  ])
+  expect(await take(topic, 1, acknowledge)).toEqual(['b:2'])
+})
+
 it('goes on after the broker was started again', async () => {
   const topic = await fill(['a'])
   const values: string[] = []
