@@ -15,6 +15,9 @@ export const deliveryTimeoutMsDefault = 120_000
 export const backoffFirstMs = 20
 export const backoffMaxMs = 1_000
 
+/** A read that lasts this long after its first response ends a series of failures. */
+export const steadyStreamMs = 1_000
+
 /** How many times in a row to retry immediately with the leader that an error named. */
 export const hintsInARowMax = 3
 

@@ -14,7 +14,7 @@ import {
 } from '@samsa/proto/grpc/gen/storage'
 import type { Connections } from './connections.ts'
 import { errorOfCall, SamsaError } from './errors.ts'
-import { hintsInARowMax } from './limits.ts'
+import { hintsInARowMax, steadyStreamMs } from './limits.ts'
 import { backoffMs, pause } from './retry.ts'
 import type { Topics } from './topics.ts'
 
@@ -49,6 +49,8 @@ export class PartitionReader {
   readonly #options: PartitionReaderOptions
   #nextOffset: number | null = null
   #leaderEpoch = -1
+  /** When the current stream first answered. */
+  #answeredMs = Number.POSITIVE_INFINITY
 
   constructor(options: PartitionReaderOptions) {
     this.#options = options
@@ -62,6 +64,7 @@ export class PartitionReader {
     let failingSinceMs: number | null = null
     while (!signal.aborted) {
       const offsetBefore = this.#nextOffset
+      this.#answeredMs = Number.POSITIVE_INFINITY
       try {
         await this.#readFromLeader()
         if (endOffset !== null && (this.#nextOffset ?? -1) >= endOffset) return
@@ -69,7 +72,9 @@ export class PartitionReader {
       } catch (cause) {
         if (signal.aborted) return
         const error = errorOfCall(cause)
-        const hasProgressed = this.#nextOffset !== offsetBefore
+        // An idle partition has no records to show that its stream worked.
+        const wasSteady = performance.now() - this.#answeredMs >= steadyStreamMs
+        const hasProgressed = wasSteady || this.#nextOffset !== offsetBefore
         if (hasProgressed) {
           hints = 0
           attempt = 0
@@ -109,6 +114,7 @@ export class PartitionReader {
       stream.on('data', (response: ReadResponse) => {
         // Ignore what a failed stream still delivers; the next one reads it again.
         if (hasFailed) return
+        this.#answeredMs = Math.min(this.#answeredMs, performance.now())
         const fromOffset = this.#nextOffset ?? 0
         this.#nextOffset = response.nextOffset
         this.#leaderEpoch = response.leaderEpoch
