@@ -32,7 +32,8 @@ export async function positionsAt(
     case 'latest':
       return await at(latestTimestamp)
     case 'time': {
-      const [found, ends] = [await at(target.timeMs), await at(latestTimestamp)]
+      // The ends first, so that records that arrive meanwhile lie after them.
+      const [ends, found] = [await at(latestTimestamp), await at(target.timeMs)]
       return found.map((one, index) => (one.offset < 0 ? (ends[index] ?? one) : one))
     }
     case 'offset':

@@ -44,3 +44,22 @@ it('goes up to an offset that each partition has, or to the end where that is sa
 it.each(['51', '1767225600'])('deletes nothing before offset %s, which is not there', (before) =>
   expect(trims(before)).rejects.toThrow(/nothing was deleted: partition orders-[01] ends at/),
 )
+
+it('keeps a record that arrives while the time is looked up', async () => {
+  let end = 100
+  const growing = fakeCluster({
+    topics: [fakeTopic('orders')],
+    answers: {
+      listOffsets: ({ topics }: ListOffsets) => {
+        const timestamp = topics[0]?.partitions[0]?.timestamp ?? 0
+        const offset = timestamp === latestTimestamp ? end : timestamp < 0 ? 10 : -1
+        // All records were older than the time, and a new one follows that answer.
+        if (timestamp >= 0) end++
+        const found = { partitionIndex: 0, errorCode: 0, offset }
+        return { topics: [{ name: 'orders', partitions: [found] }] }
+      },
+    },
+  })
+  const target = parseTarget('--before', '-7d')
+  expect(await trimsTo(growing, target, partitions.slice(0, 1))).toMatchObject([{ to: 100 }])
+})
