@@ -6,7 +6,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Chunk } from './chunk.ts'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
-import { throwIfError } from './errors.ts'
+import { KafkaError, throwIfError } from './errors.ts'
 import { earliestTimestamp, type IsolationLevel, isolationCode, listOffsets } from './offsets.ts'
 import { endOfBatches, readRecords } from './read-records.ts'
 import type { ReadRecord } from './records.ts'
@@ -271,6 +271,10 @@ async function fetchAt(
       })
       throwIfError(response.errorCode, `fetch from broker ${leader}`)
       const answered = response.responses[0]?.partitions[0]
+      // Apache Kafka leaves out all partitions when a quota is exceeded (KIP-219): that is no end.
+      if (answered === undefined && response.throttleTimeMs > 0) {
+        throw new KafkaError(errorCodes.THROTTLING_QUOTA_EXCEEDED, `fetch from broker ${leader}`)
+      }
       if (answered?.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) return 'out of range'
       throwIfError(answered?.errorCode ?? 0, `partition ${topic}-${partition}`)
       return answered

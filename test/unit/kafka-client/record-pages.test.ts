@@ -188,6 +188,20 @@ describe('a log that has become shorter since its range was read', () => {
   })
 })
 
+it('asks again when Apache Kafka answers a fetch over its quota with nothing', async () => {
+  const records = encodeBatch([{ key: null, value: null, headers: [], timestampMs: 0 }])
+  const partitions = [{ partition: 0, errorCode: 0, records }]
+  let fetches = 0
+  const fetch = () =>
+    fetches++ === 0
+      ? { errorCode: 0, throttleTimeMs: 1, responses: [] }
+      : { errorCode: 0, throttleTimeMs: 0, responses: [{ topic: 'limited', partitions }] }
+  const cluster = fakeCluster({ topics: [fakeTopic('limited')], answers: { fetch } })
+  Object.assign(cluster, { requestTimeoutMs: 60_000 })
+  const record = await readRecord(cluster, 'limited', { partition: 0, offset: 0 })
+  expect(record).toMatchObject({ offset: 0 })
+})
+
 interface Fetch {
   readonly topics: readonly [
     {
