@@ -112,7 +112,7 @@ export class ShareConsumer {
     const endMs = performance.now() + timeoutMs
     for (;;) {
       if (this.#failure !== undefined) throw this.#failure
-      const records = this.#takeArrived()
+      const records = this.#takeArrived(options)
       if (records.length > 0) {
         if (this.#options.acknowledgement === 'implicit') this.#unaccepted = records
         return records
@@ -221,12 +221,14 @@ export class ShareConsumer {
     }
   }
 
-  #takeArrived(): readonly SharedRecord[] {
+  #takeArrived({ recordsMax = recordsMaxDefault, isExact }: PollOptions): readonly SharedRecord[] {
+    // They may have been fetched for an earlier poll() with a higher limit.
+    const count = isExact === true ? recordsMax : Number.POSITIVE_INFINITY
     for (const broker of this.#brokers.values()) {
       const { arrived } = broker
       if (arrived.length === 0) continue
-      broker.arrived = []
-      return arrived
+      broker.arrived = arrived.slice(count)
+      return arrived.slice(0, count)
     }
     return []
   }

@@ -84,10 +84,7 @@ export class ShareSession {
     partitions: readonly AcknowledgedPartition[],
     { isRenewal = false } = {},
   ): Promise<ResponseOf<'shareAcknowledge'>> {
-    if (this.#epoch === 0) {
-      const about = `broker ${this.#options.brokerId}`
-      throw new KafkaError(errorCodes.SHARE_SESSION_NOT_FOUND, about)
-    }
+    this.#throwIfEnded()
     return await this.#acknowledge(this.#nextEpoch(), partitions, { isRenewal })
   }
 
@@ -95,7 +92,8 @@ export class ShareSession {
   async close(
     partitions: readonly AcknowledgedPartition[],
   ): Promise<ResponseOf<'shareAcknowledge'> | undefined> {
-    if (this.#epoch === 0) return undefined
+    if (this.#epoch === 0 && partitions.length === 0) return undefined
+    this.#throwIfEnded()
     const timeoutMs = closeTimeoutMs
     const answer = await this.#acknowledge(closingEpoch, partitions, {
       isRenewal: false,
@@ -130,6 +128,11 @@ export class ShareSession {
       throwIfError(response.errorCode, `broker ${brokerId}`, response.errorMessage)
       return response
     })
+  }
+
+  #throwIfEnded(): void {
+    if (this.#epoch !== 0) return
+    throw new KafkaError(errorCodes.SHARE_SESSION_NOT_FOUND, `broker ${this.#options.brokerId}`)
   }
 
   #nextEpoch(): number {

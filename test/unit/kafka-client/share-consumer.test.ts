@@ -1,9 +1,10 @@
 // A share consumer's handling of broker responses.
 
 import type { Topic } from '@samsa/kafka-client/cluster'
-import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
+import { ConnectionError } from '@samsa/kafka-client/errors'
+import { type RefusedAcknowledgement, ShareConsumer } from '@samsa/kafka-client/share-consumer'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { fakeCluster, fakeTopic } from '../../support/fake-cluster.ts'
 import { queueBatch } from '../../support/queue-records.ts'
 
@@ -29,6 +30,7 @@ const notServed = {
 /** `give` returns the broker's data for the first fetch of a partition. */
 function open(topic: Topic, give: (partition: number) => object) {
   const renewed: number[] = []
+  const refused: RefusedAcknowledgement[] = []
   const indexes = topic.partitions.map(({ index }) => index)
   const assignment = { topicPartitions: [{ topicId: topic.id, partitions: indexes }] }
   const asked = ({ topics }: Asked) =>
@@ -58,9 +60,9 @@ function open(topic: Topic, give: (partition: number) => object) {
     groupId: 'workers',
     topics: [topic.name],
     acknowledgement: 'explicit',
-    onRefused: () => undefined,
+    onRefused: (one) => refused.push(one),
   })
-  return { consumer, renewed }
+  return { consumer, renewed, refused, cluster }
 }
 
 it('gets the records of a partition whose neighbour is not served', async () => {
@@ -82,4 +84,31 @@ it('keeps also the records that wait here while its user works on others', async
   await consumer.renew(records)
   await consumer.close()
   expect(new Set(renewed)).toEqual(new Set([0, 1]))
+})
+
+it('keeps to a hard limit with records that were fetched under a larger one', async () => {
+  const topic = fakeTopic('jobs', 2)
+  const partitions = topic.partitions.map((one) => ({ ...one, leader: one.index + 1 }))
+  const { consumer } = open({ ...topic, partitions }, () => ({
+    ...done,
+    records: queueBatch([{ value: 'a' }, { value: 'b' }]),
+    acquiredRecords: [{ firstOffset: 0, lastOffset: 1, deliveryCount: 1 }],
+  }))
+  const counts: number[] = []
+  for (const recordsMax of [3, 1, 1]) {
+    counts.push((await consumer.poll(300, { recordsMax, isExact: true })).length)
+  }
+  await consumer.close()
+  expect(counts).toEqual([2, 1, 1])
+})
+
+it('reports the last acknowledgements when their session has ended', async () => {
+  const { consumer, refused, cluster } = open(fakeTopic('jobs'), () => oneRecord)
+  const records = await consumer.poll(300)
+  vi.spyOn(cluster, 'toBroker').mockRejectedValueOnce(new ConnectionError('closed'))
+  await consumer.renew(records)
+  refused.length = 0
+  for (const record of records) consumer.acknowledge(record)
+  await consumer.close()
+  expect(refused).toMatchObject([{ partition: 0, records: 1 }])
 })
