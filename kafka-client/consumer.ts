@@ -140,7 +140,7 @@ export class Consumer {
     this.#fetcher.assign([])
     try {
       await this.#committing
-      await this.#commit(closeTimeoutMs)
+      await this.#commit(closeTimeoutMs, { isLast: true })
     } finally {
       await this.#member?.leave()
     }
@@ -159,9 +159,9 @@ export class Consumer {
 
   /**
    * Commits the delivered offsets. Ignored if the group has rebalanced meanwhile: the new owners
-   * read those records again.
+   * read those records again. A temporary error is left to the next commit, if there is one.
    */
-  async #commit(timeoutMs: number): Promise<void> {
+  async #commit(timeoutMs: number, { isLast = false } = {}): Promise<void> {
     if (this.#member === undefined || this.#uncommitted.size === 0) return
     const positions = [...this.#uncommitted]
     try {
@@ -173,7 +173,7 @@ export class Consumer {
         if (this.#uncommitted.get(key) === position) this.#uncommitted.delete(key)
       }
     } catch (error) {
-      if (!isRejoin(error) && !isRetriable(error)) throw error
+      if (!isRejoin(error) && (isLast || !isRetriable(error))) throw error
     }
   }
 
@@ -252,7 +252,11 @@ export class Consumer {
       fresh,
       this.#options.isolation,
     )
-    for (const one of started) offsets.set(keyOf(one), one.offset)
+    for (const one of started) {
+      offsets.set(keyOf(one), one.offset)
+      // As in Kafka's consumer: the next owner would begin at a later end, and skip records.
+      this.#uncommitted.set(keyOf(one), one)
+    }
     const positions = assigned.map((one) => ({ ...one, offset: offsets.get(keyOf(one)) ?? 0 }))
     return await this.#withinEnds(positions)
   }

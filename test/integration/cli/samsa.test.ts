@@ -218,6 +218,15 @@ describe('groups', () => {
     expect(rest.stdout.trimEnd().split('\n').sort()).toEqual(numbers(1_500, 1_510).sort())
   })
 
+  it('go on where they began in a partition that they have read nothing of', async () => {
+    await samsa(['topic', 'create', 'quiet'])
+    await samsa(['produce', '--topic', 'quiet'], { input: 'before\n' })
+    const consume = ['consume', '--topic', 'quiet', '--group', 'patient', '--until-end']
+    expect((await samsa(consume)).stdout).toBe('')
+    await samsa(['produce', '--topic', 'quiet'], { input: 'between\n' })
+    expect((await samsa(consume)).stdout).toBe('between\n')
+  })
+
   it('are listed, reset and deleted when they have no members', async () => {
     await samsa(['topic', 'create', 'backlog'])
     await samsa(['produce', '--topic', 'backlog'], { input: 'a\nb\nc\n' })

@@ -15,6 +15,7 @@ afterEach(async () => {
 })
 
 const notCoordinator = 16
+const coordinatorNotAvailable = 15
 const memberIdRequired = 79
 
 /** A single-member group on the broker that `coordinator` returns. */
@@ -106,6 +107,18 @@ describe('a consumer of a group', () => {
     expect(broker.count('joinGroup')).toBe(2)
     expect(broker.count('leaveGroup')).toBe(1)
   })
+
+  it('fails to close when its last commit is not stored', async () => {
+    const partitions = [{ partitionIndex: 0, errorCode: coordinatorNotAvailable }]
+    const { broker, consumer } = await setUp((handlers) => ({
+      ...handlers,
+      offsetCommit: () => ({ topics: [{ name: fakeTopicName, partitions }] }),
+    }))
+    await consumer.next(20_000)
+    consumer.delivered({ topic: fakeTopicName, partition: 0, offset: 1 })
+    await expect(consumer.close()).rejects.toThrow(/coordinator/i)
+    expect(broker.count('leaveGroup')).toBe(1)
+  }, 30_000)
 
   it('waits no longer than it is told for a group that waits for others, and leaves it', async () => {
     const { broker, consumer } = await setUp((handlers) => ({
