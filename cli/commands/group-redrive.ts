@@ -68,10 +68,10 @@ Examples:
           },
         }).finally(() => progress.close())
       : null
-    if (json) return await printJson(io, { deadLetters, parts, missingTopics, ...result })
-    if (result === null) return await note(io, executeHint)
-    await write(io.stdout, `${counted(result.sent, 'record')} sent\n`)
-    if (result.gone > 0) {
+    if (json) await printJson(io, { deadLetters, parts, missingTopics, ...result })
+    else if (result === null) await note(io, executeHint)
+    else await write(io.stdout, `${counted(result.sent, 'record')} sent\n`)
+    if (result !== null && result.gone > 0) {
       const count = counted(result.gone, 'record')
       throw new CommandError(
         `${count} were not: their dead letters have no copy, and their topics have deleted them`,

@@ -119,3 +119,15 @@ it('go to their topic, and back to where they came from once', async () => {
   expect(await samsa([...mails, '--key-separator', ':'])).toBe('k:a\nk:b\nk:c\nk:a\nk:b\nk:c\n')
   await finish(client, 3, 'accept')
 }, 120_000)
+
+it.each([[[]], [['--json']]])('fail the command %j when their records are gone', async (format) => {
+  const [source, letters] = [`source-${format.length}`, `letters-${format.length}`]
+  await samsa(['topic', 'create', source, letters])
+  const headers = Object.entries({ topic: source, partition: 0, offset: 0, group }).flatMap(
+    ([name, value]) => ['--header', `__dlq.errors.${name}=${value}`],
+  )
+  await samsa(['produce', '--topic', letters, '--null', 'null', ...headers], 'null\n')
+  const args = ['group', 'redrive', group, '--dead-letters', letters, '--execute', ...format]
+  const { code, stderr } = await runSamsa([...args, '-b', `127.0.0.1:${node.port}`])
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching('have no copy') })
+})
