@@ -14,6 +14,7 @@ export interface ThrottledMove {
 const rates = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'] as const
 const leaderReplicas = 'leader.replication.throttled.replicas'
 const followerReplicas = 'follower.replication.throttled.replicas'
+const none = (name: string) => ({ name, value: null })
 
 /** Throttles the existing replicas as senders and the new ones as receivers. */
 export async function setThrottles(
@@ -49,8 +50,11 @@ function throttledReplicas(topic: string, moves: readonly ThrottledMove[]) {
   ]
 }
 
-/** Removes the limits from these topics and from every reachable broker. */
-export async function removeThrottles(cluster: Cluster, topics: readonly string[]): Promise<void> {
+/** Removes the limits from these topics; the brokers keep their rates for others. */
+export async function removeTopicThrottles(
+  cluster: Cluster,
+  topics: readonly string[],
+): Promise<void> {
   const names = [leaderReplicas, followerReplicas]
   const throttled = new Set<string>()
   for (const name of names) {
@@ -58,10 +62,14 @@ export async function removeThrottles(cluster: Cluster, topics: readonly string[
       if (value !== '') throttled.add(topic)
     }
   }
-  const none = (name: string) => ({ name, value: null })
   for (const topic of throttled) {
     await changeConfigs(cluster, { type: 'topic', name: topic }, names.map(none))
   }
+}
+
+/** Removes the limits from these topics and from every reachable broker. */
+export async function removeThrottles(cluster: Cluster, topics: readonly string[]): Promise<void> {
+  await removeTopicThrottles(cluster, topics)
   await cluster.refresh([])
   for (const { id } of cluster.brokers) {
     const resource = { type: 'broker', name: String(id) } as const

@@ -11,12 +11,13 @@ import {
   electLeaders,
   listReassignments,
   type PartitionName,
+  type PartitionState,
   type Reassignment,
   type Refused,
 } from '@samsa/kafka-client/partitions'
 import type { Plan } from '@samsa/kafka-client/plan/model'
 import { pause } from '@samsa/kafka-client/retry'
-import { removeThrottles, setThrottles } from '@samsa/kafka-client/throttles'
+import { removeThrottles, removeTopicThrottles, setThrottles } from '@samsa/kafka-client/throttles'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import { note } from '../format/print.ts'
@@ -26,6 +27,12 @@ import { formatSize } from '../units.ts'
 const pollMs = 500
 /** Interval for requesting replica sizes, which involves every broker. */
 const sizesMs = 3_000
+/** How long a broker's metadata may take to show the end of a move. */
+const metadataLagMs = 5_000
+
+interface Move extends PartitionName {
+  readonly to: readonly number[]
+}
 
 export interface MoveOptions {
   /** Bytes per second that each broker may copy. */
@@ -54,8 +61,10 @@ export async function carryOut(
   await note(io, `${begun.length} of ${moves.length} moves have begun`)
   if (!noWait) {
     await waitForMoves(cluster, io, begun)
-    const done = await finish(cluster, begun)
-    await write(json ? io.stderr : io.stdout, done)
+    await removeThrottlesOf(cluster, begun)
+    const { moved, missed } = await outcomeOf(cluster, begun)
+    await write(json ? io.stderr : io.stdout, await finish(cluster, moved))
+    throwMissed(missed)
   }
   throwRefused(refused)
 }
@@ -116,16 +125,54 @@ class SizeWatch {
   }
 }
 
-/** Removes rate limits, elects preferred leaders, and returns a summary. */
-async function finish(cluster: Cluster, moved: readonly PartitionName[]): Promise<string> {
-  const topics = [...new Set(moved.map(({ topic }) => topic))]
-  await removeThrottles(cluster, topics)
-  const partitions = await describePartitions(cluster, topics)
-  const wanted = partitions.filter(
-    (one) =>
-      one.leader !== one.replicas[0] &&
-      one.isr.includes(one.replicas[0] ?? -1) &&
-      moved.some((move) => isSame(one, move)),
+/** Removes the rate limits of moves that have ended, except those that other moves still need. */
+export async function removeThrottlesOf(
+  cluster: Cluster,
+  ended: readonly PartitionName[],
+): Promise<void> {
+  const moving = new Set((await listReassignments(cluster)).map(({ topic }) => topic))
+  const topics = topicsOf(ended).filter((topic) => !moving.has(topic))
+  if (moving.size === 0) await removeThrottles(cluster, topics)
+  else await removeTopicThrottles(cluster, topics)
+}
+
+type Ended = PartitionState & Move
+
+/** A move also ends when somebody cancels or replaces it. */
+async function outcomeOf(
+  cluster: Cluster,
+  moves: readonly Move[],
+): Promise<{ moved: Ended[]; missed: Ended[] }> {
+  const isThere = ({ replicas, to }: Ended) => replicas.join() === to.join()
+  const endMs = performance.now() + metadataLagMs
+  for (;;) {
+    const ended = (await describePartitions(cluster, topicsOf(moves))).flatMap((one) => {
+      const move = moves.find((other) => isSame(one, other))
+      return move === undefined ? [] : [{ ...one, to: move.to }]
+    })
+    const missed = ended.filter((one) => !isThere(one))
+    if (missed.length === 0 || performance.now() >= endMs) {
+      return { moved: ended.filter(isThere), missed }
+    }
+    await pause(pollMs, cluster.signal)
+  }
+}
+
+function throwMissed(missed: readonly Ended[]): void {
+  const [first] = missed
+  if (first === undefined) return
+  const { topic, index, replicas, to } = first
+  const more = missed.length === 1 ? '' : `; and ${missed.length - 1} more`
+  throw new CommandError(
+    `${topic}-${index} is on ${replicas.join()}, not on ${to.join()}: ` +
+      `its move was cancelled or replaced${more}`,
+  )
+}
+
+/** Elects preferred leaders, and returns a summary. */
+async function finish(cluster: Cluster, moved: readonly PartitionState[]): Promise<string> {
+  const wanted = moved.filter(
+    (one) => one.leader !== one.replicas[0] && one.isr.includes(one.replicas[0] ?? -1),
   )
   const { elected, refused } = await electLeaders(cluster, 'preferred', wanted)
   const leaders = elected.length === 0 ? '' : `, ${elected.length} with another leader`
@@ -142,4 +189,8 @@ export function throwRefused(refused: readonly Refused[]): void {
 
 function isSame(one: PartitionName, other: PartitionName): boolean {
   return one.topic === other.topic && one.index === other.index
+}
+
+function topicsOf(partitions: readonly PartitionName[]): string[] {
+  return [...new Set(partitions.map(({ topic }) => topic))]
 }

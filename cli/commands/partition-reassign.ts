@@ -23,7 +23,7 @@ import { CommandError, UsageError } from '../errors.ts'
 import { planJson, printPlan } from '../format/plan.ts'
 import { parsePlanFile } from '../format/plan-file.ts'
 import { note, printJson, printTable } from '../format/print.ts'
-import { carryOut, throwRefused, waitForMoves } from './partition-moves.ts'
+import { carryOut, removeThrottlesOf, throwRefused, waitForMoves } from './partition-moves.ts'
 import { executeHint, moveOptions } from './partition-options.ts'
 import { checkChoices, type Survey, survey, targetsOf } from './partition-survey.ts'
 
@@ -38,7 +38,7 @@ const options = {
   ),
   plan: text('FILE', "Use the plan in this file, in Kafka's JSON format."),
   status: flag('Show reassignments in progress; when there are none, remove leftover rate limits.'),
-  cancel: flag('Cancel reassignments in progress, of the topics named or all.'),
+  cancel: flag('Cancel reassignments in progress, of the topics named, of --plan, or all.'),
   ...moveOptions,
 } satisfies OptionTable
 
@@ -61,7 +61,7 @@ Examples:
     const choices = positionals.map(parsePartitions)
     if (given.status && given.cancel) throw new UsageError('give one of --status and --cancel')
     if (given.status) return await showStatus(cluster, io, { json, choices })
-    if (given.cancel) return await cancel(cluster, io, choices)
+    if (given.cancel) return await cancel(cluster, io, { choices, plan: given.plan })
     const plan = await planFor(invocation, choices)
     if (json) await printJson(io, planJson(plan))
     else await printPlan(io, plan)
@@ -114,7 +114,6 @@ async function missingReplicas(
     throw new CommandError('default.replication.factor cannot be read: give --replication-factor')
   }
   const replicationFactor = Math.min(copies, targets.length)
-  const nameOf = ({ topic, index }: PartitionName) => `${topic}-${index}`
   const moving = new Set((await listReassignments(cluster)).map(nameOf))
   return makePlan({
     ...found,
@@ -125,6 +124,10 @@ async function missingReplicas(
       isChosen(wanted.choices, partition),
     replicationFactor,
   })
+}
+
+function nameOf({ topic, index }: PartitionName): string {
+  return `${topic}-${index}`
 }
 
 function readPlan(file: string): string {
@@ -166,9 +169,12 @@ async function showStatus(
 async function cancel(
   cluster: Cluster,
   io: Io,
-  choices: readonly PartitionChoice[],
+  { choices, plan }: { choices: readonly PartitionChoice[]; plan: string | undefined },
 ): Promise<void> {
-  const moving = (await listReassignments(cluster)).filter((one) => isChosen(choices, one))
+  const planned = plan === undefined ? null : new Set(parsePlanFile(readPlan(plan)).map(nameOf))
+  const moving = (await listReassignments(cluster)).filter(
+    (one) => isChosen(choices, one) && (planned?.has(nameOf(one)) ?? true),
+  )
   const refused = await alterReassignments(
     cluster,
     moving.map(({ topic, index }) => ({ topic, index, to: null })),
@@ -176,7 +182,7 @@ async function cancel(
   // Reassignments that ended meanwhile cannot be cancelled.
   const failed = refused.filter(({ error }) => error.kafkaError !== 'NO_REASSIGNMENT_IN_PROGRESS')
   await waitForMoves(cluster, io, moving)
-  await removeThrottles(cluster, [...new Set(moving.map(({ topic }) => topic))])
+  await removeThrottlesOf(cluster, moving)
   await write(io.stdout, `${counted(moving.length - refused.length, 'move')} taken back\n`)
   throwRefused(failed)
 }
