@@ -55,7 +55,8 @@ export function registerBroker(
   steps.add(gone(steps.image, broker.id, topicDefaults))
   const [directoryId, ...otherDirectories] = broker.logDirs
   if (directoryId !== undefined && otherDirectories.length === 0) {
-    const scope = { directoryId, defaults: topicDefaults }
+    const isNew = existing?.logDirs.includes(directoryId) !== true
+    const scope = { directoryId, isNew, defaults: topicDefaults }
     steps.add(changesOfSingleDirectory(steps.image, broker.id, scope))
   }
   if (!registration.fenced) steps.add(recordsOfUnfencing(steps.image, broker, topicDefaults))

@@ -33,7 +33,10 @@ export interface BrokerImage {
   readonly endpoints: readonly Endpoint[]
   readonly features: readonly FeatureRange[]
   readonly rack: string | null
-  /** Ids of the log directories that are online, as 22 characters of base64. */
+  /**
+   * Ids of the log directories that are online, as 22 characters of base64. Those that are offline
+   * have one entry together: see `registeredDirectories`.
+   */
   readonly logDirs: readonly string[]
   readonly fenced: boolean
   readonly inControlledShutdown: boolean
@@ -211,4 +214,23 @@ export function isReservedDirectory(directoryId: string): boolean {
   const last = bytes[15]
   if (bytes.length !== 16 || last === undefined) return true
   return last < 100 && bytes.subarray(0, 15).every((byte) => byte === 0)
+}
+
+/**
+ * The log directories that a broker registers. An offline one may be unreadable, so the id of the
+ * process stands for those: no replica is in it, and controllers of every release count it as
+ * another directory, and do not take the last online one for a replacement of all.
+ */
+export function registeredDirectories(of: {
+  readonly onlineIds: readonly string[]
+  readonly configuredCount: number
+  readonly incarnationId: string
+}): readonly string[] {
+  const { onlineIds, configuredCount, incarnationId } = of
+  const isPartial = onlineIds.length > 0 && onlineIds.length < configuredCount
+  return isPartial ? [...onlineIds, incarnationId] : onlineIds
+}
+
+export function hasOfflineDirectory({ logDirs, incarnationId }: BrokerImage): boolean {
+  return logDirs.includes(incarnationId)
 }

@@ -122,7 +122,7 @@ export interface BrokerRegistration {
   /** The feature levels that this broker supports. */
   readonly features: readonly FeatureRange[]
   readonly rack: string | null
-  /** Ids of the log directories that are online. */
+  /** See `registeredDirectories`. */
   readonly logDirs: readonly string[]
   /** Whether the broker starts fenced, to be unfenced once it has caught up with the metadata. */
   readonly fenced: boolean

@@ -3,7 +3,12 @@
 
 import { endpointFields } from '@samsa/controller/endpoints'
 import { supportedFeatures } from '@samsa/controller/features'
-import { type Endpoint, type MetadataDelta, type MetadataImage } from '@samsa/controller/image'
+import {
+  type Endpoint,
+  type MetadataDelta,
+  type MetadataImage,
+  registeredDirectories,
+} from '@samsa/controller/image'
 import type { RegisterInit } from '@samsa/proto/grpc/gen/controller'
 import type { Logger } from '@samsa/proto/logger'
 import { registerFetchSessionMetrics } from '../admin/fetch-session-metrics.ts'
@@ -509,7 +514,11 @@ export class BrokerRole {
       incarnationId: this.#options.incarnationId,
       endpoints: this.#endpoints.map(endpointFields),
       rack: brokerRack,
-      logDirs: this.#logs?.onlineDirectoryIds ?? [],
+      logDirs: registeredDirectories({
+        onlineIds: this.#logs?.onlineDirectoryIds ?? [],
+        configuredCount: this.#file.logDirs.length,
+        incarnationId: this.#options.incarnationId,
+      }),
       features: supportedFeatures,
       previousBrokerEpoch: this.#options.identity.previousBrokerEpoch,
     }

@@ -94,21 +94,24 @@ export function changesOfUncleanStop(
 
 /**
  * The broker now has a single log directory, and `image` includes that registration: replicas in
- * another directory are found in this one, or created there again.
+ * another directory are found in this one, or created there again. If the directory is not new, it
+ * replaces no other: those were left out, and may return.
  */
 export function changesOfSingleDirectory(
   image: MetadataImage,
   brokerId: BrokerId,
-  { directoryId, defaults }: { directoryId: string; defaults: TopicDefaults },
+  scope: { directoryId: string; isNew: boolean; defaults: TopicDefaults },
 ): NewRecord[] {
+  const { directoryId, isNew, defaults } = scope
   const directories = new Map([[brokerId, directoryId]])
   return changesOn(image, brokerId, { defaults }, ({ partition }, surroundings) => {
     const known = directoryOfReplica(partition, brokerId)
     if (known === directoryId || known === undefined) return null
     if (isReservedDirectory(known)) return changePartition(partition, { directories }, surroundings)
     // This may be the only complete replica: keep waiting for its disk until an operator gives it
-    // up.
-    if (partition.leader === noLeader && mayBeLastComplete(partition, brokerId)) return null
+    // up. A sole replica on a replaced disk has nothing to wait for.
+    const isAwaited = partition.leader === noLeader && mayBeLastComplete(partition, brokerId)
+    if (isAwaited && (partition.replicas.length > 1 || !isNew)) return null
     // Another replica leads, so this one starts again empty, however the broker had stopped.
     const isr = without(partition.isr, brokerId)
     const replaced = { directories, isr, emptyReplica: brokerId, uncleanReplica: brokerId }
@@ -116,15 +119,9 @@ export function changesOfSingleDirectory(
   })
 }
 
-/**
- * Whether the partition has other replicas, and this one may be the last with all committed
- * records.
- */
-function mayBeLastComplete(
-  { replicas, isr, elr, lastKnownElr }: PartitionImage,
-  brokerId: BrokerId,
-) {
-  return replicas.length > 1 && [isr, elr, lastKnownElr].some((ids) => ids.includes(brokerId))
+/** Whether this replica may be the last with all committed records. */
+function mayBeLastComplete({ isr, elr, lastKnownElr }: PartitionImage, brokerId: BrokerId) {
+  return [isr, elr, lastKnownElr].some((ids) => ids.includes(brokerId))
 }
 
 /** The broker was unfenced: partitions without a leader can elect it. */

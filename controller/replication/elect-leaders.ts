@@ -3,12 +3,24 @@
 
 import type { DecideContext, Decision, TopicDefaults } from '../decision.ts'
 import { outcomeOf, Refusal } from '../decision.ts'
-import type { MetadataImage, PartitionImage, TopicImage } from '../image.ts'
+import {
+  type BrokerId,
+  hasOfflineDirectory,
+  type MetadataImage,
+  type PartitionImage,
+  type TopicImage,
+} from '../image.ts'
 import { electionsPerRebalanceMax } from '../limits.ts'
 import type { NewRecord } from '../records/record.ts'
 import type { ElectLeaders, ElectLeadersResult } from '../requests.ts'
-import { changePartition, leaderAfter, noLeader, type PartitionChange } from './partition-change.ts'
-import { surroundingsOf } from './surroundings.ts'
+import {
+  changePartition,
+  leaderAfter,
+  noLeader,
+  type PartitionChange,
+  type Surroundings,
+} from './partition-change.ts'
+import { isActive, surroundingsOf } from './surroundings.ts'
 
 type ElectionType = ElectLeaders['electionType']
 
@@ -64,7 +76,8 @@ function electLeader(
   const satisfied = preferred ? partition.leader === preferredLeader : partition.leader !== noLeader
   if (satisfied) throw new Refusal('ELECTION_NOT_NEEDED', null)
   const surroundings = surroundingsOf(image, topic, defaults)
-  const change = changePartition(partition, { election: electionType }, surroundings)
+  const directories = preferred ? new Map() : newHome(image, partition, surroundings)
+  const change = changePartition(partition, { election: electionType, directories }, surroundings)
   const leader = leaderAfter(change, partition.leader)
   const elected = preferred ? leader === preferredLeader : leader !== noLeader
   if (change !== null && elected) return change
@@ -72,6 +85,23 @@ function electLeader(
     preferred ? 'PREFERRED_LEADER_NOT_AVAILABLE' : 'ELIGIBLE_LEADERS_NOT_AVAILABLE',
     null,
   )
+}
+
+/**
+ * When the disks of all replicas are gone, an unclean election starts one of them again, empty. Not
+ * on a broker with an offline directory, which may hold the replica (KIP-858).
+ */
+function newHome(
+  image: MetadataImage,
+  partition: PartitionImage,
+  { lacksDirectory, directoryOf }: Surroundings,
+): ReadonlyMap<BrokerId, string> {
+  if (!partition.replicas.every((id) => lacksDirectory(partition, id))) return new Map()
+  const brokerId = partition.replicas.find((id) => {
+    const broker = image.brokers.get(id)
+    return broker !== undefined && isActive(broker) && !hasOfflineDirectory(broker)
+  })
+  return new Map(brokerId === undefined ? [] : [[brokerId, directoryOf(brokerId)]])
 }
 
 export interface Rebalanced {
