@@ -96,6 +96,8 @@ export class Following {
       outbox.send(from, { type: 'appended', term, matchIndex: snapshot.index })
       return
     }
+    // The disk holds one received snapshot at a time; the leader repeats an unanswered chunk.
+    if (log.toRestore !== null) return
     this.#takeChunk(from, message)
   }
 

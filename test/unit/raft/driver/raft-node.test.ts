@@ -1,12 +1,16 @@
 // A voter run by the driver: what is proposed, persisted, sent and applied.
 
 import { NotLeaderError } from '@samsa/raft/driver/errors'
-import { afterEach, describe, expect, it } from 'vitest'
+import { FileStorage } from '@samsa/raft/driver/file-storage'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { Cluster, type Member } from './cluster.ts'
 
 let cluster = new Cluster(1)
 
-afterEach(() => cluster.close())
+afterEach(async () => {
+  await cluster.close()
+  vi.restoreAllMocks()
+})
 
 async function startCluster(...setup: ConstructorParameters<typeof Cluster>): Promise<Member> {
   cluster = new Cluster(...setup)
@@ -178,6 +182,39 @@ describe('a snapshot', () => {
     expect(behind.running.status.snapshot?.index).toBeGreaterThan(30)
     await cluster.propose(await cluster.untilLeader(), 'more')
     await cluster.untilAllHave([...texts, 'more'])
+  })
+
+  it('that is newer does not displace one that waits to be installed', async () => {
+    const leader = await startCluster(3)
+    const [behind] = followers()
+    if (behind === undefined) throw new Error('there is a follower')
+    cluster.crash(behind)
+    const texts = Array.from({ length: 20 }, (_, at) => `text ${at}`)
+    for (const text of texts.slice(0, 10)) await cluster.propose(leader, text)
+    await takeSnapshots()
+    // The log's disk is slow, so the received snapshot waits for its turn.
+    const slow = Promise.withResolvers<void>()
+    const { persist } = FileStorage.prototype
+    vi.spyOn(FileStorage.prototype, 'persist').mockImplementation(async function (
+      this: FileStorage,
+      persists,
+    ) {
+      if (persists.some(({ snapshot }) => snapshot !== undefined)) await slow.promise
+      return persist.call(this, persists)
+    })
+    await cluster.start(behind)
+    await cluster.until('it has received one', () => behind.running.status.snapshot !== null)
+    cluster.isolate(behind)
+    for (const text of texts.slice(10)) await cluster.propose(leader, text)
+    await takeSnapshots()
+    const progress = () => leader.running.status.followers.get(behind.id)?.state
+    await cluster.until('the leader gives the transfer up', () => progress() === 'probe')
+    cluster.heal()
+    await cluster.until('it sends its newer snapshot', () => progress() === 'snapshot')
+    for (let step = 0; step < 5; step++) await cluster.clock.advance()
+    slow.resolve()
+    await cluster.until('it is done', () => behind.faults.length > 0 || behind.texts.length === 20)
+    expect(behind.faults).toEqual([])
   })
 
   it('is not taken of what is in one already', async () => {
