@@ -36,6 +36,7 @@ import { QuorumAddresses } from './addresses.ts'
 import { AppendGate } from './append-gate.ts'
 import { decodeBatch, encodeBatch } from './batch-format.ts'
 import { Formation } from './formation.ts'
+import { FoundedMark } from './founded-mark.ts'
 import { asControllerError, Membership } from './membership.ts'
 import { OffsetMap } from './offset-map.ts'
 import { Peers } from './peers.ts'
@@ -69,6 +70,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
   readonly #transport: GrpcTransport
   readonly #peers: Peers
   readonly #formation: Formation
+  readonly #founded: FoundedMark
   readonly #stop = new AbortController()
   readonly #offsets = new OffsetMap()
   readonly #gate: AppendGate
@@ -78,8 +80,6 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
   /** The leader last reported to the listener. */
   #reportedLeader: QuorumLeader = unknownLeader
   #reportedVoters = ''
-  /** Whether a configuration delivered since the start had a voter besides this one. */
-  #hadOtherVoters = false
   #leader: VoterId | null = null
   #onSelfLeads: () => void = () => undefined
   /** Set during start(): rejects it when the log fails. */
@@ -94,6 +94,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     this.id = voterId(nodeId, directoryId)
     this.addresses = new QuorumAddresses(voters, options.registeredAddress)
     this.#storage = new FileStorage(options.directory, { segmentBytesMax })
+    this.#founded = new FoundedMark(options.directory)
     this.#transport = new GrpcTransport({
       id: this.id,
       clock,
@@ -132,6 +133,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
 
   async #start(): Promise<void> {
     const opened = await this.#storage.open()
+    await this.#founded.read()
     const { isAlone, isFounder } = this.#formation
     const { damaged } = opened.state
     const mayFound = isBlank(opened) && !damaged
@@ -252,7 +254,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     // A newer snapshot was received meanwhile.
     if (index === undefined) return
     assert(this.#snapshotting === null, 'one snapshot is written at a time')
-    this.#snapshotting = this.#running.takeSnapshot(index, this.#untilClosed(snapshot))
+    this.#snapshotting = this.#running.takeSnapshot(index, this.#chunksOf(snapshot))
     try {
       if (await this.#snapshotting) this.#offsets.forget(index)
     } finally {
@@ -260,7 +262,8 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     }
   }
 
-  *#untilClosed(snapshot: MetadataSnapshot): Generator<Buffer> {
+  async *#chunksOf(snapshot: MetadataSnapshot): AsyncGenerator<Buffer> {
+    await this.#founded.save()
     for (const chunk of snapshotChunks(snapshot)) {
       if (this.#closed !== null) throw new Error('the metadata log is closing')
       yield chunk
@@ -287,7 +290,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     this.#transport.expect(membersOf(configuration))
     this.#learnAddresses()
     const { voters, outgoing } = configuration
-    this.#hadOtherVoters ||= [...votersOf(configuration)].some((id) => id !== this.id)
+    if ([...votersOf(configuration)].some((id) => id !== this.id)) this.#founded.set()
     const now = voters.join()
     if (outgoing.length > 0 || now === this.#reportedVoters) return
     this.#reportedVoters = now
@@ -359,7 +362,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     if (!this.#isSoleVoter || !this.#formation.isFounder || this.#formation.isAlone) return
     const node = this.#running
     const isComing = (voter: VoterId) =>
-      !this.#hadOtherVoters && node.status.configuration.learners.includes(voter)
+      !this.#founded.isSet && node.status.configuration.learners.includes(voter)
     this.#background(async () => {
       const others = await this.#formation.blankOthers(isComing)
       if (others === null || this.#closed !== null) return

@@ -137,12 +137,16 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
     expect(voterIds(quorum)).toEqual([1, 2, 3])
   })
 
-  it('is not added again by the founder, when that is the last voter and restarts', async () => {
+  it.each(['log', 'snapshot'])('is not added again by a founder left with a %s', async (kept) => {
     const quorum = await create(2)
     await quorum.form()
     const [founder, removed] = [quorum.member(1), quorum.member(2)]
     await until('the founder leads', () => founder.leads)
     await remove(founder.running, removed)
+    if (kept === 'snapshot') {
+      await quorum.append('after the removal')
+      await founder.running.writeSnapshot(founder.recorder.snapshot())
+    }
     await founder.kill()
     const { askedCount } = removed
     await quorum.start(founder)
