@@ -38,6 +38,7 @@ export class Following implements LinkSubscriber {
   #isConnected = false
   /** The last logged append error; null after a successful append. */
   #reported: string | null = null
+  #isLeaving = false
   #hasEnded = false
 
   constructor(options: FollowingOptions) {
@@ -61,7 +62,17 @@ export class Following implements LinkSubscriber {
 
   /** Asks the leader to remove this replica from the ISR, because its log is damaged. */
   leave(): void {
+    this.#isLeaving = true
     this.#options.link.leave?.(this, this.#state.follow)
+  }
+
+  /** Takes `leave` back: the leader ignores this replica's progress until it follows anew. */
+  stay(): void {
+    if (!this.#isLeaving) return
+    this.#isLeaving = false
+    if (!this.#isConnected) return
+    this.onDisconnected()
+    this.onConnected()
   }
 
   end(): void {

@@ -396,6 +396,8 @@ export class ReplicaManager {
 
   #leaveIsr(partition: Partition): void {
     if (this.#isDispensable(partition)) partition.following?.leave()
+    // Another member may have left the ISR since this one asked to.
+    else partition.following?.stay()
   }
 
   /** Whether the ISR has enough members without this replica for acks=all. */

@@ -220,6 +220,28 @@ describe('a bit that flips while the log is in use', () => {
     for (const scrubber of scrubbers) await scrubber.close()
   })
 
+  it('at a follower that asks to leave, and is needed after all, stops no writes', async () => {
+    const first = await startWith(10, { minInsyncReplicas: 2 })
+    const { controller } = cluster
+    const minIsr = { name: 'min.insync.replicas', value: '2' }
+    controller.apply([
+      { type: 'featureLevel', name: 'eligible.leader.replicas.version', featureLevel: 1 },
+      { type: 'config', resourceType: 2, resourceName: topicName, ...minIsr },
+    ])
+    const decide = controller.alterPartition.bind(controller)
+    const asked = Promise.withResolvers<void>()
+    controller.alterPartition = (request) => {
+      controller.alterPartition = decide
+      controller.fence(2)
+      return decide(request).finally(asked.resolve)
+    }
+    const third = cluster.broker(3)
+    third.replicas.onDamage(third.partition, new Error('a bit has flipped'))
+    await asked.promise
+    await produce(first, 'one more')
+    expect(first.leading.isr).toEqual([1, 3])
+  })
+
   it('at a leader that no other can stand in for is told, and nothing is dropped', async () => {
     const first = await startWith(10)
     cluster.controller.fence(2)
