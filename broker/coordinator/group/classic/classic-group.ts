@@ -40,6 +40,11 @@ export class ClassicGroup {
   protocolType: string | null = null
   protocolName: string | null = null
   leaderId: string | null = null
+  /**
+   * The group is stable, but its members lack their assignments until it rebalances. Its record has
+   * no field for the state, so this is stored as members without a leader.
+   */
+  owesRebalance = false
   readonly members = new Map<string, ClassicMember>()
   /** Member ids by group.instance.id. */
   readonly staticMembers = new Map<string, string>()

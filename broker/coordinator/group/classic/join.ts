@@ -43,7 +43,7 @@ export const memberIdRequiredSince = 4
 export function joinGroup(step: Step, event: JoinGroupEvent): void {
   const { request, token, groupId } = event
   const { memberId } = request
-  if (protocolsBytes(request.protocols) > memberProtocolsBytesMax) {
+  if (hasTooLargeProtocols(request)) {
     step.respond(token, joinError(memberId, 'MESSAGE_TOO_LARGE'))
     return
   }
@@ -64,6 +64,10 @@ export function joinGroup(step: Step, event: JoinGroupEvent): void {
   } else {
     joinKnownMember(step, group, event)
   }
+}
+
+export function hasTooLargeProtocols({ protocols }: JoinGroupRequest): boolean {
+  return protocolsBytes(protocols) > memberProtocolsBytesMax
 }
 
 /** A member id from an earlier group with this name is not valid in a new one. */

@@ -9,7 +9,7 @@ import type { GroupKind } from '../kind.ts'
 import type { Group } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import { joinError, unknownMemberId } from './answers.ts'
-import { joinGroup } from './join.ts'
+import { hasTooLargeProtocols, joinGroup } from './join.ts'
 
 export function joinInPlaceOf<G extends Group>(
   step: Step,
@@ -18,8 +18,10 @@ export function joinInPlaceOf<G extends Group>(
 ): void {
   const { memberId } = event.request
   // No classic group would be created, and the offsets would be left without a group.
-  if (memberId !== unknownMemberId) {
-    step.respond(event.token, joinError(memberId, 'UNKNOWN_MEMBER_ID'))
+  const isTooLarge = hasTooLargeProtocols(event.request)
+  if (isTooLarge || memberId !== unknownMemberId) {
+    const error = isTooLarge ? 'MESSAGE_TOO_LARGE' : 'UNKNOWN_MEMBER_ID'
+    step.respond(event.token, joinError(memberId, error))
     return
   }
   const changes = new Changes(step.state, group.groupId)

@@ -64,7 +64,7 @@ export function downgradeGroup(step: Step, changes: Changes, downgrade: Downgrad
   return classic
 }
 
-function classicGroup(step: Step, { group, leaving }: Downgrade): ClassicGroup {
+function classicGroup(step: Step, { group, leaving, rebalances }: Downgrade): ClassicGroup {
   const classic = new ClassicGroup(group.groupId, step.now.wallMs)
   classic.generationId = group.groupEpoch
   classic.protocolType = consumerProtocolType
@@ -79,6 +79,7 @@ function classicGroup(step: Step, { group, leaving }: Downgrade): ClassicGroup {
   }
   classic.state = 'Stable'
   classic.previousState = 'Stable'
+  classic.owesRebalance = rebalances
   classic.persisted = true
   classic.updateSubscribedTopics()
   return classic

@@ -6,6 +6,7 @@ import { decodeConsumerAssignment } from '@samsa/proto/kafka/consumer-protocol'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { beforeEach, expect, it } from 'vitest'
 import type { MigrationPolicy } from '../../../../../../broker/coordinator/group/group-config.ts'
+import { memberProtocolsBytesMax } from '../../../../../../broker/coordinator/group/limits.ts'
 import { TestMember, topicIdOf, topicsNamed } from '../../../../../support/consumer-member.ts'
 import { subscription } from '../../../../../support/consumer-protocol.ts'
 import { GroupDriver } from '../../../../../support/group-driver.ts'
@@ -103,6 +104,21 @@ it('the last member of the consumer protocol leaves a classic group behind', () 
   expect(driver.shard.state.classicGroup('g')?.members.size).toBe(1)
 })
 
+it('a group that has turned classic still rebalances after a change of the coordinator', () => {
+  const fresh = new TestMember(driver, 'new', { topics: ['t'] })
+  fresh.beat()
+  const { generationId } = join('old')
+  fresh.leave()
+  driver.restart()
+  expect(heartbeat('old', generationId)).toBe(errorCodes.REBALANCE_IN_PROGRESS)
+  driver.take()
+  driver.join('old')
+  expect(driver.take()).toEqual([`old joinGroup: generation ${generationId + 1} range leads old-1`])
+  driver.sync('old', generationId + 1, { old: 'all' })
+  driver.restart()
+  expect(heartbeat('old', generationId + 1)).toBe(errorCodes.NONE)
+})
+
 it('a group that a static member turns classic rebalances if partitions were on their way', () => {
   const fresh = new TestMember(driver, 'new', { topics: ['t'], instanceId: 'i' })
   fresh.beat()
@@ -119,6 +135,8 @@ it('a group that a static member turns classic does not rebalance if it was stab
   fresh.beat()
   fresh.leave(-2)
   driver.join('back', { groupInstanceId: 'i' })
+  expect(driver.shard.state.classicGroup('g')?.state).toBe('Stable')
+  driver.restart()
   expect(driver.shard.state.classicGroup('g')?.state).toBe('Stable')
 })
 
@@ -229,6 +247,18 @@ it('an empty group makes no room for a member id that it does not know', () => {
   driver.take()
   driver.join('old', { memberId: 'removed' })
   expect(driver.take()).toEqual(['old joinGroup: UNKNOWN_MEMBER_ID'])
+  expect(driver.shard.list()).toMatchObject([{ groupId: 'g' }])
+})
+
+it('an empty group makes no room for a member whose protocols are too large', () => {
+  const fresh = new TestMember(driver, 'new', { topics: ['t'] })
+  fresh.beat()
+  fresh.leave()
+  driver.commit('admin', { 't-0': 5 })
+  driver.take()
+  const metadata = Buffer.alloc(memberProtocolsBytesMax)
+  driver.join('old', { protocols: [{ name: 'range', metadata }] })
+  expect(driver.take()).toEqual(['old joinGroup: MESSAGE_TOO_LARGE'])
   expect(driver.shard.list()).toMatchObject([{ groupId: 'g' }])
 })
 
