@@ -22,7 +22,12 @@ export interface QueuedWrite {
 
 export interface AppendQueueOptions {
   readonly append: (records: readonly KeyValueRecord[], kind?: BatchKind) => Promise<unknown>
-  readonly onWritten: (writeId: number, error: KafkaErrorName | null) => void
+  /** `hasEarlierParts`: earlier batches of the write are in the log, whatever the error is. */
+  readonly onWritten: (
+    writeId: number,
+    error: KafkaErrorName | null,
+    hasEarlierParts: boolean,
+  ) => void
   /**
    * Called for an error that does not come from the log, which is a bug; before the affected writes
    * are reported.
@@ -35,6 +40,7 @@ interface Part {
   readonly writeId: number
   readonly records: readonly KeyValueRecord[]
   readonly bytes: number
+  readonly isFirst: boolean
   readonly isLast: boolean
   readonly kind?: BatchKind | undefined
 }
@@ -64,14 +70,15 @@ export class AppendQueue {
   }
 
   /**
-   * Cancels writes that are still queued. Those in progress are reported when their append ends.
+   * Cancels indivisible writes that are still queued. Those in progress are reported when their
+   * append ends.
    */
   retract(writeIds: readonly number[], error: KafkaErrorName): void {
     const retracted = new Set(writeIds)
     const parts = this.#parts.filter(({ writeId }) => retracted.has(writeId))
     this.#parts = this.#parts.filter(({ writeId }) => !retracted.has(writeId))
     for (const { writeId, isLast } of parts) {
-      if (isLast && !this.#closed) this.#options.onWritten(writeId, error)
+      if (isLast && !this.#closed) this.#options.onWritten(writeId, error, false)
     }
   }
 
@@ -122,13 +129,13 @@ export class AppendQueue {
   }
 
   #tell(batch: readonly Part[], error: KafkaErrorName | null): void {
-    for (const { writeId, isLast } of batch) {
+    for (const { writeId, isFirst, isLast } of batch) {
       if (error !== null && !isLast) {
         // Drop the other parts of the failed write.
         this.#parts = this.#parts.filter((part) => part.writeId !== writeId)
       }
       const isOver = isLast || error !== null
-      if (isOver && !this.#closed) this.#options.onWritten(writeId, error)
+      if (isOver && !this.#closed) this.#options.onWritten(writeId, error, !isFirst)
     }
   }
 }
@@ -139,7 +146,7 @@ function bytesOf({ key, value }: KeyValueRecord): number {
 
 function wholePart({ writeId, records, kind }: QueuedWrite): Part {
   const bytes = records.reduce((sum, record) => sum + bytesOf(record), 0)
-  return { writeId, records, bytes, isLast: true, kind }
+  return { writeId, records, bytes, isFirst: true, isLast: true, kind }
 }
 
 function divided({ writeId, records }: QueuedWrite): Part[] {
@@ -149,13 +156,13 @@ function divided({ writeId, records }: QueuedWrite): Part[] {
   for (const record of records) {
     const size = bytesOf(record)
     if (part.length > 0 && bytes + size > appendBytesMax) {
-      parts.push({ writeId, records: part, bytes, isLast: false })
+      parts.push({ writeId, records: part, bytes, isFirst: parts.length === 0, isLast: false })
       part = []
       bytes = 0
     }
     part.push(record)
     bytes += size
   }
-  parts.push({ writeId, records: part, bytes, isLast: true })
+  parts.push({ writeId, records: part, bytes, isFirst: parts.length === 0, isLast: true })
   return parts
 }

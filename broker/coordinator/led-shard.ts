@@ -279,18 +279,21 @@ export abstract class LedShard<
         const as = { timestampMs: clock.nowMs(), kind, leaderEpoch }
         this.#lastOffset = await writer.append(partition, records, as)
       },
-      onWritten: (writeId, error) => this.#written(writeId, error),
+      onWritten: (writeId, error, hasEarlierParts) =>
+        this.#written(writeId, error, hasEarlierParts),
       onFault: (error) => onFault(partition, error),
     })
   }
 
-  #written(writeId: number, error: KafkaErrorName | null): void {
-    if (error === null || !mayBeWritten.has(error)) {
+  #written(writeId: number, error: KafkaErrorName | null, hasEarlierParts: boolean): void {
+    if (error === null || !(hasEarlierParts || mayBeWritten.has(error))) {
       this.feed({ type: 'written', writeId, error, lastOffset: this.#lastOffset })
       return
     }
-    // The core would undo the change, but the record may still become committed: reload instead.
-    const why = `it is not known whether a write is committed: ${error}`
+    // The core would undo the change, but records of it are or may become committed: reload.
+    const why = mayBeWritten.has(error)
+      ? `it is not known whether a write is committed: ${error}`
+      : `only a part of a write is committed: ${error}`
     this.#reload(new BrokerError(error, why), 'COORDINATOR_NOT_AVAILABLE')
   }
 

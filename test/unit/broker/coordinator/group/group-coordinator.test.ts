@@ -380,6 +380,30 @@ describe('leadership of a partition', () => {
     },
   )
 
+  it('reads again when a deletion fails after some of its batches', async () => {
+    await coordinator.led.onElected(home, 0)
+    const groupId = 'g'
+    const topics = Array.from({ length: 3_000 }, (_, index) => `${index}`.padEnd(249, 'x'))
+    const partitions = commitRequest(7).topics[0]?.partitions ?? []
+    const rows = topics.map((name) => ({ name, topicId: zeroUuid, partitions }))
+    await coordinator.commitOffsets({ ...commitRequest(7), topics: rows }, caller())
+    const count = async () => {
+      const asked = { groupId, memberId: null, memberEpoch: -1, topics: null }
+      const answer = await coordinator.fetchOffsets(asked, { requireStable: false }, caller())
+      return answer.topics.length
+    }
+    writer.hold = true
+    const deleting = coordinator.deleteGroups([groupId], caller())
+    await settle()
+    const removed = writer.appends[1]?.records.length ?? 0
+    writer.appends[1]?.finish()
+    await settle()
+    writer.appends[2]?.finish(new BrokerError('NOT_ENOUGH_REPLICAS', 'two of three are gone'))
+    expect(await deleting).toEqual([{ groupId, errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }])
+    await settle()
+    expect(await count()).toBe(topics.length - removed)
+  })
+
   it('is of use only when the partition can be read: it is tried again until then', async () => {
     const failure = new BrokerError('KAFKA_STORAGE_ERROR', 'not now')
     writer.readFailures = [failure, failure]
