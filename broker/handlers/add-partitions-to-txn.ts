@@ -65,7 +65,7 @@ async function addOrVerify(
   clientVersion = 2,
 ): Promise<ErrorOf> {
   const { transactionalId, producerId, producerEpoch, verifyOnly, topics } = asked
-  const partitions = new Map(topics.map(({ name, partitions: all }) => [name, new Set(all)]))
+  const partitions = partitionsOf(topics)
   const producer = { transactionalId, producerId, producerEpoch, partitions }
   if (verifyOnly) {
     const answer = await services.transactions.verifyPartitions(producer)
@@ -87,6 +87,14 @@ async function addOrVerify(
     const isThere = exists({ name, partitions: [partition] }, image)
     return isThere ? 'OPERATION_NOT_ATTEMPTED' : 'UNKNOWN_TOPIC_OR_PARTITION'
   }
+}
+
+/** A request may have several rows for one topic. */
+function partitionsOf(topics: readonly AskedTopic[]): Map<string, Set<number>> {
+  const rows = Map.groupBy(topics, ({ name }) => name)
+  return new Map(
+    Array.from(rows, ([name, same]) => [name, new Set(same.flatMap((row) => row.partitions))]),
+  )
 }
 
 function exists({ name, partitions }: AskedTopic, image: MetadataImage): boolean {

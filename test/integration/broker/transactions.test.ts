@@ -222,6 +222,22 @@ describe('a producer', () => {
     expect(await one.read(topic, 0)).toEqual(['a'])
   })
 
+  it('of the first protocol may name a topic twice when it adds partitions', async () => {
+    const topic = await createTopic()
+    const one = await producer()
+    const coordinator = await one.coordinator()
+    await coordinator.send('addPartitionsToTxn', 3, {
+      v3AndBelowTransactionalId: one.transactionalId,
+      v3AndBelowProducerId: one.producerId,
+      v3AndBelowProducerEpoch: one.producerEpoch,
+      v3AndBelowTopics: [0, 1].map((index) => ({ name: topic, partitions: [index] })),
+    })
+    const { transactionStates } = await coordinator.send('describeTransactions', 0, {
+      transactionalIds: [one.transactionalId],
+    })
+    expect(transactionStates[0]?.topics).toEqual([{ topic, partitions: [0, 1] }])
+  })
+
   it('of the first protocol cannot add an internal topic, which would take no marker', async () => {
     const topic = await createTopic()
     const one = await producer()
