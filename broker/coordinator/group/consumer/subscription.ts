@@ -92,7 +92,7 @@ function assignmentMembers(step: Step, group: ConsumerGroup): AssignmentMember[]
   // Look up the topics once for all members with the same subscription.
   const idsBySubscription = new Map<string, ReadonlySet<string>>()
   const topicIds = (member: ConsumerMember) => {
-    const key = `${member.subscribedTopics.join(',')} ${member.subscribedRegex}`
+    const key = JSON.stringify([member.subscribedTopics, member.subscribedRegex])
     const known = idsBySubscription.get(key) ?? subscribedTopicIds(step, group, member)
     idsBySubscription.set(key, known)
     return known

@@ -55,8 +55,13 @@ export function onStateChanged(
     case 'forgotten': {
       const response = withoutFailed(reason.response, failures)
       const changes = new Changes(step.state, job.groupId)
-      const gone = [...job.topics.keys()].filter((topicId) => !failures.has(topicId))
-      if (group !== undefined && gone.length > 0) {
+      // A topic that was initialized again meanwhile has a new state.
+      const gone = [...job.topics.keys()].filter(
+        (topicId) =>
+          !failures.has(topicId) && group?.statePartitions.deleting.has(topicId) === true,
+      )
+      // A record behind the group's tombstones would bring the group back.
+      if (group?.deletionWriteId === null && gone.length > 0) {
         const value = withoutTopics(group.statePartitions, gone)
         changeShare(changes, { type: 'statePartitions', groupId: job.groupId, value })
       }

@@ -81,7 +81,7 @@ function sharingMembers(step: Step, group: ShareGroup) {
   // Look up the topics once for all members with the same subscription.
   const known = new Map<string, ReadonlySet<string>>()
   return Array.from(group.members.values(), ({ memberId, subscribedTopics }) => {
-    const key = subscribedTopics.join(',')
+    const key = JSON.stringify(subscribedTopics)
     const topics = known.get(key) ?? topicIds(step, subscribedTopics)
     known.set(key, topics)
     return { memberId, topics, target: group.target(memberId) }

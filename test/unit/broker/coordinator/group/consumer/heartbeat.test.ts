@@ -328,6 +328,13 @@ it.each([
   expect([a.owned.size, b.owned.size]).toEqual([0, 6])
 })
 
+it('a member gets its topics although another has their names in one, with a comma', () => {
+  driver.topics = topicsNamed({ t: 2, u: 2 })
+  const [a, b] = [member('a', { topics: ['t,u'] }), member('b', { topics: ['t', 'u'] })]
+  for (const each of [a, b, a, b]) each.beat()
+  expect([a.owned.size, b.owned.size]).toEqual([0, 4])
+})
+
 it('the group is the same after a restart, and its members go on', () => {
   const [a, b] = [member('a'), member('b', { instanceId: 'i' })]
   for (const each of [a, b, a, a, b]) each.beat()

@@ -91,6 +91,13 @@ describe('a member', () => {
     expect(beat('a', { memberEpoch: epoch }).partitions).toEqual([0, 1])
   })
 
+  it('gets its topics although another member has their names in one, with a comma', () => {
+    beat('a', { subscribedTopicNames: ['t,u'] })
+    const { epoch } = beat('b', { subscribedTopicNames: ['t', 'u'] })
+    while (driver.stateJobs.length > 0) driver.endStateJob()
+    expect(beat('b', { memberEpoch: epoch }).partitions).toHaveLength(3)
+  })
+
   it('may come with the epoch before, and with no other', () => {
     joined('a')
     expect(beat('a', { memberEpoch: 1 }).error).toBe('NONE')
@@ -301,6 +308,31 @@ describe('offsets of a share group', () => {
     ])
     expect(group().statePartitions.deleting.size).toBe(0)
     expect(joined('a').partitions).toEqual([0, 1])
+  })
+
+  it('do not bring back a group that is being deleted when they are forgotten late', () => {
+    joined('a')
+    beat('a', { memberEpoch: -1 })
+    const answer = forget('t')
+    deleteGroup()
+    driver.stateJobs.reverse()
+    driver.holdWrites = true
+    expect(driver.endStateJob().reason.type).toBe('groupDeleted')
+    driver.endStateJob()
+    for (driver.holdWrites = false; driver.held.length > 0; ) driver.endWrite()
+    expect(answer()?.errorCode).toBe(errorCodes.NONE)
+    driver.restart()
+    expect(driver.shard.list()).toEqual([])
+  })
+
+  it('stay if they were set while earlier ones were being forgotten', () => {
+    joined('a')
+    beat('a', { memberEpoch: -1 })
+    forget('t')
+    alter('t', 0, 1)
+    while (driver.stateJobs.length > 0) driver.endStateJob()
+    expect(beat('a').partitions).toEqual([0, 1])
+    expect(driver.stateJobs).toEqual([])
   })
 
   it('begin anew if the coordinator changed while they were being deleted', () => {
