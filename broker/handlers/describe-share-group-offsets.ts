@@ -7,6 +7,7 @@ import { zeroUuid } from '@samsa/proto/wire/types'
 import type { Services } from '../services.ts'
 import { mapInTimeSlices } from '../time-slices.ts'
 import type { Handler, RequestContext, RequestOf, ResponseOf } from './handler.ts'
+import { distinct } from './shared/distinct.ts'
 import { servesShareGroups } from './shared/group-features.ts'
 
 type Asked = RequestOf<'describeShareGroupOffsets'>['groups'][number]
@@ -24,7 +25,9 @@ export const describeShareGroupOffsets: Handler<'describeShareGroupOffsets'> = a
   context,
 ) => {
   const isServed = servesShareGroups(services)
-  const groups = await mapInTimeSlices(request.groups, (group) =>
+  // A request may name a group several times with different topics.
+  const asked = await distinct(request.groups, (group) => JSON.stringify(group))
+  const groups = await mapInTimeSlices(asked, (group) =>
     isServed
       ? describeGroup(group, services, context)
       : Promise.resolve(refused(group.groupId, 'UNSUPPORTED_VERSION')),

@@ -14,22 +14,22 @@ export const offsetDelete: Handler<'offsetDelete'> = async (request, services, c
     const missing = partitions.filter((one) => !isThere(one))
     return { name, existing: partitions.filter(isThere), missing }
   })
-  const topics = sorted
-    .filter(({ existing }) => existing.length > 0)
-    .map(({ name, existing }) => ({ name, partitions: existing }))
+  const asked = sorted.filter(({ existing }) => existing.length > 0)
+  const topics = asked.map(({ name, existing }) => ({ name, partitions: existing }))
   const response = await services.groups.deleteOffsets({ ...request, topics }, context)
   if (response.errorCode !== errorCodes.NONE) return response
-  const answered = new Map(response.topics.map(({ name, partitions }) => [name, partitions]))
+  // By row, because a request may have several for one topic.
+  const answered = new Map(asked.map((row, index) => [row, response.topics[index]?.partitions]))
   return {
     errorCode: errorCodes.NONE,
-    topics: sorted.map(({ name, missing }) => ({
-      name,
+    topics: sorted.map((row) => ({
+      name: row.name,
       partitions: [
-        ...missing.map(({ partitionIndex }) => ({
+        ...row.missing.map(({ partitionIndex }) => ({
           partitionIndex,
           errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
         })),
-        ...(answered.get(name) ?? []),
+        ...(answered.get(row) ?? []),
       ],
     })),
   }

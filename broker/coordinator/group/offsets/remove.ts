@@ -28,7 +28,8 @@ export function deleteOffsets(step: Step, { groupId, request, token }: DeleteOff
   if (error !== null) return refuse(error)
   const offsets = step.state.offsetsOf(groupId)
   const inFlight = offsets.partitionsInFlight()
-  const keys: OffsetKey[] = []
+  // A request may name a partition many times, and each tombstone repeats the group id.
+  const named = new Map<string, OffsetKey>()
   const topics = request.topics.map(({ name, partitions }) => {
     const isSubscribed = group.isSubscribedTo(name)
     const errorCode = isSubscribed ? errorCodes.GROUP_SUBSCRIBED_TO_TOPIC : errorCodes.NONE
@@ -37,13 +38,14 @@ export function deleteOffsets(step: Step, { groupId, request, token }: DeleteOff
         offsets.get(name, partitionIndex) !== undefined ||
         inFlight.get(name)?.has(partitionIndex) === true ||
         step.state.pendingOffsets.has(groupId, { topic: name, partition: partitionIndex })
-      if (exists) keys.push({ topic: name, partition: partitionIndex })
+      if (exists) named.set(`${partitionIndex}/${name}`, { topic: name, partition: partitionIndex })
     }
     return {
       name,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
     }
   })
+  const keys = [...named.values()]
   const response: OffsetDeleteResponse = { errorCode: errorCodes.NONE, topics }
   if (keys.length === 0) {
     step.respond(token, response)

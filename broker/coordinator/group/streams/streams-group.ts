@@ -8,7 +8,7 @@ import type { ConfiguredTopology } from './configured-topology.ts'
 import { isReconciled, type StreamsMember } from './streams-member.ts'
 import type { OwnedTasks, TargetTasks } from './tasks.ts'
 import { noTasks, taskRoles } from './tasks.ts'
-import type { Subtopology, Topology } from './topology.ts'
+import { readersOf, type Subtopology, type Topology } from './topology.ts'
 
 export type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable'
 
@@ -56,6 +56,8 @@ export class StreamsGroup {
     standby: new Map(),
     warmup: new Map(),
   }
+  /** Built on first use, because a request may ask for a great many topics. */
+  #readers: { topology: Topology; byTopic: ReadonlyMap<string, Subtopology> } | null = null
 
   constructor(groupId: string) {
     this.groupId = groupId
@@ -79,10 +81,12 @@ export class StreamsGroup {
 
   /** The subtopology with this input, as a source or repartition topic. */
   readerOf(topic: string): Subtopology | undefined {
-    return this.topology?.subtopologies.findLast(
-      ({ sourceTopics, repartitionSourceTopics }) =>
-        sourceTopics.includes(topic) || repartitionSourceTopics.some(({ name }) => name === topic),
-    )
+    const { topology } = this
+    if (topology === null) return undefined
+    if (this.#readers?.topology !== topology) {
+      this.#readers = { topology, byTopic: readersOf(topology) }
+    }
+    return this.#readers.byTopic.get(topic)
   }
 
   target(memberId: string): TargetTasks {

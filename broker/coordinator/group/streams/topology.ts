@@ -34,3 +34,13 @@ export function* requiredTopics({ subtopologies }: Topology): Generator<string> 
     for (const { name } of subtopology.stateChangelogTopics) yield name
   }
 }
+
+/** By source or repartition topic: the last subtopology with that input. */
+export function readersOf({ subtopologies }: Topology): ReadonlyMap<string, Subtopology> {
+  const readers = new Map<string, Subtopology>()
+  for (const subtopology of subtopologies) {
+    for (const name of subtopology.sourceTopics) readers.set(name, subtopology)
+    for (const { name } of subtopology.repartitionSourceTopics) readers.set(name, subtopology)
+  }
+  return readers
+}

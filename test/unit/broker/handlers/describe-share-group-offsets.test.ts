@@ -50,3 +50,13 @@ it('has the stored lag if the leader was unregistered meanwhile', async () => {
     { lag: 5, errorCode: 0 },
   ])
 })
+
+it('describes all topics of a group once, however often it is named', async () => {
+  const services = {
+    metadata: () => ({ features: new Map([['share.version', 1]]) }),
+    groups: { shareState: async () => new Map() },
+  }
+  const groups = ['g', 'h', 'g'].map((groupId) => ({ groupId, topics: null }))
+  const answer = await describeShareGroupOffsets({ groups }, services as never, {} as never)
+  expect(answer?.groups.map(({ groupId }) => groupId)).toEqual(['g', 'h'])
+})

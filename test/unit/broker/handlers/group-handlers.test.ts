@@ -241,3 +241,19 @@ it('OffsetFetch tells no leader epoch that the partition has not reached', async
     })
   }
 })
+
+describe('OffsetDelete', () => {
+  it('answers each row of a topic that is named twice with its own partitions', async () => {
+    await groupsInService()
+    const committed = [
+      { name: 't', partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: '' }] },
+    ]
+    await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics: committed })
+    const topics = [[0], [7], [0, 0]].map((indexes) => ({
+      name: 't',
+      partitions: indexes.map((partitionIndex) => ({ partitionIndex })),
+    }))
+    const answer = await ask('offsetDelete', 0, { groupId: 'g', topics })
+    expect(answer).toMatchObject({ errorCode: errorCodes.NONE, topics })
+  })
+})

@@ -183,3 +183,11 @@ describe('the deletion of a topic', () => {
     expect(driver.take()).toEqual(['remove offset g t-0'])
   })
 })
+
+it('an offset that OffsetDelete names several times is removed by one record', () => {
+  const driver = new GroupDriver()
+  driver.commit('a', { 't-0': 5 })
+  driver.take()
+  driver.deleteOffsets(['t-0', 't-0', 't-0'])
+  expect(driver.take()).toEqual(['remove offset g t-0', 'admin deleteOffsets: NONE'])
+})

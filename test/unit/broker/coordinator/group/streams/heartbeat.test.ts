@@ -141,6 +141,27 @@ describe('the topology', () => {
     expect([a.lastError, a.active]).toEqual([0, all])
   })
 
+  it('is not searched again for each topic of a request', () => {
+    const [reading, counting] = wordCount.subtopologies
+    if (reading === undefined || counting === undefined) throw new Error('two subtopologies')
+    let reads = 0
+    const watched = {
+      ...reading,
+      get sourceTopics() {
+        reads++
+        return reading.sourceTopics
+      },
+    }
+    member('a', { topology: { epoch: 1, subtopologies: [watched, counting] } }).beat()
+    reads = 0
+    const token = driver.deleteOffsets(Array.from({ length: 100 }, () => 'words-0'))
+    expect(driver.responses.get(token)).toHaveProperty(
+      'topics.99.partitions.0.errorCode',
+      errorCodes.GROUP_SUBSCRIBED_TO_TOPIC,
+    )
+    expect(reads).toBeLessThanOrEqual(1)
+  })
+
   it('is refused where it makes more tasks than a group may have', () => {
     const [reading] = wordCount.subtopologies
     if (reading === undefined) throw new Error('a subtopology')
