@@ -5,6 +5,7 @@ import type { TopicImage } from '@samsa/controller/image'
 import { recordCount } from '@samsa/proto/record/batch'
 import type { Timers } from '../clock.ts'
 import { BrokerError } from '../errors.ts'
+import { freeBuffer } from '../free-buffer.ts'
 import { appendTo } from '../partition-io/append.ts'
 import type { Leading } from '../replica/leading.ts'
 import { Deliveries, type DeliveryEffect, type Place, type Plan } from './deliveries.ts'
@@ -247,6 +248,7 @@ export class HoldLeader {
       } else if (records !== null && result !== 'refused') {
         this.#trace(part, records, result.lastOffset)
       }
+      if (records !== null) freeBuffer(records)
       this.#carryOut(this.#deliveries?.sent(part, result, reachedMs()) ?? [])
     } catch (error) {
       if (!this.#isOver) throw error

@@ -4,11 +4,15 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Timers } from '../clock.ts'
 import { BrokerError } from '../errors.ts'
+import { freeBuffer } from '../free-buffer.ts'
 import type { AppendedOnce, AppendOnceRequest } from '../partition-io/append-once.ts'
 import type { Place, SendResult } from './deliveries.ts'
 
 export interface TargetsOptions {
-  /** Rejects if the batch is refused or the outcome is unknown. */
+  /**
+   * Rejects if the batch is refused or the outcome is unknown. Does not use the batch once it has
+   * resolved.
+   */
   readonly append: (request: AppendOnceRequest) => Promise<AppendedOnce>
   /** Whether the partition is in this node's metadata. */
   readonly exists: (place: Place) => boolean
@@ -75,7 +79,10 @@ export class Targets {
   async #try(request: AppendOnceRequest): Promise<AppendedOnce | KafkaErrorName> {
     try {
       // Copied: the log modifies the buffer, and may still do so when the next attempt begins.
-      return await this.#options.append({ ...request, records: Buffer.from(request.records) })
+      const records = Buffer.from(request.records)
+      const answer = await this.#options.append({ ...request, records })
+      freeBuffer(records)
+      return answer
     } catch (error) {
       return error instanceof BrokerError ? error.kafkaError : 'UNKNOWN_SERVER_ERROR'
     }

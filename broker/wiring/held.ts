@@ -11,7 +11,6 @@ import type { ClusterTime } from '../peer/cluster-time.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
 import type { Services } from '../services.ts'
 import type { TraceEvent } from '../trace/event.ts'
-import { YoungMemory } from '../young-memory.ts'
 
 export interface HeldWiring {
   readonly client: Pick<ControllerClient, 'subscribe'>
@@ -28,14 +27,9 @@ export function holdRecords(
 ): { readonly held: HeldTopics; readonly close: () => Promise<void> } {
   const { timers, replicas, ownAppends, producerIds } = services
   const image = () => services.metadata()
-  const memory = new YoungMemory()
   const targets = new Targets({
     timers,
-    append: (request) => {
-      // The batch as it was built, and this attempt's copy.
-      memory.shortLived(2 * request.records.length)
-      return ownAppends.append(request)
-    },
+    append: ownAppends.append,
     exists: ({ topicId, partition }) => {
       return image().topicsById.get(topicId)?.partitions[partition] !== undefined
     },

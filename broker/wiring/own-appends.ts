@@ -17,6 +17,7 @@ import type { BrokerClients } from '../peer/broker-clients.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
 import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
+import { YoungMemory } from '../young-memory.ts'
 
 export interface AppendsOptions {
   readonly nodeId: number
@@ -37,7 +38,7 @@ export function makeAppends(options: AppendsOptions) {
     onProduced: (topic, bytes, records) => metrics.onProduced(topic, bytes, records),
   })
   const ownAppends = new OwnAppends(options, appends)
-  serveAppends(grpc, (request) => ownAppends.appendHere(request))
+  serveAppends(grpc, ownAppends.appendForPeer)
   return { appends, ownAppends }
 }
 
@@ -45,6 +46,8 @@ export function makeAppends(options: AppendsOptions) {
 export class OwnAppends {
   readonly #options: AppendsOptions
   readonly #here: AppendOnceOptions
+  /** Batches that pass through gRPC leave copies behind, at both ends. */
+  readonly #memory = new YoungMemory()
 
   constructor(options: AppendsOptions, appends: ClientAppends) {
     const { image, replicas } = options
@@ -65,10 +68,17 @@ export class OwnAppends {
       throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', 'the partition does not exist')
     }
     if (leader < 0) throw new BrokerError('LEADER_NOT_AVAILABLE', 'the partition has no leader')
-    return leader === nodeId ? this.appendHere(request) : appendAtPeer(brokers, leader, request)
+    if (leader === nodeId) return this.#appendHere(request)
+    this.#memory.shortLived(request.records.length)
+    return appendAtPeer(brokers, leader, request)
   }
 
-  async appendHere(request: AppendOnceRequest): Promise<AppendedOnce> {
+  readonly appendForPeer = (request: AppendOnceRequest): Promise<AppendedOnce> => {
+    this.#memory.shortLived(request.records.length)
+    return this.#appendHere(request)
+  }
+
+  async #appendHere(request: AppendOnceRequest): Promise<AppendedOnce> {
     const { name } = this.#here.topic(request.topicId) ?? { name: '' }
     if (isInternalTopic(name) && name !== traceTopic) {
       throw new BrokerError('INVALID_TOPIC_EXCEPTION', 'only coordinators write to this topic')

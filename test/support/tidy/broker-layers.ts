@@ -9,6 +9,7 @@ const common = [
   'broker/byte-budget.ts',
   'broker/errors.ts',
   'broker/file-range.ts',
+  'broker/free-buffer.ts',
   'broker/thread-entry.ts',
   'broker/time-slices.ts',
   'broker/uuid.ts',

@@ -59,3 +59,23 @@ it.each([
   const result = await targets.deliver({ ...request, afterOffset: 500 }, signal, () => undefined)
   expect([result, asked]).toEqual([{ lastOffset: 600 }, expected])
 })
+
+it('frees the copy that was appended, and not one that the log may still write', async () => {
+  const copies: Buffer[] = []
+  const targets = new Targets({
+    timers: {
+      schedule(_, action) {
+        queueMicrotask(action)
+        return { cancel: () => undefined }
+      },
+    },
+    exists: () => true,
+    append: async ({ records }) => {
+      if (copies.push(records) === 1) throw new BrokerError('REQUEST_TIMED_OUT', 'late')
+      return { lastOffset: 7, other: null }
+    },
+  })
+  const records = Buffer.alloc(1_000_000)
+  await targets.deliver({ ...request, records }, new AbortController().signal, () => undefined)
+  expect([records, ...copies].map(({ length }) => length)).toEqual([1_000_000, 1_000_000, 0])
+})
