@@ -16,6 +16,8 @@ const target = 'target'
 const deadlineMs = 600_000
 /** After this long without a record, the remaining ones count as lost. */
 const silenceMs = 120_000
+/** More than a node indexes or delivers. */
+const recordsPerMsMax = 400
 
 export interface Arrivals {
   /** From the due time to the consumer, sorted; below 0 for an early record. */
@@ -65,9 +67,10 @@ export class HeldLoad {
 
   async untilHeld(count: number): Promise<void> {
     const endMs = performance.now() + deadlineMs
-    while ((await this.#held()) !== count) {
+    for (let held = await this.#held(); held !== count; held = await this.#held()) {
       if (performance.now() > endMs) throw new Error(`the node does not hold ${count} records`)
-      await delay(100)
+      // Asks seldom while the end is far: each request delays a bystander in this process.
+      await delay(Math.max(50, Math.abs((held ?? count) - count) / recordsPerMsMax))
     }
   }
 

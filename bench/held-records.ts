@@ -9,6 +9,7 @@ import { TestBed } from '../test/support/chaos/test-bed.ts'
 import { bystanderTimes } from './bystander.ts'
 import { firstAnswer } from './first-answer.ts'
 import { type Arrivals, HeldLoad, laterTopic } from './held-load.ts'
+import { warmPageCache } from './page-cache.ts'
 import { cpuSince, cpuTime, memory } from './process-stats.ts'
 import type { Server } from './processes.ts'
 import { quantile } from './ready-requests.ts'
@@ -123,6 +124,7 @@ async function measureSteady({ load, server }: Node, isShuffled: boolean): Promi
 async function measureBurst({ load }: Node): Promise<void> {
   const size = sized(1_000_000)
   const other = await createTopic(port, 'other', { partitions: 1, replicas: 1 })
+  await warmPageCache(paths.dir, 5 * size.records * size.bytes)
   const quietMs = 10_000
   const fromMs = afterSending(size.records) + quietMs
   await load.send(size, (number) => ({ [deliverAt]: fromMs + (1_000 * number) / size.records }))
