@@ -8,13 +8,14 @@ import { type Cluster, startCluster } from '../../support/conformance/cluster.ts
 import { javaArguments } from '../../support/conformance/java.ts'
 import { exitOf, run, start } from '../../support/conformance/processes.ts'
 import { samsa } from '../../support/conformance/samsa-cli.ts'
-import { nodePath, samsaGrpcPort, samsaMain } from '../../support/conformance/samsa-server.ts'
+import { nodePath, samsaGrpcPort } from '../../support/conformance/samsa-server.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import {
   cacheDir,
   goModuleDir,
   pythonPath,
   repositoryDir,
+  samsaMain,
 } from '../../support/conformance/target.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 

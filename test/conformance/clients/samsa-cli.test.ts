@@ -15,9 +15,12 @@ import {
 } from '../../support/conformance/records.ts'
 import { produceWithSamsa, readWithSamsa } from '../../support/conformance/samsa-cli.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
+import { nodeCount } from '../../support/conformance/target.ts'
 
 const partitions = 12
-const compressions: Compression[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
+/** More nodes change where requests go, not how batches are compressed. */
+const compressions: Compression[] =
+  nodeCount() > 1 ? ['lz4'] : ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
 type Reader = (bootstrap: string, topic: string, count: number) => Promise<ReadRecord[]>
 const otherReaders: Record<string, Reader> = {

@@ -22,7 +22,8 @@ const topic = 'mirrored-orders'
 const mirrored = `east.${topic}`
 const partitions = 3
 const recordsPerPartition = 100
-const patienceMs = 180_000
+/** Each look starts a JVM, which takes the processor from MirrorMaker. */
+const patience = { timeoutMs: 180_000, everyMs: 2_000 }
 
 conformanceSuite('MirrorMaker 2', ['java'], () => {
   let east: Cluster
@@ -88,7 +89,7 @@ conformanceSuite('MirrorMaker 2', ['java'], () => {
   const arrived = () =>
     waitFor(async () => (await recordsInWest()) >= sent, {
       what: `${sent} records in ${mirrored}`,
-      timeoutMs: patienceMs,
+      ...patience,
     })
   const offsetsInWest = async (group: string) => {
     const rows = tableRows(
@@ -113,7 +114,7 @@ conformanceSuite('MirrorMaker 2', ['java'], () => {
     await consume(inEast, topic, 'moving', sent)
     await waitFor(async () => (await offsetsInWest('moving')) === sent, {
       what: 'the offsets of the group in the other cluster',
-      timeoutMs: patienceMs,
+      ...patience,
     })
     await send()
     await arrived()
@@ -136,7 +137,7 @@ conformanceSuite('MirrorMaker 2', ['java'], () => {
         read.has(value),
       )
     }
-    await waitFor(isAllThere, { what: 'every value', timeoutMs: patienceMs })
+    await waitFor(isAllThere, { what: 'every value', ...patience })
   })
 
   it('has its internal topics in both clusters', async () => {

@@ -1,7 +1,7 @@
 // Attacks a node while an honest client uses it, and prints what the attack costs in memory and
 // response times. Fails if the node dies or the client gets an error; for memory only if figures
 // are checked. Attacker, client and node share a machine, so the times are compared with those
-// during the same attack on another node.
+// during the same attack on another node; not in CI, where other suites distort all times.
 
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -11,7 +11,7 @@ import { Bystander } from './bystander.ts'
 import { type Cluster, type ClusterOptions, startCluster } from './cluster.ts'
 import { expectFigure } from './figures.ts'
 import { createTopic, readWithKafkaJs } from './kafkajs-client.ts'
-import { figuresAreJudged, sizeFromEnvironment } from './target.ts'
+import { figuresAreJudged, isCi, sizeFromEnvironment } from './target.ts'
 import { waitFor } from './wait.ts'
 
 const topic = 'honest'
@@ -44,21 +44,22 @@ interface Round {
 
 export class AttackedNode {
   readonly cluster: Cluster
-  readonly #other: Cluster
+  readonly #other: Cluster | null
   readonly #bystander: Bystander
 
-  private constructor(cluster: Cluster, other: Cluster, bystander: Bystander) {
+  private constructor(cluster: Cluster, other: Cluster | null, bystander: Bystander) {
     this.cluster = cluster
     this.#other = other
     this.#bystander = bystander
   }
 
   static async start(options: ClusterOptions = {}): Promise<AttackedNode> {
-    const [cluster, other] = [await startOne(options), await startOne(options)]
+    const cluster = await startOne(options)
+    const other = isCi() ? null : await startOne(options)
     const bystander = await Bystander.start(cluster.bootstrap, topic)
     // This process is the attacker. It and the other node represent other machines, so they only
     // get the processor time that the attacked node and the honest client do not need.
-    for (const pid of [process.pid, other.pid]) {
+    for (const pid of other === null ? [] : [process.pid, other.pid]) {
       execFileSync('chrt', ['--all-tasks', '--idle', '--pid', '0', String(pid)])
     }
     return new AttackedNode(cluster, other, bystander)
@@ -67,7 +68,7 @@ export class AttackedNode {
   /** Runs `work` on both nodes. */
   async prepare(work: (target: Cluster) => Promise<unknown>): Promise<void> {
     await work(this.cluster)
-    await work(this.#other)
+    if (this.#other !== null) await work(this.#other)
   }
 
   get port(): number {
@@ -89,9 +90,10 @@ export class AttackedNode {
     const underAttack = all.flatMap((round) => round.underAttackMs)
     const peak = Math.max(...all.map((round) => round.peakMiB))
     const cpu = all.reduce((sum, round) => sum + round.cpuSeconds, 0) / all.length
+    const compared = this.#other === null ? '' : `${p99(elsewhere)} ms with the attack elsewhere, `
     const figures =
       `${cpu.toFixed(1)} CPU-s; memory ${before.toFixed(0)} MiB, ${peak.toFixed(0)} at most; the honest client's p99 ` +
-      `${p99(elsewhere)} ms with the attack elsewhere, ${p99(underAttack)} ms under it, ` +
+      `${compared}${p99(underAttack)} ms under it, ` +
       `${Math.max(...underAttack).toFixed(0)} at most (${underAttack.length} sends)`
     console.log(`${name}: ${figures}`)
     expectFigure(peak, totalMiBMax ?? before + peakMiBMax, 'MiB in the attack')
@@ -104,7 +106,7 @@ export class AttackedNode {
 
   async #round(run: Attack['run']): Promise<Round> {
     await this.#bystander.times()
-    await Promise.all([run(this.#other), delay(attackMs)])
+    if (this.#other !== null) await Promise.all([run(this.#other), delay(attackMs)])
     const elsewhereMs = await this.#bystander.times()
     const cpuBefore = cpuSeconds(this.cluster.pid)
     let peakMiB = this.rssMiB
@@ -142,7 +144,7 @@ export class AttackedNode {
         true,
       )
     } finally {
-      await Promise.all([this.cluster.close(), this.#other.close()])
+      await Promise.all([this.cluster.close(), this.#other?.close()])
     }
   }
 }

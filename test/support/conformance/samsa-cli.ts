@@ -9,7 +9,8 @@ import {
   recordSeparator,
   type SourceRecord,
 } from './records.ts'
-import { nodePath, samsaMain } from './samsa-server.ts'
+import { nodePath } from './samsa-server.ts'
+import { samsaMain } from './target.ts'
 
 export function samsa(args: readonly string[], options: RunOptions = {}): Promise<Finished> {
   return run(nodePath, [samsaMain, ...args], options)

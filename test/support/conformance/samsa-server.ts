@@ -14,11 +14,10 @@ import {
   type ServerProgram,
 } from './server.ts'
 import { ServerProcess } from './server-process.ts'
-import { repositoryDir } from './target.ts'
+import { repositoryDir, samsaMain } from './target.ts'
 import { waitFor } from './wait.ts'
 
 export const nodePath = join(repositoryDir, 'node_modules/.bin/node')
-export const samsaMain = join(repositoryDir, 'cli/from-source.js')
 /** The same flags as `npm start` and the image. */
 const nodeFlags = ['--expose-gc']
 

@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { run } from '../conformance/processes.ts'
-import { cacheDir, repositoryDir } from '../conformance/target.ts'
+import { cacheDir, repositoryDir, samsaMain } from '../conformance/target.ts'
 
 /** Every later release must stay compatible with this commit's data and programs. */
 export const releasedCommit = '269dc6f'
@@ -23,7 +23,10 @@ function programIn(directory: string, name: string): Program {
   }
 }
 
-export const thisProgram = programIn(repositoryDir, 'this checkout')
+export const thisProgram: Program = {
+  ...programIn(repositoryDir, 'this checkout'),
+  main: samsaMain,
+}
 
 export async function releasedProgram(): Promise<Program> {
   const directory = join(cacheDir, 'released', releasedCommit)
