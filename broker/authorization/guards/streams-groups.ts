@@ -3,6 +3,7 @@
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
 import { operationsNotAsked } from '../acl.ts'
 import { type Guard, split } from '../guard.ts'
+import { mayDeliver } from './delivery-target.ts'
 
 type Refusal = 'GROUP_AUTHORIZATION_FAILED' | 'TOPIC_AUTHORIZATION_FAILED'
 
@@ -13,10 +14,11 @@ const denied = {
 
 /**
  * The caller must be allowed to describe all topics of the topology, including those yet to be
- * created; the right to create them is checked when that happens. Differs from Kafka: this check
- * comes before the topic names are validated.
+ * created; the right to create them is checked when that happens. Their delivery targets are
+ * checked here, because any member may cause the creation. Differs from Kafka: these checks come
+ * before the topic names are validated.
  */
-export const streamsGroupHeartbeat: Guard<'streamsGroupHeartbeat'> = (request, rights) => {
+export const streamsGroupHeartbeat: Guard<'streamsGroupHeartbeat'> = (request, rights, context) => {
   const refuse = (error: Refusal) => ({
     response: {
       errorCode: errorCodes[error],
@@ -31,13 +33,17 @@ export const streamsGroupHeartbeat: Guard<'streamsGroupHeartbeat'> = (request, r
     },
   })
   if (!rights.can('READ', 'GROUP', request.groupId)) return refuse('GROUP_AUTHORIZATION_FAILED')
-  const names = (request.topology?.subtopologies ?? []).flatMap((one) => [
-    ...topicsOf(one),
-    ...one.repartitionSinkTopics,
-  ])
-  return names.every((name) => rights.can('DESCRIBE', 'TOPIC', name))
-    ? { request }
-    : refuse('TOPIC_AUTHORIZATION_FAILED')
+  const subtopologies = request.topology?.subtopologies ?? []
+  const names = subtopologies.flatMap((one) => [...topicsOf(one), ...one.repartitionSinkTopics])
+  const mayUse =
+    names.every((name) => rights.can('DESCRIBE', 'TOPIC', name)) &&
+    subtopologies
+      .flatMap((one) => [...one.repartitionSourceTopics, ...one.stateChangelogTopics])
+      .every(({ name, topicConfigs }) => {
+        const configs = topicConfigs.map(({ key, value }) => ({ name: key, value }))
+        return mayDeliver(name, configs, rights, context)
+      })
+  return mayUse ? { request } : refuse('TOPIC_AUTHORIZATION_FAILED')
 }
 
 /** Hides topics that the caller may not describe, and the groups that read them. */

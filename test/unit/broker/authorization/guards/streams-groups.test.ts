@@ -9,7 +9,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { Reader } from '@samsa/proto/wire/reader'
 import { Writer } from '@samsa/proto/wire/writer'
 import { describe, expect, it } from 'vitest'
-import { wordCount } from '../../../../support/streams-member.ts'
+import { internalTopic, wordCount } from '../../../../support/streams-member.ts'
 
 const everything = ['READ GROUP g', 'DESCRIBE TOPIC words', 'DESCRIBE TOPIC by-word']
 const counts = 'DESCRIBE TOPIC counts'
@@ -59,6 +59,18 @@ describe('a heartbeat of a streams group', () => {
     expect(join([...everything, counts, 'DESCRIBE TOPIC elsewhere'], topology)).toBe(
       errorCodes.NONE,
     )
+  })
+
+  it.each([
+    ['stateChangelogTopics', 'delivery.target'],
+    ['repartitionSourceTopics', 'delivery.target'],
+    ['repartitionSourceTopics', 'delivery.questions.topic'],
+  ])('needs WRITE on what one of its %s names by %s', (kind, config) => {
+    const topics = { [kind]: [internalTopic('counts', { [config]: 'payments' })] }
+    const subtopologies = wordCount.subtopologies.map((one) => ({ ...one, ...topics }))
+    const topology = { ...wordCount, subtopologies }
+    expect(join([...everything, counts], topology)).toBe(errorCodes.TOPIC_AUTHORIZATION_FAILED)
+    expect(join([...everything, counts, 'WRITE TOPIC payments'], topology)).toBe(errorCodes.NONE)
   })
 
   it('needs no topic where it brings no topology', () => {
