@@ -124,8 +124,11 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
   const deliveryTarget = value('delivery.target') as string
   // Delays count from the append, so the log must store the append time.
   const timestampType = deliveryTarget === '' ? value('message.timestamp.type') : 'LogAppendTime'
+  const holdsRecords = deliveryTarget !== '' || overrides.has('queue.enable')
+  // The broker's default policy can change after validateTopicOverrides has accepted the topic.
+  const compact = policy.includes('compact') && (!holdsRecords || overrides.has('cleanup.policy'))
   return {
-    cleanupPolicy: { compact: policy.includes('compact'), delete: policy.includes('delete') },
+    cleanupPolicy: { compact, delete: policy.includes('delete') },
     compressionType: value('compression.type') as CompressionType,
     compressionGzipLevel: number('compression.gzip.level'),
     compressionLz4Level: number('compression.lz4.level'),
@@ -143,7 +146,7 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
     flushMessages: number('flush.messages'),
     flushMs: number('flush.ms'),
     followerThrottledReplicas: value('follower.replication.throttled.replicas') as string[],
-    holdsRecords: deliveryTarget !== '' || overrides.has('queue.enable'),
+    holdsRecords,
     indexIntervalBytes: number('index.interval.bytes'),
     leaderThrottledReplicas: value('leader.replication.throttled.replicas') as string[],
     maxCompactionLagMs: number('max.compaction.lag.ms'),

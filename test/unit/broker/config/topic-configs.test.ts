@@ -80,6 +80,17 @@ describe('a topic’s overrides', () => {
     expect(topicText(server, none, 'retention.ms')).toBe('9007199254740993')
   })
 
+  it.each([{ 'queue.enable': 'true' }, { 'queue.enable': 'false' }, { 'delivery.target': 'b' }])(
+    'keep what waits in a topic with %j from the broker’s default of compaction',
+    (settings) => {
+      const server = broker({ 'log.cleanup.policy': 'compact,delete' })
+      expect(resolveTopicConfig(server, overrides(settings)).cleanupPolicy).toEqual({
+        compact: false,
+        delete: true,
+      })
+    },
+  )
+
   it('may ask for no clean-up at all', () => {
     const topic = overrides({ 'cleanup.policy': '' })
     expect(resolveTopicConfig(broker(), topic).cleanupPolicy).toEqual({
