@@ -3,7 +3,11 @@
 // may change it, and store the result.
 
 import type { ConfigOutcome } from '@samsa/controller/decision'
-import type { ConfigResource, ConfigResourceType } from '@samsa/controller/image'
+import {
+  type ConfigResource,
+  type ConfigResourceType,
+  grpcListenerName,
+} from '@samsa/controller/image'
 import type {
   ConfigEntry,
   ConfigOperation,
@@ -24,6 +28,7 @@ import {
 } from './group-configs.ts'
 import type { Overrides } from './layers.ts'
 import { allowedUrlsKey } from './listener-oauth.ts'
+import { httpName } from './listeners.ts'
 import { topicConfigs, validateTopicOverrides } from './topic-configs.ts'
 import { ConfigError } from './value.ts'
 
@@ -44,6 +49,8 @@ export function applyChanges(
     const overrides = new Map(current)
     for (const change of changes) applyChange(overrides, resource, change)
     validate(broker, resource, overrides)
+    const given = changes.filter(({ operation }) => operation !== 'delete')
+    checkFollowed(broker, resource, given)
     return overrides
   })
 }
@@ -60,6 +67,7 @@ export function replaceOverrides(
     checkResourceName(resource)
     const overrides = new Map(entries.map(({ name, value }) => [name, value ?? '']))
     validate(broker, resource, overrides)
+    checkFollowed(broker, resource, entries)
     return overrides
   })
 }
@@ -272,6 +280,30 @@ function validateBrokerOverrides(broker: BrokerConfig, name: string, overrides: 
         : { ...layers, dynamicBroker: overrides },
     ),
   )
+}
+
+/**
+ * Refuses keys of listeners that a node takes only from its file, even at a restart. Stored ones
+ * are not checked, so that they block no other change.
+ */
+function checkFollowed(
+  broker: BrokerConfig,
+  { type, name }: ConfigResource,
+  given: readonly ConfigEntry[],
+): void {
+  if (type !== 'broker' || name === '' || Number(name) !== broker.nodeId) return
+  const fixedListeners = [broker.nodeSecurity.controllerListener, grpcListenerName, httpName]
+  const prefixes = fixedListeners.map((listener) => `listener.name.${listener.toLowerCase()}.`)
+  const ignored = given
+    .map((entry) => entry.name)
+    .filter((key) => {
+      const definition = brokerDefinition(key)
+      if (definition?.effect !== 'effective') return false
+      return definition.dynamic === 'read-only' || prefixes.some((one) => key.startsWith(one))
+    })
+  if (ignored.length === 0) return
+  const message = `Cannot update these configs dynamically: [${ignored.join(', ')}]`
+  throw new Refusal('INVALID_REQUEST', message)
 }
 
 function demandNone(

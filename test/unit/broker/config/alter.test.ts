@@ -107,6 +107,22 @@ describe('setting a config', () => {
     }
   })
 
+  it.each([
+    ['listener.name.external.connections.max.reauth.ms', '60000'],
+    ['listener.name.external.ssl.principal.mapping.rules', 'DEFAULT'],
+    ['listener.name.external.oauthbearer.sasl.oauthbearer.expected.audience', 'kafka'],
+    ['listener.name.controller.ssl.keystore.location', '/renewed.pem'],
+    ['listener.name.samsa_grpc.ssl.truststore.location', '/renewed.pem'],
+    ['listener.name.samsa_http.ssl.keystore.location', '/renewed.pem'],
+  ])('%s is refused, as only the file counts; Kafka would store it', (name, value) => {
+    const refused = { error: 'INVALID_REQUEST', message: expect.stringContaining(name) }
+    expect(alter(node, 'set', { [name]: value })).toMatchObject(refused)
+    expect(replaceOverrides(broker, resource(node), [{ name, value }])).toMatchObject(refused)
+    const stored = { [name]: value }
+    expect(errorOf(alter(node, 'set', { 'log.retention.ms': '5000' }, stored))).toBe('NONE')
+    expect(errorOf(alter(node, 'delete', { [name]: null }, stored))).toBe('NONE')
+  })
+
   it('of a logger is refused: there is one level for all', () => {
     expect(errorOf(alter('broker-logger:1', 'set', { kafka: 'DEBUG' }))).toBe('INVALID_REQUEST')
   })
