@@ -71,10 +71,11 @@ function checkSetting(name: string, text: string, warnings: string[]): void {
   }
 }
 
-/** Whether a listener may override the config: those of TLS and SASL. */
+/** Whether a listener may override the config: those of TLS and SASL, and connection limits. */
 function isOfListener({ name, effect }: ConfigDefinition): boolean {
   const isSecurity = /^(ssl|sasl)\./.test(name) || name === 'connections.max.reauth.ms'
-  return effect === 'effective' && isSecurity
+  const isLimit = name === 'max.connections' || name === 'max.connection.creation.rate'
+  return effect === 'effective' && (isSecurity || isLimit)
 }
 
 function isPluginKey(name: string): boolean {

@@ -101,8 +101,10 @@ describe('a key', () => {
   })
 
   it('of a listener is judged by what follows the prefix', () => {
-    const { warnings } = load('listener.name.plaintext.max.connections=5')
+    const { warnings } = load('listener.name.plaintext.message.max.bytes=5')
     expect(warnings).toHaveLength(1)
+    expect(load('listener.name.plaintext.max.connections=5').warnings).toEqual([])
+    expect(load('listener.name.plaintext.max.connection.creation.rate=5').warnings).toEqual([])
     expect(() => load('listener.name.plaintext.max.connectoins=5')).toThrow(
       'the nearest one is max.connections',
     )
