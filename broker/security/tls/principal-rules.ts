@@ -50,8 +50,11 @@ const asItIs: Rule = (name) => name
 
 function mapping(pattern: string, replacement: string, letterCase: string): Rule {
   const whole = expression(pattern)
-  // As in Java, $1 is a group; other dollar signs are literal.
-  const safe = replacement.replace(/\$(?!\d)/g, '$$$$').replace(/\\(.)/g, '$1')
+  // As in Java, $1 is a group and $0 the whole name; other dollar signs are literal.
+  const safe = replacement.replace(/\\.|\$0?(?!\d)/g, (part) => {
+    if (part === '$0') return '$&'
+    return part.endsWith('$') ? '$$' : part.slice(1)
+  })
   return (name) => {
     if (!whole.test(name)) return null
     const user = name.replace(whole, safe)
@@ -61,8 +64,13 @@ function mapping(pattern: string, replacement: string, letterCase: string): Rule
 }
 
 function expression(pattern: string): RegExp {
+  // Java allows a backslash before any punctuation, JavaScript only before its own syntax.
+  const source = pattern.replace(
+    /\\([ -/:-@[-`{-~])/g,
+    (_, sign: string) => `\\x${sign.charCodeAt(0).toString(16)}`,
+  )
   try {
-    return new RegExp(`^(?:${pattern})$`, 'u')
+    return new RegExp(`^(?:${source})$`, 'u')
   } catch (error) {
     throw new ConfigError(`ssl.principal.mapping.rules: ${(error as Error).message}`)
   }

@@ -85,6 +85,9 @@ describe('PrincipalRules', () => {
     ['RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/,RULE:^CN=(.*?),OU=SME.*$/$1/U', 'KAFKA1'],
     ['RULE:^cn=nobody$/x/ , DEFAULT', name],
     ['RULE:^.*[Cc][Nn]=([a-zA-Z0-9.]*).*$/$1$/L', 'kafka1$'],
+    ['RULE:^CN=.*$/$0/L', name.toLowerCase()],
+    [String.raw`RULE:^CN=(.*?),.*$/\$1-$1/`, '$1-kafka1'],
+    [String.raw`RULE:^CN\=([\w\_\-\@]+)\,OU=SME.*$/$1/`, 'kafka1'],
   ])('%s', (rules, user) => {
     expect(new PrincipalRules(rules).userOf(name)).toBe(user)
   })
