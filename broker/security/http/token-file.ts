@@ -19,6 +19,8 @@ export class TokenFile {
   readonly #options: TokenFileOptions
   #tokens: readonly Buffer[] = []
   #readAtMs = Number.NEGATIVE_INFINITY
+  /** The latest read; all requests wait for it, because the tokens in memory may be hours old. */
+  #reading: Promise<void> = Promise.resolve()
   #problem = ''
 
   /** Rejects if the file is invalid. */
@@ -39,10 +41,16 @@ export class TokenFile {
     return this.#tokens.filter((known) => timingSafeEqual(known, asked)).length > 0
   }
 
-  async #refresh(): Promise<void> {
+  #refresh(): Promise<void> {
     const nowMs = this.#options.clock.monotonicMs()
-    if (nowMs - this.#readAtMs < freshMs) return
-    this.#readAtMs = nowMs
+    if (nowMs - this.#readAtMs >= freshMs) {
+      this.#readAtMs = nowMs
+      this.#reading = this.#readAgain()
+    }
+    return this.#reading
+  }
+
+  async #readAgain(): Promise<void> {
     try {
       this.#tokens = await this.#read()
       this.#problem = ''
