@@ -93,8 +93,8 @@ export class DirectoryAssignments {
     for (const partition of partitions()) {
       const { log, image, topicId, index: partitionIndex } = partition
       // Offline logs are reported, too: the controller finds the leaders on a failed disk by this.
-      if (log === null || unreported.length === assignmentsMax) continue
-      const directoryId = givesUp(partition) ? lostDirectoryId : log.directoryId
+      const directoryId = givesUp(partition) ? lostDirectoryId : log?.directoryId
+      if (directoryId === undefined || unreported.length === assignmentsMax) continue
       const known = image.directories[image.replicas.indexOf(nodeId)]
       if (known !== directoryId) unreported.push({ directoryId, topicId, partitionIndex })
     }

@@ -349,10 +349,7 @@ export class ReplicaManager {
       return this.#open(partition)
     }
     const damage = this.#damaged.get(partition)
-    const wasFoundAtStart = this.logs.damaged.some((log) => {
-      return log.topic === topic && log.partition === index && !log.isLocked
-    })
-    const isDamaged = wasFoundAtStart || damage !== undefined
+    const isDamaged = this.#wasDamagedAtStart(partition) || damage !== undefined
     if (!isDamaged || !this.#mayBegin || this.#repairing.has(partition)) return
     if (!isReplaceable(image, nodeId)) return this.#leaveIsr(partition)
     if (damage !== undefined) {
@@ -384,6 +381,12 @@ export class ReplicaManager {
     )
   }
 
+  #wasDamagedAtStart({ topic, index }: Partition): boolean {
+    return this.logs.damaged.some((log) => {
+      return log.topic === topic && log.partition === index && !log.isLocked
+    })
+  }
+
   /** A leader that has answered the new log knows its end; a later one never knew the old log. */
   #forgetKnownReplacements(): void {
     for (const [partition, leaderEpoch] of this.#replaced) {
@@ -411,10 +414,16 @@ export class ReplicaManager {
    * one takes over from a leader, and a follower cannot join the ISR while its log is replaced.
    */
   givesUp(partition: Partition): boolean {
+    const { image } = partition
+    const { nodeId } = this.#options
+    if (partition.log === null) {
+      // It would stay eligible until the ISR is large enough, which it may never be without it.
+      return image.leader >= 0 && image.elr.includes(nodeId) && this.#wasDamagedAtStart(partition)
+    }
     if (!this.#damaged.has(partition)) return this.#replaced.has(partition)
-    if (!partition.isLeader) return isReplaceable(partition.image, this.#options.nodeId)
+    if (!partition.isLeader) return isReplaceable(image, nodeId)
     // While this replica leads, none can catch up: the ISR would stay too small.
-    const blocksFollowers = this.#blockingFollowers.has(partition) && partition.image.isr.length > 1
+    const blocksFollowers = this.#blockingFollowers.has(partition) && image.isr.length > 1
     return blocksFollowers || this.#isDispensable(partition)
   }
 

@@ -53,6 +53,15 @@ async function contents({ partition }: TestBroker): Promise<[number, string][]> 
   return partition.log === null ? [] : readAll(partition.log)
 }
 
+/** Makes the controller keep replicas eligible that leave an ISR of this size. */
+function requireInSync(count: number): void {
+  const minIsr = { name: 'min.insync.replicas', value: `${count}` }
+  cluster.controller.apply([
+    { type: 'featureLevel', name: 'eligible.leader.replicas.version', featureLevel: 1 },
+    { type: 'config', resourceType: 2, resourceName: topicName, ...minIsr },
+  ])
+}
+
 function isHealed({ replicas }: TestBroker): boolean {
   return replicas.metrics.healedLogs === 1
 }
@@ -68,6 +77,19 @@ describe('a log that is damaged when its broker comes back', () => {
     await until('it is in sync', () => first.leading.isr.length === 3)
     expect(third.replicas.metrics.healedLogs).toBe(1)
     expect(third.events.messages('warn')).toContain(healed)
+    expect(await contents(third)).toEqual(await contents(first))
+  })
+
+  it('is fetched again although it is eligible, if another replica leads', async () => {
+    const first = await startWith(10, { minInsyncReplicas: 3 })
+    const third = cluster.broker(3)
+    requireInSync(3)
+    await third.crash()
+    damage(third)
+    cluster.controller.fence(3)
+    await third.start()
+    expect(first.partition.image.elr).toEqual([3])
+    await until('it is in sync', () => first.leading.isr.length === 3)
     expect(await contents(third)).toEqual(await contents(first))
   })
 
@@ -223,11 +245,7 @@ describe('a bit that flips while the log is in use', () => {
   it('at a follower that asks to leave, and is needed after all, stops no writes', async () => {
     const first = await startWith(10, { minInsyncReplicas: 2 })
     const { controller } = cluster
-    const minIsr = { name: 'min.insync.replicas', value: '2' }
-    controller.apply([
-      { type: 'featureLevel', name: 'eligible.leader.replicas.version', featureLevel: 1 },
-      { type: 'config', resourceType: 2, resourceName: topicName, ...minIsr },
-    ])
+    requireInSync(2)
     const decide = controller.alterPartition.bind(controller)
     const asked = Promise.withResolvers<void>()
     controller.alterPartition = (request) => {
