@@ -42,6 +42,7 @@ import type { ControllerStatus } from './messages.ts'
 import { OwnBroker } from './own-broker.ts'
 import { makeQuorumLog, metadataLogPath } from './quorum-log.ts'
 import { Registrar } from './registrar.ts'
+import { checkVoterMark } from './voter-mark.ts'
 
 export interface ControllerNodeOptions {
   readonly config: BrokerConfig
@@ -164,6 +165,7 @@ export class ControllerNode {
     this.#lock = lock
     this.#lease = lease
     void lock.lost.then(onFault)
+    await checkVoterMark(nodeDisk, { folder: path, directoryId: this.#options.directoryId })
     const [listener = ownListener] = this.#options.config.controllerListeners
     this.#port = await this.#server.start(listener, this.#options.keys.ofControllers)
     if (!isAlone(this.#options.config)) this.#server.prepare()
