@@ -10,7 +10,6 @@ import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { checkCrc } from '@samsa/proto/record/batches'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { BrokerError } from '../errors.ts'
-import { BatchDamagedError } from '../log/log-errors.ts'
 import type { LogRead, PublishedBatches, ReadOptions } from '../log/partition-log.ts'
 import type { FollowerFeed, Leading } from '../replica/leading.ts'
 import type { ReplicaMetrics } from '../replica/replica-metrics.ts'
@@ -170,10 +169,8 @@ export class PartitionChannel {
    * batches in the same way, and followers must not pass over those.
    */
   async #readGap(wanted: WantedRead): Promise<LogRead> {
-    const cause = await this.leading.findDamage()
-    if (cause !== null) {
-      throw new BrokerError('KAFKA_STORAGE_ERROR', 'a read found nothing', { cause })
-    }
+    const damage = await this.leading.findDamage()
+    if (damage !== null) throw new RecordError('CORRUPT_MESSAGE', damage.message, { cause: damage })
     const { log } = this.leading
     const nextOffset = log.logEndOffset
     const read = await this.#read(wanted)
@@ -203,7 +200,7 @@ export class PartitionChannel {
     const fields = { topicId, partition, offset, error }
     // When a batch header is damaged, the read itself fails with this cause.
     const cause = error instanceof BrokerError ? error.cause : error
-    if (cause instanceof RecordError || cause instanceof BatchDamagedError) {
+    if (cause instanceof RecordError) {
       this.#events.error(fields, 'a batch at rest is damaged: it is not sent to followers')
       this.#onDamage(cause)
     } else {
