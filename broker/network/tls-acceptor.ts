@@ -2,13 +2,7 @@
 // replaced at any time: established connections keep theirs. Reads no files and maps no user names.
 
 import type { Socket } from 'node:net'
-import {
-  createSecureContext,
-  createServer,
-  type SecureContextOptions,
-  type Server,
-  type TLSSocket,
-} from 'node:tls'
+import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
 
 export interface TlsContext {
   /** Keys, certificates, versions and ciphers as node:tls takes them. */
@@ -30,33 +24,38 @@ interface Waiting {
 }
 
 export class TlsAcceptor {
-  readonly #server: Server
-  readonly #clientAuth: TlsContext['clientAuth']
+  readonly #options: TlsAcceptorOptions
+  #server: Server
   /** By local and remote address and port, which identify an open connection. */
   readonly #waiting = new Map<string, Waiting>()
 
   /** Throws the error of node:tls for key material that it cannot use. */
-  constructor({ context, handshakeTimeoutMs, applicationProtocols }: TlsAcceptorOptions) {
-    this.#clientAuth = context.clientAuth
-    this.#server = createServer({
-      ...context.material,
-      requestCert: context.clientAuth !== 'none',
-      rejectUnauthorized: context.clientAuth === 'required',
+  constructor(options: TlsAcceptorOptions) {
+    this.#options = options
+    this.#server = this.#serverFor(options.context)
+  }
+
+  #serverFor({ material, clientAuth }: TlsContext): Server {
+    const { handshakeTimeoutMs, applicationProtocols } = this.#options
+    const server = createServer({
+      ...material,
+      requestCert: clientAuth !== 'none',
+      rejectUnauthorized: clientAuth === 'required',
       handshakeTimeout: handshakeTimeoutMs,
       pauseOnConnect: true,
       ...(applicationProtocols === undefined ? {} : { ALPNProtocols: [...applicationProtocols] }),
     })
-    this.#server.on('secureConnection', (socket) => this.#secured(socket))
-    this.#server.on('tlsClientError', (error, socket) => this.#failed(socket, error))
+    server.on('secureConnection', (socket) => this.#secured(socket, clientAuth))
+    server.on('tlsClientError', (error, socket) => this.#failed(socket, error))
+    return server
   }
 
   /**
    * Sets the key material for later handshakes; if it is unusable, throws and changes nothing.
    * Session tickets become invalid, so that no client skips the certificate check by resuming.
    */
-  replace(material: SecureContextOptions): void {
-    createSecureContext(material)
-    this.#server.setSecureContext(material)
+  replace(material: SecureContextOptions, clientAuth = this.#options.context.clientAuth): void {
+    this.#server = this.#serverFor({ material, clientAuth })
   }
 
   /** Performs the handshake of an accepted, unread connection; calls one of the callbacks. */
@@ -75,11 +74,11 @@ export class TlsAcceptor {
     this.#server.emit('connection', socket)
   }
 
-  #secured(socket: TLSSocket): void {
+  #secured(socket: TLSSocket, clientAuth: TlsContext['clientAuth']): void {
     socket.disableRenegotiation()
     const waiting = this.#take(endsOf(socket))
     const isUntrusted = !socket.authorized && socket.getPeerX509Certificate() !== undefined
-    if (this.#clientAuth === 'requested' && isUntrusted) {
+    if (clientAuth === 'requested' && isUntrusted) {
       socket.destroy()
       waiting?.onFailed(new Error(`untrusted certificate: ${socket.authorizationError}`))
     } else if (waiting === undefined) socket.destroy()

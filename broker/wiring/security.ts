@@ -1,5 +1,6 @@
 // The security of client listeners: TLS and log-ins.
 
+import { isDeepStrictEqual } from 'node:util'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
 import type { Audit } from '../audit/audit.ts'
@@ -36,7 +37,19 @@ export async function openListenerTls({
     const config = (): TlsConfig => current().listenerSecurity(listener).tls ?? first
     const options = { listener, config, disk: nodeDisk, timers: systemTimers, events }
     const tls = await import('../security/tls/listener-tls.ts')
-    opened.set(listener, await openNamed(tlsFiles, tls.ListenerTls.open(options)))
+    // A dynamic config can only be corrected on a running node, so it must not prevent the start.
+    // The file's keys never replace a dynamic choice of the clients that are let in.
+    const opening = tls.ListenerTls.open(options).catch((error: unknown) => {
+      const { trusted, clientAuth } = config()
+      if (clientAuth !== 'none' && first.key.format === 'pkcs12') throw error
+      if (isDeepStrictEqual(config(), first)) throw error
+      // An unusable dynamic trust store is replaced by none: no certificate is accepted.
+      const start = { ...first, trusted, clientAuth }
+      return tls.ListenerTls.open(options, start).catch(() =>
+        tls.ListenerTls.open(options, { ...start, trusted: null }),
+      )
+    })
+    opened.set(listener, await openNamed(tlsFiles, opening))
   }
   return opened
 }

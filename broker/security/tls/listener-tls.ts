@@ -16,14 +16,14 @@ export class ListenerTls {
   readonly #rules: PrincipalRules
 
   /** Rejects if the keys are unusable, with the reason. */
-  static async open(options: WatchedKeysOptions): Promise<ListenerTls> {
+  static async open(options: WatchedKeysOptions, first = options.config()): Promise<ListenerTls> {
     try {
-      const { clientAuth, principalMappingRules } = options.config()
+      const { clientAuth, principalMappingRules } = first
       const rules = new PrincipalRules(principalMappingRules)
-      const keys = await WatchedKeys.open(options)
+      const keys = await WatchedKeys.open(options, first)
       const context = { material: keys.material, clientAuth }
       const acceptor = new TlsAcceptor({ context, handshakeTimeoutMs })
-      keys.watch((material) => acceptor.replace(material))
+      keys.watch((material, asked) => acceptor.replace(material, asked))
       return new ListenerTls(acceptor, keys, rules)
     } catch (error) {
       const problem = (error as Error).message

@@ -4,7 +4,7 @@
 import type { SecureContextOptions } from 'node:tls'
 import type { Logger } from '@samsa/proto/logger'
 import type { Timers } from '../../clock.ts'
-import type { TlsConfig } from '../../config/listener-tls.ts'
+import type { ClientAuth, TlsConfig } from '../../config/listener-tls.ts'
 import type { Disk } from '../../disk/disk.ts'
 import { readKeyMaterial } from './key-material.ts'
 
@@ -20,11 +20,13 @@ export interface WatchedKeysOptions {
   readonly events: Logger
 }
 
+type Use = (material: SecureContextOptions, clientAuth: ClientAuth) => void
+
 export class WatchedKeys {
   /** The material at the start. */
   readonly material: SecureContextOptions
   readonly #options: WatchedKeysOptions
-  #use: (material: SecureContextOptions) => void = () => {}
+  #use: Use = () => {}
   #inUse: string
   /** The last unusable change, so that it is logged once. */
   #refused = ''
@@ -32,18 +34,22 @@ export class WatchedKeys {
   #closed = false
 
   /** Rejects if the keys are unusable, with the reason. */
-  static async open(options: WatchedKeysOptions): Promise<WatchedKeys> {
-    return new WatchedKeys(options, await readKeyMaterial(options.config(), options.disk))
+  static async open(options: WatchedKeysOptions, first = options.config()): Promise<WatchedKeys> {
+    return new WatchedKeys(options, await readKeyMaterial(first, options.disk), first.clientAuth)
   }
 
-  private constructor(options: WatchedKeysOptions, material: SecureContextOptions) {
+  private constructor(
+    options: WatchedKeysOptions,
+    material: SecureContextOptions,
+    clientAuth: ClientAuth,
+  ) {
     this.#options = options
     this.material = material
-    this.#inUse = fingerprint(material)
+    this.#inUse = fingerprint(material, clientAuth)
   }
 
   /** Calls `use` with changed material. If it throws, the previous material stays in use. */
-  watch(use: (material: SecureContextOptions) => void): void {
+  watch(use: Use): void {
     this.#use = use
     this.#watch()
   }
@@ -59,10 +65,11 @@ export class WatchedKeys {
     const { listener, config, disk, events } = this.#options
     let seen = ''
     try {
-      const material = await readKeyMaterial(config(), disk)
-      seen = fingerprint(material)
+      const current = config()
+      const material = await readKeyMaterial(current, disk)
+      seen = fingerprint(material, current.clientAuth)
       if (seen === this.#inUse || this.#closed) return
-      this.#use(material)
+      this.#use(material, current.clientAuth)
       this.#inUse = seen
       this.#refused = ''
       events.info({ listener }, 'new certificates are in use')
@@ -81,7 +88,7 @@ export class WatchedKeys {
 }
 
 /** Identifies a state of the material; kept in memory only. */
-function fingerprint({ pfx, ...rest }: SecureContextOptions): string {
+function fingerprint({ pfx, ...rest }: SecureContextOptions, clientAuth: ClientAuth): string {
   const store = Buffer.isBuffer(pfx) ? pfx.toString('base64') : ''
-  return JSON.stringify([store, rest])
+  return JSON.stringify([store, rest, clientAuth])
 }
