@@ -1,0 +1,37 @@
+// `npm run test:changed`: the part of `npm test` that belongs to the files being worked on.
+
+import { execFileSync, spawnSync } from 'node:child_process'
+import { globSync } from 'node:fs'
+import { testsOf } from './tests-of.ts'
+
+const help = `Runs the tests in the folders of changed files. npm test runs all.
+
+Usage: npm run test:changed -- [COMMIT]
+
+  COMMIT  changes count from this commit on (default HEAD: those that are not committed)`
+
+function git(...args: string[]): string[] {
+  const output = execFileSync('git', args, {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+  return output.split('\n').filter((line) => line !== '')
+}
+
+function main(since = 'HEAD'): number {
+  if (since === '--help') {
+    console.log(help)
+    return 0
+  }
+  const changed = [
+    ...git('diff', '--name-only', since, '--'),
+    ...git('ls-files', '--others', '--exclude-standard'),
+  ]
+  const all = globSync('test/**/*.test.ts', { exclude: ['test/conformance/**'] })
+  const tests = testsOf(changed, all)
+  console.log(`${changed.length} changed files: ${tests.length} of ${all.length} test files`)
+  const vitest = ['run', '--project', 'unit', '--maxWorkers=100%', ...tests]
+  return spawnSync('node_modules/.bin/vitest', vitest, { stdio: 'inherit' }).status ?? 1
+}
+
+process.exitCode = main(process.argv[2])
