@@ -4,6 +4,7 @@
 import { join } from 'node:path'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { replaceFile } from '../disk/atomic-file.ts'
+import { encodeCleanMark } from './checkpoint/clean-mark.ts'
 import { cleanShutdownFile } from './file-names.ts'
 import { closeLogsAtOnce } from './limits.ts'
 import type { LogDirectory } from './log-directory.ts'
@@ -21,9 +22,10 @@ export async function closeDirectory(directory: LogDirectory, brokerEpoch: numbe
     await directory.checkpointRecoveryPoints()
     await directory.checkpointLogStartOffsets()
     await directory.checkpointHighWatermarks()
-    // The next start would trust a log that was never recovered.
-    if ([...directory.unloaded.values()].some((log) => log.needsRecovery)) return
-    const content = Buffer.from(JSON.stringify({ version: 0, brokerEpoch }))
+    const unrecovered = [...directory.unloaded].flatMap(([name, log]) =>
+      log.needsRecovery ? [name] : [],
+    )
+    const content = encodeCleanMark({ brokerEpoch, unrecovered })
     await replaceFile(directory.disk, join(directory.path, cleanShutdownFile), content, 'durable')
   } catch (error) {
     const fields = { directory: directory.path, error }

@@ -7,6 +7,7 @@ import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { DirectoryLock, Disk } from '../disk/disk.ts'
 import { isNotDirectory, isNotFound, isSystemError } from '../disk/disk-errors.ts'
 import { KeyMissingError } from '../disk/encryption/encrypted-disk.ts'
+import { unrecoveredOf } from './checkpoint/clean-mark.ts'
 import { claimDirectory } from './checkpoint/meta-properties.ts'
 import { readPartitionMetadata } from './checkpoint/partition-metadata.ts'
 import { DiskPartitionLog } from './disk-partition-log.ts'
@@ -73,6 +74,7 @@ class DirectoryOpener {
   readonly #damaged: DamagedLog[] = []
   futures: readonly string[] = []
   #clean = false
+  #unrecovered: ReadonlySet<string> = new Set()
   #recoveryPoints: ReadonlyMap<string, number> = new Map()
   #logStartOffsets: ReadonlyMap<string, number> = new Map()
   #highWatermarks: ReadonlyMap<string, number> = new Map()
@@ -122,8 +124,14 @@ class DirectoryOpener {
   /** Deleted before anything is written, so that a crash from here on is recovered from. */
   async #useUpCleanMark(): Promise<void> {
     const { disk, path } = this.#directory
-    await disk.remove(join(path, cleanShutdownFile))
+    const file = join(path, cleanShutdownFile)
+    this.#unrecovered = unrecoveredOf(await disk.readFile(file))
+    await disk.remove(file)
     await disk.syncDirectory(path)
+  }
+
+  #isClean(name: string): boolean {
+    return this.#clean && !this.#unrecovered.has(name)
   }
 
   async #removeDeleted(names: readonly string[]): Promise<void> {
@@ -170,7 +178,7 @@ class DirectoryOpener {
     this.#directory.unloaded.set(name, {
       logStartOffset: this.#logStartOffsets.get(name) ?? 0,
       recoveryPoint: this.#recoveryPoints.get(name) ?? 0,
-      needsRecovery: !this.#clean,
+      needsRecovery: !this.#isClean(name),
     })
     const fields = { topic, partition, directory, error }
     const what = isLocked ? 'a key of a log is missing' : 'a log is damaged'
@@ -190,7 +198,7 @@ class DirectoryOpener {
       directory: identity.directory,
       folder,
       config,
-      clean: this.#clean,
+      clean: this.#isClean(name),
       recoveryPoint: this.#recoveryPoints.get(name) ?? 0,
       logStartOffset,
       cleanedTo: this.#cleanerOffsets.get(name) ?? 0,

@@ -53,6 +53,7 @@ describe('a damaged log', () => {
     const manager = await openManager(first)
     const log = await openLog(manager)
     await appendAll(log, [batchOf(['a']), batchOf(['b']), batchOf(['c'])])
+    await appendAll(await openLog(manager, {}, 1), [batchOf(['sound'])])
     await log.deleteRecords(1)
     await manager.close()
     await openManager(first)
@@ -63,10 +64,22 @@ describe('a damaged log', () => {
     return { disk, refusing }
   }
 
-  it('is refused by the next start, too', async () => {
+  it('is refused by the next starts, too', async () => {
     const { disk, refusing } = await damaged()
     await refusing.close()
+    await (await openManager(disk)).close()
     expect((await openManager(disk)).damaged.length).toBe(1)
+  })
+
+  it('leaves the stop clean for the controller and for the other logs', async () => {
+    const { disk, refusing } = await damaged()
+    await refusing.close({ brokerEpoch: 7 })
+    const mark = await disk.readFile('/data/.kafka_cleanshutdown')
+    expect(JSON.parse(mark.toString())).toMatchObject({ version: 0, brokerEpoch: 7 })
+    const rebuilt = new Set<string>()
+    disk.onOperation = ({ kind, path }) => void (kind === 'truncate' && rebuilt.add(path))
+    await openManager(disk)
+    expect([...rebuilt].filter((path) => path.includes('events-1'))).toEqual([])
   })
 
   it('leaves nothing to the log that replaces it', async () => {
