@@ -35,6 +35,10 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   #isFlushDue = false
   #isIndexWriteDue = false
   #savedEpochs: number
+  /** The log start of the last checkpoint that this log has waited for. */
+  #savedLogStart: number
+  /** A truncation has lowered the log start, and the checkpoint may still have the former one. */
+  #isStartLowered = false
   /** Files were created since the folder's entries were last forced to the device. */
   #hasNewFiles = false
   /** The latest sync of the folder's entries; it may still be in progress. */
@@ -45,6 +49,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     this.#environment = environment
     this.#reader = reader
     this.#savedEpochs = 0
+    this.#savedLogStart = state.logStartOffset
     this.#background = new Background(environment.timers, (what, error) => {
       const { directory } = state.identity
       environment.events.warn({ directory, error, what }, 'upkeep of a log failed')
@@ -94,6 +99,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   /** The writer and a flush may both need the file written, so writes are serialised. */
   #writeEpochs(durability: 'durable' | 'rebuildable'): Promise<void> {
     return this.#epochWrites.run(async () => {
+      // An emptied log has no epochs, so its first write waits here.
+      if (this.#isStartLowered) await this.#checkpointLogStart()
       const { epochs, identity } = this.#state
       const version = epochs.version
       const path = join(identity.directory, leaderEpochFile)
@@ -251,7 +258,15 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     const { logStartOffset } = this.#state
     await restartLog(this.#state, this.#environment, offset)
     // Otherwise, after a crash, the log would begin at the old start, behind the new records.
-    if (offset < logStartOffset) await this.#environment.checkpointLogStartOffsets()
+    if (offset < logStartOffset) this.#isStartLowered = true
+    if (this.#isStartLowered) await this.#checkpointLogStart()
+  }
+
+  async #checkpointLogStart(): Promise<void> {
+    const { logStartOffset } = this.#state
+    await this.#environment.checkpointLogStartOffsets()
+    this.#savedLogStart = logStartOffset
+    if (logStartOffset <= this.#state.logStartOffset) this.#isStartLowered = false
   }
 
   /**
@@ -259,16 +274,25 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
    * device yet.
    */
   async #lowerRecoveryPoint(offset: number): Promise<void> {
-    if (offset >= this.#state.recoveryPoint) return
+    const { recoveryPoint } = this.#state
+    if (offset >= recoveryPoint) return
     this.#state.lowerRecoveryPoint(offset)
-    await this.#environment.checkpointRecoveryPoints()
+    await this.#environment.checkpointRecoveryPoints().catch((error: unknown) => {
+      // Nothing is removed yet, and the next attempt must write the checkpoint, too.
+      this.#state.flushed(recoveryPoint)
+      throw error
+    })
   }
 
   /** The batches that will replace the removed ones are not compacted yet. */
   async #lowerCleaned(offset: number): Promise<void> {
-    if (offset >= this.#state.cleanedTo) return
+    const { cleanedTo } = this.#state
+    if (offset >= cleanedTo) return
     this.#state.cleaned(offset)
-    await this.#environment.checkpointCleanerOffsets()
+    await this.#environment.checkpointCleanerOffsets().catch((error: unknown) => {
+      this.#state.cleaned(cleanedTo)
+      throw error
+    })
   }
 
   async #cut(change: () => Promise<void>): Promise<void> {
@@ -345,7 +369,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
    */
   async #saveLogStart(): Promise<void> {
     try {
-      await this.#environment.checkpointLogStartOffsets()
+      await this.#checkpointLogStart()
     } catch (error) {
       if (!isDiskFull(error)) throw error
       this.#environment.noteFull(error)
@@ -368,8 +392,9 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
 
   async deleteRecords(beforeOffset: number): Promise<number> {
     this.#requireOnline()
-    if (this.#state.advanceStart(beforeOffset)) {
-      await this.#guard(() => this.#environment.checkpointLogStartOffsets())
+    // An earlier request may have advanced the start, with a checkpoint that failed or is pending.
+    if (this.#state.advanceStart(beforeOffset) || beforeOffset > this.#savedLogStart) {
+      await this.#guard(() => this.#checkpointLogStart())
     }
     return this.#state.logStartOffset
   }
