@@ -195,7 +195,10 @@ export class LogAppender implements WriteHost {
     }
     const { active } = state.segments
     const segment = active.mustRoll(facts, nowMs, state.config)
-      ? this.#upkeep.roll(nowMs, Math.max(state.nextOffset, last - relativeOffsetMax))
+      ? this.#upkeep.roll(
+          nowMs,
+          Math.max(active.nextBaseOffset(state.nextOffset), last - relativeOffsetMax),
+        )
       : active
     const epoch = leaderEpoch(buffer, at)
     if (epoch > state.epochs.latest) state.epochs.assign(epoch, baseOffset(buffer, at))

@@ -76,6 +76,8 @@ export class Segment {
   plainFrom = Number.POSITIVE_INFINITY
   /** The offset after the last added batch; -1 if that is not the segment's last one. */
   #addedUpTo = -1
+  /** The offset after the last batch that a truncation has kept; null if there is none. */
+  #keptUpTo: number | null = null
   #createdMs: number
   readonly #jitterMs: number
   /**
@@ -222,6 +224,14 @@ export class Segment {
     )
   }
 
+  /**
+   * The base offset for the next segment. A truncation may leave the log's end beyond the last
+   * batch, and a recovery would take a gap between segments for lost batches.
+   */
+  nextBaseOffset(nextOffset: number): number {
+    return this.#addedUpTo < 0 ? (this.#keptUpTo ?? nextOffset) : nextOffset
+  }
+
   /** Timestamps ahead of the clock, such as nanoseconds, are ignored. */
   #waitedMs(batchMaxTimestamp: Timestamp, now: number): number {
     const first = this.#firstTimestamp ?? -1
@@ -349,14 +359,15 @@ export class Segment {
       if (this.isShared) await this.makeAnew()
     }
     this.#firstTimestamp = await this.#readFirstTimestamp()
-    await this.#findLargestTimestamp()
+    await this.#readLastBatches()
   }
 
   /**
-   * The time index may lack the largest timestamp, so the batches after its last entry are read,
-   * too.
+   * Finds where the batches end, and the largest timestamp: the time index may lack it, so the
+   * batches after its last entry are read, too.
    */
-  async #findLargestTimestamp(): Promise<void> {
+  async #readLastBatches(): Promise<void> {
+    let keptUpTo: number | null = null
     let largest = await this.timeIndex.last()
     const from = largest === null ? 0 : (await this.offsetIndex.lookup(largest.offset)).position
     const header = Buffer.allocUnsafe(batchHeaderBytes)
@@ -365,8 +376,10 @@ export class Segment {
       const timestamp = maxTimestamp(header, 0)
       if (timestamp > (largest?.timestamp ?? -1))
         largest = { timestamp, offset: lastOffset(header, 0) }
+      keptUpTo = lastOffset(header, 0) + 1
       at += Math.max(batchHeaderBytes, batchSize(header, 0))
     }
+    this.#keptUpTo = keptUpTo
     this.#maxTimestamp = largest
   }
 
