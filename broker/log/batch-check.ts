@@ -202,7 +202,8 @@ function produceRules(config: LogConfig, nowMs: number, unpackedBytes: number): 
   return rules
 }
 
-function unpackedMax({ maxMessageBytes }: LogConfig): number {
+/** The most bytes that a batch of this topic may have inside. */
+export function unpackedMax({ maxMessageBytes }: LogConfig): number {
   return Math.max(unpackedBytesMax, unpackedTimesMax * maxMessageBytes)
 }
 

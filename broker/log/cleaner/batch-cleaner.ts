@@ -43,6 +43,7 @@ export interface CleanRules {
   /** Compression of the written batches; `producer` keeps each batch's own. */
   readonly compression: CompressionType | 'producer'
   readonly compressionLevel: number | undefined
+  readonly unpackedBytesMax: number
 }
 
 /** What is decided about a batch as a whole. */
@@ -85,7 +86,7 @@ export class BatchCleaner {
     const isGone = isMarker ? fate.isNeedlessMarker && isDue && !fate.mustStay : fate.isAborted
     this.recordsRead += recordCount(buffer, at)
     if (isGone) return fate.mustStay ? emptied(buffer, at) : null
-    const cursor = recordCursor(buffer, at)
+    const cursor = recordCursor(buffer, at, this.#rules.unpackedBytesMax)
     this.#judge(cursor, buffer, at, isMarker, isDue)
     if (this.#keptCount === 0) return fate.mustStay ? emptied(buffer, at) : null
     this.recordsKept += this.#keptCount

@@ -37,6 +37,8 @@ export interface CleanJob {
   readonly deleteRetentionMs: number
   readonly compression: CompressionType | 'producer'
   readonly compressionLevel: number | null
+  /** The most bytes that a batch is decompressed to. */
+  readonly unpackedBytesMax: number
   readonly segmentBytes: number
   readonly segmentIndexBytes: number
   readonly indexIntervalBytes: number

@@ -3,6 +3,8 @@
 // those of the log, the cleaning is aborted.
 
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
+import { decompressedBytesMaxDefault } from '@samsa/proto/record/limits'
+import { unpackedMax } from '../batch-check.ts'
 import type { AbortedTxn } from '../index/transaction-index.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { LogEnvironment } from '../log-environment.ts'
@@ -82,6 +84,8 @@ export class LogCleaning {
       nowMs,
       deleteRetentionMs: config.deleteRetentionMs,
       ...compressionOf(config),
+      // max.message.bytes may have been larger when the batches were appended.
+      unpackedBytesMax: Math.max(decompressedBytesMaxDefault, unpackedMax(config)),
       segmentBytes: config.segmentBytes,
       segmentIndexBytes: config.segmentIndexBytes,
       indexIntervalBytes: config.indexIntervalBytes,

@@ -1,5 +1,6 @@
 // Compaction at the ends of what topics may be like.
 
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { expect, it } from 'vitest'
 import {
@@ -42,4 +43,19 @@ it('cleans a segment with more aborted transactions than a call can have argumen
   await cleanAll(manager)
   expect(manager.cleaner?.uncleanable.count).toBe(0)
   expect(log.sizeBytes).toBeLessThan(before)
+}, 120_000)
+
+it('cleans a batch that unpacks to as much as max.message.bytes allows', async () => {
+  const mebibyte = 1024 * 1024
+  const manager = await openManager(new MemoryDisk())
+  const config = { maxMessageBytes: 17 * mebibyte, segmentBytes: mebibyte }
+  const log = await openCompacted(manager, config)
+  const { now: timestampMs } = new FakeTime()
+  const record = { key: Buffer.from('a'), value: Buffer.alloc(129 * mebibyte), timestampMs }
+  await appendAll(log, [encodeBatch([record], { compression: 'zstd' }), keyed([['a', 'small']])])
+  manager.updateConfig('events', { ...log.config, segmentBytes: 1000 })
+  await roll(log)
+  await cleanAll(manager)
+  expect(manager.cleaner?.uncleanable.count).toBe(0)
+  expect((await textOf(log)).filter((text) => !text.includes('filler'))).toEqual(['1 a=small'])
 })
