@@ -43,9 +43,9 @@ class JobHost implements CleanHost {
     this.#swapped = null
   }
 
+  /** A swap still waits for its answer: the next job would get it, and overwrite its files. */
   abort(): void {
     this.aborted = true
-    this.answer(false)
   }
 
   pause(ms: number): Promise<void> {
