@@ -4,6 +4,7 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { ApiName } from '@samsa/proto/kafka/apis'
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { RequestOf, ResponseOf } from '../handlers/handler.ts'
 import type { Rights } from './authorizer.ts'
 
@@ -42,6 +43,29 @@ export function split<T>(items: readonly T[], isAllowed: (item: T) => boolean): 
   const denied: T[] = []
   for (const item of items) (isAllowed(item) ? allowed : denied).push(item)
   return [allowed, denied]
+}
+
+/**
+ * Adds the refused topics of a group to its first row without an error. A request may name a group
+ * many times, and adding them to each row would multiply the response.
+ */
+export function withRefusedTopics<
+  G extends {
+    readonly groupId: string
+    readonly errorCode?: number | undefined
+    readonly topics: readonly unknown[]
+  },
+>(
+  answered: readonly G[],
+  refused: readonly { readonly groupId: string; readonly topics: G['topics'] }[],
+): G[] {
+  const byGroup = Map.groupBy(refused, ({ groupId }) => groupId)
+  return answered.map((group) => {
+    const rows = byGroup.get(group.groupId)
+    if (rows === undefined || (group.errorCode ?? errorCodes.NONE) !== errorCodes.NONE) return group
+    byGroup.delete(group.groupId)
+    return { ...group, topics: [...group.topics, ...rows.flatMap(({ topics }) => topics)] }
+  })
 }
 
 /** The name of a topic that is requested by name or id; null for an unknown id. */

@@ -4,7 +4,7 @@ import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka
 import type { ResponseOf } from '../../handlers/handler.ts'
 import { operationsNotAsked } from '../acl.ts'
 import type { Rights } from '../authorizer.ts'
-import { type Guard, type GuardContext, split, topicNameOf } from '../guard.ts'
+import { type Guard, type GuardContext, split, topicNameOf, withRefusedTopics } from '../guard.ts'
 
 const errorCode = errorCodes.GROUP_AUTHORIZATION_FAILED
 const denied = { errorCode, errorMessage: errorByName('GROUP_AUTHORIZATION_FAILED').text }
@@ -238,18 +238,16 @@ const noOffset = {
 export const offsetFetch: Guard<'offsetFetch'> = (request, rights, context) => {
   if (context.apiVersion < 8) return oldOffsetFetch(request, rights, context)
   const [visible, hidden] = split(request.groups, ({ groupId }) => maySee(groupId, rights))
-  const refusedTopics = new Map(
-    visible.map(({ groupId, topics }) => [
-      groupId,
-      (topics ?? [])
-        .filter((topic) => !mayUse('DESCRIBE', topic, rights, context))
-        .map(({ name, topicId, partitionIndexes }) => ({
-          name,
-          topicId,
-          partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, ...noOffset })),
-        })),
-    ]),
-  )
+  const refusedTopics = visible.map(({ groupId, topics }) => ({
+    groupId,
+    topics: (topics ?? [])
+      .filter((topic) => !mayUse('DESCRIBE', topic, rights, context))
+      .map(({ name, topicId, partitionIndexes }) => ({
+        name,
+        topicId,
+        partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, ...noOffset })),
+      })),
+  }))
   const groups = visible.map((group) => ({
     ...group,
     topics: group.topics?.filter((topic) => mayUse('DESCRIBE', topic, rights, context)) ?? null,
@@ -257,22 +255,16 @@ export const offsetFetch: Guard<'offsetFetch'> = (request, rights, context) => {
   const refused = hidden.map(({ groupId }) => ({ groupId, topics: [], errorCode }))
   return {
     request: { ...request, groups },
-    complete: (response) => ({
-      ...response,
-      groups: [
-        ...(response.groups ?? []).map((group) => ({
-          ...group,
-          topics: [
-            // If all offsets of a group were requested, only those of visible topics are returned.
-            ...group.topics.filter(({ name = '', topicId = '' }) =>
-              mayUse('DESCRIBE', { name, topicId }, rights, context),
-            ),
-            ...(refusedTopics.get(group.groupId) ?? []),
-          ],
-        })),
-        ...refused,
-      ],
-    }),
+    complete: (response) => {
+      // If all offsets of a group were requested, only those of visible topics are returned.
+      const shown = (response.groups ?? []).map((group) => ({
+        ...group,
+        topics: group.topics.filter(({ name = '', topicId = '' }) =>
+          mayUse('DESCRIBE', { name, topicId }, rights, context),
+        ),
+      }))
+      return { ...response, groups: [...withRefusedTopics(shown, refusedTopics), ...refused] }
+    },
   }
 }
 

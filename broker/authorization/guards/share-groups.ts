@@ -3,7 +3,7 @@
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
 import type { ResponseOf } from '../../handlers/handler.ts'
 import { operationsNotAsked } from '../acl.ts'
-import { type Guard, split, topicNameOf } from '../guard.ts'
+import { type Guard, split, topicNameOf, withRefusedTopics } from '../guard.ts'
 
 const groupDenied = { errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED }
 const topicDenied = {
@@ -110,9 +110,10 @@ export const describeShareGroupOffsets: Guard<'describeShareGroupOffsets'> = (re
   const [visible, hidden] = split(request.groups, ({ groupId }) =>
     rights.can('DESCRIBE', 'GROUP', groupId),
   )
-  const refusedTopics = new Map(
-    visible.map(({ groupId, topics }) => [groupId, topics?.filter((one) => !mayDescribe(one))]),
-  )
+  const refusedTopics = visible.map(({ groupId, topics }) => ({
+    groupId,
+    topics: (topics ?? []).filter((one) => !mayDescribe(one)).map(withoutOffsets),
+  }))
   const groups = visible.map((group) => ({
     ...group,
     topics: group.topics?.filter(mayDescribe) ?? null,
@@ -120,19 +121,14 @@ export const describeShareGroupOffsets: Guard<'describeShareGroupOffsets'> = (re
   const refused = hidden.map(({ groupId }) => ({ groupId, topics: [], ...groupDenied }))
   return {
     request: { ...request, groups },
-    complete: (response) => ({
-      ...response,
-      groups: [
-        ...response.groups.map((group) => {
-          if (isRefused(group)) return group
-          const named = refusedTopics.get(group.groupId)
-          // If all offsets of a group were requested, only those of visible topics are returned.
-          if (named === undefined) return { ...group, topics: group.topics.filter(mayDescribe) }
-          return { ...group, topics: [...group.topics, ...named.map(withoutOffsets)] }
-        }),
-        ...refused,
-      ],
-    }),
+    complete: (response) => {
+      // If all offsets of a group were requested, only those of visible topics are returned.
+      const shown = response.groups.map((group) => ({
+        ...group,
+        topics: group.topics.filter(mayDescribe),
+      }))
+      return { ...response, groups: [...withRefusedTopics(shown, refusedTopics), ...refused] }
+    },
   }
 }
 

@@ -1,10 +1,15 @@
-// Fetching and acknowledging in a share group requires READ on the group and on each topic.
+// Fetching and acknowledging in a share group requires READ on the group and on each topic;
+// describing its offsets requires DESCRIBE.
 
 import type { Rights } from '@samsa/broker/authorization/authorizer'
-import { shareAcknowledge, shareFetch } from '@samsa/broker/authorization/guards/share-groups'
+import {
+  describeShareGroupOffsets,
+  shareAcknowledge,
+  shareFetch,
+} from '@samsa/broker/authorization/guards/share-groups'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 
 const [orders, bills, gone] = ['AAAAAAAAAAAAAAAAAAAAAQ', 'AAAAAAAAAAAAAAAAAAAAAg', 'gone']
 const topic = (name: string, id: string) => ({ name, id, partitions: [] })
@@ -71,4 +76,41 @@ it('answers for the topics whose records may not be acknowledged', () => {
   expect(guarded.complete?.(nothing).responses).toMatchObject([
     { topicId: bills, partitions: [{ partitionIndex: 0, errorCode }] },
   ])
+})
+
+describe('DescribeShareGroupOffsets that names a group several times', () => {
+  /** The topics of each row of the response, if the group has offsets in orders and bills. */
+  function described(...rows: readonly (readonly string[] | null)[]): string[][] {
+    const groups = rows.map((names) => ({
+      groupId: 'g',
+      topics: names?.map((topicName) => ({ topicName, partitions: [0] })) ?? null,
+    }))
+    const rights = rightsOf('DESCRIBE GROUP g', 'DESCRIBE TOPIC orders')
+    const guarded = describeShareGroupOffsets({ groups }, rights, context)
+    if (!('request' in guarded)) throw new Error('the handler is not asked')
+    const partitions = [{ partitionIndex: 0, startOffset: 7, leaderEpoch: 0, errorCode: 0 }]
+    const answered = guarded.request.groups.map(({ groupId, topics: named }) => ({
+      groupId,
+      errorCode: errorCodes.NONE,
+      topics: (named?.map(({ topicName }) => topicName) ?? ['orders', 'bills']).map(
+        (topicName) => ({ topicName, topicId: orders, partitions }),
+      ),
+    }))
+    return (guarded.complete?.({ groups: answered }).groups ?? []).map((group) =>
+      group.topics.map((one) => `${one.topicName} ${one.partitions[0]?.startOffset}`),
+    )
+  }
+
+  it('returns no offsets of topics that the caller may not describe', () => {
+    expect(described(null, [])).toEqual([['orders 7'], []])
+  })
+
+  it('refuses each topic of each row once', () => {
+    expect(described(['a'], ['orders'], ['b', 'c']).flat().sort()).toEqual([
+      'a -1',
+      'b -1',
+      'c -1',
+      'orders 7',
+    ])
+  })
 })
