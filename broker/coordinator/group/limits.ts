@@ -64,3 +64,9 @@ export const tasksPerGroupMax = 100_000
 
 /** Partitions in one OffsetCommit. By default a batch holds about 8,000 commits. */
 export const partitionsPerCommitMax = 50_000
+
+/**
+ * Size of the group id times the partitions of one commit: a request has the id once, but each of
+ * its records repeats it. By default a batch holds 1 MiB.
+ */
+export const groupIdBytesPerCommitMax = 16 * 1024 * 1024

@@ -7,7 +7,12 @@ import type { AfterWrite } from '../after-write.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommitOffsetsEvent } from '../events.ts'
 import { kindOf } from '../kinds.ts'
-import { groupsPerPartitionMax, identifierBytesMax, partitionsPerCommitMax } from '../limits.ts'
+import {
+  groupIdBytesPerCommitMax,
+  groupsPerPartitionMax,
+  identifierBytesMax,
+  partitionsPerCommitMax,
+} from '../limits.ts'
 import type { OffsetCommitRequest, OffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
 import type { Group } from '../shard-state.ts'
@@ -24,7 +29,7 @@ const noRetentionTime = -1
 
 export function commitOffsets(step: Step, event: CommitOffsetsEvent): void {
   const { groupId, request, token } = event
-  if (partitionCount(request) > partitionsPerCommitMax) {
+  if (isTooLarge(groupId, request.topics)) {
     step.respond(token, answerAll(request, responseCodeOf('MESSAGE_TOO_LARGE')))
     return
   }
@@ -67,10 +72,16 @@ export function commitOffsets(step: Step, event: CommitOffsetsEvent): void {
   step.state.offsetsOf(groupId).inFlight.set(writeId, changes)
 }
 
-function partitionCount({ topics }: OffsetCommitRequest): number {
+/** Whether a commit is refused before its records are encoded. */
+export function isTooLarge(
+  groupId: string,
+  topics: readonly { readonly partitions: readonly unknown[] }[],
+): boolean {
   let count = 0
   for (const { partitions } of topics) count += partitions.length
-  return count
+  return (
+    count > partitionsPerCommitMax || count * Buffer.byteLength(groupId) > groupIdBytesPerCommitMax
+  )
 }
 
 /**

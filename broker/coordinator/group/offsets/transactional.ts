@@ -8,12 +8,13 @@ import type { AfterWrite } from '../after-write.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommitTransactionalEvent, EndTransactionEvent } from '../events.ts'
 import { kindOf } from '../kinds.ts'
-import { groupsPerPartitionMax, identifierBytesMax, partitionsPerCommitMax } from '../limits.ts'
+import { groupsPerPartitionMax, identifierBytesMax } from '../limits.ts'
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
 import type { Group, ShardState } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import { responseCodeOf, responseErrorOf } from '../write-errors.ts'
+import { isTooLarge } from './commit.ts'
 import type { OffsetChange } from './offset-store.ts'
 
 export function commitTransactional(step: Step, event: CommitTransactionalEvent): void {
@@ -59,9 +60,7 @@ function validate(
   request: TxnOffsetCommitRequest,
 ): KafkaErrorName | null {
   const { generationId, memberId, groupInstanceId } = request
-  let count = 0
-  for (const { partitions } of request.topics) count += partitions.length
-  if (count > partitionsPerCommitMax) return responseErrorOf('MESSAGE_TOO_LARGE')
+  if (isTooLarge(request.groupId, request.topics)) return responseErrorOf('MESSAGE_TOO_LARGE')
   if (group === undefined) {
     if (generationId >= 0) return 'ILLEGAL_GENERATION'
     return step.state.groups.size >= groupsPerPartitionMax ? 'POLICY_VIOLATION' : null

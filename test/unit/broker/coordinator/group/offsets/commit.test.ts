@@ -199,3 +199,24 @@ it('a commit of more partitions than could ever be stored is not tried', () => {
   expect(driver.log).toEqual([])
   expect(driver.shard.list()).toEqual([])
 })
+
+it('a commit whose records would repeat a long group id too often is not encoded', () => {
+  const driver = new GroupDriver()
+  driver.holdWrites = true
+  const partition = {
+    partitionIndex: 0,
+    committedOffset: 1,
+    committedLeaderEpoch: -1,
+    committedMetadata: '',
+  }
+  const commit = (length: number) => {
+    const partitions = Array.from({ length }, () => partition)
+    const topics = [{ name: 't', topicId: zeroUuid, partitions }]
+    return driver.commit('a', {}, { groupId: '€'.repeat(10_000), topics })
+  }
+  const token = commit(1_000)
+  expect(driver.held.length).toBe(0)
+  expect(driver.responses.get(token)).toHaveProperty('topics.0.partitions.999.errorCode', -1)
+  commit(30)
+  expect(driver.held.length).toBe(1)
+})

@@ -215,3 +215,35 @@ describe('an offset of a transaction', () => {
     expect(stable(driver)).toBe(5)
   })
 })
+
+it('a commit whose records would repeat a long group id too often is not encoded', () => {
+  const driver = new GroupDriver()
+  driver.holdWrites = true
+  const groupId = 'g'.repeat(30_000)
+  const partitions = Array.from({ length: 1_000 }, () => {
+    return {
+      partitionIndex: 0,
+      committedOffset: 1,
+      committedLeaderEpoch: -1,
+      committedMetadata: '',
+    }
+  })
+  const token = driver.ask('a', {
+    type: 'commitTransactional',
+    groupId,
+    token: driver.newToken(),
+    guard: null,
+    topicIds: new Map(),
+    request: {
+      ...producer,
+      transactionalId: 'tx',
+      groupId,
+      generationId: -1,
+      memberId: '',
+      groupInstanceId: null,
+      topics: [{ name: 't', partitions }],
+    },
+  })
+  expect(driver.held.length).toBe(0)
+  expect(driver.responses.get(token)).toHaveProperty('topics.0.partitions.999.errorCode', -1)
+})
