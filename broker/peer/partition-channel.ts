@@ -5,7 +5,7 @@
 import type { BrokerId } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
-import { batchSize } from '@samsa/proto/record/batch'
+import { batchSize, baseOffset as firstOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { checkCrc } from '@samsa/proto/record/batches'
 import { RecordError } from '@samsa/proto/record/record-error'
@@ -130,7 +130,7 @@ export class PartitionChannel {
     let reservedBytes = wanted.maxBytes
     try {
       const found = await this.#read(wanted)
-      if (found.records.length === 0) {
+      if (await this.#mayHideBatches(wanted.offset, found.records)) {
         // What follows may take long, and other partitions wait for the room.
         for (const feed of feeds) feed.release(reservedBytes)
         reservedBytes = 0
@@ -164,9 +164,26 @@ export class PartitionChannel {
   }
 
   /**
-   * After a read that found nothing. A log that was truncated within a gap of compaction has no
-   * batch at its end; one without records takes the followers there. But a damaged header hides
-   * batches in the same way, and followers must not pass over those.
+   * Whether only a check of the whole log tells if a read has passed over batches. The checksum
+   * does not cover the base offset, and reads skip a batch whose offset has become too low.
+   */
+  async #mayHideBatches(offset: number, records: Buffer): Promise<boolean> {
+    if (records.length === 0) return true
+    const upTo = firstOffset(records, 0)
+    if (upTo <= offset || offset === 0) return false
+    // Compaction leaves many gaps. One is real if no other batch lies between those around it.
+    const { log } = this.leading
+    const maxBytes = await log.bytesWithin(offset - 1, upTo, Number.POSITIVE_INFINITY)
+    if (offset <= log.logStartOffset) return true
+    const range = { offset: offset - 1, upTo, maxBytes, minOneBatch: true }
+    const { records: before } = await log.read({ ...range, abortedTransactions: false })
+    return before.length === 0 || before.length > batchSize(before, 0)
+  }
+
+  /**
+   * Reads across a gap. A damaged header hides batches just as compaction does, and followers must
+   * not pass over those. A log that was truncated within a gap has no batch at its end; one without
+   * records takes the followers there.
    */
   async #readGap(wanted: WantedRead): Promise<LogRead> {
     const damage = await this.leading.findDamage()

@@ -150,6 +150,42 @@ it('a last batch that reads cannot find is damage, and is not taken for a gap', 
   for (const broker of [first, third]) expect(await contents(broker)).toEqual(expected)
 })
 
+describe('a batch in mid-log whose base offset has a bit flipped downwards', () => {
+  /** The third broker is away while offsets 5 to 9 are written, and 5 then reads as 1. */
+  async function damagedWhileAway() {
+    const first = await startWith(5)
+    await cluster.broker(3).crash()
+    cluster.controller.fence(3)
+    for (let index = 5; index < 10; index++) await produce(first, `record ${index}`)
+    const file = first.disk.inode(`/data/${topicName}-0/00000000000000000000.log`)
+    return { first, flip: () => file.write(Buffer.of(5 ^ 4), file.sizeBytes / 2 + 7) }
+  }
+
+  async function expectAllHave(expected: [number, string][]): Promise<void> {
+    await until('all are in sync', () => {
+      return cluster.brokers.some(({ partition }) => partition.leading?.isr.length === 3)
+    })
+    for (const id of [3, 2, 1]) expect(await contents(cluster.broker(id))).toEqual(expected)
+  }
+
+  it('is not taken for a gap by the follower that needs it next', async () => {
+    const { first, flip } = await damagedWhileAway()
+    const expected = await contents(first)
+    flip()
+    await cluster.broker(3).start()
+    await expectAllHave(expected)
+  })
+
+  it('is not taken for a gap at the start of the log', async () => {
+    const { first, flip } = await damagedWhileAway()
+    await first.leading.log.deleteRecords(5)
+    const expected = await contents(first)
+    flip()
+    await cluster.broker(3).start()
+    await expectAllHave(expected)
+  })
+})
+
 describe('damage at a follower that the leader has asked to add to the ISR', () => {
   /** The follower has found damage; the leader's request is on its way to the controller. */
   async function damagedWhileJoining() {

@@ -4,7 +4,7 @@
 import { messageBytesMax } from '@samsa/proto/grpc/options'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { batchOf, readAll } from '../../../support/disk/log-fixture.ts'
 import {
   type ReplicaCluster,
@@ -173,6 +173,24 @@ describe('a partition of three replicas', () => {
       expect(broker.replicas.metrics.truncations).toBe(0)
     }
     expect((await second.leading.log.check().next(1 << 20)).damage).toBeNull()
+  })
+
+  it('sends across gaps of compaction without checking the whole log', async () => {
+    cluster = await startReplicaCluster(2)
+    const first = await leader(1)
+    const { topicId, log } = first.leading
+    const change = { type: 'partitionChange', topicId, partitionId: 0 } as const
+    cluster.controller.apply([{ ...change, leader: -1, isr: [1] }])
+    // So large that each read has one batch, and begins in a gap.
+    const records = [{ key: null, value: Buffer.alloc(600_000) }]
+    for (const baseOffset of [3, 9, 20]) {
+      await log.appendAsFollower(encodeBatch(records, { baseOffset, leaderEpoch: 0 })).written
+    }
+    const check = vi.spyOn(log, 'check')
+    cluster.controller.apply([{ ...change, leader: 1 }])
+    await until('it is in sync', () => first.partition.leading?.isr.length === 2)
+    expect((await contents(cluster.broker(2))).map(([offset]) => offset)).toEqual([3, 9, 20])
+    expect(check).not.toHaveBeenCalled()
   })
 
   it('ends the waits of producers when leadership moves', async () => {
