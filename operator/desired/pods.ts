@@ -61,10 +61,12 @@ export interface PodFacts {
 
 export function configSecret({ cluster, node, properties }: PodFacts): KubeObject {
   const name = podName(cluster.metadata.name, node)
+  // Without its size, so that scaling does not rewrite the Secrets of the other nodes.
+  const annotations = { [annotationKeys.pool]: JSON.stringify({ ...node.pool, replicas: 0 }) }
   const secret = {
     apiVersion: 'v1',
     kind: 'Secret',
-    metadata: ownedMetadata(cluster, name, nodeLabels(cluster, node)),
+    metadata: { ...ownedMetadata(cluster, name, nodeLabels(cluster, node)), annotations },
     type: 'Opaque',
     data: { 'server.properties': Buffer.from(properties.text).toString('base64') },
   }

@@ -6,7 +6,7 @@
 import type { ClusterAdmin, ClusterFacts } from '../cluster/admin.ts'
 import { exposedAddresses } from '../desired/addresses.ts'
 import { imageOf, type NodeImage } from '../desired/image.ts'
-import { type ClusterNode, hasRole, isOwnedBy, labelKeys, releasedFrom } from '../desired/names.ts'
+import { hasRole, isOwnedBy, labelKeys, releasedFrom } from '../desired/names.ts'
 import { type KnownNode, planNodes } from '../desired/node-ids.ts'
 import { nodePorts } from '../desired/node-ports.ts'
 import { formerPrefix, newPrefix } from '../desired/object-prefix.ts'
@@ -31,6 +31,7 @@ import { rebalance } from '../steps/rebalance.ts'
 import type { Pass, Step, StepResult } from '../steps/step.ts'
 import { storage } from '../steps/storage.ts'
 import { topics } from '../steps/topics.ts'
+import { withPools } from './surplus-nodes.ts'
 import { isSame } from './write-status.ts'
 
 /** Run in this order, whether or not the previous ones succeed. */
@@ -143,7 +144,7 @@ async function look(
   const { live, adminProblem } = await ask(admin, options.stepTimeoutMs, signal)
   const serviceOf = new Map(serviceList.items.map((one) => [one.metadata.name, one]))
   // Clients still reach nodes that are being removed, until these have no replicas left.
-  const reached = [...wanted, ...nodesOf(cluster, surplus)]
+  const reached = [...wanted, ...(await withPools({ cluster, client, signal }, surplus))]
   const brokers = reached.filter(({ pool }) => hasRole(pool, 'broker'))
   const asked = nodePorts({ cluster, nodes: reached, services: serviceOf, pods: podOf })
   const exposed = exposedAddresses(cluster, brokers, serviceOf, asked)
@@ -166,14 +167,6 @@ async function look(
     nowMs: wallMs(),
     signal,
   }
-}
-
-/** Leaves out nodes whose pools are gone from the spec. */
-function nodesOf({ spec }: KafkaCluster, known: readonly KnownNode[]): ClusterNode[] {
-  return known.flatMap(({ id, pool: name, zone = null }) => {
-    const pool = spec.nodePools.find((one) => one.name === name)
-    return pool === undefined ? [] : [{ id, pool, zone }]
-  })
 }
 
 function pairOf(pod: Pod): [number, Pod][] {

@@ -57,13 +57,12 @@ function withoutAddress({ nodes, exposed }: Pass, { name, type }: Listener): num
  * Nodes being removed that still have replicas or a vote. While the cluster does not answer, these
  * are the voters last known, or else all controllers: it may have no majority without them.
  */
-export function leavingNodes({ cluster, surplus, live }: Pass): ClusterNode[] {
+export function leavingNodes({ cluster, surplus, reached, live }: Pass): ClusterNode[] {
   const voters = live?.quorum.voters ?? cluster.status?.voters
-  return surplus.flatMap(({ id, pool: name, zone = null, isController = false }) => {
-    const pool = cluster.spec.nodePools.find((one) => one.name === name)
+  return surplus.flatMap(({ id, isController = false }) => {
     const isNeeded =
       (voters?.includes(id) ?? isController) ||
       live?.partitions.some(({ replicas }) => replicas.includes(id)) === true
-    return pool !== undefined && isNeeded ? [{ id, pool, zone }] : []
+    return isNeeded ? reached.filter((node) => node.id === id) : []
   })
 }

@@ -21,7 +21,7 @@ export interface Pass {
   readonly nodes: readonly ClusterNode[]
   /** Nodes being removed. */
   readonly surplus: readonly KnownNode[]
-  /** Nodes that clients may connect to: `nodes`, and those of `surplus` whose pool exists. */
+  /** Nodes that clients may connect to: `nodes`, and those of `surplus` whose pool is known. */
   readonly reached: readonly ClusterNode[]
   readonly pods: ReadonlyMap<number, Pod>
   readonly claims: readonly VolumeClaim[]

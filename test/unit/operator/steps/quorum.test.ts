@@ -57,6 +57,39 @@ describe('controllers that are taken away while the cluster does not answer', ()
     expect(stage.names('v1/pods')).toEqual(['c-nodes-0'])
   })
 
+  it('are brought back as they were when their pool is gone from the spec', async () => {
+    const template = { pod: { spec: { priorityClassName: 'high' } } }
+    const listeners = [{ name: 'outside', port: 9094, type: 'cluster-ip' }]
+    stage.create(specOf({ nodePools: [poolOf(3, { template })], listeners }))
+    await stage.settle()
+    needMajority()
+    const place = { collection: 'v1/pods', namespace: 'ns', name: 'c-nodes-1' }
+    const made = () => [
+      stage.server.store.find(place)?.['spec'],
+      stage.server.store.find({ ...place, collection: 'v1/secrets' })?.metadata.annotations,
+    ]
+    const before = made()
+    stage.change(specOf({ nodePools: [poolOf(3, { name: 'next' })], listeners }))
+    for (const id of [1, 2]) deletePod(id)
+    await stage.pass()
+    expect(made()).toEqual(before)
+    expect(stage.names('v1/services')).toContain('c-kafka-outside-1')
+    await stage.settle()
+    expect([...stage.cluster.voters]).toEqual([3, 4, 5])
+    const names = ['v1/pods', 'v1/secrets'].flatMap((collection) => stage.names(collection))
+    expect(names.filter((name) => /^c-nodes-\d/.test(name))).toEqual([])
+  })
+
+  it.each(['{', 'null', '{"name":"nodes"}'])('are removed if their pool reads %s', async (text) => {
+    stage.create(spec(1))
+    await stage.settle()
+    const place = { collection: 'v1/secrets', namespace: 'ns', name: 'c-nodes-0' }
+    stage.server.store.mergePatch(place, { metadata: { annotations: { 'samsa.io/pool': text } } })
+    stage.change(specOf({ nodePools: [poolOf(1, { name: 'next' })] }))
+    await stage.settle()
+    expect(stage.names('v1/pods')).toEqual(['c-next-1'])
+  })
+
   it('are brought back with certificates in a cluster that is made again', async () => {
     stage.create(spec(3))
     await stage.settle()
