@@ -8,6 +8,7 @@ import { kinds } from '../kube/objects.ts'
 import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
 import { planDrain } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
+import { isRebalancing } from './rebalance.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
 const againMs = 2_000
@@ -48,7 +49,7 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
   if (live === null) return null
   const held = live.partitions.filter(({ replicas }) => replicas.some((id) => leaving.includes(id)))
   if (held.length === 0) {
-    await admin.removeThrottles(signal)
+    if (!isRebalancing(pass)) await admin.removeThrottles(signal)
     return null
   }
   if (cluster.spec.rebalance?.onScaleDown === false) {

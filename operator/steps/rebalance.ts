@@ -14,24 +14,36 @@ const againMs = 2_000
 export const rebalance: Step = {
   condition: 'Balanced',
   async run(pass) {
-    const { cluster, live, adminProblem } = pass
+    const { live, adminProblem } = pass
     if (live === null) return { finding: bad('ClusterUnreachable', adminProblem ?? ''), againMs }
-    const brokers = pass.nodes.filter(({ pool }) => hasRole(pool, 'broker')).map(({ id }) => id)
-    const before = cluster.status?.rebalance
-    const request = cluster.metadata.annotations?.[annotationKeys.rebalance]
-    const isAsked = request !== undefined && request !== before?.request
-    const known = isAsked ? [] : before?.brokers
-    const added = brokers.filter((id) => known?.includes(id) === false)
+    const { brokers, request, added, isWanted } = demandOf(pass)
     const done = { state: 'Done', brokers, ...(request !== undefined && { request }) } as const
-    if (known === undefined || added.length === 0) {
+    if (added.length === 0) {
       return { finding: good('Balanced'), againMs: null, status: { rebalance: done } }
     }
-    if (cluster.spec.rebalance?.onScaleUp === false && !isAsked) {
+    if (!isWanted) {
       const message = `brokers ${added.join(', ')} are left empty: rebalance.onScaleUp is false`
       return { finding: good('NotWanted', message), againMs: null, status: { rebalance: done } }
     }
     return spread(pass, added, done)
   },
+}
+
+function demandOf({ cluster, nodes }: Pass) {
+  const brokers = nodes.filter(({ pool }) => hasRole(pool, 'broker')).map(({ id }) => id)
+  const before = cluster.status?.rebalance
+  const request = cluster.metadata.annotations?.[annotationKeys.rebalance]
+  const isAsked = request !== undefined && request !== before?.request
+  const known = isAsked ? [] : before?.brokers
+  const added = brokers.filter((id) => known?.includes(id) === false)
+  const isWanted = isAsked || cluster.spec.rebalance?.onScaleUp !== false
+  return { brokers, request, added, isWanted }
+}
+
+/** Whether brokers are still to get their share. This step removes all throttles when they have. */
+export function isRebalancing(pass: Pass): boolean {
+  const { added, isWanted } = demandOf(pass)
+  return added.length > 0 && isWanted
 }
 
 async function spread(

@@ -76,6 +76,28 @@ describe('a broker that is added', () => {
     expect([1, 2, 3, 4, 5, 6, 7].map(replicasOn)).toEqual([6, 6, 6, 0, 6, 6, 6])
   })
 
+  it('keeps its limit while a node without replicas is removed', async () => {
+    const pools = (a: number, b: number) => {
+      const nodePools = [controllers, { ...brokers(a), name: 'a' }, brokers(b)]
+      return spec(0, { nodePools, rebalance: { throttleBytesPerSecond: 4096 } })
+    }
+    stage.create(pools(4, 0))
+    await stage.settle()
+    stage.change(pools(4, 1))
+    await stage.pass()
+    stage.change(pools(3, 1))
+    await stage.pass()
+    expect(replicasOn(5)).toBe(9)
+    expect(stage.cluster.throttle).toBe(4096)
+    stage.cluster.reassigning = 9
+    for (let count = 0; count < 3; count++) await stage.pass()
+    expect(stage.condition('ScaleSettled')?.status).toBe('True')
+    expect(stage.cluster.throttle).toBe(4096)
+    stage.cluster.reassigning = 0
+    await stage.settle()
+    expect(stage.cluster.throttle).toBeNull()
+  })
+
   it('stays empty where that is wanted', async () => {
     await scaledUp({ rebalance: { onScaleUp: false } })
     await stage.settle()
@@ -190,12 +212,13 @@ describe('a broker that is taken away', () => {
   })
 
   it('is brought back if its pod dies before it has given everything away', async () => {
-    stage.create(spec(4))
+    const topics = [{ name: 't', partitions: 12, replicas: 1 }]
+    stage.create(spec(4, { topics }))
     await stage.settle()
     const topic = stage.cluster.topics.get('t')
     if (topic !== undefined) topic.replicas = topic.replicas.map(() => [4])
     stage.cluster.reassigning = 1
-    stage.change(spec(3))
+    stage.change(spec(3, { topics }))
     await stage.pass()
     stage.server.store.delete({ collection: 'v1/pods', namespace: 'ns', name: 'c-b-4' })
     await stage.pass()
