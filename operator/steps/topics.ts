@@ -1,5 +1,6 @@
 // Step: the topics in the cluster's spec. Creates them, adds partitions and sets configs. Never
-// deletes a topic: removing a line from the spec must not destroy records.
+// deletes a topic: removing a line from the spec must not destroy records. Another number of
+// replicas is only reported.
 
 import { keepTopic } from '../cluster/keep-topic.ts'
 import { bad, good } from '../status/conditions.ts'
@@ -17,6 +18,13 @@ export const topics: Step = {
     for (const topic of wanted) {
       const outcome = await keepTopic(admin, topic, signal)
       if (outcome.problem !== null) problems.push(`${topic.name}: ${outcome.problem}`)
+      // Partitions have extra replicas while they move.
+      if (outcome.reassigning > 0 && live.reassigning === 0) {
+        problems.push(
+          `${topic.name}: ${outcome.reassigning} partitions do not have ${topic.replicas} ` +
+            'replicas: change them with `samsa partition reassign`, or use a KafkaTopic instead',
+        )
+      }
     }
     if (problems.length > 0) {
       return { finding: bad('TopicProblem', problems.join('; ')), againMs }
