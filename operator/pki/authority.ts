@@ -2,8 +2,8 @@
 // and ca.key sign now, next.crt and next.key later. `<cluster>-<role>-ca-cert` has all trusted
 // certificates in ca.crt, for pods to mount. Pure.
 
-import type { AuthorityFacts } from './decide.ts'
-import { isPair, readCertificate, splitBundle } from './read.ts'
+import { type AuthorityFacts, trustDelayMs } from './decide.ts'
+import { type CertificateFacts, isPair, readCertificate, splitBundle } from './read.ts'
 
 export type SecretData = Readonly<Record<string, string>>
 
@@ -40,6 +40,25 @@ export function givenAuthority(data: SecretData): SecretData {
   if (data['ca.key'] !== undefined || chain === undefined || key === undefined) return data
   const [own = '', ...others] = splitBundle(chain)
   return { 'ca.crt': own, 'ca.key': key, [above]: [...others, root].join('\n') }
+}
+
+/**
+ * A provided authority is replaced without notice. Until it has been distributed for long enough,
+ * this returns the trusted authorities, whose certificates stay in use; after that, none.
+ */
+export function formerAuthorities(
+  given: CertificateFacts,
+  bundle: {
+    readonly data?: SecretData
+    readonly metadata: { readonly annotations?: Readonly<Record<string, string>> }
+  } | null,
+  nowMs: number,
+): CertificateFacts[] {
+  const pems = splitBundle(decoded(bundle?.data)['ca.crt'] ?? '')
+  const trusted = pems.flatMap((pem) => readCertificate(pem) ?? [])
+  const isListed = trusted.some(({ certificate }) => certificate.raw.equals(given.certificate.raw))
+  const sinceMs = Date.parse(bundle?.metadata.annotations?.[trustedSince] ?? '')
+  return isListed && nowMs - sinceMs >= trustDelayMs ? [] : trusted
 }
 
 /** Adds further trusted certificates to an authority. */

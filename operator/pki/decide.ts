@@ -60,6 +60,8 @@ export function decideAuthority(
 export interface LeafPolicy extends Omit<RenewalPolicy, 'isForced'> {
   /** The authority that would sign a new certificate. */
   readonly authority: CertificateFacts
+  /** Authorities whose certificates stay, because `authority` is not trusted everywhere yet. */
+  readonly former?: readonly CertificateFacts[]
   readonly hosts: readonly string[]
   readonly isPair: boolean
 }
@@ -67,13 +69,17 @@ export interface LeafPolicy extends Omit<RenewalPolicy, 'isForced'> {
 /** Why a new certificate is needed; null if it is not. */
 export function leafDue(
   leaf: CertificateFacts | null,
-  { authority, hosts, isPair, renewalDays, isWindowOpen }: LeafPolicy,
+  { authority, former = [], hosts, isPair, renewalDays, isWindowOpen }: LeafPolicy,
   nowMs: number,
 ): string | null {
   if (leaf === null) return 'there is none'
   if (!isPair) return 'its key is of another'
-  if (!isSignedBy(leaf, authority)) return 'the authority is a new one'
   if (hosts.some((host) => !isFor(leaf, host))) return 'its names have changed'
+  if (!isSignedBy(leaf, authority)) {
+    const canWait =
+      leaf.untilMs > nowMs + trustDelayMs && former.some((one) => isSignedBy(leaf, one))
+    return canWait ? null : 'the authority is a new one'
+  }
   // A new one would also expire with the authority: wait for the next authority.
   if (leaf.untilMs >= authority.untilMs) return null
   // A certificate with a lifetime below `renewalDays` must not be due at once.

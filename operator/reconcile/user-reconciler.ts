@@ -6,7 +6,14 @@ import { isOwnedBy, isRestored } from '../desired/names.ts'
 import type { KubeClient } from '../kube/client.ts'
 import { isConflict } from '../kube/errors.ts'
 import { kinds, type Metadata, type Secret } from '../kube/objects.ts'
-import { decoded, encoded, givenAuthority, isSameData, type SecretData } from '../pki/authority.ts'
+import {
+  decoded,
+  encoded,
+  formerAuthorities,
+  givenAuthority,
+  isSameData,
+  type SecretData,
+} from '../pki/authority.ts'
 import { leafDue } from '../pki/decide.ts'
 import { makeLeaf } from '../pki/issue.ts'
 import { passwordOf, randomSecret } from '../pki/password.ts'
@@ -219,8 +226,11 @@ async function certificateOf(
   const { validityDays = 365, renewalDays = 30 } = user.spec.authentication ?? {}
   const before = decoded(present?.data)
   const leaf = readCertificate(before['user.crt'])
+  const isGiven = cluster.spec.certificates?.clients?.generate === false
+  const trusted = isGiven ? await find(`${clusterName}-clients-ca-cert`) : null
   const policy = {
     authority: signer,
+    former: formerAuthorities(signer, trusted, nowMs),
     hosts: [],
     isPair: leaf !== null && isPair(leaf, before['user.key']),
     renewalDays,

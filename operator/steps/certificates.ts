@@ -24,6 +24,7 @@ import {
   bundleOf,
   decoded,
   encoded,
+  formerAuthorities,
   givenAuthority,
   isSameData,
   type SecretData,
@@ -59,6 +60,7 @@ interface Outcome {
 interface Signer extends KeyPair {
   readonly role: Role
   readonly facts: CertificateFacts
+  readonly former: readonly CertificateFacts[]
   readonly untilMs: number
 }
 
@@ -138,7 +140,7 @@ async function keepAuthority(
     outcome.problems.push(`Secret ${keysName} with the given authority is not there`)
     return null
   }
-  await keepBundle(pass, bundleName, withTrusted(now, others), bundle)
+  const trusted = await keepBundle(pass, bundleName, withTrusted(now, others), bundle)
   const facts = readCertificate(now['ca.crt'])
   const { 'ca.crt': certificate = '', 'ca.key': key = '' } = now
   if (facts === null || !isPair(facts, key)) {
@@ -146,7 +148,8 @@ async function keepAuthority(
     return null
   }
   if (facts.untilMs <= nowMs) outcome.problems.push(`Secret ${keysName}: its authority is over`)
-  return { role, certificate, key, facts, untilMs: facts.untilMs }
+  const former = generate ? [] : formerAuthorities(facts, trusted, nowMs)
+  return { role, certificate, key, facts, former, untilMs: facts.untilMs }
 }
 
 /** Writes the trusted certificates, with the time from which on they are distributed. */
@@ -155,16 +158,16 @@ async function keepBundle(
   name: string,
   keys: SecretData,
   present: Secret | null,
-): Promise<void> {
+): Promise<Secret | null> {
   const { client, nowMs, signal } = pass
   const before = present === null ? null : decoded(present.data)
   const trusted = { 'ca.crt': bundleOf(keys, before, nowMs) }
   const isStamped = present?.metadata.annotations?.[trustedSince] !== undefined
-  if (isStamped && before?.['ca.crt'] === trusted['ca.crt']) return
+  if (isStamped && before?.['ca.crt'] === trusted['ca.crt']) return present
   const made = secret(pass, name, trusted)
   const annotations = { [trustedSince]: new Date(nowMs).toISOString() }
   const metadata = { ...made.metadata, annotations }
-  await client.apply(kinds.secret, { ...made, metadata }, signal)
+  return client.apply<Secret>(kinds.secret, { ...made, metadata }, signal)
 }
 
 /**
@@ -296,6 +299,7 @@ async function renewedLeaf(
   const leaf = readCertificate(before['tls.crt'])
   const policy = {
     authority: signer.facts,
+    former: signer.former,
     hosts,
     isPair: leaf !== null && isPair(leaf, before['tls.key']) && nodePem in before,
     renewalDays,

@@ -12,6 +12,7 @@ import type { KafkaUser } from '../../../../operator/resources/kafka-user.ts'
 import { clusterPlace, Stage, specOf } from '../../../support/operator/stage.ts'
 
 const dayMs = 86_400_000
+const minuteMs = 60_000
 let stage: Stage
 let root: { readonly certificate: string; readonly key: string; readonly untilMs: number }
 
@@ -90,7 +91,48 @@ it('a listener shows the certificate that it is given, and the next one without 
   expect(stage.podUids()).toEqual(pods)
 })
 
-it('users have certificates of an authority that cert-manager made', async () => {
+const nextAuthority = () => makeAuthority('next', { fromMs: stage.nowMs, untilMs: root.untilMs })
+
+function isSigned(leafPem: string | undefined, by: { readonly certificate: string }): boolean {
+  const [leaf, authority] = [readCertificate(leafPem), readCertificate(by.certificate)]
+  if (leaf === null || authority === null) throw new Error('unreadable')
+  return isSignedBy(leaf, authority)
+}
+
+it('a replaced authority is trusted for five minutes before nodes show its certificates', async () => {
+  give('ours', root)
+  stage.create(specOf({ certificates: { cluster: { generate: false, secretName: 'ours' } } }))
+  await stage.settle()
+  const shown = (id: number) => dataOf(`c-nodes-${id}-tls`)['tls.crt']
+  stage.nowMs += dayMs
+  const next = await nextAuthority()
+  give('ours', next)
+  // A node without a certificate cannot wait.
+  stage.server.store.delete(place('c-nodes-1-tls'))
+  for (const minutes of [0, 4]) {
+    stage.nowMs += minutes * minuteMs
+    await stage.pass()
+    expect(dataOf('c-cluster-ca-cert')['ca.crt']).toContain(next.certificate.trim())
+    expect([isSigned(shown(0), root), isSigned(shown(1), next)]).toEqual([true, true])
+  }
+  stage.nowMs += minuteMs
+  await stage.pass()
+  expect(isSigned(shown(0), next)).toBe(true)
+})
+
+it('a replaced authority signs at once where the certificates have expired', async () => {
+  give('ours', root)
+  stage.create(specOf({ certificates: { cluster: { generate: false, secretName: 'ours' } } }))
+  await stage.settle()
+  stage.nowMs += 366 * dayMs
+  const next = await nextAuthority()
+  give('ours', next)
+  await stage.pass()
+  expect(isSigned(dataOf('c-nodes-0-tls')['tls.crt'], next)).toBe(true)
+})
+
+/** Returns a function that reconciles a user, and gives its certificate. */
+async function userOfGivenAuthority(): Promise<() => Promise<string | undefined>> {
   give('people', root)
   stage.create(
     specOf({
@@ -117,13 +159,31 @@ it('users have certificates of an authority that cert-manager made', async () =>
     patience: new Patience(),
     wallMs,
   }
-  const object = stage.server.store.get(user) as unknown as KafkaUser
-  await reconcileUser(options, object, new AbortController().signal)
-  const leaf = readCertificate(dataOf('tina')['user.crt'])
-  const authority = readCertificate(root.certificate)
-  if (leaf === null || authority === null) throw new Error('unreadable')
-  expect(isSignedBy(leaf, authority)).toBe(true)
+  return async () => {
+    const object = stage.server.store.get(user) as unknown as KafkaUser
+    await reconcileUser(options, object, new AbortController().signal)
+    return dataOf('tina')['user.crt']
+  }
+}
+
+it('users have certificates of an authority that cert-manager made', async () => {
+  const certificate = await userOfGivenAuthority()
+  expect(isSigned(await certificate(), root)).toBe(true)
   expect(splitBundle(dataOf('c-clients-ca-cert')['ca.crt'] ?? '')).toEqual([
     root.certificate.trim(),
   ])
+})
+
+it('users keep their certificates until nodes have trusted a replaced authority', async () => {
+  const certificate = await userOfGivenAuthority()
+  const first = await certificate()
+  stage.nowMs += dayMs
+  const next = await nextAuthority()
+  give('people', next)
+  expect(await certificate()).toBe(first)
+  await stage.pass()
+  stage.nowMs += 4 * minuteMs
+  expect(await certificate()).toBe(first)
+  stage.nowMs += minuteMs
+  expect(isSigned(await certificate(), next)).toBe(true)
 })
