@@ -17,7 +17,7 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import type { Timers } from '../timers.ts'
-import { WorkQueue } from '../watch/work-queue.ts'
+import { WorkQueue, type WorkQueueOptions } from '../watch/work-queue.ts'
 import type { OperatorMetrics } from './metrics.ts'
 import type { Watches } from './watches.ts'
 
@@ -48,6 +48,12 @@ const clustersAtOnce = 4
 const topicsAtOnce = 64
 const usersAtOnce = 8
 
+/** Whether it did not answer in its last pass. */
+function isUnreachable(cluster: KafkaCluster | undefined): boolean {
+  const degraded = cluster?.status?.conditions?.find(({ type }) => type === 'Degraded')
+  return degraded?.reason === 'ClusterUnreachable'
+}
+
 export class Term {
   readonly #options: TermOptions
   readonly #events: EventRecorder
@@ -58,23 +64,26 @@ export class Term {
 
   constructor(options: TermOptions) {
     this.#options = options
-    const { instance, wallMs, log } = options
+    const { instance, wallMs, log, watches } = options
     const { transport } = options.client
     const client = new KubeClient({ transport, timeoutMs: eventTimeoutMs })
     const onTrouble = (error: unknown) => log.warn({ error }, 'an event was not recorded')
     this.#events = new EventRecorder({ client, instance, wallMs, onTrouble })
     this.#clusters = this.#queue('KafkaCluster', {
       concurrency: clustersAtOnce,
+      isSlow: (key) => isUnreachable(watches.cluster(key)),
       passTimeoutMs: clusterPassTimeoutMs,
       work: (key, signal) => this.#reconcileCluster(key, signal),
     })
     this.#topics = this.#queue('KafkaTopic', {
       concurrency: topicsAtOnce,
+      isSlow: (key) => this.#isOfUnreachable(watches.topic(key)),
       passTimeoutMs: topicPassTimeoutMs,
       work: (key, signal) => this.#reconcileTopic(key, signal),
     })
     this.#users = this.#queue('KafkaUser', {
       concurrency: usersAtOnce,
+      isSlow: (key) => this.#isOfUnreachable(watches.user(key)),
       passTimeoutMs: topicPassTimeoutMs,
       work: (key, signal) => this.#reconcileUser(key, signal),
     })
@@ -137,9 +146,14 @@ export class Term {
     await Promise.all([this.#clusters.close(), this.#topics.close(), this.#users.close()])
   }
 
+  #isOfUnreachable(resource: KafkaTopic | KafkaUser | undefined): boolean {
+    const { watches } = this.#options
+    return resource !== undefined && isUnreachable(watches.cluster(clusterKeyOf(resource)))
+  }
+
   #queue(
     kind: string,
-    own: Pick<ConstructorParameters<typeof WorkQueue>[0], 'concurrency' | 'passTimeoutMs' | 'work'>,
+    own: Pick<WorkQueueOptions, 'concurrency' | 'isSlow' | 'passTimeoutMs' | 'work'>,
   ): WorkQueue {
     const { timers, random, metrics, log } = this.#options
     return new WorkQueue({

@@ -5,8 +5,10 @@
 import type { Timers } from '../timers.ts'
 
 export interface WorkQueueOptions {
-  /** Number of keys processed at the same time. */
+  /** Number of keys processed at the same time, and as many slow ones beside them. */
   readonly concurrency: number
+  /** Whether its pass will probably wait for a timeout. Other keys do not queue behind those. */
+  readonly isSlow?: (key: string) => boolean
   readonly passTimeoutMs: number
   /** Every key is reconciled again after this time, even without a change. */
   readonly resyncMs: number
@@ -40,11 +42,16 @@ interface Item {
   abort: AbortController | null
 }
 
+interface Lane {
+  readonly queue: Item[]
+  readonly passes: Set<Promise<void>>
+}
+
 export class WorkQueue {
   readonly #options: WorkQueueOptions
   readonly #items = new Map<string, Item>()
-  readonly #queue: Item[] = []
-  readonly #passes = new Set<Promise<void>>()
+  readonly #usual: Lane = { queue: [], passes: new Set() }
+  readonly #slow: Lane = { queue: [], passes: new Set() }
   #closed = false
 
   constructor(options: WorkQueueOptions) {
@@ -55,8 +62,8 @@ export class WorkQueue {
   get counts(): { known: number; queued: number; running: number } {
     return {
       known: this.#items.size,
-      queued: this.#queue.length,
-      running: this.#passes.size,
+      queued: this.#usual.queue.length + this.#slow.queue.length,
+      running: this.#usual.passes.size + this.#slow.passes.size,
     }
   }
 
@@ -82,19 +89,22 @@ export class WorkQueue {
     item.timer?.cancel()
     item.abort?.abort(new PreemptedError(`${key} is deleted`))
     this.#items.delete(key)
-    const position = this.#queue.indexOf(item)
-    if (position >= 0) this.#queue.splice(position, 1)
+    for (const { queue } of [this.#usual, this.#slow]) {
+      const position = queue.indexOf(item)
+      if (position >= 0) queue.splice(position, 1)
+    }
   }
 
   /** Aborts the running passes and resolves when they have stopped. */
   async close(): Promise<void> {
     this.#closed = true
-    this.#queue.length = 0
+    this.#usual.queue.length = 0
+    this.#slow.queue.length = 0
     for (const item of this.#items.values()) {
       item.timer?.cancel()
       item.abort?.abort(new PreemptedError('the operator is stopping'))
     }
-    await Promise.all(this.#passes)
+    await Promise.all([...this.#usual.passes, ...this.#slow.passes])
   }
 
   #newItem(key: string): Item {
@@ -112,20 +122,29 @@ export class WorkQueue {
 
   #enqueue(item: Item): void {
     item.state = 'queued'
-    this.#queue.push(item)
+    this.#usual.queue.push(item)
     this.#startPasses()
   }
 
   #startPasses(): void {
-    while (!this.#closed && this.#passes.size < this.#options.concurrency) {
-      const item = this.#queue.shift()
-      if (item === undefined) return
-      const pass = this.#pass(item).finally(() => {
-        this.#passes.delete(pass)
-        this.#startPasses()
-      })
-      this.#passes.add(pass)
+    const { concurrency, isSlow } = this.#options
+    for (const lane of [this.#usual, this.#slow]) {
+      while (!this.#closed && lane.passes.size < concurrency) {
+        const item = lane.queue.shift()
+        if (item === undefined) break
+        // Asked when its turn comes: it may have become slow while it was queued.
+        if (lane === this.#usual && isSlow?.(item.key) === true) this.#slow.queue.push(item)
+        else this.#start(item, lane)
+      }
     }
+  }
+
+  #start(item: Item, { passes }: Lane): void {
+    const pass = this.#pass(item).finally(() => {
+      passes.delete(pass)
+      this.#startPasses()
+    })
+    passes.add(pass)
   }
 
   /** Never rejects. */

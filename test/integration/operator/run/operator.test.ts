@@ -4,7 +4,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { NodeTransport } from '../../../../operator/kube/node-transport.ts'
 import type { KubeTransport } from '../../../../operator/kube/transport.ts'
-import { type Operator, startOperator } from '../../../../operator/run/operator.ts'
+import {
+  type Operator,
+  type OperatorOptions,
+  startOperator,
+} from '../../../../operator/run/operator.ts'
 import { waitFor } from '../../../support/conformance/wait.ts'
 import { connect, realTimers } from '../../../support/kube-api/connect.ts'
 import type { Json } from '../../../support/kube-api/field-sets.ts'
@@ -53,7 +57,11 @@ function cuttable(): { readonly transport: KubeTransport; cut(): void } {
   }
 }
 
-async function start(instance: string, namespaces: string[] = []) {
+async function start(
+  instance: string,
+  namespaces: string[] = [],
+  adminOf: OperatorOptions['adminOf'] = () => cluster,
+) {
   const link = cuttable()
   const operator = await startOperator({
     transport: link.transport,
@@ -62,7 +70,7 @@ async function start(instance: string, namespaces: string[] = []) {
     instance,
     lease: { namespace: 'ns', name: 'operator', durationMs: 2_000, renewMs: 100 },
     http: { host: '127.0.0.1', port: 0 },
-    adminOf: () => cluster,
+    adminOf,
     onGone: () => {},
     log: { debug() {}, info() {}, warn() {}, error() {} },
     timers: realTimers,
@@ -161,6 +169,42 @@ describe('the operator', () => {
     expect(kubelet.started).toHaveLength(6)
     expect(downMax).toBe(1)
     expect(first.operator.isLeader).toBe(false)
+  })
+
+  it('does not let clusters that do not answer hold up another one, or its topics', async () => {
+    let givenUp = 0
+    const never = (...args: unknown[]) =>
+      new Promise<never>((_resolve, reject) => {
+        const signal = args.at(-1) as AbortSignal
+        signal.addEventListener('abort', () => {
+          givenUp++
+          reject(signal.reason)
+        })
+      })
+    const silent = Object.assign(new FakeCluster(server.store), { describe: never, topic: never })
+    const topicOf = (name: string) => ({
+      apiVersion: 'samsa.io/v1',
+      kind: 'KafkaTopic',
+      metadata: {},
+      spec: { clusterRef: { name } },
+    })
+    const conditions = [{ type: 'Degraded', status: 'Unknown', reason: 'ClusterUnreachable' }]
+    for (const namespace of ['a', 'b', 'c', 'd']) {
+      server.store.create({ ...clusters, namespace }, kafkaCluster())
+      server.store.mergePatch({ ...clusters, namespace }, { status: { conditions } }, 'status')
+      for (let index = 0; index < 16; index++) {
+        server.store.create({ ...topics, namespace, name: `t${index}` }, topicOf('c'))
+      }
+    }
+    const { operator } = await start('a', [], ({ metadata }) =>
+      metadata.namespace === 'ns' ? cluster : silent,
+    )
+    await until(() => operator.isLeader, 'the operator leads')
+    await createByHttp()
+    await until(() => isReady(clusters, 1), 'the cluster is ready')
+    server.store.create(topics, topicOf('c'))
+    await until(() => isReady(topics, 1), 'the topic is ready')
+    expect(givenUp).toBe(0)
   })
 
   it('gives the lease up when it stops, so that another need not wait', async () => {

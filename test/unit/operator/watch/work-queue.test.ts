@@ -17,6 +17,7 @@ function setUp(concurrency = 2) {
   const failures: unknown[] = []
   const queue = new WorkQueue({
     concurrency,
+    isSlow: (key) => key.startsWith('slow'),
     passTimeoutMs: 1_000,
     resyncMs: 60_000,
     retryMinMs: 100,
@@ -58,6 +59,16 @@ describe('the work queue', () => {
     passes[1]?.done()
     await settle()
     expect(passes.map(({ key }) => key)).toEqual(['a', 'b', 'c'])
+  })
+
+  it('gives slow keys workers of their own, and no more', async () => {
+    const { queue, passes } = setUp(1)
+    for (const key of ['slow-1', 'slow-2', 'slow-3', 'a']) queue.add(key)
+    expect(queue.counts).toEqual({ known: 4, queued: 2, running: 2 })
+    queue.forget('slow-2')
+    passes[0]?.done()
+    await settle()
+    expect(passes.map(({ key }) => key)).toEqual(['slow-1', 'a', 'slow-3'])
   })
 
   it('tries again after a failure, with growing patience', async () => {
