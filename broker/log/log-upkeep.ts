@@ -86,7 +86,11 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     const { segments, snapshots } = this.#state
     if (!segments.all.includes(next) || !this.#environment.online) return
     // If retention has deleted the segment, the snapshot is all that is left of its producers.
-    if (segments.all.includes(closed)) await closed.freeze()
+    if (segments.all.includes(closed)) {
+      await closed.freeze()
+      // No flush covers it if a truncation or a recovery left the recovery point at its end.
+      if (next.baseOffset <= this.#state.recoveryPoint) await closed.syncIndexes()
+    }
     await snapshots.write(next.baseOffset, snapshot, 'rebuildable')
     await this.#flushTo(next.baseOffset)
   }

@@ -8,6 +8,7 @@ import { endTransaction } from '../../../support/disk/compacted-log.ts'
 import {
   appendAll,
   batchOf,
+  FakeTime,
   openLog,
   openManager,
   sequencedBatch,
@@ -76,4 +77,24 @@ describe('a segment keeps its aborted transactions', () => {
     await appendAll(log, [rolling()])
     expect(await abortedAfter(disk, 'process')).toEqual(aborted)
   })
+})
+
+it('a segment that was cut and closed at once keeps its largest timestamp', async () => {
+  const disk = new MemoryDisk()
+  const time = new FakeTime()
+  const first = await openManager(disk, { time })
+  const old = batchOf(['old'], { timestampMs: time.now - 100_000 })
+  await appendAll(await openLog(first, config), [old])
+  await first.close()
+  const manager = await openManager(disk, { time })
+  const log = await openLog(manager, config)
+  await appendAll(log, [batchOf(['young']), batchOf(['cut']), batchOf(['cut'])])
+  await log.flush()
+  await log.truncateTo(2)
+  await appendAll(log, [rolling()])
+  await log.flush()
+  const restarted = await openManager(disk.afterCrash('power', () => 0.5))
+  const again = await openLog(restarted, { ...config, retentionMs: 50_000 })
+  again.updateHighWatermark(again.logEndOffset)
+  expect(await (again as DiskPartitionLog).applyRetention()).toBe(0)
 })
