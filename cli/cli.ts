@@ -5,7 +5,7 @@
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { version } from '@samsa/kafka-client/version'
 import { commandHelp, familyHelp, programHelp } from './command/help.ts'
-import { type Io, ignoringErrors, write } from './command/io.ts'
+import { type Io, ignoringClose, ignoringErrors, write } from './command/io.ts'
 import { nearest } from './command/nearest.ts'
 import { type CommandEntry, commands } from './command/table.ts'
 import { exitCodeOf, OutputClosedError, UsageError } from './errors.ts'
@@ -50,9 +50,13 @@ async function dispatch(args: readonly string[], io: Io): Promise<void> {
 async function execute(entry: CommandEntry, args: readonly string[], io: Io): Promise<void> {
   const command = await entry.load()
   if (args.includes('--help')) return await write(io.stdout, commandHelp(entry, command))
+  await command.execute(args, { ...io, stdout: outputOf(entry, io) })
+}
+
+function outputOf({ isService, outlivesReader }: CommandEntry, { stdout }: Io): Io['stdout'] {
   // A service keeps running when its stdout is closed.
-  const stdout = entry.isService === true ? ignoringErrors(io.stdout) : io.stdout
-  await command.execute(args, { ...io, stdout })
+  if (isService === true) return ignoringErrors(stdout)
+  return outlivesReader === true ? ignoringClose(stdout) : stdout
 }
 
 function familyNames(): string[] {

@@ -37,9 +37,24 @@ export async function write(stream: Writable, chunk: string | Buffer): Promise<v
 
 function outputError(error: NodeJS.ErrnoException): CommandError {
   const cause = { cause: error }
-  const isClosed = error.code === 'EPIPE' || error.code === 'ERR_STREAM_DESTROYED'
-  if (isClosed) return new OutputClosedError('the output was closed by its reader', 1, cause)
+  if (isClosed(error)) return new OutputClosedError('the output was closed by its reader', 1, cause)
   return new CommandError(`the output cannot be written: ${error.message}`, 1, cause)
+}
+
+function isClosed({ code }: NodeJS.ErrnoException): boolean {
+  return code === 'EPIPE' || code === 'ERR_STREAM_DESTROYED'
+}
+
+/** Wraps a stream so that data is dropped once its reader has closed it; other failures remain. */
+export function ignoringClose(stream: Writable): Writable {
+  const wrapper = new Writable({
+    decodeStrings: false,
+    write(chunk: string | Buffer, _, done) {
+      stream.write(chunk, (error) => done(error && isClosed(error) ? null : error))
+    },
+  })
+  // write() reports the error to its caller.
+  return wrapper.on('error', () => undefined)
 }
 
 /** Wraps a stream so that writing never fails; data that it does not accept is lost. */

@@ -8,6 +8,11 @@ export interface CommandEntry {
   readonly summary: string
   /** A service: it runs until stopped, and its output is not its purpose. */
   readonly isService?: boolean
+  /**
+   * It prints before it has made all its changes, or reported those that failed. So it goes on when
+   * the reader of its output has left.
+   */
+  readonly outlivesReader?: boolean
   load(): Promise<Command>
 }
 
@@ -109,6 +114,7 @@ export const commands: readonly CommandEntry[] = [
   {
     name: 'topic create',
     summary: 'Create topics.',
+    outlivesReader: true,
     load: async () => (await import('../commands/topic-create.ts')).topicCreate,
   },
   {
@@ -139,6 +145,7 @@ export const commands: readonly CommandEntry[] = [
   {
     name: 'topic delete',
     summary: 'Delete topics with all their records.',
+    outlivesReader: true,
     load: async () => (await import('../commands/topic-delete.ts')).topicDelete,
   },
   {
@@ -149,21 +156,25 @@ export const commands: readonly CommandEntry[] = [
   {
     name: 'partition reassign',
     summary: 'Move partitions to other brokers, or change their number of replicas.',
+    outlivesReader: true,
     load: async () => (await import('../commands/partition-reassign.ts')).partitionReassign,
   },
   {
     name: 'partition rebalance',
     summary: 'Spread replicas and leaders evenly over the brokers.',
+    outlivesReader: true,
     load: async () => (await import('../commands/partition-rebalance.ts')).partitionRebalance,
   },
   {
     name: 'partition directories',
     summary: 'Show the log directory of each replica, or move replicas between them.',
+    outlivesReader: true,
     load: async () => (await import('../commands/partition-directories.ts')).partitionDirectories,
   },
   {
     name: 'partition elect',
     summary: 'Elect preferred leaders, or any live replica where none is in sync.',
+    outlivesReader: true,
     load: async () => (await import('../commands/partition-elect.ts')).partitionElect,
   },
   {
@@ -214,6 +225,7 @@ export const commands: readonly CommandEntry[] = [
   {
     name: 'group redrive',
     summary: 'Send the dead letters of a share group back to their topics.',
+    outlivesReader: true,
     load: async () => (await import('../commands/group-redrive.ts')).groupRedrive,
   },
   {
@@ -224,6 +236,7 @@ export const commands: readonly CommandEntry[] = [
   {
     name: 'group delete',
     summary: 'Delete groups that have no members, or their offsets of a topic.',
+    outlivesReader: true,
     load: async () => (await import('../commands/group-delete.ts')).groupDelete,
   },
   {
@@ -254,6 +267,7 @@ export const commands: readonly CommandEntry[] = [
   {
     name: 'user remove',
     summary: 'Remove SCRAM passwords of users.',
+    outlivesReader: true,
     load: async () => (await import('../commands/user-remove.ts')).userRemove,
   },
   {

@@ -1,6 +1,6 @@
 // Runs `samsa` in this process and returns its output and exit code.
 
-import { PassThrough, Readable } from 'node:stream'
+import { PassThrough, Readable, Writable } from 'node:stream'
 import { runCli } from '@samsa/cli/cli'
 
 const outputBytesMax = 1024 * 1024 * 1024
@@ -16,6 +16,8 @@ export interface CliOptions {
   readonly input?: Buffer | string
   readonly signal?: AbortSignal
   readonly env?: Readonly<Record<string, string>>
+  /** Each write to stdout fails with this code, as EPIPE. */
+  readonly outputError?: string
 }
 
 export async function runSamsa(
@@ -26,7 +28,7 @@ export async function runSamsa(
   const stderr = new PassThrough({ highWaterMark: outputBytesMax })
   const code = await runCli(args, {
     stdin: Readable.from(options.input === undefined ? [] : [Buffer.from(options.input)]),
-    stdout,
+    stdout: options.outputError === undefined ? stdout : failing(options.outputError),
     stderr,
     env: options.env ?? {},
     signal: options.signal ?? new AbortController().signal,
@@ -35,4 +37,9 @@ export async function runSamsa(
   const bytes = (stdout.read() as Buffer | null) ?? Buffer.alloc(0)
   const errors = (stderr.read() as Buffer | null) ?? Buffer.alloc(0)
   return { code, stdout: bytes.toString(), stderr: errors.toString(), bytes }
+}
+
+function failing(code: string): Writable {
+  const error = Object.assign(new Error(code), { code })
+  return new Writable({ write: (_chunk, _encoding, done) => done(error) }).on('error', () => {})
 }
