@@ -300,7 +300,9 @@ export class Producer {
       await pause(backoffMs(attempt), this.#cluster.signal)
       try {
         const [topic] = await this.#cluster.refresh([this.#options.topic])
-        const leaderless = topic?.partitions.find(({ leader }) => leader < 0)
+        const leaderless = topic?.partitions.find(
+          ({ index, leader }) => leader < 0 && this.#queues[index]?.first !== undefined,
+        )
         if (leaderless === undefined) return
         const about = `partition ${this.#options.topic}-${leaderless.index}`
         error = new KafkaError(errorCodes.LEADER_NOT_AVAILABLE, about)

@@ -133,6 +133,26 @@ describe('Producer', () => {
     expect(valuesOf(topic, 0)).toEqual(['kept'])
   })
 
+  it('retries although a partition that it has no records for has no leader', async () => {
+    const topic = new FakeTopic(2)
+    const { produce, metadata } = topic.handlers()
+    let requests = 0
+    const { producer } = await setUp(topic, {
+      metadata: async (request, version) => {
+        const answer = (await metadata?.(request, version)) ?? 'close'
+        if (typeof answer === 'string') return answer
+        const [known] = answer.topics
+        Object.assign([...(known?.partitions ?? [])][1] ?? {}, { leaderId: -1 })
+        return answer
+      },
+      produce: async (request, version) =>
+        (await (requests++ === 0 ? refusal(6) : produce)?.(request, version)) ?? 'close',
+    })
+    producer.add({ ...record('x'), partition: 0 })
+    await producer.flush()
+    expect(valuesOf(topic, 0)).toEqual(['x'])
+  })
+
   it('cuts a batch that the broker finds too large until it fits', async () => {
     const topic = new FakeTopic(1)
     const produce = topic.handlers().produce
