@@ -3,12 +3,19 @@
 // The notes are retained as long as the letters that they refer to.
 
 import { deadLetterHeaders, headerText, redrivenHeaders } from '@samsa/proto/record/dead-letter'
+import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { isUnknownTopic } from './errors.ts'
 import { redriveBatchMax, redriveLettersMax } from './limits.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from './offsets.ts'
 import { Producer } from './producer.ts'
-import { type PartitionRange, readPage, readRecord } from './record-pages.ts'
+import {
+  type Page,
+  type PageRequest,
+  type PartitionRange,
+  readPage,
+  readRecord,
+} from './record-pages.ts'
 import type { NewRecord, ReadRecord } from './records.ts'
 import { pauseQuietly } from './retry.ts'
 
@@ -204,7 +211,7 @@ async function lettersIn(
     letters.push({ offset, timestampMs: Number(timestampMs), part })
   }
   for (let at = range.at; at < range.end; ) {
-    const { next } = await readPage(cluster, {
+    const { next } = await readIntactPage(cluster, {
       ...pageOf(deadLetterTopic, { ...range, at }),
       limit: 1,
       keep: (record) => {
@@ -215,6 +222,16 @@ async function lettersIn(
     at = next.get(range.partition) ?? range.end
   }
   return { letters, done }
+}
+
+/** A damaged batch may hold letters, or the note that keeps others from being sent twice. */
+async function readIntactPage<T>(cluster: Cluster, request: PageRequest<T>): Promise<Page<T>> {
+  const read = await readPage(cluster, request)
+  const [damage] = read.damaged
+  if (damage === undefined) return read
+  throw new ClientError(
+    `dead letters, or the notes of those that were sent, cannot be read: ${damage}`,
+  )
 }
 
 async function rangesOf(cluster: Cluster, topic: string): Promise<PartitionRange[]> {
@@ -249,7 +266,7 @@ async function* batches(
     let [at = range.end] = offsets.get(range.partition) ?? []
     const end = (offsets.get(range.partition)?.at(-1) ?? -1) + 1
     while (at < end) {
-      const { records, next } = await readPage(cluster, {
+      const { records, next } = await readIntactPage(cluster, {
         ...pageOf(deadLetterTopic, { ...range, at, end }),
         limit,
         keep: (record) => (wanted.has(record.offset) ? record : undefined),
