@@ -109,7 +109,7 @@ function movesTo(
 ): Move[] {
   return chosen.flatMap((replica) => {
     const own = places.directories.filter(({ broker }) => broker === replica.broker)
-    const [directory] = own.filter((one) => isNamed(one, name))
+    const [directory] = namedBy(name, own)
     if (directory === undefined) throw noDirectory(name, replica.broker, own)
     return directory.path === replica.path ? [] : [{ replica, to: directory.path }]
   })
@@ -127,7 +127,7 @@ function movesFrom(
     wanted: ReadonlySet<PlacedReplica>
   },
 ): Move[] {
-  const emptied = places.directories.filter((one) => isNamed(one, name))
+  const emptied = namedBy(name, places.directories)
   const [first] = places.directories
   if (emptied.length === 0) throw noDirectory(name, first?.broker ?? 0, places.directories)
   return emptied.flatMap(({ broker, path }) => {
@@ -141,6 +141,17 @@ function movesFrom(
       isMovable: (one) => one.broker === broker && one.path === path && wanted.has(one),
     })
   })
+}
+
+/** The directories with this name, at most one of each broker. */
+function namedBy(name: string, directories: readonly DirectoryState[]): DirectoryState[] {
+  const named = directories.filter((one) => isNamed(one, name))
+  for (const [broker, own] of Map.groupBy(named, (one) => one.broker)) {
+    if (own.length === 1) continue
+    const paths = own.map(({ path }) => path).join(', ')
+    throw new CommandError(`broker ${broker} has several log directories ${name}: ${paths}`)
+  }
+  return named
 }
 
 function isNamed({ path }: DirectoryState, name: string): boolean {
