@@ -14,6 +14,7 @@ import { partitionsPerStep } from '../../fetch-sessions/limits.ts'
 import { visibleEnd } from '../../partition-io/read.ts'
 import type { Partition } from '../../replica/partition.ts'
 import type { Services } from '../../services.ts'
+import { TimeSlices } from '../../time-slices.ts'
 import type { RequestContext, ResponseOf } from '../handler.ts'
 import { type CurrentLeader, LeaderHints } from './leader-hints.ts'
 import { rackAwareSelector } from './nearest-replica.ts'
@@ -24,6 +25,8 @@ const readCommitted = 1
 /** From this version on, consumers may read from followers. */
 const followersSince = 11
 const hintsSince = 16
+/** A read of a few bytes holds one of the pool's smallest chunks, which the pool does not limit. */
+const heldBytesMin = 4 * 1024
 
 /** A Fetch request in progress. */
 export interface FetchWork {
@@ -142,13 +145,33 @@ export function readRecords(
 ): Promise<unknown> | null {
   const { context } = work
   const allocatable = context.allocatableBytes()
-  let bytesLeft = Math.min(bytesMax(work), allocatable ?? 0)
+  const bytes = Math.min(bytesMax(work), allocatable ?? 0)
   // Without at least one batch a client could not continue; but none if memory is used up.
-  let minOneBatch = allocatable !== null
+  const round = beginRound(reads, context, { from: 0, bytes, minOneBatch: allocatable !== null })
+  if (round.running === null || round.to === reads.length) return round.running
+  return readRest(reads, context, { round, bytes })
+}
+
+/** Reads that run together. */
+interface Round {
+  readonly running: Promise<unknown> | null
+  readonly from: number
+  /** The index of the first partition for which no bytes were left. */
+  readonly to: number
+}
+
+/** Each read is given its share of `bytes` before it is known how much it finds. */
+function beginRound(
+  reads: readonly PartitionRead[],
+  context: RequestContext,
+  { from, bytes, minOneBatch }: { from: number; bytes: number; minOneBatch: boolean },
+): Round {
+  let bytesLeft = bytes
   let running: Promise<void> | null = null
   let others: Promise<void>[] | null = null
-  for (const read of reads) {
-    if (bytesLeft <= 0 && !minOneBatch) break
+  let to = from
+  for (; to < reads.length && (bytesLeft > 0 || minOneBatch); to++) {
+    const read = reads[to] as PartitionRead
     const { readableBytes, asked } = read
     if (readableBytes === 0) continue
     const maxBytes = Math.max(0, Math.min(asked.partitionMaxBytes, bytesLeft, readableBytes))
@@ -159,7 +182,30 @@ export function readRecords(
     else others.push(reading)
     minOneBatch = false
   }
-  return others === null ? running : Promise.all(others)
+  return { running: others === null ? running : Promise.all(others), from, to }
+}
+
+/**
+ * Gives the bytes that a round has not used to the partitions after it. A partition that has more
+ * records than fit has used all its share, so a client that is far behind needs no second round.
+ */
+async function readRest(
+  reads: readonly PartitionRead[],
+  context: RequestContext,
+  first: { readonly round: Round; readonly bytes: number },
+): Promise<void> {
+  const slices = new TimeSlices()
+  let { round, bytes: bytesLeft } = first
+  while (round.running !== null) {
+    await round.running
+    for (const { countedBytes } of reads.slice(round.from, round.to)) {
+      if (countedBytes > 0) bytesLeft -= Math.max(countedBytes, heldBytesMin)
+    }
+    if (bytesLeft <= 0 || round.to === reads.length) return
+    if (slices.isOver) await slices.next()
+    const bytes = Math.min(bytesLeft, context.allocatableBytes() ?? 0)
+    round = beginRound(reads, context, { from: round.to, bytes, minOneBatch: false })
+  }
 }
 
 /**
