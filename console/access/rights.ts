@@ -58,10 +58,11 @@ const principalsMax = 500
 /** The rights on a topic of each user named in its ACLs. */
 export function rightsOn(acls: readonly Acl[], topic: string): TopicRights[] {
   const resource = { resourceType: 'topic', resourceName: topic } as const
-  const principals = acls.filter((acl) => isAbout(acl, resource)).map(({ principal }) => principal)
+  const about = acls.filter((acl) => isAbout(acl, resource))
+  const principals = about.map(({ principal }) => principal)
   return [...new Set(principals)].slice(0, principalsMax).flatMap((principal) => {
     const operations = told.filter((operation) => {
-      return answerOf(acls, { ...resource, principal, operation }).isAllowed
+      return answerOf(about, { ...resource, principal, operation }).isAllowed
     })
     return operations.length === 0 ? [] : [{ principal, operations }]
   })

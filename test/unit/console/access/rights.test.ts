@@ -74,3 +74,20 @@ it('tells who may do what to a topic', () => {
     { principal: 'User:shop', operations: ['Write', 'Describe'] },
   ])
 })
+
+it('the users of a topic do not multiply the work for the entries of other topics', () => {
+  const looksAt = (users: number) => {
+    let looks = 0
+    const other = {
+      ...acl({}),
+      get resourceName() {
+        looks++
+        return 'bills'
+      },
+    }
+    const own = Array.from({ length: users }, (_, n) => acl({ principal: `User:${n}` }))
+    expect(rightsOn([other, ...own], 'orders')).toHaveLength(users)
+    return looks
+  }
+  expect(looksAt(50)).toBe(looksAt(1))
+})
