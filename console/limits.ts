@@ -7,8 +7,10 @@ export const logInBytesMax = 4_096
 export const headerBytesMax = 16 * 1024
 export const connectionsMax = 200
 export const requestTimeoutMs = 60_000
+/** How long a browser may take nothing of a response before its connection is closed. */
+export const stalledAnswerMs = 60_000
 
-/** Logged-in users; each has its own connections. */
+/** Sessions; each has its own connections. */
 export const peopleMax = 100
 export const idleMs = 30 * 60_000
 export const endIdleMs = 60_000
@@ -32,6 +34,8 @@ export const fileBytesMax = 16 * 1024 * 1024
 export const fileTimeMs = 30_000
 /** Concurrent reads; each holds a batch in memory, which may have several megabytes. */
 export const readsAtOnce = 3
+/** Fewer for one logged-in user, whose reads may wait long for a quota or a silent broker. */
+export const readsPerUserMax = readsAtOnce - 1
 /** Bytes shown of a value in a list, and of an opened one; a download has the whole value. */
 export const previewBytes = 300
 export const shownBytesMax = 512 * 1024

@@ -6,19 +6,18 @@ import { Cluster } from '@samsa/kafka-client/cluster'
 import type { RegistryOptions } from '@samsa/kafka-client/schema-registry/registry'
 import { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import { version } from '@samsa/kafka-client/version'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { Assets } from './assets/assets.ts'
 import { icon } from './assets/icon.ts'
 import { auditLine } from './audit.ts'
 import { takeSurvey } from './history/survey.ts'
 import { Watch } from './history/watch.ts'
-import { sendBytes, sendJson, sendText } from './http/answers.ts'
+import { sendBytes, sendJson, sendText, untilTaken } from './http/answers.ts'
 import { readFields } from './http/body.ts'
 import { HttpError, statusOf } from './http/errors.ts'
 import { type Fields, fieldsOf, textField } from './http/fields.ts'
 import { refusalOf } from './http/guard.ts'
 import { Download, findRoute } from './http/routes.ts'
-import { bodyBytesMax, logInBytesMax, readsAtOnce } from './limits.ts'
+import { bodyBytesMax, logInBytesMax } from './limits.ts'
 import type { Session } from './model.ts'
 import { cookieOf, secretIn } from './people/cookie.ts'
 import { isTokenOf, People, type PeopleOptions, type Person } from './people/people.ts'
@@ -42,7 +41,6 @@ export class Console {
   readonly #options: ConsoleOptions
   readonly #people: People
   readonly #assets = new Assets()
-  readonly #reading = new LimitedTasks(readsAtOnce)
   readonly #schemas: Schemas | null
   readonly #watch: Watch | null
   readonly #watching: Cluster | null
@@ -181,7 +179,7 @@ export class Console {
           seen: person.seen,
           watch: this.#watch,
           isOther: this.#people.needsLogIn,
-          reading: this.#reading,
+          reading: person.reading,
           schemas: this.#schemas,
           names,
           query: url.searchParams,
@@ -190,8 +188,9 @@ export class Console {
         isDone = true
         audit(null)
         if (route.changes) person.seen.forget()
-        if (answer instanceof Download) return sendFile(response, answer)
-        await sendJson(request, response, answer ?? {})
+        if (answer instanceof Download) sendFile(response, answer)
+        else await sendJson(request, response, answer ?? {})
+        await untilTaken(response)
       })
     } catch (error) {
       if (!isDone) audit({ error })

@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import type { Asset } from '../assets/source.ts'
+import { stalledAnswerMs } from '../limits.ts'
 import { securityHeaders } from './headers.ts'
 
 /** Smaller responses are not compressed: they take about one packet anyway. */
@@ -36,6 +37,20 @@ export function sendBytes(request: IncomingMessage, response: ServerResponse, as
 export function sendText(response: ServerResponse, type: string, text: string | Buffer): void {
   response.setHeader('cache-control', 'no-store')
   send(response, type, Buffer.from(text))
+}
+
+/** Resolves when an ended response has left the process, or its connection has closed. */
+export async function untilTaken(response: ServerResponse): Promise<void> {
+  const { socket } = response.req
+  if (response.writableFinished || socket.destroyed) return
+  // The HTTP server closes a socket that times out.
+  socket.setTimeout(stalledAnswerMs)
+  const { promise, resolve } = Promise.withResolvers<void>()
+  response.once('finish', resolve)
+  // A response that waits behind another one is not told that the connection has closed.
+  socket.once('close', resolve)
+  await promise
+  socket.off('close', resolve)
 }
 
 function send(response: ServerResponse, type: string, bytes: Buffer): void {

@@ -15,7 +15,7 @@ export interface Call {
   /** The topics and groups that this user may see. */
   readonly seen: Seen
   /** Limits concurrent reads of records, across all users. */
-  readonly reading: LimitedTasks
+  readonly reading: Pick<LimitedTasks, 'run'>
   /** Null if no schema registry is configured. */
   readonly schemas: Schemas | null
   /** Null if the console has no user of its own to survey the cluster with. */

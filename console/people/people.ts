@@ -16,6 +16,8 @@ import {
   peopleMax,
   questionsAtOnce,
   questionsWaitingMax,
+  readsAtOnce,
+  readsPerUserMax,
 } from '../limits.ts'
 import { Listings } from './listings.ts'
 import { Seen } from './seen.ts'
@@ -28,12 +30,16 @@ export interface Person {
   readonly requests: LimitedTasks
   /** Further requests are refused while so many wait. */
   readonly waitingMax: number
+  /** Limits concurrent reads of records: those of all users, and this user's share of them. */
+  readonly reading: Pick<LimitedTasks, 'run'>
   /** CSRF token: sent with every change, and known only to the console's own pages. */
   readonly token: string
 }
 
 interface SessionEntry {
   readonly person: Person
+  /** Closes the connections for good. */
+  readonly end: () => void
   lastSeenMs: number
 }
 
@@ -47,11 +53,13 @@ export interface PeopleOptions {
 }
 
 const secretBytes = 32
+const tooMany = 'too many people log in at once: try again in a minute'
 
 export class People {
   readonly #options: PeopleOptions
   readonly #sessions = new Map<string, SessionEntry>()
   readonly #listings = new Listings()
+  readonly #reading = new LimitedTasks(readsAtOnce)
   /** The user that all visitors share if the console has no log-in. */
   readonly #everybody: Person | null
   readonly #ending: NodeJS.Timeout
@@ -67,6 +75,7 @@ export class People {
             name ? security.logIn.username : null,
             this.#open(security),
             this.#listings,
+            this.#reading,
             everybodyFactor,
           )
         : null
@@ -93,28 +102,39 @@ export class People {
     const { mechanism, security } = this.#options
     if (mechanism === null) throw new HttpError(409, 'this console has no log-in')
     this.#endIdle(nowMs)
-    if (this.#sessions.size >= peopleMax || this.#loggingIn >= logInsAtOnce) {
-      throw new HttpError(429, 'too many people log in at once: try again in a minute')
-    }
+    if (this.#loggingIn >= logInsAtOnce) throw new HttpError(429, tooMany)
     this.#loggingIn++
-    const logIn = { mechanism, username, password, isToken: false }
-    const cluster = this.#open({ ...security, logIn })
+    let logIn: PasswordLogIn | null = { mechanism, username, password, isToken: false }
+    const cluster = this.#open({
+      tls: security.tls,
+      // Read for each new connection: a closed client connects again for retries and for requests
+      // that were still waiting.
+      get logIn() {
+        if (logIn === null) throw new HttpError(401, 'log in first')
+        return logIn
+      },
+    })
+    const end = () => {
+      logIn = null
+      cluster.close()
+    }
     try {
       await cluster.refresh([])
+      this.#makeRoom(username)
     } catch (error) {
-      cluster.close()
+      end()
       throw error
     } finally {
       this.#loggingIn--
     }
     const secret = newSecret()
-    const person = personOf(username, cluster, this.#listings)
-    this.#sessions.set(secret, { person, lastSeenMs: nowMs })
+    const person = personOf(username, cluster, this.#listings, this.#readingOf(username))
+    this.#sessions.set(secret, { person, end, lastSeenMs: nowMs })
     return secret
   }
 
   logOut(secret: string): void {
-    this.#sessions.get(secret)?.person.cluster.close()
+    this.#sessions.get(secret)?.end()
     this.#sessions.delete(secret)
   }
 
@@ -122,6 +142,28 @@ export class People {
     clearInterval(this.#ending)
     this.#everybody?.cluster.close()
     for (const secret of this.#sessions.keys()) this.logOut(secret)
+  }
+
+  /**
+   * If all sessions are taken, the user with the most gives up the least recently used one, so that
+   * one user cannot lock out the others.
+   */
+  #makeRoom(username: string): void {
+    if (this.#sessions.size < peopleMax) return
+    const byUser = Map.groupBy(this.#sessions, ([, { person }]) => person.name)
+    const most = [...byUser.values()].reduce((a, b) => (b.length > a.length ? b : a))
+    const own = byUser.get(username)?.length ?? 0
+    if (most.length <= own + 1) throw new HttpError(429, tooMany)
+    const [secret] = most.reduce((a, b) => (b[1].lastSeenMs < a[1].lastSeenMs ? b : a))
+    this.logOut(secret)
+  }
+
+  /** The sessions of a user have one share of the reads. */
+  #readingOf(username: string): Person['reading'] {
+    const other = [...this.#sessions.values()].find(({ person }) => person.name === username)
+    if (other !== undefined) return other.person.reading
+    const own = new LimitedTasks(readsPerUserMax)
+    return { run: (read) => own.run(() => this.#reading.run(read)) }
   }
 
   #endIdle(nowMs: number): void {
@@ -139,13 +181,20 @@ export class People {
 /** Multiplies the request limits of a console without log-in, whose visitors share one user. */
 const everybodyFactor = 10
 
-function personOf(name: string | null, cluster: Cluster, listings: Listings, factor = 1): Person {
+function personOf(
+  name: string | null,
+  cluster: Cluster,
+  listings: Listings,
+  reading: Person['reading'],
+  factor = 1,
+): Person {
   return {
     name,
     cluster,
     seen: new Seen(cluster, listings),
     requests: new LimitedTasks(questionsAtOnce * factor),
     waitingMax: questionsWaitingMax * factor,
+    reading,
     token: newSecret(),
   }
 }

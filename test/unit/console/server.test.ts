@@ -2,12 +2,19 @@
 // gets a response and is not treated as a console bug.
 
 import { IncomingMessage, ServerResponse } from 'node:http'
-import { Socket } from 'node:net'
-import { questionsAtOnce, questionsWaitingMax } from '@samsa/console/limits'
+import type { Socket } from 'node:net'
+import { Writable } from 'node:stream'
+import {
+  questionsAtOnce,
+  questionsWaitingMax,
+  readsAtOnce,
+  stalledAnswerMs,
+} from '@samsa/console/limits'
 import { Console } from '@samsa/console/server'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { noSecurity } from '@samsa/kafka-client/security'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { fakeTopic } from '../../support/fake-cluster.ts'
 
 const onError = vi.fn()
 let open: Console
@@ -41,22 +48,28 @@ interface Given {
   readonly url: string
   readonly cookie?: string | undefined
   readonly body?: object
+  /** Where the response goes; by default a browser that takes it at once. */
+  readonly browser?: Writable
 }
 
-async function ask({ url, cookie, body }: Given): Promise<ServerResponse> {
-  const request = new IncomingMessage(new Socket())
+async function ask({ url, cookie, body, browser }: Given): Promise<ServerResponse> {
+  const socket = Object.assign(browser ?? new Writable({ write: (_, __, done) => done() }), {
+    setTimeout: vi.fn(),
+  }) as unknown as Socket
+  const request = new IncomingMessage(socket)
   const method = body === undefined ? 'GET' : 'POST'
   const headers = { host: 'localhost', 'content-type': 'application/json' }
   Object.assign(request, { method, url, headers: { ...headers, ...(cookie && { cookie }) } })
   request.push(JSON.stringify(body ?? {}))
   request.push(null)
   const response = new ServerResponse(request)
+  response.assignSocket(socket)
   await open.handle(request, response)
   return response
 }
 
-async function logIn(cookie?: string): Promise<string> {
-  const response = await ask({ url: '/api/session', cookie, body: { user: 'a', password: 'b' } })
+async function logIn(cookie?: string, user = 'a'): Promise<string> {
+  const response = await ask({ url: '/api/session', cookie, body: { user, password: 'b' } })
   return String(response.getHeader('set-cookie')).split(';')[0] ?? ''
 }
 
@@ -91,6 +104,46 @@ it('one person who asks without end takes no place of the others', async () => {
   held.resolve([])
   const answered = (await Promise.all(asked)).filter((status) => status === 200)
   expect(answered).toHaveLength(served)
+})
+
+it('answers that the browser does not take count as open questions, until it has gone', async () => {
+  const cookie = await logIn()
+  const list = vi.spyOn(Cluster.prototype, 'listTopics').mockResolvedValue([])
+  const browsers = Array.from({ length: questionsAtOnce + 1 }, () => {
+    return new Writable({ write: () => undefined })
+  })
+  const asked = browsers.map((browser) => ask({ url: '/api/topics', cookie, browser }))
+  await new Promise(setImmediate)
+  expect(list).toHaveBeenCalledTimes(questionsAtOnce)
+  expect(browsers[0]).toHaveProperty('setTimeout.mock.calls', [[stalledAnswerMs]])
+  for (const browser of browsers) browser.destroy()
+  await Promise.all(asked)
+  expect(await mayAsk(cookie)).toBe(true)
+})
+
+it('one user whose reads wait for the brokers leaves a turn to the others', async () => {
+  const slow = [await logIn(), await logIn()]
+  const other = await logIn(undefined, 'b')
+  const held = Promise.withResolvers<void>()
+  vi.spyOn(Cluster.prototype, 'leaderOf').mockResolvedValue(1)
+  vi.spyOn(Cluster.prototype, 'toBroker').mockResolvedValue({
+    response: { errorCode: 0, responses: [] },
+  } as never)
+  const topic = vi.spyOn(Cluster.prototype, 'topic').mockImplementation(async (name) => {
+    if (name === 'slow') await held.promise
+    return fakeTopic(name)
+  })
+  const read = (name: string, cookie: string) => {
+    return ask({ url: `/api/topics/${name}/record?partition=0&offset=0`, cookie })
+  }
+  const asked = slow.flatMap((cookie) =>
+    Array.from({ length: readsAtOnce }, () => read('slow', cookie)),
+  )
+  asked.push(read('orders', other))
+  await new Promise(setImmediate)
+  expect(topic).toHaveBeenCalledWith('orders')
+  held.resolve()
+  for (const { statusCode } of await Promise.all(asked)) expect(statusCode).toBe(404)
 })
 
 it('a session that is not used ends with its connections, though nobody asks', async () => {

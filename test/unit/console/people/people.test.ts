@@ -1,0 +1,72 @@
+// What a session may take from the others, and what is left of it after its end.
+
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { peopleMax } from '@samsa/console/limits'
+import { People, type Person } from '@samsa/console/people/people'
+import { Cluster } from '@samsa/kafka-client/cluster'
+import { noSecurity } from '@samsa/kafka-client/security'
+import type { Address } from '@samsa/proto/address'
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
+
+afterEach(() => vi.restoreAllMocks())
+
+function peopleOf(bootstrap: readonly Address[] = []): People {
+  vi.spyOn(Cluster.prototype, 'refresh').mockResolvedValue([])
+  const { signal } = new AbortController()
+  const security = noSecurity
+  const people = new People({
+    bootstrap,
+    requestTimeoutMs: 2_000,
+    signal,
+    security,
+    mechanism: 'PLAIN',
+  })
+  onTestFinished(() => people.close())
+  return people
+}
+
+function personIn(people: People, secret: string): Person {
+  const person = people.find(secret, 0)
+  if (person === null) throw new Error('there is no such session')
+  return person
+}
+
+it('after a log-out a request that was still waiting does not connect with the password', async () => {
+  const broker = createServer((socket) => socket.destroy())
+  const connected = vi.fn()
+  broker.on('connection', connected).listen(0, '127.0.0.1')
+  onTestFinished(() => void broker.close())
+  await once(broker, 'listening')
+  const people = peopleOf([{ host: '127.0.0.1', port: (broker.address() as AddressInfo).port }])
+  const secret = await people.logIn('ann', 'secret', 0)
+  const { cluster } = personIn(people, secret)
+  await expect(cluster.listTopics()).rejects.toThrow()
+  expect(connected).toHaveBeenCalledOnce()
+  people.logOut(secret)
+  const refusal: unknown = await cluster.listTopics().catch((error: unknown) => error)
+  expect(connected).toHaveBeenCalledOnce()
+  expect(refusal).toMatchObject({ status: 401 })
+})
+
+it('a user with all sessions gives up the least recently used one for another user', async () => {
+  const people = peopleOf()
+  const secrets: string[] = []
+  while (secrets.length < peopleMax) secrets.push(await people.logIn('ann', 'secret', 0))
+  people.find(secrets[0], 1)
+  await expect(people.logIn('ann', 'secret', 2)).rejects.toMatchObject({ status: 429 })
+  expect(personIn(people, await people.logIn('bob', 'secret', 2)).name).toBe('bob')
+  expect(secrets.filter((secret) => people.find(secret, 3) === null)).toEqual([secrets[1]])
+})
+
+it('nobody loses their only session, and nobody loses one to a wrong password', async () => {
+  const people = peopleOf()
+  const secrets: string[] = []
+  for (let n = 0; n < peopleMax; n++)
+    secrets.push(await people.logIn(`user-${n || 1}`, 'secret', 0))
+  vi.spyOn(Cluster.prototype, 'refresh').mockRejectedValueOnce(new Error('wrong'))
+  await expect(people.logIn('bob', 'wrong', 0)).rejects.toThrow()
+  expect(secrets.every((secret) => people.find(secret, 0) !== null)).toBe(true)
+  await people.logIn('bob', 'secret', 0)
+  await expect(people.logIn('cy', 'secret', 0)).rejects.toMatchObject({ status: 429 })
+})
