@@ -15,12 +15,13 @@ export const topics: Step = {
     if (wanted.length === 0) return { finding: good('NoTopics'), againMs: null }
     if (live === null) return { finding: bad('ClusterUnreachable', adminProblem ?? ''), againMs }
     const problems: string[] = []
+    const differences: string[] = []
     for (const topic of wanted) {
       const outcome = await keepTopic(admin, topic, signal)
       if (outcome.problem !== null) problems.push(`${topic.name}: ${outcome.problem}`)
       // Partitions have extra replicas while they move.
       if (outcome.reassigning > 0 && live.reassigning === 0) {
-        problems.push(
+        differences.push(
           `${topic.name}: ${outcome.reassigning} partitions do not have ${topic.replicas} ` +
             'replicas: change them with `samsa partition reassign`, or use a KafkaTopic instead',
         )
@@ -28,6 +29,10 @@ export const topics: Step = {
     }
     if (problems.length > 0) {
       return { finding: bad('TopicProblem', problems.join('; ')), againMs }
+    }
+    // The topics work, and clusters of 0.1.0 were Ready with such a difference.
+    if (differences.length > 0) {
+      return { finding: good('ReplicasDiffer', differences.join('; ')), againMs: null }
     }
     return { finding: good('TopicsReady', `${wanted.length} topics`), againMs: null }
   },

@@ -23,18 +23,19 @@ function addReplica(): void {
   if (topic !== undefined) topic.replicas = topic.replicas.map(() => [0, 1, 2])
 }
 
-it('are not ready while they have another number of replicas than the spec', async () => {
+it('stay ready, and tell, while they have another number of replicas than the spec', async () => {
   stage.change(spec(3))
   await stage.pass()
-  expect(stage.condition('TopicsReady')).toMatchObject({ status: 'False', reason: 'TopicProblem' })
+  expect(stage.condition('TopicsReady')).toMatchObject({ status: 'True', reason: 'ReplicasDiffer' })
   expect(stage.condition('TopicsReady')?.message).toContain('t: 2 partitions do not have 3')
   addReplica()
   await stage.settle()
+  expect(stage.condition('TopicsReady')?.reason).toBe('TopicsReady')
 })
 
 it('stay ready with the extra replicas of a move', async () => {
   addReplica()
   stage.cluster.reassigning = 2
   await stage.pass()
-  expect(stage.condition('TopicsReady')?.status).toBe('True')
+  expect(stage.condition('TopicsReady')?.reason).toBe('TopicsReady')
 })
