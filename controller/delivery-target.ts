@@ -36,8 +36,8 @@ function faultOf(configs: TopicConfigs, topic: string, target: string): string |
   if (isInternalTopic(target)) return `cannot be the internal topic '${target}'`
   const path = [topic]
   for (let next = target; next !== ''; next = targetOf(configs, next)) {
+    if (path.includes(next)) return `makes a loop: ${[...path, next].join(' -> ')}`
     path.push(next)
-    if (next === topic) return `makes a loop: ${path.join(' -> ')}`
   }
   if (configs.image.topicsByName.has(target)) return null
   return `names the topic '${target}', which does not exist: create it first`

@@ -60,3 +60,10 @@ describe('one request', () => {
     ])
   })
 })
+
+it('refuses a delivery into a cycle that is stored', () => {
+  const cycle = [...alter(four, { a: 'b' }).records, ...alter(four, { b: 'a' }).records]
+  expect(alter(applied(four, cycle), { c: 'a' }).response).toMatchObject([
+    { error: 'INVALID_CONFIG', message: 'delivery.target makes a loop: c -> a -> b -> a' },
+  ])
+})
