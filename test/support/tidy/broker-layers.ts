@@ -447,7 +447,7 @@ export const broker: readonly Layer[] = [
   {
     path: 'broker/wiring',
     values: ['broker', 'controller', 'raft', 'proto'],
-    packages: ['node:crypto', 'node:os', 'node:path', 'node:worker_threads'],
+    packages: ['node:crypto', 'node:os', 'node:path', 'node:util', 'node:worker_threads'],
   },
   { path: 'broker/producer-ids.ts', values: ['controller', ...common], types: commonTypes },
   { path: 'broker/services.ts', types: ['broker', 'controller'] },
