@@ -17,7 +17,7 @@ import { HttpError, statusOf } from './http/errors.ts'
 import { type Fields, fieldsOf, textField } from './http/fields.ts'
 import { refusalOf } from './http/guard.ts'
 import { Download, findRoute } from './http/routes.ts'
-import { bodyBytesMax, logInBytesMax } from './limits.ts'
+import { bodyBytesMax, logInBytesMax, stalledAnswerMs } from './limits.ts'
 import type { Session } from './model.ts'
 import { cookieOf, secretIn } from './people/cookie.ts'
 import { isTokenOf, People, type PeopleOptions, type Person } from './people/people.ts'
@@ -190,7 +190,7 @@ export class Console {
         if (route.changes) person.seen.forget()
         if (answer instanceof Download) sendFile(response, answer)
         else await sendJson(request, response, answer ?? {})
-        await untilTaken(response)
+        await untilTaken(response, stalledAnswerMs)
       })
     } catch (error) {
       if (!isDone) audit({ error })

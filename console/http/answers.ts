@@ -4,7 +4,6 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import type { Asset } from '../assets/source.ts'
-import { stalledAnswerMs } from '../limits.ts'
 import { securityHeaders } from './headers.ts'
 
 /** Smaller responses are not compressed: they take about one packet anyway. */
@@ -40,11 +39,11 @@ export function sendText(response: ServerResponse, type: string, text: string | 
 }
 
 /** Resolves when an ended response has left the process, or its connection has closed. */
-export async function untilTaken(response: ServerResponse): Promise<void> {
+export async function untilTaken(response: ServerResponse, stalledMs: number): Promise<void> {
   const { socket } = response.req
   if (response.writableFinished || socket.destroyed) return
   // The HTTP server closes a socket that times out.
-  socket.setTimeout(stalledAnswerMs)
+  socket.setTimeout(stalledMs)
   const { promise, resolve } = Promise.withResolvers<void>()
   response.once('finish', resolve)
   // A response that waits behind another one is not told that the connection has closed.
