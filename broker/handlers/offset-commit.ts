@@ -2,7 +2,8 @@
 // Metadata of at most offset.metadata.max.bytes. KIP-320 leader epochs (v6), KIP-345 static members
 // (v7), KIP-848 member epochs (v9), topic ids instead of names (v10). A commit without a generation
 // is only allowed if the group has no members.
-// Differs from Kafka: a request may have at most 50,000 partitions.
+// Differs from Kafka: a request may have at most 50,000 partitions, and their number times the
+// bytes of the group id may be at most 16 MiB.
 
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'

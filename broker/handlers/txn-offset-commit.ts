@@ -2,7 +2,8 @@
 // (KIP-98). Returns when they are durable. KIP-320 leader epochs (v2), KIP-447 fencing by member
 // and generation (v3). KIP-890: the transaction is verified first; from v5 on, the request itself
 // adds the partition of `__consumer_offsets`.
-// Differs from Kafka: a request may have at most 50,000 partitions.
+// Differs from Kafka: a request may have at most 50,000 partitions, and their number times the
+// bytes of the group id may be at most 16 MiB.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
