@@ -61,7 +61,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   } catch (error) {
     await node.close()
     signal?.throwIfAborted()
-    throw error
+    throw node.startFault ?? error
   } finally {
     signal?.removeEventListener('abort', abort)
   }
@@ -80,6 +80,9 @@ class Node {
   readonly #failed = new Promise<Error>((resolve) => {
     this.#fail = resolve
   })
+  #isStarting = true
+  /** The fault that has ended the start; the start itself only notices that it was closed. */
+  startFault: Error | null = null
   #thread: ControllerThread | null = null
   #cluster: ClusterLink | null = null
   #broker: BrokerRole | null = null
@@ -94,8 +97,16 @@ class Node {
       identity,
       incarnationId: randomUuid(),
       events: options.events,
-      onFault: (error) => this.#fail(error),
+      onFault: (error) => this.#onFault(error),
     }
+  }
+
+  /** Nobody waits for `failed` during the start, which could wait forever for the failed part. */
+  #onFault(error: Error): void {
+    this.#fail(error)
+    if (!this.#isStarting || this.#closing !== null) return
+    this.startFault = error
+    void this.close()
   }
 
   async start(): Promise<RunningNode> {
@@ -115,8 +126,8 @@ class Node {
     await cluster.client.start()
     const broker = this.#file.isBroker ? await this.#makeBroker(Broker, cluster) : null
     const opened = await broker?.start()
-    // The node may have been closed during the start.
-    this.#options.signal?.throwIfAborted()
+    if (this.#closing !== null) throw new Error('the node was closed while it started')
+    this.#isStarting = false
     return {
       ports: opened?.ports ?? new Map<string, number>(),
       httpPort: http?.port ?? null,
