@@ -53,7 +53,7 @@ export class OnDemandThread<Request, Answer> {
 
   /**
    * `makeRequest` is called when the request is next; short requests come first. Rejects with a
-   * ThreadEndedError, or with the error of `makeRequest`.
+   * ThreadEndedError, or with the error of `makeRequest` or of the thread's creation.
    */
   ask(makeRequest: () => Request | Promise<Request>, isShort = false): Promise<Answer> {
     return new Promise((resolve, reject) => {
@@ -74,17 +74,16 @@ export class OnDemandThread<Request, Answer> {
       this.#idle = timers.schedule(idleMsMax, () => void this.#dismiss())
       return
     }
-    let request: Request
     try {
-      request = await job.makeRequest()
+      const request = await job.makeRequest()
+      // The thread, or this object, may have ended meanwhile.
+      if (this.#jobs[0] !== job) return
+      // Throws at the system's limit of threads.
+      this.#worker ??= this.#start()
+      this.#worker.postMessage(request, this.#options.moved?.(request) ?? [])
     } catch (error) {
       this.#breakOff(job, error)
-      return
     }
-    // The thread, or this object, may have ended meanwhile.
-    if (this.#jobs[0] !== job) return
-    this.#worker ??= this.#start()
-    this.#worker.postMessage(request, this.#options.moved?.(request) ?? [])
   }
 
   #start(): Worker {

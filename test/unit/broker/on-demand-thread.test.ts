@@ -41,3 +41,15 @@ it('takes what is short before what is not, but for what it is at', async () => 
   await Promise.all([ask(1, false), ask(2, false), ask(3, true), ask(4, false), ask(5, true)])
   expect(begun).toEqual([1, 3, 5, 2, 4])
 })
+
+it('fails the requests for which no thread can be created, and nothing else', async () => {
+  // The constructor of Worker throws for this option as it does at the system's limit of threads.
+  const execArgv = ['--no-such-option']
+  const options = { entry, name: 'refused', timers: systemTimers, execArgv }
+  const refused = new OnDemandThread<number, number>(options)
+  const outcomes = await Promise.allSettled([refused.ask(() => 1), refused.ask(() => 2)])
+  expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
+  execArgv.pop()
+  expect(await refused.ask(() => 3)).toBe(6)
+  await refused.close()
+})
