@@ -108,17 +108,8 @@ class DirectoryOpener {
     await this.#removeDeleted(names)
     const tasks = new LimitedTasks(openLogsAtOnce)
     await Promise.all(partitions.map((name) => tasks.run(() => this.#openLog(name))))
-    await this.#lowerLogStarts()
     await this.#directory.checkSpace()
     return this.#damaged
-  }
-
-  /** After another crash, an entry above a log's start would hide the records appended below it. */
-  async #lowerLogStarts(): Promise<void> {
-    const isOutdated = [...this.#directory.logs].some(
-      ([name, log]) => log.logStartOffset < (this.#logStartOffsets.get(name) ?? 0),
-    )
-    if (isOutdated) await this.#directory.checkpointLogStartOffsets()
   }
 
   /** Deleted before anything is written, so that a crash from here on is recovered from. */

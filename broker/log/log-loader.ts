@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import type { Logger } from '@samsa/proto/logger'
 import { baseOffset, leaderEpoch } from '@samsa/proto/record/batch'
 import { readFileIfExists } from '../disk/atomic-file.ts'
+import { isDiskFull } from '../disk/disk-errors.ts'
 import { CheckpointDamagedError } from './checkpoint/checkpoint-text.ts'
 import { LeaderEpochs } from './checkpoint/leader-epochs.ts'
 import { recoverSwaps } from './cleaner/swap-recovery.ts'
@@ -56,6 +57,8 @@ export interface LoadedLog {
   readonly producers: ProducerState
   readonly snapshots: SnapshotFiles
   readonly logStartOffset: number
+  /** The log begins below the start that the checkpoint has. */
+  readonly isStartLowered: boolean
   readonly endOffset: number
   readonly recoveryPoint: number
   readonly cleanedTo: number
@@ -330,7 +333,7 @@ class LogLoader {
 
   async #takeSnapshot(snapshots: SnapshotFiles, offset: number): Promise<void> {
     const content = encodeSnapshot(this.#producers.entries())
-    await snapshots.write(offset, content, 'rebuildable')
+    await unlessFull(snapshots.write(offset, content, 'rebuildable'))
   }
 
   async #removeFrom(segments: readonly Segment[], index: number): Promise<Segment[]> {
@@ -345,7 +348,14 @@ class LogLoader {
   ): Promise<LoadedLog> {
     const list = new SegmentList(segments)
     const firstUnsafe = this.#firstUnsafe
-    for (const segment of segments.slice(firstUnsafe, -1)) await segment.freeze()
+    const firstUnflushed = this.#options.clean
+      ? segments.length
+      : this.#indexOfRecoveryPoint(segments)
+    for (let index = firstUnsafe; index < segments.length - 1; index++) {
+      const written = list.at(index).freeze()
+      // The next flush writes the indexes from the recovery point on, and no others.
+      await (index >= firstUnflushed ? unlessFull(written) : written)
+    }
     if (firstUnsafe >= segments.length) await list.active.activate()
     await snapshots.removeAbove(endOffset)
     const logStartOffset = Math.min(
@@ -361,12 +371,22 @@ class LogLoader {
       producers: this.#producers,
       snapshots,
       logStartOffset,
+      isStartLowered: logStartOffset < this.#options.logStartOffset,
       endOffset,
       recoveryPoint: this.#options.clean
         ? endOffset
         : Math.min(this.#options.recoveryPoint, endOffset),
       cleanedTo: Math.min(this.#options.cleanedTo, endOffset),
     }
+  }
+}
+
+/** A node must start on a full disk: only its retention or a deletion can make room. */
+async function unlessFull(write: Promise<void>): Promise<void> {
+  try {
+    await write
+  } catch (error) {
+    if (!isDiskFull(error)) throw error
   }
 }
 

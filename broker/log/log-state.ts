@@ -36,6 +36,11 @@ export class LogState {
   keepFrom = 0
   /** Number of truncations. A read during one may have seen bytes that are gone. */
   cuts = 0
+  /**
+   * The checkpoint may have a higher log start, from before a truncation. After a crash it would
+   * hide the records appended below it.
+   */
+  isStartLowered: boolean
   #logStartOffset: number
   #highWatermark: number
   #logEndOffset: number
@@ -51,6 +56,7 @@ export class LogState {
     this.producers = loaded.producers
     this.snapshots = loaded.snapshots
     this.#logStartOffset = loaded.logStartOffset
+    this.isStartLowered = loaded.isStartLowered
     this.#highWatermark = loaded.logStartOffset
     this.#logEndOffset = loaded.endOffset
     this.#nextOffset = loaded.endOffset

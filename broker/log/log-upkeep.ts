@@ -37,8 +37,6 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   #savedEpochs: number
   /** The log start of the last checkpoint that this log has waited for. */
   #savedLogStart: number
-  /** A truncation has lowered the log start, and the checkpoint may still have the former one. */
-  #isStartLowered = false
   /** Files were created since the folder's entries were last forced to the device. */
   #hasNewFiles = false
   /** The latest sync of the folder's entries; it may still be in progress. */
@@ -104,7 +102,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   #writeEpochs(durability: 'durable' | 'rebuildable'): Promise<void> {
     return this.#epochWrites.run(async () => {
       // An emptied log has no epochs, so its first write waits here.
-      if (this.#isStartLowered) await this.#checkpointLogStart()
+      if (this.#state.isStartLowered) await this.#checkpointLogStart()
       const { epochs, identity } = this.#state
       const version = epochs.version
       const path = join(identity.directory, leaderEpochFile)
@@ -262,15 +260,15 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     const { logStartOffset } = this.#state
     await restartLog(this.#state, this.#environment, offset)
     // Otherwise, after a crash, the log would begin at the old start, behind the new records.
-    if (offset < logStartOffset) this.#isStartLowered = true
-    if (this.#isStartLowered) await this.#checkpointLogStart()
+    if (offset < logStartOffset) this.#state.isStartLowered = true
+    if (this.#state.isStartLowered) await this.#checkpointLogStart()
   }
 
   async #checkpointLogStart(): Promise<void> {
     const { logStartOffset } = this.#state
     await this.#environment.checkpointLogStartOffsets()
     this.#savedLogStart = logStartOffset
-    if (logStartOffset <= this.#state.logStartOffset) this.#isStartLowered = false
+    if (logStartOffset <= this.#state.logStartOffset) this.#state.isStartLowered = false
   }
 
   /**

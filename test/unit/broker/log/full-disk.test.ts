@@ -10,6 +10,7 @@ import {
   FakeTime,
   openLog,
   openManager,
+  readAll,
   sequencedBatch,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
@@ -85,5 +86,47 @@ describe('retention', () => {
     await disk.syncDirectory(log.directory)
     const again = await openLog(await openManager(disk.afterCrash('power', () => 0)))
     expect([again.logStartOffset, again.logEndOffset]).toEqual([start, 3])
+  })
+})
+
+describe('a start', () => {
+  function killedAndFull(disk: MemoryDisk): MemoryDisk {
+    const full = disk.afterCrash('process', () => 0)
+    full.onOperation = ({ kind }) =>
+      kind === 'write' ? { kind: 'error', code: 'ENOSPC' } : undefined
+    return full
+  }
+
+  it('recovers several segments, and writes their indexes once there is room', async () => {
+    const { disk, log } = await open({ segmentBytes: 300 })
+    await appendAll(log, [transactional()])
+    await endTransaction(log, { type: 'abort', producerId: 7 })
+    for (const value of 'ab') await appendAll(log, [batchOf([value.repeat(200)])])
+    await log.flush()
+    const full = killedAndFull(disk)
+    const manager = await openManager(full)
+    expect((await readAll(await openLog(manager))).map(([offset]) => offset)).toEqual([0, 1, 2, 3])
+    full.onOperation = () => undefined
+    await manager.close()
+    const again = await openLog(await openManager(full.afterCrash('power', () => 0.5)))
+    const limits = { maxBytes: 1000, minOneBatch: true, upTo: 4 }
+    const read = await again.read({ ...limits, offset: 0, abortedTransactions: true })
+    expect(read.abortedTransactions).toEqual([{ producerId: 7, firstOffset: 0 }])
+    expect(again.logEndOffset).toBe(4)
+  })
+
+  it('opens a log that begins below its checkpoint, and keeps what is appended later', async () => {
+    const { disk, log } = await open()
+    await appendAll(log, [batchOf(['a']), batchOf(['b']), batchOf(['c'])])
+    await log.deleteRecords(3)
+    disk.onOperation = ({ kind }) =>
+      kind === 'write' ? { kind: 'error', code: 'ENOSPC' } : undefined
+    await expect(log.truncateTo(1)).rejects.toThrow('failed')
+    const full = killedAndFull(disk)
+    const between = await openLog(await openManager(full))
+    full.onOperation = () => undefined
+    await appendAll(between, [batchOf(['new'])])
+    const again = await openLog(await openManager(full.afterCrash('process', () => 0)))
+    expect(await readAll(again)).toEqual([[1, 'new']])
   })
 })
