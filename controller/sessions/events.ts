@@ -78,6 +78,13 @@ export interface SessionOptions {
   /** A broker without a heartbeat for this long is fenced. */
   readonly sessionTimeoutMs: number
   /**
+   * For this long after all brokers were down, the timeout is at least `warmUpTimeoutMs`. They all
+   * take up their partitions and clients with code that is not compiled yet, and each one that is
+   * fenced adds to the work of the others, until those are fenced too.
+   */
+  readonly warmUpMs: number
+  readonly warmUpTimeoutMs: number
+  /**
    * How long after a change of the active controller a broker that has not connected counts as
    * alive.
    */
@@ -97,6 +104,8 @@ export interface SessionOptions {
  */
 export const defaultSessionOptions: SessionOptions = {
   sessionTimeoutMs: 1_000,
+  warmUpMs: 20_000,
+  warmUpTimeoutMs: 3_000,
   claimMs: 100,
   probeIntervalMs: 25,
   tickMs: 50,

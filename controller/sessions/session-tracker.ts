@@ -65,6 +65,7 @@ export class SessionTracker {
   #active = false
   #offset = -1
   #lastInputMs = Number.NEGATIVE_INFINITY
+  #warmUpEndMs = Number.NEGATIVE_INFINITY
   #effects: SessionEffect[] = []
 
   constructor(options: SessionOptions) {
@@ -212,7 +213,7 @@ export class SessionTracker {
     for (const standing of brokers) {
       gone.delete(standing.brokerId)
       const known = this.#sessions.get(standing.brokerId)
-      if (known?.epoch === standing.epoch) this.#update(known, standing)
+      if (known?.epoch === standing.epoch) this.#update(nowMs, known, standing)
       else this.#sessions.set(standing.brokerId, this.#newSession(nowMs, standing))
     }
     for (const brokerId of gone) this.#sessions.delete(brokerId)
@@ -238,8 +239,10 @@ export class SessionTracker {
     }
   }
 
-  #update(session: Session, { fenced }: BrokerStanding): void {
+  #update(nowMs: number, session: Session, { fenced }: BrokerStanding): void {
     if (session.fenced === fenced) return
+    const isFirstIn = !fenced && !this.#unfenced().some(({ connected }) => connected)
+    if (isFirstIn) this.#warmUpEndMs = nowMs + this.#options.warmUpMs
     session.fenced = fenced
     // The broker must have learned of its fencing before it is unfenced.
     if (fenced) session.requiredOffset = this.#offset
@@ -281,7 +284,8 @@ export class SessionTracker {
   }
 
   #fenceOverdue(nowMs: number): void {
-    const { sessionTimeoutMs } = this.#options
+    const leastMs = nowMs < this.#warmUpEndMs ? this.#options.warmUpTimeoutMs : 0
+    const sessionTimeoutMs = Math.max(this.#options.sessionTimeoutMs, leastMs)
     const unfenced = this.#unfenced()
     const silentFor = (ms: number) => (session: Session) => nowMs > session.lastContactMs + ms
     const overdue = unfenced.filter(silentFor(sessionTimeoutMs))

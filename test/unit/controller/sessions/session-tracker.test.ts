@@ -132,6 +132,50 @@ describe('silence that may be the own one of the controller', () => {
   })
 })
 
+describe('after all brokers were down', () => {
+  function restarted(ids: readonly number[]): SessionCluster {
+    const cluster = new SessionCluster(3)
+    for (const id of ids) cluster.kill(id)
+    for (const id of ids) {
+      const running = { alive: true, refuses: false, appliedOffset: cluster.offset }
+      Object.assign(cluster.broker(id), running)
+      cluster.connect(id)
+    }
+    cluster.run(1_000)
+    expect(cluster.tracker.counts().unfenced).toBe(3)
+    cluster.fencings.length = 0
+    return cluster
+  }
+
+  function fencedBySilence(cluster: SessionCluster, ms: number): number[] {
+    cluster.broker(2).alive = false
+    cluster.run(ms)
+    return cluster.fencings.map(({ brokerId }) => brokerId)
+  }
+
+  it('one that is busy with its start stays in, and one that is gone does not', () => {
+    const cluster = restarted([1, 2, 3])
+    expect(fencedBySilence(cluster, 2_500)).toEqual([])
+    expect(fencedBySilence(cluster, 600)).toEqual([2])
+  })
+
+  it('a killed one is fenced at once', () => {
+    const cluster = restarted([1, 2, 3])
+    cluster.kill(2)
+    expect(cluster.fencings).toMatchObject([{ brokerId: 2, reason: 'connection refused' }])
+  })
+
+  it('the usual timeout applies again later', () => {
+    const cluster = restarted([1, 2, 3])
+    cluster.run(cluster.options.warmUpMs)
+    expect(fencedBySilence(cluster, 1_100)).toEqual([2])
+  })
+
+  it('the usual timeout applies if one stayed up', () => {
+    expect(fencedBySilence(restarted([2, 3]), 1_100)).toEqual([2])
+  })
+})
+
 describe('a new active controller', () => {
   it('fences nobody who comes to it', () => {
     const cluster = new SessionCluster(3)
