@@ -19,7 +19,7 @@ async function open() {
   const written = await openCompacted(first)
   await appendAll(
     written,
-    [...'abcd'].map((key) => keyed([[key, key]])),
+    ['a', 'b', 'c', 'd'].map((key) => keyed([[key, key]])),
   )
   await roll(written)
   await cleanAll(first)

@@ -194,7 +194,7 @@ describe('a snapshot', () => {
     await takeSnapshots()
     // The log's disk is slow, so the received snapshot waits for its turn.
     const slow = Promise.withResolvers<void>()
-    const { persist } = FileStorage.prototype
+    const persist = Reflect.get(FileStorage.prototype, 'persist')
     vi.spyOn(FileStorage.prototype, 'persist').mockImplementation(async function (
       this: FileStorage,
       persists,
