@@ -42,6 +42,8 @@ export class ConfluentClients {
     else if (kind === 'F') {
       const reason = words[2] ?? ''
       this.#history.add({ type: 'failed', ...record, isCertain: false, reason })
+    } else if (kind === 'B') {
+      this.#history.add({ type: 'newEpoch', producer, reason: words.join(' ') })
     } else if (kind === 'C') {
       const how = 'acknowledged' as const
       const { group } = this

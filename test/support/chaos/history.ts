@@ -39,6 +39,8 @@ export type HistoryEvent = { readonly atMs: number } & (
       readonly first: number
       readonly count: number
     }
+  /** The producer began a new epoch, in which it may duplicate unanswered batches. */
+  | { readonly type: 'newEpoch'; readonly producer: string; readonly reason: string }
   | {
       /** The producer gave up. `isCertain`: the broker reported that nothing was written. */
       readonly type: 'failed'

@@ -90,6 +90,9 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     const jobs = eventsOf(history.events, 'jobRead')
     const letters = jobs.filter(({ isDeadLetter }) => isDeadLetter).length
     log(`${jobs.length - letters} jobs reached their queue, ${letters} became dead letters`)
+    for (const { atMs, producer, reason } of eventsOf(history.events, 'newEpoch')) {
+      log(`${clock(atMs)} ${producer} took a new epoch: ${reason}`)
+    }
     writeFileSync(join(dir, 'anomalies.json'), JSON.stringify(anomalies, undefined, 2))
     for (const line of anomalyLines(anomalies)) log(`FOUND ${line}`)
     return { anomalies, acked, committed, ...done }

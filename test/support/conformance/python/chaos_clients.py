@@ -6,6 +6,7 @@
 #                       A partition number offset     its acknowledgement
 #                       D partition number            the same, where it is not told the offset
 #                       F partition number reason     the producer gave it up
+#                       B reason                      the producer takes a new epoch
 #                       P assignment partition offset key    a record read by the group
 #                       C partition offset            a commit's acknowledgement
 #                       H                             the consumer does not close, and is left behind
@@ -13,6 +14,7 @@
 # Ends when standard input ends. SIGUSR1 writes the stacks of all threads to standard error.
 
 import faulthandler
+import logging
 import os
 import signal
 import sys
@@ -54,7 +56,17 @@ def delivered(number):
     return on_delivery
 
 
+class EpochChanges(logging.Handler):
+    # librdkafka sends its unanswered batches again in the new epoch, where no broker can know them.
+    def emit(self, record):
+        text = record.getMessage()
+        if "Beginning partition drain" in text:
+            tell(f"B {text}")
+
+
 def produce():
+    logger = logging.Logger("producer")
+    logger.addHandler(EpochChanges())
     producer = Producer(
         {
             **common,
@@ -65,7 +77,10 @@ def produce():
             # Never give up: the run decides when it is over.
             "message.timeout.ms": 0,
             "queue.buffering.max.messages": 20000,
-        }
+            "debug": "eos",
+            "log_level": 7,
+        },
+        logger=logger,
     )
     number = 0
     while not stopping.is_set():
