@@ -28,8 +28,6 @@ export const annotationKeys = {
   restartHash: 'samsa.io/restart-hash',
   /** On pods: the node uses leases on its volumes, so that no second process writes there. */
   leases: 'samsa.io/leases',
-  /** On the Secret with a node's configuration: its pool as JSON, for when the spec has lost it. */
-  pool: 'samsa.io/pool',
   /** Set by users on a pod or cluster to restart it. */
   restartAt: 'samsa.io/restart-at',
   /** Set by users on a cluster: each new value starts a rebalance. */

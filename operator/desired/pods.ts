@@ -59,16 +59,25 @@ export interface PodFacts {
   readonly restartAt: string | undefined
 }
 
+/**
+ * In a node's Secret: its pool, for when the spec has lost it. Not an annotation, because the pool's
+ * template may hold passwords.
+ */
+export const poolKey = 'pool.json'
+
 export function configSecret({ cluster, node, properties }: PodFacts): KubeObject {
   const name = podName(cluster.metadata.name, node)
   // Without its size, so that scaling does not rewrite the Secrets of the other nodes.
-  const annotations = { [annotationKeys.pool]: JSON.stringify({ ...node.pool, replicas: 0 }) }
+  const pool = JSON.stringify({ ...node.pool, replicas: 0 })
   const secret = {
     apiVersion: 'v1',
     kind: 'Secret',
-    metadata: { ...ownedMetadata(cluster, name, nodeLabels(cluster, node)), annotations },
+    metadata: ownedMetadata(cluster, name, nodeLabels(cluster, node)),
     type: 'Opaque',
-    data: { 'server.properties': Buffer.from(properties.text).toString('base64') },
+    data: {
+      'server.properties': Buffer.from(properties.text).toString('base64'),
+      [poolKey]: Buffer.from(pool).toString('base64'),
+    },
   }
   return secret
 }

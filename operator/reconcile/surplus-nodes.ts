@@ -2,9 +2,10 @@
 // replicas or votes. A pool that is gone from the spec is read from the node's Secret: not from its
 // volume claims, whose editors must not be able to choose what a pod runs.
 
-import { annotationKeys, type ClusterNode, type NodePool, podName } from '../desired/names.ts'
+import { type ClusterNode, type NodePool, podName } from '../desired/names.ts'
 import type { KnownNode } from '../desired/node-ids.ts'
-import { kinds } from '../kube/objects.ts'
+import { poolKey } from '../desired/pods.ts'
+import { kinds, type Secret } from '../kube/objects.ts'
 import { isOwn } from '../steps/own-objects.ts'
 import type { Pass } from '../steps/step.ts'
 
@@ -31,9 +32,9 @@ async function recordedPool(
 ): Promise<NodePool | null> {
   const { metadata } = cluster
   const secretName = podName(metadata.name, { id, pool: { name } })
-  const secret = await client.get(kinds.secret, metadata.namespace, secretName, signal)
+  const secret = await client.get<Secret>(kinds.secret, metadata.namespace, secretName, signal)
   if (secret === null || !isOwn(cluster, secret)) return null
-  const pool = parsed(secret.metadata.annotations?.[annotationKeys.pool] ?? '')
+  const pool = parsed(Buffer.from(secret.data?.[poolKey] ?? '', 'base64').toString())
   const isPool = pool?.name === name && Array.isArray(pool.roles) && Array.isArray(pool.volumes)
   return isPool ? pool : null
 }

@@ -84,7 +84,8 @@ describe('controllers that are taken away while the cluster does not answer', ()
     stage.create(spec(1))
     await stage.settle()
     const place = { collection: 'v1/secrets', namespace: 'ns', name: 'c-nodes-0' }
-    stage.server.store.mergePatch(place, { metadata: { annotations: { 'samsa.io/pool': text } } })
+    const data = { 'pool.json': Buffer.from(text).toString('base64') }
+    stage.server.store.mergePatch(place, { data })
     stage.change(specOf({ nodePools: [poolOf(1, { name: 'next' })] }))
     await stage.settle()
     expect(stage.names('v1/pods')).toEqual(['c-next-1'])
