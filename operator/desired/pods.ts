@@ -60,7 +60,7 @@ export interface PodFacts {
 }
 
 /**
- * In a node's Secret: its pool, for when the spec has lost it. Not an annotation, because the pool's
+ * In a node's Secret: its pool, for when the spec has lost it. Not an annotation, because its
  * template may hold passwords.
  */
 export const poolKey = 'pool.json'
