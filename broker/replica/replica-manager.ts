@@ -1,11 +1,10 @@
 // The partition replicas on this node. Owns their table and keeps it equal to the metadata image:
 // opens logs, deletes removed replicas, and passes each partition its role. Decides neither
-// placement nor leadership.
+// placement nor leadership, and leaves damaged logs to repairs.ts.
 
 import {
   type BrokerId,
   isReservedDirectory,
-  lostDirectoryId,
   type MetadataDelta,
   type MetadataImage,
   type PartitionImage,
@@ -24,6 +23,7 @@ import { IsrChanges } from './isr-changes.ts'
 import { Partition } from './partition.ts'
 import type { PartitionContext } from './partition-context.ts'
 import type { PeerLinks } from './peer-link.ts'
+import { Repairs } from './repairs.ts'
 import { ReplicaMetrics } from './replica-metrics.ts'
 
 export interface LeadershipListener {
@@ -64,11 +64,6 @@ function isCountedOn({ isr, elr, lastKnownElr }: PartitionImage, nodeId: BrokerI
   return isr.includes(nodeId) || elr.includes(nodeId) || lastKnownElr.includes(nodeId)
 }
 
-/** Whether this replica cannot be elected, and has a leader to fetch its records from. */
-function isReplaceable({ isr, elr, leader }: PartitionImage, nodeId: BrokerId): boolean {
-  return leader >= 0 && leader !== nodeId && !isr.includes(nodeId) && !elr.includes(nodeId)
-}
-
 /** How long a follower may take to acknowledge and still count as following: one session. */
 const followerPatienceMs = 1000
 
@@ -81,18 +76,11 @@ export class ReplicaManager {
   readonly #options: ReplicaManagerOptions
   readonly #context: PartitionContext
   readonly #timeouts: CommitTimeouts
+  readonly #repairs: Repairs
   /** By topic id, then by partition index; undefined for partitions without a replica here. */
   readonly #partitions = new Map<TopicId, (Partition | undefined)[]>()
   /** Replicas in a log directory that is offline. */
   readonly #inOfflineDirectory = new Set<Partition>()
-  /** Replicas whose log was found damaged while in use. */
-  readonly #damaged = new Map<Partition, Error>()
-  /** The damaged replicas whose damage keeps followers from catching up. */
-  readonly #blockingFollowers = new Set<Partition>()
-  /** Replicas whose damaged log is being deleted. */
-  readonly #repairing = new Set<Partition>()
-  /** Replicas whose leader may not know yet that their log was replaced, with its leader epoch. */
-  readonly #replaced = new Map<Partition, number>()
   /** Replicas removed by metadata older than this process's registration: see #deferDeletion. */
   readonly #deferredDeletions = new Set<Partition>()
   /** Replicas that wait for this process's registration to open their log: see #mayReplaceLog. */
@@ -111,6 +99,7 @@ export class ReplicaManager {
     this.logs = logs
     this.#timeouts = new CommitTimeouts(clock, timers)
     this.#context = this.#makeContext()
+    this.#repairs = new Repairs(this.#context, logs, (partition) => this.#open(partition))
     logs.onDirectoryFailure(() => {
       for (const partition of this.all()) if (partition.log?.online === false) partition.fail()
     })
@@ -221,8 +210,8 @@ export class ReplicaManager {
   #scheduleTick(): void {
     this.#tick = this.#options.timers.schedule(isrTickMs, () => {
       for (const partition of this.all()) partition.leading?.tick()
-      for (const partition of this.#damaged.keys()) this.#repair(partition)
-      this.#forgetKnownReplacements()
+      for (const partition of this.#repairs.damaged()) this.#recover(partition)
+      if (this.#repairs.forgetKnownReplacements()) this.#logChangeCount++
       for (const partition of this.#notCreated) {
         if (partition.openError !== null) this.#open(partition)
       }
@@ -254,7 +243,7 @@ export class ReplicaManager {
     this.#deferredOpenings.clear()
     for (const partition of this.all()) {
       partition.begin()
-      if (partition.openError !== null) this.#repair(partition)
+      if (partition.openError !== null) this.#recover(partition)
     }
   }
 
@@ -269,7 +258,7 @@ export class ReplicaManager {
         if (isHere) held[image.index] = this.#add(topic, image)
       } else if (isHere) {
         known.update(image)
-        if (known.openError !== null || this.#damaged.has(known)) this.#repair(known)
+        if (known.openError !== null || this.#repairs.isDamaged(known)) this.#recover(known)
       } else {
         held[image.index] = undefined
         if (this.#mayBegin) this.#drop(known)
@@ -320,7 +309,7 @@ export class ReplicaManager {
       if (!isReported) this.#reportUnusable(partition)
       const isMissing = this.#stored(topic, index) === undefined
       if (isMissing && !this.#inOfflineDirectory.has(partition)) this.#notCreated.add(partition)
-      this.#repair(partition)
+      this.#recover(partition)
     })
   }
 
@@ -336,110 +325,25 @@ export class ReplicaManager {
     return !this.#mayBegin || isCountedOn(image, nodeId)
   }
 
-  /**
-   * Deletes a damaged log, to be fetched from the leader again. Not while this replica is in the
-   * ISR or may be elected: its empty log could be elected, and records would be lost.
-   */
-  #repair(partition: Partition): void {
+  /** Tries to give the replica a usable log: out of an offline directory, or by a repair. */
+  #recover(partition: Partition): void {
     this.#logChangeCount++
-    const { topic, index, image } = partition
-    const { nodeId, events } = this.#options
     if (this.#inOfflineDirectory.has(partition) && !this.#isInOfflineDirectory(partition)) {
       this.#inOfflineDirectory.delete(partition)
-      return this.#open(partition)
-    }
-    const damage = this.#damaged.get(partition)
-    const isDamaged = this.#wasDamagedAtStart(partition) || damage !== undefined
-    if (!isDamaged || !this.#mayBegin || this.#repairing.has(partition)) return
-    if (!isReplaceable(image, nodeId)) return this.#leaveIsr(partition)
-    if (damage !== undefined) {
-      // The leader has seen this log, and may have asked to add it to the ISR. The controller
-      // refuses that once the replica is reported as lost: see givesUp.
-      if (image.directories[image.replicas.indexOf(nodeId)] !== lostDirectoryId) return
-      this.#replaced.set(partition, image.leaderEpoch)
-    }
-    this.#repairing.add(partition)
-    this.#damaged.delete(partition)
-    this.#blockingFollowers.delete(partition)
-    if (damage !== undefined) partition.closeLog(damage)
-    const fields = { topic, partition: index, leader: image.leader }
-    void this.logs.delete(topic, index).then(
-      () => {
-        this.#repairing.delete(partition)
-        if (partition.isGone) return
-        this.metrics.healedLogs++
-        events.warn(
-          fields,
-          'damage was found in a log, which is dropped and healed from its peers: nothing is lost',
-        )
-        this.#open(partition)
-      },
-      (error: unknown) => {
-        this.#repairing.delete(partition)
-        events.error({ ...fields, error }, 'a damaged log could not be removed')
-      },
-    )
-  }
-
-  #wasDamagedAtStart({ topic, index }: Partition): boolean {
-    return this.logs.damaged.some((log) => {
-      return log.topic === topic && log.partition === index && !log.isLocked
-    })
-  }
-
-  /** A leader that has answered the new log knows its end; a later one never knew the old log. */
-  #forgetKnownReplacements(): void {
-    for (const [partition, leaderEpoch] of this.#replaced) {
-      const isAnswered = (partition.following?.lagRecords ?? null) !== null
-      if (!isAnswered && partition.leaderEpoch === leaderEpoch) continue
-      this.#replaced.delete(partition)
-      this.#logChangeCount++
+      this.#open(partition)
+    } else if (this.#mayBegin) {
+      this.#repairs.repair(partition)
     }
   }
 
-  #leaveIsr(partition: Partition): void {
-    if (this.#isDispensable(partition)) partition.following?.leave()
-    // Another member may have left the ISR since this one asked to.
-    else partition.following?.stay()
-  }
-
-  /** Whether the ISR has enough members without this replica for acks=all. */
-  #isDispensable({ image, topic }: Partition): boolean {
-    const { nodeId, topicConfig } = this.#options
-    return image.isr.includes(nodeId) && image.isr.length > topicConfig(topic).minInsyncReplicas
-  }
-
-  /**
-   * Whether the controller should count this replica as lost, because its log is damaged: another
-   * one takes over from a leader, and a follower cannot join the ISR while its log is replaced.
-   */
+  /** Whether the controller should count this replica as lost, because its log is damaged. */
   givesUp(partition: Partition): boolean {
-    const { image } = partition
-    const { nodeId } = this.#options
-    if (partition.log === null) {
-      // It would stay eligible until the ISR is large enough, which it may never be without it.
-      return image.leader >= 0 && image.elr.includes(nodeId) && this.#wasDamagedAtStart(partition)
-    }
-    if (!this.#damaged.has(partition)) return this.#replaced.has(partition)
-    if (!partition.isLeader) return isReplaceable(image, nodeId)
-    // While this replica leads, none can catch up: the ISR would stay too small.
-    const blocksFollowers = this.#blockingFollowers.has(partition) && image.isr.length > 1
-    return blocksFollowers || this.#isDispensable(partition)
+    return this.#repairs.givesUp(partition)
   }
 
-  /**
-   * Damage was found in stored records. A follower is repaired; a leader once another replica
-   * leads. If none can, it continues to lead: it may have the only copy of the sound records.
-   */
+  /** Damage was found in stored records. */
   onDamage(partition: Partition, error: Error, { blocksFollowers = false } = {}): void {
-    if (blocksFollowers && !partition.isGone) this.#blockingFollowers.add(partition)
-    if (partition.isGone || this.#damaged.has(partition)) return
-    const { topic, index } = partition
-    this.metrics.corruptAtRest++
-    const fields = { topic, partition: index, error }
-    this.#options.events.error(fields, 'damage was found in a log while it was in use')
-    this.#damaged.set(partition, error)
-    this.#repair(partition)
+    if (this.#repairs.noteDamage(partition, error, { blocksFollowers })) this.#recover(partition)
   }
 
   #dropTopic(topic: TopicImage): void {
@@ -465,9 +369,7 @@ export class ReplicaManager {
     this.#inOfflineDirectory.delete(partition)
     this.#deferredOpenings.delete(partition)
     this.#notCreated.delete(partition)
-    this.#damaged.delete(partition)
-    this.#replaced.delete(partition)
-    this.#blockingFollowers.delete(partition)
+    this.#repairs.forget(partition)
     partition.drop()
   }
 
