@@ -7,7 +7,8 @@
 // a broker refuses writes unless all other replicas follow it, because there may be a new leader.
 // Differs from Kafka: a compressed batch may hold at most 32 MiB, or eight times max.message.bytes
 // if that is more; invalid records are listed up to 1,000 per batch and 10,000 in all; a request
-// for more than 10,000 topics and partitions closes its connection.
+// for more than 10,000 topics and partitions closes its connection; a sequence gap behind a batch
+// that was refused with a retriable error is retriable, too (partition-io/refused-batches.ts).
 
 import { auditTopic, isInternalTopic } from '@samsa/controller/topic-names'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -57,6 +58,12 @@ interface Started {
   readonly append: Append
 }
 
+interface PartitionData {
+  /** Empty if the topic is unknown. */
+  readonly topicId: string
+  readonly records: Buffer | null
+}
+
 interface TransactionalBatch {
   readonly partition: Partition
   readonly batch: Buffer
@@ -102,20 +109,24 @@ class ProduceWork {
     this.#answer = answer
   }
 
-  start(partition: Partition | KafkaErrorName, records: Buffer | null, result: PartitionResult) {
+  start(
+    partition: Partition | KafkaErrorName,
+    { topicId, records }: PartitionData,
+    result: PartitionResult,
+  ): void {
+    const refuse = (error: unknown) => {
+      this.#services.appends.onRefused({ topicId, partition: result.index }, records, error)
+      this.#answer.fail(result, error)
+    }
     try {
       if (typeof partition === 'string') throw new BrokerError(partition, partition)
       const batch = oneBatch(records)
       if (isTransactional(batch, 0)) return this.#addTransactional({ partition, batch, result })
       const leading = partition.lead()
       if (!(leading instanceof Promise)) return this.#append(leading, batch, result)
-      this.#late.push(
-        leading
-          .then((begun) => this.#append(begun, batch, result))
-          .catch((error) => this.#answer.fail(result, error)),
-      )
+      this.#late.push(leading.then((begun) => this.#append(begun, batch, result)).catch(refuse))
     } catch (error) {
-      this.#answer.fail(result, error)
+      refuse(error)
     }
   }
 
@@ -262,7 +273,7 @@ export const produce: Handler<'produce'> = async (request, services, context) =>
       const result = emptyResult(index)
       const unknownId = image === undefined && context.apiVersion >= 13
       const found = unknownId ? 'UNKNOWN_TOPIC_ID' : services.replicas.writable(image, index)
-      work.start(refusal ?? closed ?? found, records, result)
+      work.start(refusal ?? closed ?? found, { topicId: image?.id ?? '', records }, result)
       return result
     })
     answer.topics.push({ name: topic.name, topicId: topic.topicId, partitionResponses })

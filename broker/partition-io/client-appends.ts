@@ -2,13 +2,15 @@
 // replaced refuses them, and those that are large when decompressed are checked in another thread.
 // A partition's batches are appended in call order, however long their checks take.
 
-import { batchField } from '@samsa/proto/record/batch'
+import { errorByName } from '@samsa/proto/kafka/errors'
+import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
 import { BrokerError } from '../errors.ts'
 import { type BatchCheck, LargeBatchError } from '../log/batch-check.ts'
 import type { Append, AppendOptions } from '../log/partition-log.ts'
 import type { Leading } from '../replica/leading.ts'
 import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
 import { type AppendRequest, appendTo } from './append.ts'
+import { type BatchPlace, RefusedBatches } from './refused-batches.ts'
 
 export interface ClientAppendsOptions {
   readonly largeBatches: Pick<LargeBatches, 'check'>
@@ -21,10 +23,13 @@ export interface ClientAppend extends Pick<AppendRequest, 'batch' | 'acks'> {
   readonly checks?: Pick<AppendOptions, 'guard'>
 }
 
+const outOfOrder = 'OUT_OF_ORDER_SEQUENCE_NUMBER'
+
 export class ClientAppends {
   readonly #options: ClientAppendsOptions
   /** Partitions with a batch in the unpacking thread; later batches wait for it. */
   readonly #waiting = new WeakMap<Leading, Promise<unknown>>()
+  readonly #refused = new RefusedBatches()
 
   constructor(options: ClientAppendsOptions) {
     this.#options = options
@@ -41,8 +46,28 @@ export class ClientAppends {
       return this.#append(leading, request, request.batch, 'small')
     } catch (error) {
       if (error instanceof LargeBatchError) return this.#appendLarge(leading, request, error.check)
-      throw error
+      throw this.#refusal(leading, request.batch, error)
     }
+  }
+
+  /** Call when a batch is refused before it gets to `append`, as this node does not lead. */
+  onRefused(place: BatchPlace, batch: Buffer | null, error: unknown): void {
+    if (!(error instanceof BrokerError) || batch === null || batch.length < batchHeaderBytes) return
+    if (errorByName(error.kafkaError).retriable) this.#refused.add(place, batch)
+  }
+
+  /** The error for the client. */
+  #refusal({ log }: Leading, batch: Buffer, error: unknown): unknown {
+    const isGap = error instanceof BrokerError && error.kafkaError === outOfOrder
+    if (isGap && this.#refused.excuses(log, batch)) {
+      // Clients retry this error in order, and without looking for another leader.
+      return new BrokerError(
+        'NOT_ENOUGH_REPLICAS',
+        `${error.message}: an earlier batch was refused`,
+      )
+    }
+    this.onRefused(log, batch, error)
+    return error
   }
 
   /** `sound` is the batch to append: the result of the check if that is done, else the original. */
@@ -73,6 +98,9 @@ export class ClientAppends {
     const appended = this.#options.largeBatches
       .check(request.batch, check)
       .then((batch) => this.#append(leading, request, batch, 'done'))
+      .catch((error: unknown) => {
+        throw this.#refusal(leading, request.batch, error)
+      })
     const settled = appended.catch(() => undefined)
     this.#waiting.set(leading, settled)
     void settled.then(() => this.#waiting.delete(leading))

@@ -2,6 +2,7 @@
 // the topic's replica requirements apply to all.
 
 import { randomBytes } from 'node:crypto'
+import { BrokerError } from '@samsa/broker/errors'
 import { type BatchCheck, checkBatch } from '@samsa/broker/log/batch-check'
 import type { AppendOptions, PartitionLog } from '@samsa/broker/log/partition-log'
 import { ClientAppends } from '@samsa/broker/partition-io/client-appends'
@@ -112,5 +113,66 @@ describe('appends of clients', () => {
     expect(appends.append(leading, { ...request, acks: 'leader' })).toMatchObject({
       baseOffset: 0,
     })
+  })
+})
+
+describe('a sequence gap', () => {
+  const numbered = (baseSequence: number, producerId = 7, bytes = 1) => {
+    const options = { producerId, producerEpoch: 0, baseSequence, compression: 'gzip' } as const
+    return batchOf([Buffer.alloc(bytes)], options)
+  }
+  const send = async (batch: Buffer) => {
+    try {
+      const append = appends.append(leading, { batch, acks: 'all' })
+      checks.finishOne()
+      await append
+      return 'NONE'
+    } catch (error) {
+      return (error as BrokerError).kafkaError
+    }
+  }
+  const refuseOnce = async (batch: Buffer) => {
+    mayWrite = false
+    expect(await send(batch)).toBe('NOT_LEADER_OR_FOLLOWER')
+    mayWrite = true
+  }
+
+  beforeEach(async () => {
+    expect(await send(numbered(0))).toBe('NONE')
+  })
+
+  it('behind a refused batch is retriable, and all are written when they come again', async () => {
+    await refuseOnce(numbered(1))
+    expect(await send(numbered(2))).toBe('NOT_ENOUGH_REPLICAS')
+    expect(await send(numbered(3, 7, 1_000_000))).toBe('NOT_ENOUGH_REPLICAS')
+    for (const sequence of [1, 2]) expect(await send(numbered(sequence))).toBe('NONE')
+    expect(await send(numbered(3, 7, 1_000_000))).toBe('NONE')
+    await log.flush()
+    expect(log.logEndOffset).toBe(4)
+  })
+
+  it('is retriable again if the earlier batch is refused again', async () => {
+    for (let round = 0; round < 3; round++) {
+      await refuseOnce(numbered(1))
+      expect(await send(numbered(2))).toBe('NOT_ENOUGH_REPLICAS')
+    }
+  })
+
+  it('is reported if the refused batch does not come again', async () => {
+    await refuseOnce(numbered(1))
+    expect(await send(numbered(2))).toBe('NOT_ENOUGH_REPLICAS')
+    expect(await send(numbered(2))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
+  })
+
+  it('is reported at once behind the refused batch of another producer or partition', async () => {
+    await refuseOnce(numbered(1, 8))
+    const elsewhere = { topicId: log.topicId, partition: log.partition + 1 }
+    appends.onRefused(elsewhere, numbered(1), new BrokerError('NOT_LEADER_OR_FOLLOWER', ''))
+    expect(await send(numbered(2))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
+  })
+
+  it('is reported at once behind a batch that was refused for good', async () => {
+    appends.onRefused(log, numbered(1), new BrokerError('MESSAGE_TOO_LARGE', ''))
+    expect(await send(numbered(2))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   })
 })

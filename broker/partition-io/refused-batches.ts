@@ -1,0 +1,44 @@
+// Remembers which batch of an idempotent producer was last refused with a retriable error, to tell
+// an expected sequence gap from a real one. A producer has up to five batches in flight. If the
+// first is refused, say because this broker is only about to lead, the next arrive behind a gap.
+// Kafka answers OUT_OF_ORDER_SEQUENCE_NUMBER, upon which librdkafka takes a new epoch for all its
+// partitions, and so duplicates batches that were written but not acknowledged. A retriable error
+// makes it resend them in order. Each batch is excused once, so a real gap is still reported.
+
+import { baseSequence, producerEpoch, producerId } from '@samsa/proto/record/batch'
+
+export interface BatchPlace {
+  readonly topicId: string
+  readonly partition: number
+}
+
+/** The oldest entries are dropped beyond this; their producers get Kafka's answer. */
+const entriesMax = 10_000
+
+export class RefusedBatches {
+  /** First sequence of the last refused batch, by partition, producer and epoch; oldest first. */
+  readonly #sequences = new Map<string, number>()
+
+  /** `batch` is at least as long as a batch header. */
+  add(place: BatchPlace, batch: Buffer): void {
+    if (producerId(batch, 0) < 0) return
+    const key = keyOf(place, batch)
+    this.#sequences.delete(key)
+    this.#sequences.set(key, baseSequence(batch, 0))
+    if (this.#sequences.size <= entriesMax) return
+    const [oldest = key] = this.#sequences.keys()
+    this.#sequences.delete(oldest)
+  }
+
+  /** Whether an earlier batch was refused since this one last came. */
+  excuses(place: BatchPlace, batch: Buffer): boolean {
+    const refused = this.#sequences.get(keyOf(place, batch))
+    if (refused === undefined || refused >= baseSequence(batch, 0)) return false
+    this.add(place, batch)
+    return true
+  }
+}
+
+function keyOf({ topicId, partition }: BatchPlace, batch: Buffer): string {
+  return `${topicId}/${partition}/${producerId(batch, 0)}/${producerEpoch(batch, 0)}`
+}
