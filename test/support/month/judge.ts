@@ -23,18 +23,21 @@ export function faultsOfPlain(
   ]
 }
 
-/** The same for a topic that keeps the newest record of each key. */
+/**
+ * The same for a topic that keeps the newest record of each key. Partitions are judged one by one:
+ * a key moves when the topic is expanded, and its older record stays in the former partition.
+ */
 export function faultsOfCompacted(
   topic: string,
   log: readonly ReadRecord[],
   writer: EverydayClient,
 ): string[] {
-  const newest = new Map(log.map(({ key, value }) => [key, value.toString()]))
+  const newest = new Map(log.map((one) => [`${one.key} in ${one.partition}`, one.value.toString()]))
   const written = new Map<string, string>()
   for (const one of writer.acknowledged) {
     if (one.topic !== topic) continue
     const number = Number(one.text.split(' ')[1])
-    written.set(`${writer.name}-${number % keysOfCompacted}`, one.text)
+    written.set(`${writer.name}-${number % keysOfCompacted} in ${one.partition}`, one.text)
   }
   return [
     ...givenUp(topic, writer),

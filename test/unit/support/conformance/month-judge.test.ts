@@ -1,0 +1,35 @@
+// The judge of the month tests on a compacted topic that was expanded: partitions are read in any
+// order, and a key has a record in its former partition and in its present one.
+
+import { expect, it } from 'vitest'
+import type { EverydayClient } from '../../../support/month/everyday-client.ts'
+import { faultsOfCompacted } from '../../../support/month/judge.ts'
+
+/** Records 0, 7 and 14 have the same key. */
+const written = [
+  { partition: 0, offset: 0, text: 'java 0' },
+  { partition: 0, offset: 1, text: 'java 7' },
+  { partition: 4, offset: 0, text: 'java 14' },
+]
+const acknowledged = written.map((one) => ({ topic: 'state', ...one }))
+const writer = { name: 'java', acknowledged, givenUp: [] } as unknown as EverydayClient
+const records = written.map(({ text, ...place }) => ({
+  ...place,
+  key: 'java-0',
+  value: Buffer.from(text),
+}))
+
+function faultsOf(...indexes: number[]): string[] {
+  const log = indexes.flatMap((index) => records[index] ?? [])
+  return faultsOfCompacted('state', log, writer)
+}
+
+it('finds nothing, whichever partition is read first', () => {
+  expect(faultsOf(1, 2)).toEqual([])
+  expect(faultsOf(2, 0, 1)).toEqual([])
+})
+
+it('finds the loss of the newest record in either partition', () => {
+  expect(faultsOf(0, 2)).toEqual(["java-0 in 0 is 'java 0' where 'java 7' was written last"])
+  expect(faultsOf(1)).toEqual(["java-0 in 4 is 'undefined' where 'java 14' was written last"])
+})
