@@ -126,9 +126,8 @@ export class Repairs {
   }
 
   /** Whether the ISR has enough members without this replica for acks=all. */
-  #isDispensable({ image, topic }: Partition): boolean {
-    const { nodeId, minInsyncReplicas } = this.#context
-    return image.isr.includes(nodeId) && image.isr.length > minInsyncReplicas(topic)
+  #isDispensable({ image: { isr }, topic }: Partition): boolean {
+    return isr.includes(this.#context.nodeId) && isr.length > this.#context.minInsyncReplicas(topic)
   }
 
   /**
