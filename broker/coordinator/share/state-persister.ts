@@ -154,6 +154,8 @@ export class StatePersister implements Persister {
   }
 
   async #call(partition: number, batch: readonly Waiting[]): Promise<readonly StateAnswer[]> {
+    // A call would open a connection that nobody closes.
+    if (this.#isClosed) return []
     const { nodeId, leaderOf, askBroker } = this.#options
     // The leader may have changed meanwhile. If it is this node, the retry uses `askHere`.
     const leader = leaderOf(partition) ?? null

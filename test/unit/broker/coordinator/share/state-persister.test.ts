@@ -115,3 +115,11 @@ it('ends what waits when it closes', async () => {
   around.persister.close()
   expect(await asked).toBe('COORDINATOR_NOT_AVAILABLE')
 })
+
+it('calls no other node after it has closed', async () => {
+  const { persister, calls } = new Surroundings()
+  const asked = persister.delete(key(1))
+  persister.close()
+  expect(await asked).not.toBeNull()
+  expect(calls).toEqual([])
+})
