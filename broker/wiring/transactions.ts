@@ -101,8 +101,7 @@ export class NodeTransactions {
 
   #leaderOf(topicName: string, index: number): number | null {
     const { topicsByName, brokers } = this.#options.image()
-    const topic = topicsByName.get(topicName)
-    const leader = topic?.partitions.find((partition) => partition.index === index)?.leader ?? -1
+    const leader = topicsByName.get(topicName)?.partitions[index]?.leader ?? -1
     return brokers.get(leader)?.fenced === false ? leader : null
   }
 
