@@ -43,6 +43,8 @@ export const batchRecordsMax = 50_000
 export const producerBytesMax = 32 * 1024 * 1024
 /** How long to wait for more records for a batch when the input pauses. */
 export const lingerMs = 20
+/** How often a producer asks about partitions without a leader; Kafka's metadata.max.age.ms. */
+export const leaderlessCheckMs = 300_000
 /** Batch bytes in one Produce request. */
 export const produceRequestBytesMax = 4 * 1024 * 1024
 

@@ -1,6 +1,6 @@
 // Chooses partitions like Kafka's default partitioner, so that a key gets the same partition as
-// from Java clients. Records without a key go to a random partition until its batch is full
-// (KIP-480).
+// from Java clients. Records without a key go to a random partition that has a leader, until
+// its batch is full (KIP-480).
 
 import { murmur2, partitionOfKey } from '@samsa/proto/record/murmur2'
 
@@ -8,9 +8,11 @@ export { murmur2, partitionOfKey }
 
 export class Partitioner {
   readonly #partitionCount: number
+  readonly #hasLeader: (partition: number) => boolean
   #sticky: number
 
-  constructor(partitionCount: number) {
+  constructor(partitionCount: number, hasLeader: (partition: number) => boolean) {
+    this.#hasLeader = hasLeader
     this.#partitionCount = partitionCount
     this.#sticky = this.#random()
   }
@@ -25,6 +27,9 @@ export class Partitioner {
   }
 
   #random(): number {
-    return Math.floor(Math.random() * this.#partitionCount)
+    const all = Array.from({ length: this.#partitionCount }, (_, index) => index)
+    const led = all.filter((index) => this.#hasLeader(index))
+    const choices = led.length > 0 ? led : all
+    return choices[Math.floor(Math.random() * choices.length)] ?? 0
   }
 }

@@ -12,6 +12,7 @@ import type { Cluster } from './cluster.ts'
 import type { ResponseOf } from './connection.ts'
 import { isRetriable, KafkaError } from './errors.ts'
 import {
+  leaderlessCheckMs,
   lingerMs,
   produceRequestBytesMax,
   producerBytesMax,
@@ -57,6 +58,7 @@ export class Producer {
   #sentBytes = 0
   #isFlushing = false
   #isRecovering = false
+  #leadersCheckedMs = performance.now()
   #lingerTimer: NodeJS.Timeout | undefined
   #failure: unknown
   #waiters: (() => void)[] = []
@@ -71,7 +73,7 @@ export class Producer {
     this.#options = options
     this.#notice = new RetryNotice(options.onRetrying ?? (() => undefined))
     this.#producer = producer
-    this.#partitioner = new Partitioner(partitionCount)
+    this.#partitioner = new Partitioner(partitionCount, (index) => this.#hasLeader(index))
     this.#queues = Array.from({ length: partitionCount }, (_, index) => new PartitionQueue(index))
   }
 
@@ -113,6 +115,7 @@ export class Producer {
     this.#bufferedBytes += bytes
     if (filled) {
       this.#partitioner.batchFull(index)
+      this.#checkLeaders()
       this.#pump()
     } else {
       this.#lingerTimer ??= setTimeout(() => this.#lingered(), lingerMs)
@@ -147,6 +150,19 @@ export class Producer {
     clearTimeout(this.#lingerTimer)
     this.#failure ??= new ClientError('the producer is closed')
     this.#wake()
+  }
+
+  #hasLeader(index: number): boolean {
+    return (this.#cluster.knownTopic(this.#options.topic)?.partitions[index]?.leader ?? -1) >= 0
+  }
+
+  /** Partitions that the partitioner avoids cause no error that would refresh the metadata. */
+  #checkLeaders(): void {
+    if (performance.now() - this.#leadersCheckedMs < leaderlessCheckMs) return
+    this.#leadersCheckedMs = performance.now()
+    if (this.#queues.every(({ index }) => this.#hasLeader(index))) return
+    // No record waits for this; a failure that matters is met by the next batch.
+    void this.#cluster.refresh([this.#options.topic]).catch(() => undefined)
   }
 
   #throwIfFailed(): void {

@@ -3,15 +3,16 @@
 
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { producerBytesMax } from '@samsa/kafka-client/limits'
+import { batchRecordsMax, leaderlessCheckMs, producerBytesMax } from '@samsa/kafka-client/limits'
 import { Producer, type ProducerOptions } from '@samsa/kafka-client/producer'
 import { recordCount } from '@samsa/proto/record/batch'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { FakeBroker, type FakeHandlers } from '../../support/cli/fake-broker.ts'
 import { FakeTopic, fakeTopicId, fakeTopicName } from '../../support/cli/fake-topic.ts'
 
 const closers: (() => Promise<void> | void)[] = []
 afterEach(async () => {
+  vi.restoreAllMocks()
   for (const close of closers.splice(0).toReversed()) await close()
 })
 
@@ -151,6 +152,34 @@ describe('Producer', () => {
     producer.add({ ...record('x'), partition: 0 })
     await producer.flush()
     expect(valuesOf(topic, 0)).toEqual(['x'])
+  })
+
+  it('sends records without a key past partitions without a leader, while they have none', async () => {
+    const topic = new FakeTopic(50)
+    const { metadata } = topic.handlers()
+    let hasLeader = (index: number): boolean => index === 7
+    const handlers: FakeHandlers = {
+      metadata: async (request, version) => {
+        const answer = (await metadata?.(request, version)) ?? 'close'
+        if (typeof answer === 'string') return answer
+        const [known] = answer.topics
+        for (const partition of known?.partitions ?? []) {
+          if (!hasLeader(partition.partitionIndex)) Object.assign(partition, { leaderId: -1 })
+        }
+        return answer
+      },
+    }
+    const { producer } = await setUp(topic, handlers, { deliveryTimeoutMs: 1_000 })
+    const sendBatch = async () => {
+      for (const value of numbered(batchRecordsMax)) producer.add(record(value))
+      await producer.flush()
+      return producer.sent.records - topic.end(7)
+    }
+    expect([await sendBatch(), await sendBatch()]).toEqual([0, 0])
+    hasLeader = () => true
+    const now = performance.now.bind(performance)
+    vi.spyOn(performance, 'now').mockImplementation(() => now() + leaderlessCheckMs)
+    await expect.poll(sendBatch, { timeout: 10_000 }).toBeGreaterThan(0)
   })
 
   it('cuts a batch that the broker finds too large until it fits', async () => {

@@ -26,7 +26,7 @@ describe('murmur2', () => {
 
 describe('Partitioner', () => {
   it('stays with one partition for records without a key until its batch is full', () => {
-    const partitioner = new Partitioner(1000)
+    const partitioner = new Partitioner(1000, () => true)
     const first = partitioner.choose(null)
     expect(partitioner.choose(null)).toBe(first)
     partitioner.batchFull((first + 1) % 1000)
@@ -38,5 +38,18 @@ describe('Partitioner', () => {
       partitioner.batchFull(current)
     }
     expect(seen.size).toBeGreaterThan(1)
+  })
+
+  it('chooses a partition with a leader for records without a key, and for no others', () => {
+    const partitioner = new Partitioner(1000, (index) => index === 7)
+    expect(partitioner.choose(null)).toBe(7)
+    partitioner.batchFull(7)
+    expect(partitioner.choose(null)).toBe(7)
+    const key = Buffer.from('foobar')
+    expect(partitioner.choose(key)).toBe(partitionOfKey(key, 1000))
+  })
+
+  it('chooses any partition if none has a leader', () => {
+    expect([0, 1, 2]).toContain(new Partitioner(3, () => false).choose(null))
   })
 })
