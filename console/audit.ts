@@ -3,7 +3,7 @@
 // and no error message, as those quote their input. Pure.
 
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { statusOf } from './http/errors.ts'
+import { statusOf, TooLateError } from './http/errors.ts'
 import type { Fields } from './http/fields.ts'
 import type { Audited } from './http/routes.ts'
 import { auditedItemsMax, auditedTextMax } from './limits.ts'
@@ -21,7 +21,7 @@ export interface Attempt {
   readonly fields: Fields
 }
 
-/** `failure`: null if the change was made. */
+/** `failure`: null if the request succeeded. */
 export function auditLine(
   { audited, user, host, forwardedFor, names, fields }: Attempt,
   failure: { readonly error: unknown } | null,
@@ -47,6 +47,7 @@ export function auditLine(
 function outcomeOf(failure: { readonly error: unknown } | null): object {
   if (failure === null) return { outcome: 'done' }
   const { error } = failure
+  if (error instanceof TooLateError) return { outcome: 'done', status: error.status }
   return {
     outcome: 'failed',
     status: statusOf(error) ?? 500,

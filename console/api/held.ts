@@ -2,7 +2,7 @@
 // next ones, and cancelling those of a name. Only Samsa has such topics.
 
 import { cancelNamed, heldRecords, withName } from '@samsa/kafka-client/held'
-import { HttpError } from '../http/errors.ts'
+import { HttpError, TooLateError } from '../http/errors.ts'
 import { textField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import { heldListedMax, previewBytes } from '../limits.ts'
@@ -38,5 +38,5 @@ async function cancel({ cluster, names, fields }: Call): Promise<{ cancelled: nu
   if (found === 0) throw new HttpError(404, `nothing of this name waits in ${topic}`)
   if (late === 0) return { cancelled: found }
   const text = `${late} of ${found} fell due before the cancel, and may have been delivered`
-  throw new HttpError(409, text)
+  throw new TooLateError(text)
 }

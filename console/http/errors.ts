@@ -19,6 +19,13 @@ export class HttpError extends Error {
   }
 }
 
+/** The change was made, but may not have had all of its effect. */
+export class TooLateError extends HttpError {
+  constructor(message: string) {
+    super(409, message)
+  }
+}
+
 /** The HTTP status of an error; undefined for a bug, whose details are not shown to users. */
 export function statusOf(error: unknown): number | undefined {
   if (error instanceof HttpError) return error.status

@@ -5,7 +5,11 @@ import { auditedItemsMax, auditedTextMax } from '@samsa/console/limits'
 import { routes } from '@samsa/console/routes'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
+import { callOf } from '../../support/console/call.ts'
+import { fakeCluster, fakeTopic } from '../../support/fake-cluster.ts'
+
+vi.mock('@samsa/kafka-client/held', () => ({ cancelNamed: async () => ({ found: 3, late: 1 }) }))
 
 const attempt: Attempt = {
   audited: { action: 'move-offsets', fields: ['moves.to'] },
@@ -29,6 +33,16 @@ it('tells who has changed what, and from where', () => {
     details: { group: 'billing', moves: [{ to: 5 }] },
     outcome: 'done',
   })
+})
+
+it('has a cancel as done that came too late for some messages', async () => {
+  const route = routes.find(({ audited }) => audited?.action === 'cancel-held')
+  const cluster = fakeCluster({ topics: [fakeTopic('later')] })
+  const call = callOf({ cluster, names: { topic: 'later' }, fields: { name: 'goes' } })
+  const error = await route?.handle(call).catch((thrown: unknown) => thrown)
+  expect(error).toMatchObject({ status: 409, message: expect.stringContaining('1 of 3') })
+  const line = JSON.parse(auditLine(attempt, { error }, 0))
+  expect(line).toMatchObject({ outcome: 'done', status: 409 })
 })
 
 it('has no password, config value or record content of any route, nor an error message', () => {
