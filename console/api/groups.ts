@@ -29,7 +29,7 @@ import { HttpError } from '../http/errors.ts'
 import { listField, numberField, textField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import type { GroupPartition, GroupRow, GroupView, OffsetMove } from '../model.ts'
-import { lastLook } from './sight.ts'
+import { lastLook, maySeeTrend } from './sight.ts'
 
 export const groupRoutes: readonly Route[] = [
   get('/api/groups', list),
@@ -54,7 +54,7 @@ async function list(call: Call): Promise<GroupRow[]> {
   const lags = (await lastLook(call)) === undefined ? undefined : watch?.summary?.lags
   // Leave out offsets of topics that this user may not see, as the brokers do.
   const topics = isOther && lags !== undefined ? await seen.topics() : null
-  return groups.map(({ groupId, type, protocolType, state, coordinator }) => {
+  const rows = groups.map(async ({ groupId, type, protocolType, state, coordinator }) => {
     const read = lags?.get(groupId)?.filter(({ topic }) => topics?.has(topic) ?? true)
     return {
       groupId,
@@ -63,13 +63,19 @@ async function list(call: Call): Promise<GroupRow[]> {
       state,
       coordinator,
       lag: read?.length ? read.reduce((sum, { lag }) => sum + lag, 0) : null,
-      lagPerSecond: watch?.lagPerSecond(groupId) ?? null,
+      lagPerSecond: await trendOf(call, groupId),
       topics: read?.map(({ topic }) => topic) ?? null,
     }
   })
+  return await Promise.all(rows)
 }
 
-async function view({ cluster, names, seen, watch }: Call): Promise<GroupView> {
+async function trendOf(call: Call, groupId: string): Promise<number | null> {
+  return (await maySeeTrend(call, groupId)) ? (call.watch?.lagPerSecond(groupId) ?? null) : null
+}
+
+async function view(call: Call): Promise<GroupView> {
+  const { cluster, names, seen } = call
   const groupId = names.group ?? ''
   const listed = (await seen.groups()).find((one) => one.groupId === groupId)
   const group = await describeAny(cluster, groupId, listed)
@@ -95,7 +101,7 @@ async function view({ cluster, names, seen, watch }: Call): Promise<GroupView> {
     state: group.state,
     protocol: group.protocol,
     coordinator: group.coordinator,
-    lagPerSecond: watch?.lagPerSecond(groupId) ?? null,
+    lagPerSecond: await trendOf(call, groupId),
     members: group.members.map(({ partitions: owned, ...member }) => {
       return { ...member, partitions: owned.length }
     }),

@@ -11,7 +11,7 @@ import { type Survey, takeSurvey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Call, get, type Route } from '../http/routes.ts'
 import type { History, LastingProblem, Overview } from '../model.ts'
-import { lastLook, maySee, type Sight, sightOf } from './sight.ts'
+import { lastLook, maySee, maySeeTrend, type Sight, sightOf } from './sight.ts'
 
 export const overviewRoutes: readonly Route[] = [
   get('/api/overview', overview),
@@ -52,7 +52,7 @@ async function overview(call: Call): Promise<Overview> {
       .map(([name, { records }]) => ({ name, recordsIn: records }))
       .toSorted((a, b) => b.recordsIn - a.recordsIn)
       .slice(0, firstMax),
-    behind: [...lagsOf(survey)]
+    behind: [...lagsOf(survey, sight.topic)]
       .filter(([groupId, lag]) => lag > 0 && sight.group(groupId))
       .map(([groupId, lag]) => ({ groupId, lag }))
       .toSorted((a, b) => b.lag - a.lag)
@@ -90,7 +90,11 @@ async function history(call: Call): Promise<History> {
   if (watch === null) return { times: [], series: {} }
   for (const name of names) await refuseUnseen(cluster, name)
   await lastLook(call)
-  return watch.timeline.read(names)
+  const { times, series } = watch.timeline.read(names)
+  for (const name of names.filter((one) => one.startsWith('lag:'))) {
+    if (!(await maySeeTrend(call, name.slice('lag:'.length)))) series[name] = times.map(() => null)
+  }
+  return { times, series }
 }
 
 /**

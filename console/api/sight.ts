@@ -34,6 +34,17 @@ export async function lastLook({ watch, isOther }: Call): Promise<Survey | undef
   }
 }
 
+/** Whether a group's lag over time may be shown: it is kept only as the sum of all its topics. */
+export async function maySeeTrend(
+  { watch, seen, isOther }: Call,
+  groupId: string,
+): Promise<boolean> {
+  const read = isOther ? watch?.summary?.lags.get(groupId) : undefined
+  if (read === undefined) return true
+  const topics = await seen.topics()
+  return read.every(({ topic }) => topics.has(topic))
+}
+
 export function maySee(sight: Sight, { subject }: Event): boolean {
   if (subject === null) return true
   return subject.kind === 'topic' ? sight.topic(subject.name) : sight.group(subject.name)

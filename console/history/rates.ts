@@ -13,11 +13,15 @@ export interface Measured {
   readonly lags: ReadonlyMap<string, number>
 }
 
-export function lagsOf({ committed, ends }: Survey): Map<string, number> {
+export function lagsOf(
+  { committed, ends }: Survey,
+  isCounted: (topic: string) => boolean = () => true,
+): Map<string, number> {
   const lags = new Map<string, number>()
   for (const [groupId, offsets] of committed) {
     let lag = 0
     for (const { topic, partition, offset } of offsets) {
+      if (!isCounted(topic)) continue
       lag += Math.max(0, (ends.get(`${topic}-${partition}`) ?? offset) - offset)
     }
     lags.set(groupId, lag)

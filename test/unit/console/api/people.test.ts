@@ -71,6 +71,55 @@ describe('a person who has logged in', () => {
   })
 })
 
+describe('the lag of a group that also reads a topic which the person may not see', () => {
+  const committed = { billing: ['orders', 'secret'], open: ['orders'] }
+  const groups = Object.keys(committed).map((groupId) => {
+    return { groupId, protocolType: 'consumer', groupState: 'Empty', groupType: 'classic' }
+  })
+  const answers = {
+    listGroups: () => ({ errorCode: 0, groups }),
+    listPartitionReassignments: () => ({ errorCode: 0, topics: [] }),
+    findCoordinator: ({ coordinatorKeys }: { coordinatorKeys: string[] }) => ({
+      coordinators: coordinatorKeys.map((key) => ({ key, errorCode: 0, nodeId: 1 })),
+    }),
+    describeGroups: () => ({ groups: [{ errorCode: 0, groupState: 'Empty', members: [] }] }),
+    offsetFetch: () => ({ groups: [{ groupId: 'billing', errorCode: 0, topics: [] }] }),
+  }
+
+  async function asked(path: string, query = ''): Promise<unknown> {
+    const survey = async () => surveyOf(['orders', 'secret'], committed)
+    const watch = new Watch({ survey, onFailure: () => undefined })
+    watches.push(watch)
+    await watch.latest()
+    for (const second of [1, 2, 3]) {
+      const lags = new Map([['lag:billing', 60 * second]]).set('lag:open', 30 * second)
+      watch.timeline.add(second * 1000, lags)
+    }
+    const cluster = fakeCluster({ topics: [fakeTopic('orders')], answers })
+    const given = { names: { group: 'billing' }, query: new URLSearchParams(query) }
+    const route = routes.find((one) => one.method === 'GET' && one.path === path)
+    return await route?.handle(callOf({ cluster, watch, isOther: true, ...given }))
+  }
+
+  it('is without that topic in the overview', async () => {
+    expect(await asked('/api/overview')).toMatchObject({ behind: [{ lag: 90 }, { lag: 90 }] })
+  })
+
+  it('has no trend', async () => {
+    expect(await asked('/api/groups')).toMatchObject([
+      { groupId: 'billing', lagPerSecond: null },
+      { groupId: 'open', lagPerSecond: expect.closeTo(30) },
+    ])
+    expect(await asked('/api/groups/:group')).toMatchObject({ lagPerSecond: null })
+  })
+
+  it('has no history', async () => {
+    expect(await asked('/api/history', 'series=lag:billing&series=lag:open')).toMatchObject({
+      series: { 'lag:billing': [null, null, null], 'lag:open': [30, 60, 90] },
+    })
+  })
+})
+
 it('the page of a share group says where it begins, as it has committed nothing', async () => {
   const share = { groupId: 'queue', errorCode: 0, groupState: 'Empty', assignorName: 'simple' }
   const partitions = [{ partitionIndex: 0, startOffset: 7, lag: 3, errorCode: 0 }]
