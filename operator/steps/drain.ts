@@ -8,7 +8,7 @@ import { kinds } from '../kube/objects.ts'
 import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
 import { planDrain } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
-import { isRebalancing } from './rebalance.ts'
+import { isRebalancing, startsMoves } from './rebalance.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
 const againMs = 2_000
@@ -48,10 +48,7 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
   const { live, cluster, admin, signal } = pass
   if (live === null) return null
   const held = live.partitions.filter(({ replicas }) => replicas.some((id) => leaving.includes(id)))
-  if (held.length === 0) {
-    if (!isRebalancing(pass)) await admin.removeThrottles(signal)
-    return null
-  }
+  if (held.length === 0) return await unthrottled(pass, live.reassigning)
   if (cluster.spec.rebalance?.onScaleDown === false) {
     const message =
       `brokers ${leaving.join(', ')} hold ${held.length} partitions, and ` +
@@ -60,7 +57,8 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
     await pass.events.record(cluster, { ...event, note: message })
     return { finding: bad('BrokersNotEmpty', message), againMs: notEmptyAgainMs }
   }
-  if (live.reassigning === 0) {
+  // The moves of a rebalance also empty these brokers, and a second plan would replace them.
+  if (live.reassigning === 0 && !startsMoves(pass, live)) {
     const coming = pass.nodes
       .filter(({ id, pool }) => hasRole(pool, 'broker') && live.brokers.every((b) => b.id !== id))
       .map(({ id }) => id)
@@ -78,11 +76,28 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
     await admin.reassign(plan.moves, throttle, signal)
   }
   const message = `${held.length} partitions are still on brokers ${leaving.join(', ')}`
+  return draining(pass, held.length, message)
+}
+
+/** Lifts the drain's throttles; null if there is nothing to wait for. */
+async function unthrottled(pass: Pass, reassigning: number): Promise<StepResult | null> {
+  if (isRebalancing(pass)) return null
+  if (reassigning === 0) {
+    await pass.admin.removeThrottles(pass.signal)
+    return null
+  }
+  // Throttles have no owner: lifting them now would also lift those of another's reassignment.
+  if (pass.cluster.status?.rebalance?.state !== 'Draining') return null
+  const message = `${reassigning} other partitions are moving: the throttle is lifted after them`
+  return draining(pass, 0, message)
+}
+
+function draining({ cluster }: Pass, movingPartitions: number, message: string): StepResult {
   // Keep which brokers were rebalanced: those added meanwhile get their replicas afterwards.
   const { brokers, request } = cluster.status?.rebalance ?? {}
   const rebalance = {
     state: 'Draining',
-    movingPartitions: held.length,
+    movingPartitions,
     ...(brokers !== undefined && { brokers }),
     ...(request !== undefined && { request }),
   } as const

@@ -4,8 +4,9 @@
 
 import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { internalTopicCopies } from '@samsa/broker/config/internal-topics'
+import type { ClusterFacts } from '../cluster/admin.ts'
 import { annotationKeys, hasRole } from '../desired/names.ts'
-import { planBalance } from '../rollout/replica-moves.ts'
+import { planBalance, type ReplicaMoves } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
@@ -46,14 +47,29 @@ export function isRebalancing(pass: Pass): boolean {
   return added.length > 0 && isWanted
 }
 
+/** Whether this step starts moves in this pass, which `live` does not show yet. */
+export function startsMoves(pass: Pass, live: ClusterFacts): boolean {
+  if (!isRebalancing(pass) || live.reassigning > 0) return false
+  return absentOf(live, demandOf(pass).added).length === 0 && planOf(pass, live).moves.length > 0
+}
+
+function absentOf(live: ClusterFacts, added: readonly number[]): number[] {
+  return added.filter((id) => live.brokers.every((one) => one.id !== id || one.isFenced))
+}
+
+function planOf(pass: Pass, live: ClusterFacts): ReplicaMoves {
+  const leaving = pass.surplus.map(({ id }) => id)
+  const copies = internalCopies(pass.cluster.spec.config)
+  return planBalance(live, demandOf(pass).brokers, leaving, copies)
+}
+
 async function spread(
   pass: Pass,
   added: readonly number[],
   done: { readonly state: 'Done'; readonly brokers: readonly number[] },
 ): Promise<StepResult> {
-  const { live, admin, cluster, signal, surplus, events } = pass
+  const { live, admin, cluster, signal, events } = pass
   if (live === null) return { finding: bad('ClusterUnreachable', ''), againMs }
-  const { brokers } = done
   // The status changes only at the end, so that another operator can continue.
   const { brokers: known = [], request } = cluster.status?.rebalance ?? {}
   const before = {
@@ -66,16 +82,11 @@ async function spread(
     againMs,
     status: { rebalance: { ...before, movingPartitions: live.reassigning, message } },
   })
-  const absent = added.filter((id) => live.brokers.every((one) => one.id !== id || one.isFenced))
+  const absent = absentOf(live, added)
   if (absent.length > 0)
     return waiting('WaitingForBrokers', `brokers ${absent.join(', ')} are not up`)
   if (live.reassigning > 0) return waiting('Moving', `${live.reassigning} partitions are moving`)
-  const plan = planBalance(
-    live,
-    brokers,
-    surplus.map(({ id }) => id),
-    internalCopies(cluster.spec.config),
-  )
+  const plan = planOf(pass, live)
   if (plan.problem !== null) return waiting('CannotBalance', plan.problem)
   if (plan.moves.length > 0) {
     const throttle = cluster.spec.rebalance?.throttleBytesPerSecond ?? null

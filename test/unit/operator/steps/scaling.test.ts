@@ -76,6 +76,24 @@ describe('a broker that is added', () => {
     expect([1, 2, 3, 4, 5, 6, 7].map(replicasOn)).toEqual([6, 6, 6, 0, 6, 6, 6])
   })
 
+  it('has its moves left alone by the drain of another', async () => {
+    const pools = (a: number, b: number) => {
+      return spec(0, { nodePools: [controllers, { ...brokers(a), name: 'a' }, brokers(b)] })
+    }
+    stage.create(pools(4, 0))
+    await stage.settle()
+    const topic = stage.cluster.topics.get('t')
+    if (topic !== undefined) topic.replicas = topic.replicas.map(() => [2, 3, 4])
+    stage.cluster.reassigning = 1
+    stage.change(pools(3, 3))
+    for (let count = 0; count < 5; count++) await stage.pass()
+    stage.cluster.reassigning = 0
+    const reassign = vi.spyOn(stage.cluster, 'reassign')
+    await stage.pass()
+    expect(reassign).toHaveBeenCalledOnce()
+    expect([1, 2, 3, 4, 5, 6, 7].map(replicasOn)).toEqual([6, 6, 6, 0, 6, 6, 6])
+  })
+
   it('keeps its limit while a node without replicas is removed', async () => {
     const pools = (a: number, b: number) => {
       const nodePools = [controllers, { ...brokers(a), name: 'a' }, brokers(b)]
@@ -178,6 +196,38 @@ describe('a pool whose place others take', () => {
 })
 
 describe('a broker that is taken away', () => {
+  it('leaves the limit of a reassignment that a person has started', async () => {
+    stage.create(spec(4))
+    await stage.settle()
+    const topic = stage.cluster.topics.get('t')
+    if (topic !== undefined) topic.replicas = topic.replicas.map(() => [1, 2, 3])
+    stage.cluster.reassigning = 1
+    stage.cluster.throttle = 2048
+    stage.change(spec(3))
+    await stage.settle()
+    expect(stage.names('v1/pods')).not.toContain('c-b-4')
+    expect(stage.cluster.throttle).toBe(2048)
+  })
+
+  it('has its own limit lifted once no other reassignment runs', async () => {
+    const over = { rebalance: { throttleBytesPerSecond: 4096 } }
+    stage.create(spec(4, over))
+    await stage.settle()
+    const topic = stage.cluster.topics.get('t')
+    if (topic !== undefined) topic.replicas = topic.replicas.map(() => [2, 3, 4])
+    stage.change(spec(3, over))
+    await stage.pass()
+    expect(replicasOn(4)).toBe(0)
+    stage.cluster.reassigning = 1
+    for (let count = 0; count < 5; count++) await stage.pass()
+    expect(stage.cluster.throttle).toBe(4096)
+    expect(stage.condition('ScaleSettled')?.message).toContain('1 other partitions')
+    stage.cluster.reassigning = 0
+    await stage.settle()
+    expect(stage.cluster.throttle).toBeNull()
+    expect(stage.names('v1/pods')).not.toContain('c-b-4')
+  })
+
   it('is not touched while it holds replicas and nobody may move them', async () => {
     stage.create(spec(4, { rebalance: { onScaleDown: false } }))
     await stage.settle()
