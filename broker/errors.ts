@@ -1,7 +1,7 @@
 // The broker's one error type. A BrokerError names the Kafka error that a client gets for it;
 // anything else that is thrown is a bug and reaches the client as UNKNOWN_SERVER_ERROR.
 
-import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 
 export class BrokerError extends Error {
   override readonly name = 'BrokerError'
@@ -16,6 +16,11 @@ export class BrokerError extends Error {
     Error.stackTraceLimit = stackTraceLimit
     this.kafkaError = kafkaError
   }
+}
+
+/** Whether clients send the request again after this. */
+export function isRetriable(error: unknown): boolean {
+  return error instanceof BrokerError && errorByName(error.kafkaError).retriable
 }
 
 /** The protocol's error code for any thrown value. */

@@ -1,14 +1,13 @@
-// Produce (key 0), versions 3-13: appends one record batch to each given partition. KIP-98
-// idempotence, KIP-467 error messages (v8), KIP-951 leader hints (v10), KIP-516 topic ids (v13).
-// KIP-890: a transactional batch is appended after its coordinator has confirmed the partition;
-// from v12 on, the request itself adds it to the transaction. Appends to a partition start in
-// request order. acks=1 returns when the batch is written (and flushed, if the topic requires it),
-// acks=all when all in-sync replicas, at least min.insync.replicas, have it. Without a controller,
-// a broker refuses writes unless all other replicas follow it, because there may be a new leader.
+// Produce (key 0), versions 3-13: appends one record batch to each given partition, in request
+// order. KIP-98 idempotence, KIP-467 error messages (v8), KIP-951 leader hints (v10), KIP-516 topic
+// ids (v13). KIP-890: a transactional batch is appended after its coordinator has confirmed the
+// partition; from v12 on, the request itself adds it to the transaction. acks=1 returns when the
+// batch is written (and flushed, if the topic requires it), acks=all when all in-sync replicas have
+// it. Without a controller, a broker refuses writes unless all other replicas follow it.
 // Differs from Kafka: a compressed batch may hold at most 32 MiB, or eight times max.message.bytes
 // if that is more; invalid records are listed up to 1,000 per batch and 10,000 in all; a request
 // for more than 10,000 topics and partitions closes its connection; a sequence gap behind a batch
-// that was refused with a retriable error is retriable, too (partition-io/refused-batches.ts).
+// that got a retriable error gets NOT_ENOUGH_REPLICAS once.
 
 import { auditTopic, isInternalTopic } from '@samsa/controller/topic-names'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'

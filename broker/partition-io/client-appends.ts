@@ -2,9 +2,8 @@
 // replaced refuses them, and those that are large when decompressed are checked in another thread.
 // A partition's batches are appended in call order, however long their checks take.
 
-import { errorByName } from '@samsa/proto/kafka/errors'
 import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
-import { BrokerError } from '../errors.ts'
+import { BrokerError, isRetriable } from '../errors.ts'
 import { type BatchCheck, LargeBatchError } from '../log/batch-check.ts'
 import type { Append, AppendOptions } from '../log/partition-log.ts'
 import type { Leading } from '../replica/leading.ts'
@@ -52,8 +51,8 @@ export class ClientAppends {
 
   /** Call when a batch is refused before it gets to `append`, as this node does not lead. */
   onRefused(place: BatchPlace, batch: Buffer | null, error: unknown): void {
-    if (!(error instanceof BrokerError) || batch === null || batch.length < batchHeaderBytes) return
-    if (errorByName(error.kafkaError).retriable) this.#refused.add(place, batch)
+    if (batch === null || batch.length < batchHeaderBytes) return
+    if (isRetriable(error)) this.#refused.add(place, batch)
   }
 
   /** The error for the client. */

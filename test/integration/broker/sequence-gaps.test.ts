@@ -30,7 +30,7 @@ it('get a retriable error, and OUT_OF_ORDER_SEQUENCE_NUMBER only if the gap stay
   expect(await produce(1)).toBe('UNKNOWN_TOPIC_OR_PARTITION')
   const topics = [{ name, count: 2, assignments: null }]
   await client.send('createPartitions', 3, { topics, timeoutMs, validateOnly: false })
-  await waitFor(async () => (await produce(0)) === 'NONE', { what: 'the new partition' })
+  await waitFor(async () => (await produce(0)) === 'NONE', { what: 'the new partition', timeoutMs })
   expect(await produce(2)).toBe('NOT_ENOUGH_REPLICAS')
   expect(await produce(2)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   expect([await produce(1), await produce(2)]).toEqual(['NONE', 'NONE'])
