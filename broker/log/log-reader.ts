@@ -3,6 +3,7 @@
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { readExcerpt } from './batch-excerpt.ts'
+import { overlapsNext } from './batch-order.ts'
 import { abortedSince, readForConsumer, type StoredRead } from './consumer-reader.ts'
 import { withoutHeld } from './held-records.ts'
 import type { AbortedTxn } from './index/transaction-index.ts'
@@ -18,6 +19,8 @@ import { UnseenRuns } from './unseen-runs.ts'
 const allocateNew = (size: number): Buffer => Buffer.allocUnsafe(size)
 const noRecords = Buffer.alloc(0)
 const noAborted: readonly AbortedTxn[] = []
+
+type Order = Pick<LogRead, 'isOutOfOrder'>
 
 export class LogReader {
   readonly #segments: SegmentList
@@ -42,8 +45,9 @@ export class LogReader {
     if (options.forConsumer === true) {
       return readForConsumer((stored) => this.#readStored(stored), this.#unseen, options)
     }
-    const { records, nextOffset, aborted } = await this.#readStored(options)
-    return { records, nextOffset, abortedTransactions: abortedSince(records, aborted) }
+    const { records, nextOffset, aborted, isOutOfOrder } = await this.#readStored(options)
+    const read = { records, nextOffset, abortedTransactions: abortedSince(records, aborted) }
+    return isOutOfOrder === true ? { ...read, isOutOfOrder } : read
   }
 
   findRange(options: RangeOptions): Promise<LogRange | null> | null {
@@ -62,7 +66,7 @@ export class LogReader {
     return segment === undefined ? null : readExcerpt(segment, excerpt)
   }
 
-  async #readStored(options: ReadOptions): Promise<StoredRead> {
+  async #readStored(options: ReadOptions): Promise<StoredRead & Order> {
     // A snapshot of the list, used for both: retention may remove segments meanwhile.
     const segments = this.#segments.all.slice(this.#segments.indexFor(options.offset))
     const found = options.offset < options.upTo ? await this.#readRecords(segments, options) : null
@@ -73,7 +77,7 @@ export class LogReader {
       : null
     const hasEmpty = found?.hasEmpty ?? false
     if (found?.hasHeld !== true || options.forConsumer !== true) {
-      return { records, nextOffset, hasEmpty, aborted }
+      return { records, nextOffset, hasEmpty, aborted, isOutOfOrder: found?.isOutOfOrder ?? false }
     }
     return { records: withoutHeld(records), nextOffset, hasEmpty: true, aborted }
   }
@@ -81,7 +85,7 @@ export class LogReader {
   async #readRecords(
     segments: readonly Segment[],
     options: ReadOptions,
-  ): Promise<SegmentRead | null> {
+  ): Promise<(SegmentRead & Order) | null> {
     const { offset, maxBytes, minOneBatch, upTo, allocate = allocateNew } = options
     const hints = this.#hints
     // After compaction, a segment may have no batch at or after the offset: continue with the next
@@ -91,7 +95,10 @@ export class LogReader {
       const from = Math.max(offset, segment.baseOffset)
       const request = { offset: from, maxBytes, minOneBatch, upTo, allocate }
       const read = await readSegment(segment, hints, request)
-      if (read !== behindSegment) return read
+      if (read === behindSegment) continue
+      if (options.checkOrder !== true) return read
+      const following = segments[segments.indexOf(segment) + 1]
+      return { ...read, isOutOfOrder: await overlapsNext(read, { segment, following }) }
     }
     return null
   }

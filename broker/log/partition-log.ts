@@ -70,6 +70,8 @@ export interface ReadOptions {
    * returned as stored.
    */
   readonly forConsumer?: boolean
+  /** Also find out `isOutOfOrder`, which may take a second, small read. Not for consumers. */
+  readonly checkOrder?: boolean
   /**
    * Returns the buffer to read into, with at least `size` bytes. By default a new one is allocated.
    */
@@ -99,6 +101,8 @@ export interface LogRead {
   readonly nextOffset: number
   /** Sorted by first offset; null if not requested. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null
+  /** With `checkOrder`: a batch reaches into the offsets of the one that is stored after it. */
+  readonly isOutOfOrder?: boolean
 }
 
 export type RangeOptions = Pick<ReadOptions, 'offset' | 'maxBytes' | 'upTo' | 'abortedTransactions'>

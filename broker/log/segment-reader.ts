@@ -34,6 +34,8 @@ export interface SegmentRead {
   readonly hasEmpty: boolean
   /** Whether some of the batches have records that consumers must not see yet. */
   readonly hasHeld: boolean
+  /** File position after the last batch of `records`. */
+  readonly endPosition: number
 }
 
 /** The segment has no batch at or after the offset. */
@@ -71,7 +73,13 @@ async function readFrom(
   const end = await read.findEnd()
   if (end > read.first) hints.move(options.offset, read.nextOffset, segment, read.position + end)
   const { nextOffset, hasEmpty, hasHeld } = read
-  return { records: read.bytes(end), nextOffset, hasEmpty, hasHeld }
+  return {
+    records: read.bytes(end),
+    nextOffset,
+    hasEmpty,
+    hasHeld,
+    endPosition: read.position + end,
+  }
 }
 
 /** Where to start reading, and how many bytes after that the batch may begin. */

@@ -130,7 +130,9 @@ export class PartitionChannel {
     let reservedBytes = wanted.maxBytes
     try {
       const found = await this.#read(wanted)
-      if (await this.#mayHideBatches(wanted.offset, found.records)) {
+      const isDoubtful =
+        found.isOutOfOrder === true || (await this.#mayHideBatches(wanted.offset, found.records))
+      if (isDoubtful) {
         // What follows may take long, and other partitions wait for the room.
         for (const feed of feeds) feed.release(reservedBytes)
         reservedBytes = 0
@@ -156,6 +158,7 @@ export class PartitionChannel {
       minOneBatch: true,
       upTo: log.logEndOffset,
       abortedTransactions: false,
+      checkOrder: true,
       allocate: allocateWithHeadroom,
     })
     const { records } = read

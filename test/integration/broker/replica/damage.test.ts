@@ -186,6 +186,24 @@ describe('a batch in mid-log whose base offset has a bit flipped downwards', () 
   })
 })
 
+it.each([
+  ['in the middle of a read', 100],
+  ['at the end of a read', 600_000],
+])('a base offset with a bit flipped upwards %s is not taken for a gap', async (_, bytes) => {
+  const first = await startWith(0)
+  await cluster.broker(3).crash()
+  cluster.controller.fence(3)
+  for (let index = 0; index < 6; index++) await produce(first, `${index}`.repeat(bytes))
+  const offsets = async (broker: TestBroker) => (await contents(broker)).map(([offset]) => offset)
+  const file = first.disk.inode(`/data/${topicName}-0/00000000000000000000.log`)
+  file.write(Buffer.of(2), 7)
+  await cluster.broker(3).start()
+  await until('all are in sync', () => {
+    return cluster.brokers.some(({ partition }) => partition.leading?.isr.length === 3)
+  })
+  for (const id of [3, 2, 1]) expect(await offsets(cluster.broker(id))).toEqual([0, 1, 2, 3, 4, 5])
+})
+
 describe('damage at a follower that the leader has asked to add to the ISR', () => {
   /** The follower has found damage; the leader's request is on its way to the controller. */
   async function damagedWhileJoining() {
