@@ -37,8 +37,8 @@ import type { BatchFacts, Segment } from './segment.ts'
 export interface AppendUpkeep {
   /** Creates the next segment and closes the previous one in the background. */
   roll(nowMs: number, baseOffset: number): Segment
-  /** Writes the leader epoch file if it is outdated; undefined if it is not. */
-  saveEpochs(): Promise<void> | undefined
+  /** Writes what must precede a batch, such as its leader epoch; undefined if there is nothing. */
+  beforeWrite(): Promise<void> | undefined
   /** Syncs the segment if flush.messages requires it; undefined if not. */
   syncAfter(cycle: WriteCycle): Promise<void> | undefined
   onPublished(cycle: WriteCycle): void
@@ -212,7 +212,7 @@ export class LogAppender implements WriteHost {
   }
 
   beforeWrite(): Promise<void> | undefined {
-    return this.#upkeep.saveEpochs()
+    return this.#upkeep.beforeWrite()
   }
 
   beforePublish(cycle: WriteCycle): Promise<void> | undefined {

@@ -59,6 +59,8 @@ export interface LoadedLog {
   readonly logStartOffset: number
   /** The log begins below the start that the checkpoint has. */
   readonly isStartLowered: boolean
+  /** The last segment, if the disk had no room for its rebuilt transaction index. */
+  readonly owesAborted: Segment | null
   readonly endOffset: number
   readonly recoveryPoint: number
   readonly cleanedTo: number
@@ -85,6 +87,7 @@ class LogLoader {
   #readAhead: LogFolder['contents'] = new Map()
   /** Index of the first segment to scan; the number of segments if there is none. */
   #firstUnsafe = 0
+  #owesAborted: Segment | null = null
 
   constructor(options: LoadOptions) {
     this.#options = options
@@ -243,10 +246,21 @@ class LogLoader {
       const recovered = await this.#recover(segment, segments.slice(index + 1))
       endOffset = recovered.nextOffset
       // No flush covers a segment below the recovery point, and the next start may trust it.
-      if (endOffset <= this.#options.recoveryPoint) await segment.transactionIndex.sync()
+      if (endOffset <= this.#options.recoveryPoint) await this.#saveAborted(segment, segments)
       if (recovered.isCut) return { endOffset, cutAt: index + 1 }
     }
     return { endOffset, cutAt: null }
+  }
+
+  /** The segment of the recovery point can wait for room: it is scanned until another follows. */
+  async #saveAborted(segment: Segment, segments: readonly Segment[]): Promise<void> {
+    try {
+      await segment.transactionIndex.sync()
+    } catch (error) {
+      const isScannedAgain = segment === segments[this.#indexOfRecoveryPoint(segments)]
+      if (!isDiskFull(error) || !isScannedAgain) throw error
+      this.#owesAborted = segment
+    }
   }
 
   /**
@@ -372,6 +386,7 @@ class LogLoader {
       snapshots,
       logStartOffset,
       isStartLowered: logStartOffset < this.#options.logStartOffset,
+      owesAborted: this.#owesAborted,
       endOffset,
       recoveryPoint: this.#options.clean
         ? endOffset

@@ -41,6 +41,8 @@ export class LogState {
    * hide the records appended below it.
    */
   isStartLowered: boolean
+  /** Its transaction index must be on the device before another segment follows it there. */
+  owesAborted: LoadedLog['owesAborted']
   #logStartOffset: number
   #highWatermark: number
   #logEndOffset: number
@@ -57,6 +59,7 @@ export class LogState {
     this.snapshots = loaded.snapshots
     this.#logStartOffset = loaded.logStartOffset
     this.isStartLowered = loaded.isStartLowered
+    this.owesAborted = loaded.owesAborted
     this.#highWatermark = loaded.logStartOffset
     this.#logEndOffset = loaded.endOffset
     this.#nextOffset = loaded.endOffset

@@ -93,6 +93,17 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     await this.#flushTo(next.baseOffset)
   }
 
+  beforeWrite(): Promise<void> | undefined {
+    const { owesAborted } = this.#state
+    return owesAborted === null ? this.saveEpochs() : this.#saveOwed(owesAborted)
+  }
+
+  async #saveOwed(segment: Segment): Promise<void> {
+    if (this.#state.segments.all.includes(segment)) await segment.transactionIndex.sync()
+    this.#state.owesAborted = null
+    await this.saveEpochs()
+  }
+
   saveEpochs(): Promise<void> | undefined {
     if (this.#savedEpochs === this.#state.epochs.version) return undefined
     return this.#writeEpochs('rebuildable')

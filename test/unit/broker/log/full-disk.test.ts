@@ -1,7 +1,9 @@
 // A disk without a free byte: what readers see while a write is undone, and how room comes back.
 
+import { OffsetCheckpoint } from '@samsa/broker/log/checkpoint/offset-checkpoint'
 import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import type { LogConfig } from '@samsa/broker/log/log-config'
+import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import { describe, expect, it, vi } from 'vitest'
 import { endTransaction } from '../../../support/disk/compacted-log.ts'
 import {
@@ -113,6 +115,32 @@ describe('a start', () => {
     const read = await again.read({ ...limits, offset: 0, abortedTransactions: true })
     expect(read.abortedTransactions).toEqual([{ producerId: 7, firstOffset: 0 }])
     expect(again.logEndOffset).toBe(4)
+  })
+
+  it('keeps aborted transactions that it cannot write, and writes them before a batch', async () => {
+    const config = { segmentBytes: 1000 }
+    const { disk, log } = await open(config)
+    await appendAll(log, [transactional()])
+    await endTransaction(log, { type: 'abort', producerId: 7 })
+    await log.flush()
+    const checkpoint = new OffsetCheckpoint(disk, '/data', 'recovery-point-offset-checkpoint')
+    await checkpoint.write(new Map([['events-0', 2]]))
+    const abortedIn = async (of: PartitionLog) => {
+      const range = { offset: 0, maxBytes: 1, minOneBatch: true, upTo: 2 }
+      return (await of.read({ ...range, abortedTransactions: true })).abortedTransactions
+    }
+    const aborted = [{ producerId: 7, firstOffset: 0 }]
+    const full = killedAndFull(disk)
+    const between = await openLog(await openManager(full), config)
+    expect(await abortedIn(between)).toEqual(aborted)
+    // The append closes the segment, and the process dies before that has written the indexes.
+    const never = new Promise<void>(() => {})
+    full.onOperation = ({ path }) =>
+      path.endsWith('.timeindex') ? { kind: 'wait', until: never } : undefined
+    await appendAll(between, [batchOf(['x'.repeat(900)])])
+    expect(full.inode('/data/events-0/00000000000000000000.txnindex').sizeBytes).toBeGreaterThan(0)
+    const again = await openLog(await openManager(full.afterCrash('process', () => 0)), config)
+    expect(await abortedIn(again)).toEqual(aborted)
   })
 
   it('opens a log that begins below its checkpoint, and keeps what is appended later', async () => {
