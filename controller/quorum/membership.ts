@@ -109,6 +109,8 @@ export class Membership {
 
   remove(voter: VoterId): Promise<void> {
     return this.#runInOrder(async (deadlineMs) => {
+      while (this.#awaitsFirstAnswers(voter)) await this.#pause()
+      if (this.#node.status.role !== 'leader') throw notActive()
       const { voters, learners } = this.#configuration
       if (!voters.includes(voter)) {
         throw new ControllerError('VOTER_NOT_FOUND', `${voter} is not a voter.`)
@@ -122,6 +124,18 @@ export class Membership {
       const stays = isOwn || this.#isHeard(voter, connectedWithinMs) ? [voter] : []
       await this.#change(excluding(voters, [voter]), [...learners, ...stays], deadlineMs)
     })
+  }
+
+  /**
+   * Whether the majority without `voter` depends on voters that have not answered this leader yet.
+   * They count as heard for a moment after an election, alive or not.
+   */
+  #awaitsFirstAnswers(voter: VoterId): boolean {
+    const { followers, leader } = this.#node.status
+    const remaining = excluding(this.#configuration.voters, [voter])
+    const heard = remaining.filter((id) => id === leader || this.#isHeard(id, connectedWithinMs))
+    const unproven = heard.filter((id) => followers.get(id)?.hasAnswered === false)
+    return unproven.length > 0 && 2 * (heard.length - unproven.length) <= remaining.length
   }
 
   /**

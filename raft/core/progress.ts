@@ -63,6 +63,7 @@ export class Progress {
   ackedRound = 0
   transfer: SnapshotTransfer | null = null
   readonly inflight = new Inflight()
+  #hasAnswered = false
   #lastContactMs: number
   #silentFromMs: number
   #caughtUpMs: number | null = null
@@ -74,11 +75,17 @@ export class Progress {
     this.#silentFromMs = nowMs
   }
 
+  get hasAnswered(): boolean {
+    return this.#hasAnswered
+  }
+
+  /** Until its first answer: when this leader began to replicate to it. */
   get lastContactMs(): number {
     return this.#lastContactMs
   }
 
   heard(nowMs: number): void {
+    this.#hasAnswered = true
     this.#lastContactMs = nowMs
     this.#silentFromMs = nowMs
   }

@@ -16,6 +16,8 @@ import type {
 export interface FollowerStatus {
   readonly match: LogIndex
   readonly state: 'probe' | 'replicate' | 'snapshot'
+  readonly hasAnswered: boolean
+  /** Until its first answer: when this leader began to replicate to it. */
   readonly lastContactMs: number
   /** When it last had the leader's whole log; null if never. */
   readonly caughtUpMs: number | null
@@ -57,8 +59,9 @@ export function voterStatus(of: {
 }): VoterStatus {
   const { ballot, role, leader, followed, log, durability, leadership } = of
   const followers = new Map<VoterId, FollowerStatus>()
-  for (const [id, { match, state, lastContactMs, caughtUpMs }] of leadership?.progress ?? []) {
-    followers.set(id, { match, state, lastContactMs, caughtUpMs })
+  for (const [id, progress] of leadership?.progress ?? []) {
+    const { match, state, hasAnswered, lastContactMs, caughtUpMs } = progress
+    followers.set(id, { match, state, hasAnswered, lastContactMs, caughtUpMs })
   }
   return {
     role,

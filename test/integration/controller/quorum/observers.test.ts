@@ -137,6 +137,19 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
     expect(voterIds(quorum)).toEqual([1, 2, 3])
   })
 
+  it('stays a voter if a new leader has never heard the one that would be needed', async () => {
+    const quorum = await create(3)
+    const former = await quorum.form()
+    await former.kill()
+    const leader = await quorum.untilLeader()
+    const other = quorum.members.find((each) => each !== former && each !== leader) ?? leader
+    await expect(remove(leader.running, other)).rejects.toMatchObject({
+      kafkaError: 'INVALID_REQUEST',
+    })
+    await quorum.append('later')
+    expect(voterIds(quorum)).toEqual([1, 2, 3])
+  })
+
   it.each(['log', 'snapshot'])('is not added again by a founder left with a %s', async (kept) => {
     const quorum = await create(2)
     await quorum.form()
