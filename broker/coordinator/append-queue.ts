@@ -10,7 +10,8 @@ import type { BatchKind, KeyValueRecord } from './partition-writer.ts'
 
 export interface QueuedWrite {
   readonly writeId: number
-  readonly records: readonly KeyValueRecord[]
+  /** Those of a divisible write are taken batch by batch, so they can be encoded that late. */
+  readonly records: Iterable<KeyValueRecord>
   /**
    * Whether the records may be split into several batches, as with removals. All others must be
    * written together or not at all.
@@ -45,12 +46,18 @@ interface Part {
   readonly kind?: BatchKind | undefined
 }
 
+/** The parts of a divisible write that have not been taken yet. */
+interface Rest {
+  readonly writeId: number
+  readonly parts: Iterator<Part, Part>
+}
+
 /** Approximate size of a record's length fields and offsets. */
 const recordOverheadBytes = 16
 
 export class AppendQueue {
   readonly #options: AppendQueueOptions
-  #parts: Part[] = []
+  #parts: (Part | Rest)[] = []
   /** The current run of #drain(), if there is one. */
   #drained: Promise<void> | undefined
   #closed = false
@@ -64,7 +71,7 @@ export class AppendQueue {
   }
 
   push(write: QueuedWrite): void {
-    if (write.divisible) this.#parts.push(...divided(write))
+    if (write.divisible) this.#parts.push({ writeId: write.writeId, parts: divided(write) })
     else this.#parts.push(wholePart(write))
     this.#drained ??= this.#drain()
   }
@@ -77,8 +84,8 @@ export class AppendQueue {
     const retracted = new Set(writeIds)
     const parts = this.#parts.filter(({ writeId }) => retracted.has(writeId))
     this.#parts = this.#parts.filter(({ writeId }) => !retracted.has(writeId))
-    for (const { writeId, isLast } of parts) {
-      if (isLast && !this.#closed) this.#options.onWritten(writeId, error, false)
+    for (const { writeId } of parts) {
+      if (!this.#closed) this.#options.onWritten(writeId, error, false)
     }
   }
 
@@ -103,15 +110,25 @@ export class AppendQueue {
 
   #takeBatch(): Part[] {
     let bytes = 0
-    let count = 0
-    for (const part of this.#parts) {
+    const batch: Part[] = []
+    for (let part = this.#partAt(0); part !== undefined; part = this.#partAt(batch.length)) {
       bytes += part.bytes
       const isAlone = part.kind !== undefined
-      if (count > 0 && (isAlone || bytes > appendBytesMax)) break
-      count++
-      if (isAlone) break
+      if (batch.length > 0 && (isAlone || bytes > appendBytesMax)) break
+      batch.push(part)
+      if (isAlone || !part.isLast) break
     }
-    return this.#parts.splice(0, count)
+    this.#parts.splice(0, batch.length)
+    return batch
+  }
+
+  /** If the rest of a divisible write is at this index, its next part is put there. */
+  #partAt(index: number): Part | undefined {
+    const queued = this.#parts[index]
+    if (queued === undefined || !('parts' in queued)) return queued
+    const { value: part } = queued.parts.next()
+    this.#parts.splice(index, part.isLast ? 1 : 0, part)
+    return part
   }
 
   async #append(batch: readonly Part[]): Promise<KafkaErrorName | null> {
@@ -144,25 +161,26 @@ function bytesOf({ key, value }: KeyValueRecord): number {
   return key.length + (value?.length ?? 0) + recordOverheadBytes
 }
 
-function wholePart({ writeId, records, kind }: QueuedWrite): Part {
+function wholePart({ writeId, records: given, kind }: QueuedWrite): Part {
+  const records = [...given]
   const bytes = records.reduce((sum, record) => sum + bytesOf(record), 0)
   return { writeId, records, bytes, isFirst: true, isLast: true, kind }
 }
 
-function divided({ writeId, records }: QueuedWrite): Part[] {
-  const parts: Part[] = []
+function* divided({ writeId, records }: QueuedWrite): Generator<Part, Part> {
+  let isFirst = true
   let part: KeyValueRecord[] = []
   let bytes = 0
   for (const record of records) {
     const size = bytesOf(record)
     if (part.length > 0 && bytes + size > appendBytesMax) {
-      parts.push({ writeId, records: part, bytes, isFirst: parts.length === 0, isLast: false })
+      yield { writeId, records: part, bytes, isFirst, isLast: false }
+      isFirst = false
       part = []
       bytes = 0
     }
     part.push(record)
     bytes += size
   }
-  parts.push({ writeId, records: part, bytes, isFirst: parts.length === 0, isLast: true })
-  return parts
+  return { writeId, records: part, bytes, isFirst, isLast: true }
 }

@@ -12,6 +12,7 @@ import type {
 } from '../../broker/coordinator/group/events.ts'
 import type { GroupConfig } from '../../broker/coordinator/group/group-config.ts'
 import { GroupShard } from '../../broker/coordinator/group/group-shard.ts'
+import { MemberMemory } from '../../broker/coordinator/group/member-memory.ts'
 import type {
   FetchedOffsets,
   JoinGroupRequest,
@@ -45,6 +46,7 @@ export class GroupDriver {
   shard = new GroupShard()
   config: GroupConfig
   topics: TopicsView = noTopics
+  memory = new MemberMemory(() => this.shard.state.groups.values())
   nowMs = 0
   /** All records that were written, in order. */
   readonly log: KeyValueRecord[] = []
@@ -87,7 +89,7 @@ export class GroupDriver {
 
   feed(event: ShardEvent): void {
     const now = { monotonicMs: this.nowMs, wallMs: this.wallMs }
-    const surroundings = { now, config: this.config, topics: this.topics }
+    const surroundings = { now, config: this.config, topics: this.topics, memory: this.memory }
     for (const effect of this.shard.step(event, surroundings)) this.#carryOut(effect)
   }
 
@@ -343,13 +345,14 @@ export class GroupDriver {
         this.#onResponse(effect.token, effect.response)
         return
       case 'write': {
-        this.#trace.push(...effect.records.map(recordWords))
+        const records = [...effect.records]
+        this.#trace.push(...records.map(recordWords))
         if (effect.kind?.type === 'transactional') {
-          for (const record of effect.records) {
+          for (const record of records) {
             this.#transactionOf.set(record, effect.kind.producerId)
           }
         }
-        const write = { writeId: effect.writeId, records: effect.records }
+        const write = { writeId: effect.writeId, records }
         if (this.holdWrites || this.held.length > 0) this.held.push(write)
         else this.#end(write, null)
         return

@@ -44,7 +44,7 @@ export class ShareStateDriver {
       hasPartition: (_, partition) => this.partitions.has(partition),
     })
     for (const effect of effects) {
-      if (effect.type === 'write') this.#writes.push(effect)
+      if (effect.type === 'write') this.#writes.push({ ...effect, records: [...effect.records] })
       else if (effect.type === 'report') this.problems.push(effect.problem)
       else this.#answers.set(effect.token, effect.response as StateAnswer)
     }

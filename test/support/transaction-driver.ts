@@ -63,7 +63,7 @@ export class TransactionDriver {
         this.answers.set(effect.token, effect.response)
         return
       case 'write':
-        this.held.push(effect)
+        this.held.push({ ...effect, records: [...effect.records] })
         if (!this.holdWrites) this.endWrite()
         return
       case 'sendMarkers':

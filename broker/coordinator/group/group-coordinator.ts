@@ -14,6 +14,7 @@ import type { GroupCaller, GroupCoordinatorOptions } from './coordinator-options
 import type { DeletedTopic, RequestEvent } from './events.ts'
 import { type CommittedTopic, LedGroups } from './led-groups.ts'
 import { identifierBytesMax } from './limits.ts'
+import { MemberMemory } from './member-memory.ts'
 import type {
   AlterShareOffsetsRequest,
   AlterShareOffsetsResponse,
@@ -81,9 +82,10 @@ export class GroupCoordinator {
 
   constructor(options: GroupCoordinatorOptions) {
     this.#options = options
+    const memory = new MemberMemory(() => [...this.led.all()].flatMap((led) => [...led.groups()]))
     this.led = new LedPartitions({
       partitionFor: (groupId) => keyPartition(groupId, options.partitionCount()),
-      make: (place) => new LedGroups({ ...options, ...place }),
+      make: (place) => new LedGroups({ ...options, ...place, memory }),
       upkeep: [
         {
           intervalMs: () => options.config().offsetsRetentionCheckIntervalMs,

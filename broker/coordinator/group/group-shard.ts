@@ -5,6 +5,7 @@
 import { assert, assertNever } from '../../assert.ts'
 import type { Core } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
+import { joinError } from './classic/answers.ts'
 import { describeGroup } from './classic/describe.ts'
 import { heartbeat } from './classic/heartbeat.ts'
 import { joinGroup } from './classic/join.ts'
@@ -18,6 +19,7 @@ import { onRegexesResolved } from './consumer/regex.ts'
 import type { Effect } from './effect.ts'
 import type { RequestEvent, ShardEvent } from './events.ts'
 import { kindOf } from './kinds.ts'
+import { joinGrowth, noRoomError } from './member-memory.ts'
 import type { ListedGroup } from './messages.ts'
 import { commitOffsets, onOffsetsCommitted } from './offsets/commit.ts'
 import { fetchOffsets } from './offsets/fetch.ts'
@@ -179,6 +181,10 @@ function restore(step: Step, groupId: string): void {
 
 function onRequest(step: Step, event: RequestEvent): void {
   const group = step.state.groups.get(event.groupId)
+  if (event.type === 'joinGroup' && !step.memory.admit(joinGrowth(group, event), step.now)) {
+    step.respond(event.token, joinError(event.request.memberId, noRoomError))
+    return
+  }
   if (group !== undefined && kindOf(group).onRequest?.(step, group, event) === true) return
   switch (event.type) {
     case 'joinGroup':

@@ -8,6 +8,7 @@ import type { Effect } from './effect.ts'
 import type { Asker, DeletedTopic, RequestEvent, ShardEvent } from './events.ts'
 import type { GroupConfig } from './group-config.ts'
 import { GroupShard } from './group-shard.ts'
+import type { MemberMemory } from './member-memory.ts'
 import type { ListedGroup } from './messages.ts'
 import type { CommittedOffset } from './offsets/offset-store.ts'
 import type { Group } from './shard-state.ts'
@@ -26,6 +27,7 @@ export interface LedGroupsOptions extends LedShardOptions<GroupConfig> {
   readonly mayDescribe: (asker: Asker, topic: string) => boolean
   readonly matchPattern: MatchPattern
   readonly persister: Persister
+  readonly memory: MemberMemory
 }
 
 export interface CommittedTopic {
@@ -42,13 +44,22 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
   readonly #mayDescribe: LedGroupsOptions['mayDescribe']
   readonly #matchPattern: MatchPattern
   readonly #persister: Persister
+  readonly #memory: MemberMemory
 
-  constructor({ topics, mayDescribe, matchPattern, persister, ...options }: LedGroupsOptions) {
+  constructor({
+    topics,
+    mayDescribe,
+    matchPattern,
+    persister,
+    memory,
+    ...options
+  }: LedGroupsOptions) {
     super(options)
     this.#topics = topics
     this.#mayDescribe = mayDescribe
     this.#matchPattern = matchPattern
     this.#persister = persister
+    this.#memory = memory
   }
 
   protected override newCore(): GroupShard {
@@ -83,7 +94,12 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
 
   protected override step(shard: GroupShard, event: ShardEvent): Effect[] {
     const { config } = this.options
-    return shard.step(event, { now: this.now(), config: config(), topics: this.#topics() })
+    return shard.step(event, {
+      now: this.now(),
+      config: config(),
+      topics: this.#topics(),
+      memory: this.#memory,
+    })
   }
 
   protected override subjectOf({ groupId }: RequestEvent): string | null {

@@ -24,6 +24,13 @@ export const pendingMembersMax = 5_000
 export const memberProtocolsBytesMax = 4 * 1024 * 1024
 
 /**
+ * Estimated memory of the members of all groups that one node coordinates: their ids, protocols,
+ * subscriptions, classic assignments and topologies. 10,000 members with 100 topics each count as
+ * about 70 MiB.
+ */
+export const membersBytesMax = 512 * 1024 * 1024
+
+/**
  * Memory of a protocol besides its name and metadata, which may be empty: 248 bytes of heap,
  * measured with a million of them (Node 24).
  */

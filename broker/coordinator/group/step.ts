@@ -7,6 +7,7 @@ import type { BatchKind, KeyValueRecord } from '../partition-writer.ts'
 import type { AfterWrite } from './after-write.ts'
 import type { Effect } from './effect.ts'
 import type { GroupConfig } from './group-config.ts'
+import type { MemberMemory } from './member-memory.ts'
 import type { ShardState } from './shard-state.ts'
 import type { Token } from './token.ts'
 import type { TopicsView } from './topics-view.ts'
@@ -16,6 +17,8 @@ export interface Surroundings {
   readonly now: Now
   readonly config: GroupConfig
   readonly topics: TopicsView
+  /** Shared by all shards of the coordinator. */
+  readonly memory: MemberMemory
 }
 
 export class Step {
@@ -23,13 +26,15 @@ export class Step {
   readonly now: Now
   readonly config: GroupConfig
   readonly topics: TopicsView
+  readonly memory: MemberMemory
   readonly effects: Effect[] = []
 
-  constructor(state: ShardState, { now, config, topics }: Surroundings) {
+  constructor(state: ShardState, { now, config, topics, memory }: Surroundings) {
     this.state = state
     this.now = now
     this.config = config
     this.topics = topics
+    this.memory = memory
   }
 
   respond<Response>(token: Token<Response>, response: Response): void {
@@ -38,7 +43,7 @@ export class Step {
 
   /** Writes the records; `after` is carried out when the write has succeeded or failed. */
   write(
-    records: readonly KeyValueRecord[],
+    records: Iterable<KeyValueRecord>,
     after: AfterWrite,
     { divisible = false, kind }: { divisible?: boolean; kind?: BatchKind } = {},
   ): number {

@@ -5,6 +5,7 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { AfterWrite } from '../after-write.ts'
 import type { SyncGroupEvent } from '../events.ts'
 import { assignmentsBytesMax } from '../limits.ts'
+import { noRoomError } from '../member-memory.ts'
 import type { SyncGroupRequest } from '../messages.ts'
 import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
@@ -70,6 +71,12 @@ function storeAssignments(step: Step, group: ClassicGroup, request: SyncGroupReq
   if (group.assignmentInFlight === group.generationId) return
   if (assignmentsBytes(request) > assignmentsBytesMax) {
     refuseAssignments(step, group, 'MESSAGE_TOO_LARGE')
+    return
+  }
+  let growth = assignmentsBytes(request)
+  for (const { assignment } of group.members.values()) growth -= assignment.length
+  if (!step.memory.admit(growth, step.now)) {
+    refuseAssignments(step, group, noRoomError)
     return
   }
   const assignments = new Map<string, Buffer>()

@@ -7,6 +7,7 @@ import { admitGroup, checkSize } from '../admission.ts'
 import { attempt } from '../attempt.ts'
 import type { Changes } from '../changes.ts'
 import type { ConsumerHeartbeatEvent } from '../events.ts'
+import { heartbeatGrowth } from '../member-memory.ts'
 import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
@@ -60,6 +61,7 @@ function beat(
   const assignorBefore = assignorOf(step, group)
   const before = memberForHeartbeat(step, changes, group, { request, memberId })
   const told = withRequest(before, event)
+  step.memory.require(heartbeatGrowth(group, told), step.now)
   const regexChange = storeMember(changes, group, { before, after: told })
   const topicsChanged = !sameNames(before.subscribedTopics, told.subscribedTopics)
   refreshRegexes(step, group, event)

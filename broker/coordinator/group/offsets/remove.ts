@@ -52,7 +52,7 @@ export function deleteOffsets(step: Step, { groupId, request, token }: DeleteOff
     return
   }
   step.write(
-    keys.map((key) => offsetTombstone(groupId, key)),
+    tombstones(groupId, keys),
     { type: 'offsetsDeleted', groupId, keys, token, response },
     { divisible: true },
   )
@@ -96,10 +96,10 @@ export function writeDeletion(step: Step, group: Group, token: Token<DeletedGrou
   const { groupId } = group
   const { offsets, pendingOffsets } = step.state
   const keys = [...(offsets.get(groupId)?.keys() ?? []), ...pendingOffsets.keys(groupId)]
-  const records: KeyValueRecord[] = keys.map((key) => offsetTombstone(groupId, key))
-  records.push(...kindOf(group).tombstones(group))
+  const ofGroup = kindOf(group).tombstones(group)
+  const records = tombstones(groupId, keys, ofGroup)
   const after = { type: 'groupDeleted', groupId, keys, token } as const
-  if (records.length === 0) onGroupDeleted(step, after, null)
+  if (keys.length + ofGroup.length === 0) onGroupDeleted(step, after, null)
   else group.deletionWriteId = step.write(records, after, { divisible: true })
 }
 
@@ -170,6 +170,16 @@ export function removeTopics(step: Step, topics: readonly DeletedTopic[]): void 
 
 function writeRemoval(step: Step, groupId: string, keys: readonly OffsetKey[]): void {
   if (keys.length === 0) return
-  const records = keys.map((key) => offsetTombstone(groupId, key))
+  const records = tombstones(groupId, keys)
   step.write(records, { type: 'offsetsRemoved', groupId, keys }, { divisible: true })
+}
+
+/** Encoded as their batches are due: there may be millions, and each repeats the group id. */
+function* tombstones(
+  groupId: string,
+  keys: readonly OffsetKey[],
+  last: readonly KeyValueRecord[] = [],
+): Generator<KeyValueRecord> {
+  for (const key of keys) yield offsetTombstone(groupId, key)
+  yield* last
 }

@@ -9,6 +9,7 @@ import type { Changes } from '../changes.ts'
 import { joinEpoch, leaveEpoch } from '../consumer/consumer-member.ts'
 import { samePartitions, toTopicPartitions } from '../consumer/partitions.ts'
 import type { ShareHeartbeatEvent } from '../events.ts'
+import { heartbeatGrowth } from '../member-memory.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeShare } from './apply.ts'
@@ -47,6 +48,7 @@ function beat(step: Step, changes: Changes, event: ShareHeartbeatEvent): ShareHe
   const group = groupForHeartbeat(step, changes, request)
   const before = memberForHeartbeat(group, request)
   const told = withRequest(before, event)
+  step.memory.require(heartbeatGrowth(group, told), step.now)
   const { groupId } = group
   const { memberId } = request
   const isKnown = group.members.has(memberId)

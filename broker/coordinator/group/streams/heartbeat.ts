@@ -10,6 +10,7 @@ import { noDeadline } from '../classic/classic-member.ts'
 import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../consumer/consumer-member.ts'
 import { metadataHash } from '../consumer/metadata-hash.ts'
 import type { StreamsHeartbeatEvent } from '../events.ts'
+import { heartbeatGrowth } from '../member-memory.ts'
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
@@ -44,6 +45,9 @@ function beat(step: Step, changes: Changes, event: StreamsHeartbeatEvent): Strea
   const wasEmpty = group.members.size === 0
   const before = memberForHeartbeat(group, request)
   const told = withRequest(before, event)
+  const added = group.topology === null ? request.topology : null
+  const topologyBytes = added === null ? 0 : step.memory.topologyBytes(added)
+  step.memory.require(heartbeatGrowth(group, told) + topologyBytes, step.now)
   const status: Status[] = []
   const mustBump = storeMember(changes, group, { before, after: told })
   refreshTopology(changes, group, request)

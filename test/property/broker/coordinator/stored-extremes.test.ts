@@ -3,6 +3,7 @@
 // affects only that record's group.
 
 import { GroupShard } from '@samsa/broker/coordinator/group/group-shard'
+import { MemberMemory } from '@samsa/broker/coordinator/group/member-memory'
 import { noTopics } from '@samsa/broker/coordinator/group/topics-view'
 import type { Core } from '@samsa/broker/coordinator/led-shard'
 import type { KeyValueRecord } from '@samsa/broker/coordinator/partition-writer'
@@ -67,7 +68,8 @@ function faultOf(core: Core, record: KeyValueRecord, work: () => void): string |
 }
 
 it.each(records)('groups live with any %s', (name) => {
-  const surroundings = { now, config: defaultGroupConfig, topics: noTopics }
+  const memory = new MemberMemory(() => [])
+  const surroundings = { now, config: defaultGroupConfig, topics: noTopics, memory }
   const regularExpression = 'a.*'
   const recordKey = encodeGroupRecordKey(name, { ...key, regularExpression })
   const findings: string[] = []

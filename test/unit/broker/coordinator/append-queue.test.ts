@@ -171,3 +171,22 @@ it('a closed queue tells nothing more, and is closed when its append has ended',
   expect(appends).toHaveLength(1)
   expect(told).toEqual([])
 })
+
+it('takes the records of a divisible write only when their batch is due', async () => {
+  const { queue, appends, told } = harness()
+  let taken = 0
+  function* records() {
+    while (taken < 10) yield record(`${taken++}`, appendBytesMax / 2)
+  }
+  queue.push({ writeId: 1, records: records(), divisible: true })
+  queue.push(write(2, [record('later')]))
+  expect(taken).toBe(0)
+  await settle()
+  expect(taken).toBe(2)
+  for (let index = 0; index < 10; index++) {
+    appends[index]?.resolve()
+    await settle()
+  }
+  expect(appends.flatMap(({ keys }) => keys).join('')).toBe('0123456789later')
+  expect(told.map(([writeId]) => writeId)).toEqual([1, 2])
+})

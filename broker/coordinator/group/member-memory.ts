@@ -1,0 +1,140 @@
+// Limits the memory that the members of all groups of one coordinator use. Growth is added up as it
+// is admitted; what was freed or loaded is found by counting again, so that no way of leaving a
+// group or undoing a change has to keep a sum right. Never refuses what does not grow.
+
+import { BrokerError } from '../../errors.ts'
+import { type ClassicMember, protocolsBytes } from './classic/classic-member.ts'
+import type { ConsumerMember } from './consumer/consumer-member.ts'
+import type { JoinGroupEvent } from './events.ts'
+import { membersBytesMax } from './limits.ts'
+import type { Group } from './shard-state.ts'
+import type { ShareMember } from './share/share-member.ts'
+import type { StreamsMember } from './streams/streams-member.ts'
+import type { Topology } from './streams/topology.ts'
+
+type Member = ClassicMember | ConsumerMember | ShareMember | StreamsMember
+
+/** Rough sizes of a member's objects, and of a string in a list besides its characters. */
+const memberOverheadBytes = 1024
+const nameOverheadBytes = 32
+/** A count visits all members, so a full coordinator does not count for each request. */
+const recountMs = 1_000
+/** It also counts when this share of the limit was admitted since the last count. */
+const recountShare = 1 / 8
+
+/** Clients try again, and there is room once other members have left. */
+export const noRoomError = 'COORDINATOR_NOT_AVAILABLE'
+
+export class MemberMemory {
+  readonly #groups: () => Iterable<Group>
+  readonly #bytesMax: number
+  readonly #topologyBytes = new WeakMap<Topology, number>()
+  #countedBytes = 0
+  #countedAtMs = Number.NEGATIVE_INFINITY
+  #admittedBytes = 0
+
+  constructor(groups: () => Iterable<Group>, bytesMax = membersBytesMax) {
+    this.#groups = groups
+    this.#bytesMax = bytesMax
+  }
+
+  /** Whether there is room for `bytes` more; if so, they count from now on. */
+  admit(bytes: number, { monotonicMs }: { readonly monotonicMs: number }): boolean {
+    if (bytes <= 0) return true
+    const isDue = !this.#fits(bytes) && monotonicMs - this.#countedAtMs >= recountMs
+    if (isDue || this.#admittedBytes > this.#bytesMax * recountShare) {
+      this.#countedBytes = 0
+      for (const group of this.#groups()) this.#countedBytes += this.#groupBytes(group)
+      this.#countedAtMs = monotonicMs
+      this.#admittedBytes = 0
+    }
+    if (!this.#fits(bytes)) return false
+    this.#admittedBytes += bytes
+    return true
+  }
+
+  /** Like `admit`, for heartbeats: throws if there is no room. */
+  require(bytes: number, now: { readonly monotonicMs: number }): void {
+    if (this.admit(bytes, now)) return
+    throw new BrokerError(noRoomError, 'This coordinator keeps as much about members as it may.')
+  }
+
+  topologyBytes(topology: Topology): number {
+    const bytes = this.#topologyBytes.get(topology) ?? JSON.stringify(topology).length
+    this.#topologyBytes.set(topology, bytes)
+    return bytes
+  }
+
+  #fits(bytes: number): boolean {
+    return this.#countedBytes + this.#admittedBytes + bytes <= this.#bytesMax
+  }
+
+  #groupBytes(group: Group): number {
+    let bytes = 0
+    for (const member of group.members.values()) bytes += memberBytes(member)
+    if (group.type === 'classic') bytes += namesBytes(group.pendingMembers.keys())
+    if (group.type === 'streams' && group.topology !== null) {
+      bytes += this.topologyBytes(group.topology)
+    }
+    return bytes
+  }
+}
+
+/** By how much a heartbeat makes its group grow. */
+export function heartbeatGrowth(group: Group, told: Exclude<Member, ClassicMember>): number {
+  const before = group.members.get(told.memberId)
+  if (before === undefined) return memberBytes(told)
+  // Most heartbeats leave the list as it is, and it may be long.
+  if ('subscribedTopics' in told && 'subscribedTopics' in before) {
+    const isSame = told.subscribedTopics === before.subscribedTopics
+    if (isSame) return bytesBesidesTopics(told) - bytesBesidesTopics(before)
+  }
+  return memberBytes(told) - memberBytes(before)
+}
+
+/** By how much a JoinGroup may make its group grow. */
+export function joinGrowth(
+  group: Group | undefined,
+  { request, clientId }: JoinGroupEvent,
+): number {
+  const { memberId, groupInstanceId, protocols } = request
+  const bytes = protocolsBytes(protocols)
+  if (group?.type === 'classic') {
+    const member = group.memberBehind(memberId, groupInstanceId)
+    if (member !== undefined) return bytes - protocolsBytes(member.protocols)
+  } else if (group?.type === 'consumer') {
+    const member = group.members.get(group.placeOf(memberId, groupInstanceId))
+    if (member !== undefined) return bytes - protocolsBytes(member.classic?.protocols ?? [])
+  }
+  // The member id repeats one of the two.
+  return memberOverheadBytes + bytes + 2 * namesBytes([clientId, groupInstanceId])
+}
+
+function memberBytes(member: Member): number {
+  const topicsBytes = 'subscribedTopics' in member ? namesBytes(member.subscribedTopics) : 0
+  return bytesBesidesTopics(member) + topicsBytes
+}
+
+function bytesBesidesTopics(member: Member): number {
+  let bytes = memberOverheadBytes + member.memberId.length + member.clientId.length
+  if ('protocols' in member) {
+    bytes += protocolsBytes(member.protocols) + member.assignment.length
+    return bytes + (member.groupInstanceId?.length ?? 0)
+  }
+  bytes += member.rackId?.length ?? 0
+  if ('instanceId' in member) bytes += member.instanceId?.length ?? 0
+  if ('classic' in member) {
+    bytes += member.subscribedRegex.length
+    if (member.classic !== null) bytes += protocolsBytes(member.classic.protocols)
+  } else if ('clientTags' in member) {
+    bytes += member.processId.length + (member.userEndpoint?.host.length ?? 0)
+    bytes += namesBytes(member.clientTags.keys()) + namesBytes(member.clientTags.values())
+  }
+  return bytes
+}
+
+function namesBytes(names: Iterable<string | null>): number {
+  let bytes = 0
+  for (const name of names) bytes += nameOverheadBytes + (name?.length ?? 0)
+  return bytes
+}
