@@ -32,7 +32,7 @@ export default defineConfig({
           env: { SAMSA_TEST_ENCRYPTION: '1' },
           include: [
             'test/unit/broker/log/{crash,disk-partition-log,faults,read,retention}.test.ts',
-            'test/unit/broker/log/{segment-scan,transactions,truncation}.test.ts',
+            'test/unit/broker/log/{background-writes,segment-scan,transactions,truncation}.test.ts',
             'test/unit/broker/log/cleaner/crash.test.ts',
             'test/unit/broker/log/move/**/*.test.ts',
             'test/property/broker/log/**/*.test.ts',

@@ -4,6 +4,7 @@
 
 import { DatabaseSync, type StatementSync } from 'node:sqlite'
 import { type DueQuery, type DueRecord, DueSearch } from './due-search.ts'
+import { giveWay } from './give-way.ts'
 import type { Location } from './locations.ts'
 
 export interface HeldRecord {
@@ -64,6 +65,8 @@ export interface QuestionTimes {
 const locationColumns = 'batch integer, start integer, stop integer, checksum integer'
 /** One statement for many records is far cheaper than one for each. */
 const amongOffsets = 'offset in (select value from json_each(?))'
+/** Offsets in one such statement: some 0.2 ms, in which the thread cannot give way. */
+const listedOffsetsMax = 200
 
 // While a record is being delivered, `due` is -1 minus its due time. `asked` is set for half
 // messages: the number of questions to the producer, or -1 if the message was committed while a
@@ -311,16 +314,18 @@ export class HoldIndex {
     if (before?.isQuestion === true) {
       for (const offset of before.offsets) this.#endQuestion(offset, !kept.has(offset), times)
     } else if (before !== undefined) {
-      const delivered = JSON.stringify(before.offsets.filter((offset) => !kept.has(offset)))
-      this.#pending -= this.#run(`delete from held where ${amongOffsets}`, delivered)
+      for (const delivered of listsOf(before.offsets.filter((offset) => !kept.has(offset)))) {
+        this.#pending -= this.#run(`delete from held where ${amongOffsets}`, delivered)
+      }
     }
     if (offsets.length === 0) {
       this.#run('delete from part where topic_id = ? and partition = ?', topicId, partition)
       return
     }
-    const sent = JSON.stringify(offsets)
     const waiting = `${amongOffsets} and ${ofKind} and due >= 0`
-    this.#run(`update held not indexed set due = -due - 1 where ${waiting}`, sent)
+    for (const sent of listsOf(offsets)) {
+      this.#run(`update held not indexed set due = -due - 1 where ${waiting}`, sent)
+    }
     this.#run(
       'insert or replace into part values (?, ?, ?, ?, ?, ?)',
       topicId,
@@ -328,7 +333,7 @@ export class HoldIndex {
       Number(part.isQuestion),
       part.producerId,
       part.afterOffset,
-      sent,
+      JSON.stringify(offsets),
     )
   }
 
@@ -370,10 +375,12 @@ export class HoldIndex {
     const sql = `
       select json_group_array(json_array(offset, batch, start, stop, checksum)) as found
       from held where ${amongOffsets} and batch is not null`
-    const found = String(this.#get(sql, JSON.stringify(offsets))?.['found'])
     const located = new Map<number, Location>()
-    for (const [offset, lastOffset, start, end, checksum] of JSON.parse(found) as LocationRow[]) {
-      located.set(offset, { lastOffset, start, end, checksum })
+    for (const list of listsOf(offsets)) {
+      const rows = JSON.parse(String(this.#get(sql, list)?.['found'])) as LocationRow[]
+      for (const [offset, lastOffset, start, end, checksum] of rows) {
+        located.set(offset, { lastOffset, start, end, checksum })
+      }
     }
     return located
   }
@@ -417,6 +424,7 @@ export class HoldIndex {
   }
 
   #statement(sql: string): StatementSync {
+    giveWay()
     const known = this.#statements.get(sql)
     if (known !== undefined) return known
     const made = this.#db.prepare(sql)
@@ -434,6 +442,13 @@ export class HoldIndex {
 
   #run(sql: string, ...values: Value[]): number {
     return Number(this.#statement(sql).run(...values).changes)
+  }
+}
+
+/** The values for `amongOffsets`. */
+function* listsOf(offsets: readonly number[]): Generator<string, void> {
+  for (let at = 0; at < offsets.length; at += listedOffsetsMax) {
+    yield JSON.stringify(offsets.slice(at, at + listedOffsetsMax))
   }
 }
 

@@ -6,6 +6,7 @@ import { assertNever } from '../assert.ts'
 import type { TraceEvent } from '../trace/event.ts'
 import type { DueQuery } from './due-search.ts'
 import { type FoldOptions, fold, nameDigest } from './fold.ts'
+import { giveWay } from './give-way.ts'
 import { HoldIndex, type HoldPosition, type ListedRecord, type SentPart } from './hold-index.ts'
 import { HoldTrace, type Traced } from './hold-trace.ts'
 import { type Location, planReads, type Read } from './locations.ts'
@@ -96,6 +97,8 @@ export class HoldIndexes {
   }
 
   answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
+    // The thread that woke this one may have lost its processor by that.
+    giveWay()
     try {
       return this.#answer(request)
     } catch (error) {

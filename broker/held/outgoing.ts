@@ -21,6 +21,7 @@ import type { RecordCursor, RecordHeader } from '@samsa/proto/record/record-curs
 import { RecordError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import { addToTimestamp, type Timestamp } from '@samsa/proto/record/timestamp'
+import { giveWay } from './give-way.ts'
 import type { SentPart } from './hold-index.ts'
 import { checksummer, isIntact, type Location } from './locations.ts'
 
@@ -105,6 +106,7 @@ export class Outgoing {
 
   /** Most records come in order. They are not kept as objects, which would outlive minor GCs. */
   #add(offset: number, record: RecordInput, compression: CompressionType): void {
+    giveWay()
     const { offsets } = this.#part
     this.#missing.delete(offset)
     if (offset !== offsets[this.#next]) {

@@ -74,6 +74,7 @@ export class LogAppender implements WriteHost {
     setLeaderEpoch(batch, 0, epoch)
     // The check has corrected the timestamp in the header.
     const write = this.#add(batch, 0, batch.length, { nowMs, latest: maxTimestamp(batch, 0) })
+    if (options.isBackground === true) this.writer.sliceLast()
     return new Appended(write, {
       baseOffset: offset,
       lastOffset: state.nextOffset - 1,

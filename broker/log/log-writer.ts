@@ -3,12 +3,18 @@
 // synchronous append and the disk. Batches become readable in order, after they are written.
 
 import { assert } from '../assert.ts'
+import type { DiskFile } from '../disk/disk.ts'
 import { PendingWrite } from './pending-write.ts'
 import type { Segment } from './segment.ts'
 
 /** Most bytes and buffers in one write, so that no log blocks the others for long. */
 const cycleBytesMax = 8 * 1024 * 1024
 const cycleBuffersMax = 1024
+/**
+ * The kernel may not preempt a write while it clears a folio of the page cache, and folios grow
+ * with the write. A megabyte at once can keep the event loop from its processor for 2 ms.
+ */
+const sliceBytes = 128 * 1024
 
 /** One write and the appends that wait for it. */
 export interface WriteCycle {
@@ -61,6 +67,7 @@ class Cycle implements WriteCycle {
   bytes = 0
   records = 0
   endOffset = 0
+  isSliced = false
   readonly write = new PendingWrite()
 
   constructor(segment: Segment, position: number) {
@@ -108,6 +115,12 @@ export class LogWriter {
     cycle.endOffset = endOffset
     this.#countPending(bytes.length)
     return cycle.write
+  }
+
+  /** Has the batch that was just added written in slices, unless others are written with it. */
+  sliceLast(): void {
+    const cycle = this.#queue.at(-1)
+    if (cycle !== undefined) cycle.isSliced = true
   }
 
   #openCycle(segment: Segment, position: number, size: number): Cycle {
@@ -164,7 +177,12 @@ export class LogWriter {
 
   async #writeLater(cycle: Cycle, prepared: Promise<void> | undefined): Promise<void> {
     if (prepared !== undefined) await prepared
-    await cycle.segment.file.useOrMake((file) => file.write(cycle.buffers, cycle.position))
+    await cycle.segment.file.useOrMake((file) => {
+      const [only] = cycle.buffers
+      const isSliced = cycle.isSliced && only !== undefined && cycle.buffers.length === 1
+      const { buffers, position } = cycle
+      return isSliced ? writeInSlices(file, only, position) : file.write(buffers, position)
+    })
     await this.#beforePublish(cycle)
   }
 
@@ -226,4 +244,13 @@ export class LogWriter {
 
 async function ended(write: PendingWrite | undefined): Promise<void> {
   await write?.promise.catch(() => undefined)
+}
+
+async function writeInSlices(file: DiskFile, bytes: Buffer, position: number): Promise<void> {
+  for (let done = 0; done < bytes.length; ) {
+    // Slices end at multiples of their size, so that each fills one folio.
+    const slice = bytes.subarray(done, done + sliceBytes - ((position + done) % sliceBytes))
+    await file.write([slice], position + done)
+    done += slice.length
+  }
 }

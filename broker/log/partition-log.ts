@@ -28,6 +28,8 @@ export interface AppendOptions extends CheckOptions {
    * by `checkBatch`. Without it, the batch is checked here, however long that takes.
    */
   readonly check?: 'small' | 'done'
+  /** No client waits for it, so it may be written in a way that is slower but disturbs less. */
+  readonly isBackground?: boolean
 }
 
 /** An append with its offsets assigned. */

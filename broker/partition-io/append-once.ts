@@ -58,7 +58,8 @@ export async function appendOnce(
   const sequence = last === null ? 0 : addToSequence(last.lastSequence, 1)
   records.writeInt32BE(sequence, batchField.baseSequence)
   updateCrc(records, 0)
-  const append = await appendAfter(last, leading, { batch: records, acks: 'all' }, options)
+  const request = { batch: records, acks: 'all', checks: { isBackground: true } } as const
+  const append = await appendAfter(last, leading, request, options)
   if (append === null) return lastWritten(leading, id, leading.log.lastBatchOf(id))
   await acked(leading, append, { acks: 'all', timeoutMs })
   return { lastOffset: append.lastOffset, other: null }

@@ -19,7 +19,7 @@ export interface ClientAppendsOptions {
 }
 
 export interface ClientAppend extends Pick<AppendRequest, 'batch' | 'acks'> {
-  readonly checks?: Pick<AppendOptions, 'guard'>
+  readonly checks?: Pick<AppendOptions, 'guard' | 'isBackground'>
 }
 
 const outOfOrder = 'OUT_OF_ORDER_SEQUENCE_NUMBER'

@@ -1,5 +1,5 @@
 // The Node-API functions for proto/record/native.ts: CRC-32C (if the processor has an instruction
-// for it), the check of a batch's records, the thread's time, and access to the page cache.
+// for it), the check of a batch's records, the thread's time and yield, and the page cache.
 
 #define _GNU_SOURCE
 #include "crc32c.h"
@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <malloc.h>
 #include <math.h>
+#include <sched.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -80,6 +81,13 @@ static napi_value call_check_records(napi_env env, napi_callback_info info) {
   }
   napi_create_double(env, check_batch(own, batch, size, (size_t)unpacked_max, rules), &result);
   return result;
+}
+
+// yieldThread(): see native.ts.
+static napi_value call_yield_thread(napi_env env, napi_callback_info info) {
+  (void)env, (void)info;
+  sched_yield();
+  return NULL;
 }
 
 // heldMs(): see native.ts.
@@ -228,6 +236,7 @@ __attribute__((visibility("default"))) int32_t node_api_module_get_api_version_v
 // Called in each thread that loads the module.
 __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_env env, napi_value exports) {
   if (has_crc32c()) add_function(env, exports, "crc32c", call_crc32c, NULL);
+  add_function(env, exports, "yieldThread", call_yield_thread, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
 #ifdef RWF_NOWAIT
   add_function(env, exports, "omitAccessTime", call_omit_access_time, NULL);

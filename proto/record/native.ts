@@ -7,6 +7,8 @@ interface Native {
   /** See crc32c.ts; absent if the processor has no instruction for it. */
   readonly crc32c?: (buffer: Buffer, start: number, end: number, before: number) => number
   readonly checkRecords?: CheckRecords
+  /** Lets a thread run that waits for this processor: sched_yield. */
+  readonly yieldThread?: () => void
   /**
    * CPU time of this thread, plus a million for each time that it blocked. Unlike the clock, it
    * does not advance while the thread is preempted.
