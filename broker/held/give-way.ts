@@ -1,7 +1,7 @@
 // Lets other threads run in the middle of the index's work. Linux may queue a woken thread behind a
 // running one until the next tick, up to 4 ms, even if another processor is idle: during a burst of
-// deliveries, that made up most of other producers' p99. A lower priority is no remedy, because
-// deliveries must be punctual on a busy machine, too.
+// deliveries, that delays other producers. A lower priority is no remedy, because deliveries must
+// be punctual on a busy machine, too.
 
 import { native } from '@samsa/proto/record/native'
 
