@@ -1,6 +1,5 @@
-// The leader's side of the replication stream of one follower's broker: its subscriptions and the
-// outgoing messages. Everything that is sent in one event-loop iteration goes out as one message.
-// The unacknowledged bytes are limited.
+// The leader's side of the replication stream of one follower's broker: its subscriptions, and the
+// limit on unacknowledged bytes.
 
 import type { ServerDuplexStream } from '@grpc/grpc-js'
 import type { BrokerId } from '@samsa/controller/image'
@@ -13,8 +12,9 @@ import {
   type LeaderMessageInit,
 } from '@samsa/proto/grpc/gen/replication'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { PartitionChannel } from './partition-channel.ts'
-import { Feed, type FeedStream } from './partition-channel.ts'
+import type { Timers } from '../clock.ts'
+import { type JoinedPieces, Outbox } from './outbox.ts'
+import { Feed, type FeedStream, type PartitionChannel } from './partition-channel.ts'
 import type { Throttle } from './throttle.ts'
 
 /**
@@ -22,12 +22,8 @@ import type { Throttle } from './throttle.ts'
  * 1.2 MB; a slow disk of the follower delays more.
  */
 const unacknowledgedBytesMax = 8 * 1024 * 1024
-/**
- * Pieces are joined into messages of this size. Larger pieces are sent alone, since joining copies.
- */
-const joinedBytesMax = 64 * 1024
 
-export type FollowerCall = ServerDuplexStream<FollowerMessage, Buffer>
+export type FollowerCall = ServerDuplexStream<FollowerMessage, JoinedPieces>
 
 /** The replication server, as its streams call it. */
 export interface StreamHost {
@@ -42,12 +38,13 @@ export interface StreamHost {
   isThrottled(channel: PartitionChannel): boolean
   isInSync(channel: PartitionChannel, brokerId: BrokerId): boolean
   readonly throttle: Throttle
+  readonly timers: Timers
 }
 
 export class FollowerStream implements FeedStream {
   readonly brokerId: BrokerId
   readonly brokerEpoch: number
-  readonly #call: FollowerCall
+  readonly #outbox: Outbox
   readonly #host: StreamHost
   readonly #bySlot = new Map<number, Feed>()
   /** Slots whose request waits for a leadership to start. */
@@ -55,24 +52,17 @@ export class FollowerStream implements FeedStream {
   /** Channels that wait until unacknowledged bytes are below the limit. */
   readonly #blocked = new Set<PartitionChannel>()
   readonly #ownThrottle: Throttle
-  #pieces: Buffer[] = []
-  #isFlushDue = false
-  #isDraining = false
   #unacknowledgedBytes = 0
   /** The most that the reads in progress will add to the unacknowledged bytes. */
   #reservedBytes = 0
   #isClosed = false
 
   constructor(call: FollowerCall, hello: Hello, host: StreamHost, ownThrottle: Throttle) {
-    this.#call = call
+    this.#outbox = new Outbox((message, done) => call.write(message, done), host.timers)
     this.#host = host
     this.brokerId = hello.brokerId
     this.brokerEpoch = hello.brokerEpoch
     this.#ownThrottle = ownThrottle
-    call.on('drain', () => {
-      this.#isDraining = false
-      this.#flush()
-    })
   }
 
   onEvent(event: FollowerEvent): void {
@@ -205,36 +195,19 @@ export class FollowerStream implements FeedStream {
   }
 
   push(piece: Buffer): void {
-    if (this.#isClosed) return
-    this.#pieces.push(piece)
-    if (this.#isFlushDue) return
-    this.#isFlushDue = true
-    setImmediate(() => this.#flush())
+    this.#outbox.push(piece)
   }
 
-  #flush(): void {
-    this.#isFlushDue = false
-    if (this.#isClosed || this.#isDraining) return
-    const pieces = this.#pieces
-    this.#pieces = []
-    let from = 0
-    while (from < pieces.length) {
-      let to = from
-      let bytes = 0
-      do bytes += pieces[to++]?.length ?? 0
-      while (to < pieces.length && bytes + (pieces[to]?.length ?? 0) <= joinedBytesMax)
-      const [first] = pieces.slice(from, from + 1)
-      const message = to === from + 1 ? first : Buffer.concat(pieces.slice(from, to), bytes)
-      from = to
-      // Data beyond the stream's buffer waits in it; unacknowledgedBytesMax limits how much.
-      if (message !== undefined && !this.#call.write(message)) this.#isDraining = true
-    }
+  pushHighWatermark(piece: Buffer): void {
+    // While records are on their way, more usually follow soon.
+    if (this.#unacknowledgedBytes > 0) this.#outbox.pushLater(piece)
+    else this.#outbox.push(piece)
   }
 
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
+    this.#outbox.close()
     for (const feed of this.#bySlot.values()) feed.drop()
-    this.#pieces = []
   }
 }

@@ -120,7 +120,7 @@ export class PartitionChannel {
     const { highWatermark, logStartOffset } = this.leading.log
     if (!feed.hasChanged(highWatermark, logStartOffset)) return
     const fields = { channel: this.id, highWatermark, logStartOffset }
-    feed.send(dataPiece(fields, []), fields)
+    feed.sendProgress(dataPiece(fields, []), fields)
   }
 
   async #send(wanted: WantedRead, feeds: readonly Feed[]): Promise<void> {
@@ -234,6 +234,8 @@ export interface FeedStream {
   readonly brokerId: BrokerId
   readonly brokerEpoch: number
   push(piece: Buffer): void
+  /** For a piece with only a new high watermark, which may wait briefly for others. */
+  pushHighWatermark(piece: Buffer): void
   /** Whether more may be sent before an acknowledgement; if not, the channel is woken later. */
   hasRoom(feed: Feed): boolean
   /** Like `hasRoom`, for a read: its bytes count against other reads until they are released. */
@@ -332,17 +334,25 @@ export class Feed implements FollowerFeed {
     return highWatermark !== this.#sentHighWatermark || logStartOffset !== this.#sentLogStart
   }
 
-  send(piece: Buffer, { highWatermark, logStartOffset }: DataFields): void {
-    this.#sentHighWatermark = highWatermark
-    this.#sentLogStart = logStartOffset
-    this.#stream.push(piece)
+  sendProgress(piece: Buffer, fields: DataFields): void {
+    // Deleted records would be readable again on a new leader that has not heard of it.
+    const isUrgent = fields.logStartOffset !== this.#sentLogStart
+    this.#noteFields(fields)
+    if (isUrgent) this.#stream.push(piece)
+    else this.#stream.pushHighWatermark(piece)
   }
 
   sendRecords(piece: Buffer, fields: DataFields, sent: { nextOffset: number; bytes: number }) {
     this.nextOffset = sent.nextOffset
     this.#unacknowledged.push({ endOffset: sent.nextOffset, bytes: sent.bytes })
     this.#stream.noteSent(this, sent.bytes)
-    this.send(piece, fields)
+    this.#noteFields(fields)
+    this.#stream.push(piece)
+  }
+
+  #noteFields({ highWatermark, logStartOffset }: DataFields): void {
+    this.#sentHighWatermark = highWatermark
+    this.#sentLogStart = logStartOffset
   }
 
   /** The follower has written up to `logEndOffset`. */

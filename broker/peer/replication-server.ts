@@ -17,8 +17,8 @@ import type { Clock, Timers } from '../clock.ts'
 import type { Leading } from '../replica/leading.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
 import type { YoungMemory } from '../young-memory.ts'
-
 import { type FollowerCall, FollowerStream, type StreamHost } from './follower-stream.ts'
+import { serializeJoined } from './outbox.ts'
 import { type Feed, PartitionChannel } from './partition-channel.ts'
 import { isThrottledReplica, Throttle } from './throttle.ts'
 
@@ -40,6 +40,7 @@ export interface ReplicationServerOptions {
 
 export class ReplicationServer implements StreamHost {
   readonly throttle: Throttle
+  readonly timers: Timers
   readonly #options: ReplicationServerOptions
   readonly #channels = new Map<Leading, PartitionChannel>()
   readonly #streams = new Map<FollowerStream, FollowerCall>()
@@ -48,13 +49,13 @@ export class ReplicationServer implements StreamHost {
 
   constructor(options: ReplicationServerOptions) {
     this.#options = options
+    this.timers = options.timers
     this.throttle = new Throttle(options.throttledRate, options.clock, options.timers)
   }
 
   /** For Server.addService. Messages to followers are encoded already. */
   get service(): ServiceDefinition {
-    const responseSerialize = (message: Buffer) => message
-    return { follow: { ...Replication.follow, responseSerialize } }
+    return { follow: { ...Replication.follow, responseSerialize: serializeJoined } }
   }
 
   get handlers(): UntypedServiceImplementation {

@@ -3,6 +3,7 @@
 
 import { EventEmitter } from 'node:events'
 import type { LeaderStream } from '@samsa/broker/peer/leader-link'
+import type { JoinedPieces } from '@samsa/broker/peer/outbox'
 import { ReplicationClient } from '@samsa/broker/peer/replication-client'
 import { ReplicationServer } from '@samsa/broker/peer/replication-server'
 import type { ReplicaManager } from '@samsa/broker/replica/replica-manager'
@@ -80,9 +81,10 @@ export class WireServer {
   accept(stream: Stream<Buffer>): StreamEnd<Buffer> {
     const events = new EventEmitter()
     const call = Object.assign(events, {
-      write: (bytes: Buffer) => {
+      write: ({ pieces }: JoinedPieces, done: () => void) => {
         this.#world.effect()
-        stream.send(Buffer.from(bytes))
+        stream.send(Buffer.concat(pieces))
+        queueMicrotask(done)
         return true
       },
       end: () => stream.close(),

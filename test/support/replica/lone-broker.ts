@@ -3,6 +3,7 @@
 
 import { EventEmitter } from 'node:events'
 import type { LogManager } from '@samsa/broker/log/log-manager'
+import type { JoinedPieces } from '@samsa/broker/peer/outbox'
 import { ReplicationServer } from '@samsa/broker/peer/replication-server'
 import type { Partition } from '@samsa/broker/replica/partition'
 import type { LinkSubscriber } from '@samsa/broker/replica/peer-link'
@@ -145,7 +146,10 @@ export class LoneBroker {
   connect(brokerEpoch = 2): StreamOfFollower {
     const received: LeaderEvent[] = []
     const call = Object.assign(new EventEmitter(), {
-      write: (bytes: Buffer) => received.push(...LeaderMessage.decode(bytes).events) > 0,
+      write: ({ pieces }: JoinedPieces, done: () => void) => {
+        received.push(...LeaderMessage.decode(Buffer.concat(pieces)).events)
+        queueMicrotask(done)
+      },
       end: () => {},
     })
     const follow = this.#server.handlers['follow'] as (call: unknown) => void

@@ -1,0 +1,102 @@
+// The outgoing messages of a replication stream. A message costs both ends more than 100 KiB of its
+// bytes do, so all pieces that wait are joined into one, and only one is written at a time.
+
+import type { Timers } from '../clock.ts'
+
+/** A larger piece is sent alone. */
+const joinedBytesMax = 1024 * 1024
+/** Longest wait of a piece that is not urgent. */
+const laterMs = 5
+
+/** Encoded `LeaderMessage`s, which together are one again; see data-piece.ts. */
+export class JoinedPieces {
+  readonly pieces: readonly Buffer[]
+  readonly byteLength: number
+
+  constructor(pieces: readonly Buffer[], byteLength: number) {
+    this.pieces = pieces
+    this.byteLength = byteLength
+  }
+
+  copy(target: Buffer, start: number): void {
+    let at = start
+    for (const piece of this.pieces) {
+      target.set(piece, at)
+      at += piece.length
+    }
+  }
+}
+
+/**
+ * grpc-js copies a serialized message behind its frame header, by `byteLength` and `copy` alone. So
+ * the pieces need no buffer of their own. Any test with a follower fails if that changes.
+ */
+export function serializeJoined(message: JoinedPieces): Buffer {
+  return message as unknown as Buffer
+}
+
+/** Calls `done` once the connection has taken the message. */
+type Write = (message: JoinedPieces, done: () => void) => void
+
+export class Outbox {
+  readonly #write: Write
+  readonly #timers: Timers
+  #pieces: Buffer[] = []
+  #isUrgent = false
+  /** From when a write is scheduled until it is done. */
+  #isBusy = false
+  #later: { cancel(): void } | null = null
+  #isClosed = false
+
+  constructor(write: Write, timers: Timers) {
+    this.#write = write
+    this.#timers = timers
+  }
+
+  /** Sends the piece at the end of this event-loop iteration, or after the write in progress. */
+  push(piece: Buffer): void {
+    if (this.#isClosed) return
+    this.#pieces.push(piece)
+    this.#hurry()
+  }
+
+  /** Sends the piece with the next urgent one, or after `laterMs`. */
+  pushLater(piece: Buffer): void {
+    if (this.#isClosed) return
+    this.#pieces.push(piece)
+    if (this.#isUrgent) return
+    // Not cancelled by a write, which would cost a timer for each message.
+    this.#later ??= this.#timers.schedule(laterMs, () => {
+      this.#later = null
+      if (this.#pieces.length > 0) this.#hurry()
+    })
+  }
+
+  #hurry(): void {
+    this.#isUrgent = true
+    if (this.#isBusy) return
+    this.#isBusy = true
+    setImmediate(this.#flush)
+  }
+
+  readonly #flush = (): void => {
+    this.#isBusy = this.#isUrgent && !this.#isClosed
+    if (!this.#isBusy) return
+    let count = 0
+    let bytes = 0
+    for (const { length } of this.#pieces) {
+      if (count > 0 && bytes + length > joinedBytesMax) break
+      count++
+      bytes += length
+    }
+    const message = new JoinedPieces(this.#pieces.splice(0, count), bytes)
+    this.#isUrgent = this.#pieces.length > 0
+    this.#write(message, this.#flush)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#later?.cancel()
+    this.#pieces = []
+  }
+}

@@ -1,0 +1,96 @@
+// When the pieces of a replication stream are sent, and in which messages.
+
+import { type JoinedPieces, Outbox } from '@samsa/broker/peer/outbox'
+import * as fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { FakeTime } from '../../../support/disk/log-fixture.ts'
+
+const mebibyte = 1024 * 1024
+const iteration = () => new Promise((resolve) => setImmediate(resolve))
+
+/** An outbox whose connection takes a message only when `take` is called. */
+function connected() {
+  const time = new FakeTime()
+  const written: Buffer[] = []
+  const waiting: (() => void)[] = []
+  const write = (message: JoinedPieces, done: () => void) => {
+    expect(waiting).toEqual([])
+    const frame = Buffer.alloc(5 + message.byteLength)
+    message.copy(frame, 5)
+    written.push(frame.subarray(5))
+    waiting.push(done)
+  }
+  const texts = () => written.map(String)
+  return { time, outbox: new Outbox(write, time), written, texts, take: () => waiting.pop()?.() }
+}
+
+describe('pieces', () => {
+  it('of one iteration are one message, and so are those that come during its write', async () => {
+    const { outbox, texts, take } = connected()
+    for (const pieces of ['ab', 'c', 'd']) {
+      for (const piece of pieces) outbox.push(Buffer.from(piece))
+      await iteration()
+    }
+    expect(texts()).toEqual(['ab'])
+    take()
+    take()
+    expect(texts()).toEqual(['ab', 'cd'])
+  })
+
+  it('are joined up to a mebibyte; a larger one goes alone', async () => {
+    const { outbox, written, take } = connected()
+    for (const size of [mebibyte - 1, 1, 1, 2 * mebibyte, 1]) outbox.push(Buffer.alloc(size))
+    await iteration()
+    for (let count = 0; count < 4; count++) take()
+    expect(written.map(({ length }) => length)).toEqual([mebibyte, 1, 2 * mebibyte, 1])
+  })
+
+  it('that are not urgent go with the next that is, or after 5 ms', async () => {
+    const { outbox, time, texts, take } = connected()
+    outbox.pushLater(Buffer.from('a'))
+    time.advance(4)
+    await iteration()
+    expect(texts()).toEqual([])
+    time.advance(1)
+    await iteration()
+    take()
+    outbox.pushLater(Buffer.from('b'))
+    outbox.push(Buffer.from('c'))
+    await iteration()
+    expect(texts()).toEqual(['a', 'bc'])
+  })
+
+  it('are dropped when the stream closes', async () => {
+    const { outbox, time, texts } = connected()
+    outbox.pushLater(Buffer.from('a'))
+    outbox.push(Buffer.from('b'))
+    outbox.close()
+    outbox.push(Buffer.from('c'))
+    time.advance(5)
+    await iteration()
+    expect(texts()).toEqual([])
+  })
+
+  it('all arrive in order, whatever happens between them', async () => {
+    const steps = fc.array(fc.constantFrom('push', 'later', 'take', 'iterate', 'wait'))
+    const property = fc.asyncProperty(steps, async (all) => {
+      const { outbox, time, texts, take } = connected()
+      let pushed = ''
+      for (const [index, step] of all.entries()) {
+        if (step === 'take') take()
+        else if (step === 'iterate') await iteration()
+        else if (step === 'wait') time.advance(3)
+        else {
+          pushed += `${index},`
+          outbox[step === 'push' ? 'push' : 'pushLater'](Buffer.from(`${index},`))
+        }
+      }
+      time.advance(5)
+      await iteration()
+      take()
+      expect(texts().join('')).toBe(pushed)
+      expect(texts()).not.toContain('')
+    })
+    await fc.assert(property, { numRuns: 500 })
+  })
+})
