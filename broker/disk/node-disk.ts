@@ -25,6 +25,7 @@ import { isNotFound } from './disk-errors.ts'
 import { cachedLimits, ImmediateReads, StartReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
 import { hasZeroPage } from './missing-page.ts'
+import { readSmallFile } from './small-file.ts'
 
 const fstat = promisify(fs.fstat)
 
@@ -44,9 +45,6 @@ const writeBuffersMax = 1024
  */
 const largeReadBytes = 256 * 1024
 const largeReads = new LimitedTasks(2)
-
-/** A file that fills this buffer is not small. */
-const smallFile = Buffer.allocUnsafeSlow(4096)
 
 export const startReads = new StartReads(() => performance.now())
 const cachedReads = new ImmediateReads(() => performance.now(), cachedLimits)
@@ -110,24 +108,6 @@ async function readSmallFiles(directory: string, names: readonly string[]) {
     }
   })
   return contents
-}
-
-/** Null if it is large or unreadable; the ordinary read then reports the error. */
-function readSmallFile(path: string): Buffer | null {
-  let descriptor: number | undefined
-  try {
-    descriptor = fs.openSync(path, openFlags.read)
-    for (let size = 0; size < smallFile.length; ) {
-      const count = fs.readSync(descriptor, smallFile, size, smallFile.length - size, size)
-      if (count === 0) return Buffer.from(smallFile.subarray(0, size))
-      size += count
-    }
-    return null
-  } catch {
-    return null
-  } finally {
-    if (descriptor !== undefined) fs.closeSync(descriptor)
-  }
 }
 
 async function status(path: string): Promise<FileStatus | null> {

@@ -17,6 +17,7 @@ extern int napi_get_value_uint32(napi_env, napi_value, uint32_t *);
 extern int napi_get_value_int64(napi_env, napi_value, int64_t *);
 extern int napi_get_value_double(napi_env, napi_value, double *);
 extern int napi_get_value_bool(napi_env, napi_value, bool *);
+extern int napi_get_value_string_utf8(napi_env, napi_value, char *, size_t, size_t *);
 extern int napi_get_boolean(napi_env, bool, napi_value *);
 extern int napi_create_uint32(napi_env, uint32_t, napi_value *);
 extern int napi_create_double(napi_env, double, napi_value *);

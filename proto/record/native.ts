@@ -24,6 +24,8 @@ interface Native {
     length: number,
     position: number,
   ) => number
+  /** Opens, reads and closes a file. Returns its size; -1 on any error, or if it fills `buffer`. */
+  readonly readSmallFile?: (path: string, buffer: Buffer) => number
   /** Whether the page cache has all of these bytes; false for more than 4,096 pages. */
   readonly isCached?: (descriptor: number, position: number, length: number) => boolean
   /** Sends `head`, then calls sendfile. Returns the bytes sent of both; an error only ends it. */

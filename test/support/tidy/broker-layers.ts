@@ -60,6 +60,11 @@ export const broker: readonly Layer[] = [
     values: ['broker/disk', 'proto/record/native.ts'],
     packages: ['node:perf_hooks'],
   },
+  {
+    path: 'broker/disk/small-file.ts',
+    values: ['proto/record/native.ts'],
+    packages: ['node:fs'],
+  },
   // A directory's lock is a socket: see that file.
   { path: 'broker/disk/directory-lock.ts', packages: ['node:fs/promises', 'node:net'] },
   {

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { readFileIfExists, replaceFile } from '@samsa/broker/disk/atomic-file'
 import { isDiskFull, isNotFound, isSystemError } from '@samsa/broker/disk/disk-errors'
 import { nodeDisk, startReads } from '@samsa/broker/disk/node-disk'
+import { readByNode, readSmallFile } from '@samsa/broker/disk/small-file'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 
 let folder = ''
@@ -31,6 +32,20 @@ describe('small files that a start reads ahead', () => {
     const read = await startReads.during(() => nodeDisk.readSmallFiles(folder, names))
     expect(read).toEqual(new Map(written.slice(0, 3)))
     expect(await nodeDisk.readSmallFiles(folder, names)).toEqual(new Map())
+  })
+
+  it('are the same with and without the native module', async () => {
+    const files = { empty: 0, 'größe-€': 100, largest: 4095, large: 4096 }
+    for (const [name, size] of Object.entries(files)) await writeFile(at(name), randomBytes(size))
+    await nodeDisk.makeDirectory(at('folder'))
+    const odd = ['missing', 'folder', 'empty\0more', `${'./'.repeat(3000)}empty`]
+    for (const name of [...odd, ...Object.keys(files)]) {
+      const path = `${folder}/${name}`
+      const isSmall = !odd.includes(name) && name !== 'large'
+      const expected = isSmall ? await readFile(path) : null
+      expect(readSmallFile(path)).toEqual(expected)
+      expect(readSmallFile(path, readByNode)).toEqual(expected)
+    }
   })
 })
 
