@@ -1,6 +1,8 @@
 // A producer that is independent of the load: sends one small record every 2 ms to its own topic,
 // without waiting for the previous response, and reports the latencies.
 
+import { fileURLToPath } from 'node:url'
+import { java } from './java.ts'
 import { produceFrame, quantile, ReadyConnection } from './ready-requests.ts'
 import type { TopicPlace } from './topics.ts'
 
@@ -48,4 +50,25 @@ export async function bystanderTimes(
     connection.close()
   }
   return Float64Array.from(tookMs).sort()
+}
+
+/** Runs Kafka's producer until `endMs`. The function returns its waits in a period, sorted. */
+export async function javaBystander(
+  port: number,
+  topic: string,
+  { endMs, lingerMs }: { readonly endMs: number; readonly lingerMs: number },
+): Promise<(fromMs: number, toMs: number) => Float64Array> {
+  const program = fileURLToPath(new URL('./SteadyProducer.java', import.meta.url))
+  const args = [`127.0.0.1:${port}`, topic, String(Math.ceil(endMs)), String(lingerMs)]
+  const output = await java(program, args)
+  const failure = /^.*Exception.*$/m.exec(output)
+  if (failure !== null) throw new Error(`the bystander failed: ${failure[0]}`)
+  const sends = Array.from(output.matchAll(/^(\d+) (\S+)$/gm), ([, atMs, tookMs]) => ({
+    atMs: Number(atMs),
+    tookMs: Number(tookMs),
+  }))
+  return (fromMs, toMs) => {
+    const within = sends.filter(({ atMs }) => atMs >= fromMs && atMs < toMs)
+    return Float64Array.from(within, ({ tookMs }) => tookMs).sort()
+  }
 }

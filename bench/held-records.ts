@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { TestBed } from '../test/support/chaos/test-bed.ts'
-import { bystanderTimes } from './bystander.ts'
+import { bystanderTimes, javaBystander } from './bystander.ts'
 import { firstAnswer } from './first-answer.ts'
 import { type Arrivals, HeldLoad, laterTopic } from './held-load.ts'
 import { warmPageCache } from './page-cache.ts'
@@ -24,20 +24,23 @@ Usage: npm run bench:held -- [options]
     memory         10 million wait: memory, and the time of a restart (12 GB of disk)
     steady         5,000 fall due each second, in the order in which they were sent
     shuffled       the same in random order
-    burst          a million fall due within a second, beside another producer
+    burst          a million fall due within a second, beside a minimal producer
+    burst-java     the same beside Kafka's producer (needs \`npm run setup:java\`)
     cancel         200,000 are cancelled by name
     faults         a million of 100 bytes on three nodes; the leader's clock is 5 s ahead, and the
                    leader is killed while they fall due
   --scale X        share of these numbers of records (default 1)
   --bytes N        size of a value (default 1024)
+  --linger-ms N    of Kafka's producer (default 5, as its own)
   --port P         first of the ports used (default 12000)
   --data-dir DIR   where the node keeps its data (default bench/data)`
 
 const { values: options } = parseArgs({
   options: {
-    rows: { type: 'string', default: 'memory,steady,shuffled,burst,cancel,faults' },
+    rows: { type: 'string', default: 'memory,steady,shuffled,burst,burst-java,cancel,faults' },
     scale: { type: 'string', default: '1' },
     bytes: { type: 'string', default: '1024' },
+    'linger-ms': { type: 'string', default: '5' },
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
     help: { type: 'boolean', default: false },
@@ -47,6 +50,11 @@ const port = Number(options.port)
 const paths = { port, dir: join(options['data-dir'], 'held-records'), nodeFlags: [] }
 const { deliverAt, delayMs, id, cancel } = delayHeaders
 const hourMs = 3_600_000
+/** Before a burst, for the bystander's own figures. */
+const quietMs = 10_000
+const javaWarmUpMs = 15_000
+/** Longer than a burst takes. */
+const javaBesideMs = 25_000
 
 function sized(records: number, bytes = Number(options.bytes)) {
   return { records: Math.ceil(records * Number(options.scale)), bytes }
@@ -121,18 +129,32 @@ async function measureSteady({ load, server }: Node, isShuffled: boolean): Promi
   console.log(`  ${(((userSeconds + systemSeconds) / size.records) * 1e6).toFixed(0)} CPU-µs each`)
 }
 
-async function measureBurst({ load }: Node): Promise<void> {
+async function measureBurst({ load }: Node, isJava: boolean): Promise<void> {
   const size = sized(1_000_000)
   const other = await createTopic(port, 'other', { partitions: 1, replicas: 1 })
   await warmPageCache(paths.dir, 5 * size.records * size.bytes)
-  const quietMs = 10_000
-  const fromMs = afterSending(size.records) + quietMs
+  const fromMs = afterSending(size.records) + quietMs + (isJava ? javaWarmUpMs : 0)
+  const times = { endMs: fromMs + javaBesideMs, lingerMs: Number(options['linger-ms']) }
+  const byJava = isJava ? javaBystander(port, 'other', times) : null
   await load.send(size, (number) => ({ [deliverAt]: fromMs + (1_000 * number) / size.records }))
   await until(fromMs - quietMs)
-  const alone = await bystanderTimes(other, () => until(fromMs))
-  const beside = await bystanderTimes(other, () => load.untilHeld(0))
+  let endMs = 0
+  const delivered = async () => {
+    await load.untilHeld(0)
+    endMs = Date.now()
+  }
+  let alone: Float64Array
+  let beside: Float64Array
+  if (byJava === null) {
+    alone = await bystanderTimes(other, () => until(fromMs))
+    beside = await bystanderTimes(other, delivered)
+  } else {
+    const [timesIn] = await Promise.all([byJava, until(fromMs).then(delivered)])
+    alone = timesIn(fromMs - quietMs, fromMs)
+    beside = timesIn(fromMs, endMs)
+  }
   const p99 = (times: Float64Array) => quantile(times, 0.99).toFixed(2)
-  console.log(`  ${size.records} delivered in ${((Date.now() - fromMs) / 1000).toFixed(1)} s`)
+  console.log(`  ${size.records} delivered in ${((endMs - fromMs) / 1000).toFixed(1)} s`)
   console.log(`  another producer's p99: ${p99(alone)} ms before, ${p99(beside)} ms meanwhile`)
 }
 
@@ -179,7 +201,8 @@ const rows: Record<string, () => Promise<void>> = {
   memory: () => onNode(measureMemory),
   steady: () => onNode((node) => measureSteady(node, false)),
   shuffled: () => onNode((node) => measureSteady(node, true)),
-  burst: () => onNode(measureBurst),
+  burst: () => onNode((node) => measureBurst(node, false)),
+  'burst-java': () => onNode((node) => measureBurst(node, true)),
   cancel: () => onNode(measureCancels),
   faults: measureFaults,
 }

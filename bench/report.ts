@@ -1,6 +1,7 @@
 // Prints the runs and the comparison.
 
 import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
 import type { SystemName } from './options.ts'
 import { best, type FigureName, type Run } from './results.ts'
@@ -37,9 +38,11 @@ export function machineLines(): string[] {
   const processors = cpus()
   const gibibytes = Math.round(totalmem() / 2 ** 30)
   const javaVersion = execFileSync('java', ['--version'], { encoding: 'utf8' }).split('\n')[0]
+  // BBR paces packets with timers, which changes the system time of large responses.
+  const tcp = readFileSync('/proc/sys/net/ipv4/tcp_congestion_control', 'utf8').trim()
   return [
     `machine: ${processors.length} x ${processors[0]?.model}, ${gibibytes} GiB`,
-    `kernel:  ${release().split('-')[0]}`,
+    `kernel:  ${release().split('-')[0]}, TCP with ${tcp}`,
     `Node:    ${process.version}`,
     `Java:    ${javaVersion}`,
   ]
