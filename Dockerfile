@@ -39,9 +39,11 @@ ENV NODE_ENV=production
 COPY --from=packages /build/node_modules /opt/samsa/node_modules
 COPY --from=build /build/dist /opt/samsa/dist
 COPY LICENSE /opt/samsa/LICENSE
-# By --expose-gc a node collects short-lived memory in time, which saves it half the work of
-# replication. NODE_OPTIONS is left to whoever runs the image.
-RUN printf '#!/bin/sh\nexec node --expose-gc /opt/samsa/dist/cli/main.js "$@"\n' \
+# These flags spare a node most full garbage collections, which are half the work of replication.
+# The operator and the console keep smaller heaps. NODE_OPTIONS is left to whoever runs the image.
+RUN printf '%s\n' '#!/bin/sh' \
+    'case "$1" in node | dev) floor=--initial-old-space-size=64 ;; *) floor= ;; esac' \
+    'exec node --expose-gc $floor /opt/samsa/dist/cli/main.js "$@"' \
     > /usr/local/bin/samsa \
  && chmod 755 /usr/local/bin/samsa \
  && install -d -o 1000 -g 1000 /data

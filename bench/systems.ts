@@ -29,6 +29,8 @@ interface System {
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 export const node = join(root, 'node_modules/.bin/node')
+/** As in the image. */
+const nodeFlags = ['--expose-gc', '--initial-old-space-size=64']
 const clusterId = 'c2Ftc2EtYmVuY2gtMDAwMA'
 const host = '127.0.0.1'
 
@@ -61,7 +63,7 @@ const samsa: System = {
   /** Starts the nodes as the container image does. */
   start(paths) {
     return eachNode(paths, (id) => {
-      const main = ['--expose-gc', ...paths.nodeFlags, samsaMain()]
+      const main = [...nodeFlags, ...paths.nodeFlags, samsaMain()]
       const args = [...main, 'node', '--config', samsaConfig(paths, id)]
       return startServer(node, args, join(paths.dir, `samsa-${id}.log`))
     })

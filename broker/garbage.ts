@@ -5,6 +5,14 @@
 import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks'
 import { native } from '@samsa/proto/record/native'
 
+/**
+ * Whether Node was started with --initial-old-space-size, below which V8 makes no full collection.
+ * Otherwise it makes one whenever a small heap and its buffers have grown by 8 MB.
+ */
+export const hasHeapFloor = process.execArgv.some((flag) =>
+  flag.startsWith('--initial-old-space-size='),
+)
+
 /** Whether V8 is marking the old generation concurrently; known one event-loop iteration later. */
 let isMarking = false
 let isWatching = false

@@ -5,12 +5,12 @@
 /**
  * CPU time of a write, on the event loop and by the pool. With six files at a time: 23 and 56 us at
  * 16 KiB, 42 and 65 at 32, 44 and 72 at 64, 67 and 87 at 128. With one file: 33 and 139 at 32 KiB
- * (busy 2-core VM, Node 24).
+ * (busy 2-core VM, Node 24). Most writes of a busy follower are between 64 KiB and this.
  */
-export const immediateBytesMax = 64 * 1024
+export const immediateBytesMax = 256 * 1024
 /** Larger writes are limited to `largeBytesPerMs`: at most a quarter of the event loop's time. */
 const smallBytesMax = 16 * 1024
-const largeBytesPerMs = 6 * immediateBytesMax
+const largeBytesPerMs = 384 * 1024
 const lookIntervalMs = 100
 /** Small compared with the 40 MB between the kernel's thresholds in a container of 512 MB. */
 const lookIntervalBytes = 4 * 1024 * 1024

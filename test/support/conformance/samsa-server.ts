@@ -19,7 +19,7 @@ import { waitFor } from './wait.ts'
 
 export const nodePath = join(repositoryDir, 'node_modules/.bin/node')
 /** The same flags as `npm start` and the image. */
-const nodeFlags = ['--expose-gc']
+const nodeFlags = ['--expose-gc', '--initial-old-space-size=64']
 
 // The port offsets of `samsa dev`, except for the controller's: its 15,000 would fall in the
 // kernel's ephemeral port range.

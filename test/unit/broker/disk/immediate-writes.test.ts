@@ -47,7 +47,7 @@ describe('a write', () => {
 
   it('that is larger goes down at once where few did in the same millisecond', () => {
     const disk = new SlowDisk()
-    const outcomes = Array.from({ length: 20 }, () => disk.write(0, immediateBytesMax))
+    const outcomes = Array.from({ length: 20 }, () => disk.write(0, 64 * 1024))
     expect(outcomes.filter((isAtOnce) => isAtOnce)).toHaveLength(6)
     expect(disk.write(0)).toBe(true)
     expect(disk.write(1, immediateBytesMax)).toBe(true)
