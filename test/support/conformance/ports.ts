@@ -14,6 +14,9 @@ const given = Number(process.env['SAMSA_TEST_PORTS_FROM'] ?? 0)
 const firstPort = given > 0 ? given : portsFrom + half * 2 * clusterPorts
 const lastPort = firstPort + clusterPorts - 1
 const attemptsMax = 200
+/** The latest results, on which their callers may not be listening yet. */
+const recent: number[] = []
+const recentMax = 16
 
 /** A port p such that p and every p + offset are free. */
 export async function freePort(offsets: readonly number[] = []): Promise<number> {
@@ -21,7 +24,9 @@ export async function freePort(offsets: readonly number[] = []): Promise<number>
     const port = firstPort + Math.floor(Math.random() * (lastPort - firstPort + 1))
     const all = [port, ...offsets.map((offset) => port + offset)]
     const free = await Promise.all(all.map(canListen))
-    if (free.every(Boolean)) return port
+    if (!free.every(Boolean) || all.some((one) => recent.includes(one))) continue
+    if (recent.push(port) > recentMax) recent.shift()
+    return port
   }
   throw new Error(`no free port between ${firstPort} and ${lastPort}`)
 }

@@ -1,0 +1,12 @@
+// The ports that tests ask for before anything listens on them.
+
+import { expect, it } from 'vitest'
+import { freePort } from '../../support/conformance/ports.ts'
+
+it('differ from each other', async () => {
+  for (let round = 0; round < 50; round++) {
+    const ports = new Set<number>()
+    for (let count = 0; count < 16; count++) ports.add(await freePort())
+    expect(ports.size).toBe(16)
+  }
+})
