@@ -1,17 +1,8 @@
 // Sends requests to the console's server, and refreshes their results while the page is visible.
 
 import { useCallback, useLayoutEffect, useState } from 'preact/hooks'
-import type { Failure, Session } from '../model.ts'
-
-export class ServerError extends Error {
-  override readonly name = 'ServerError'
-  readonly status: number
-
-  constructor(status: number, message: string) {
-    super(message)
-    this.status = status
-  }
-}
+import type { Session } from '../model.ts'
+import { answerIn, ServerError } from './answer.ts'
 
 let token = ''
 
@@ -53,10 +44,8 @@ async function request<T>(path: string, init: RequestInit): Promise<T> {
     if (error instanceof DOMException && error.name === 'AbortError') throw error
     throw new ServerError(0, 'The console does not answer: is samsa console still running?')
   }
-  const answer = (await response.json()) as T | Failure
-  if (response.ok) return answer as T
   if (response.status === 401) dispatchEvent(new Event(loggedOut))
-  throw new ServerError(response.status, (answer as Failure).error)
+  return await answerIn<T>(response)
 }
 
 /** Event dispatched on a 401 response; main.ts then reloads the session and shows the log-in. */

@@ -37,9 +37,13 @@ export function Dialog(props: DialogProps): JSX.Element {
     }
     setBusy(false)
   }
+  // A request cannot be taken back, and a closed dialog could not show that it has failed.
+  const onCancel = (event: Event) => {
+    if (isBusy) event.preventDefault()
+  }
   return h(
     'dialog',
-    { ref: element, onClose, 'aria-label': title },
+    { ref: element, onClose, onCancel, onKeyDown: dropHeldEnter, 'aria-label': title },
     h(
       'form',
       { onSubmit: (event: Event) => void act(event) },
@@ -51,17 +55,38 @@ export function Dialog(props: DialogProps): JSX.Element {
         { class: 'dialog-actions' },
         h(
           'button',
-          { type: 'button', class: 'quiet', onClick: () => element.current?.close() },
+          {
+            type: 'button',
+            class: 'quiet',
+            disabled: isBusy,
+            onClick: () => element.current?.close(),
+          },
           'Cancel',
         ),
         h(
           'button',
-          { type: 'submit', class: isDanger ? 'danger' : 'main', disabled: !isReady || isBusy },
+          {
+            type: 'submit',
+            class: isDanger ? 'danger' : 'main',
+            disabled: !isReady || isBusy,
+            onClick: dropSecondClick,
+          },
           isBusy ? 'Working…' : action,
         ),
       ),
     ),
   )
+}
+
+/** After a preview the same button applies the change, which a double click must not do. */
+function dropSecondClick(event: MouseEvent): void {
+  if (event.detail > 1) event.preventDefault()
+}
+
+/** Enter repeats while it is held, and would confirm what the user has not read yet. */
+function dropHeldEnter(event: KeyboardEvent): void {
+  const isText = event.target instanceof HTMLTextAreaElement
+  if (event.key === 'Enter' && event.repeat && !isText) event.preventDefault()
 }
 
 /** Shows one dialog at a time: buttons call `open`, and the view renders `dialog`. */

@@ -7,6 +7,7 @@ import type { GroupRow, Session, TopicRow } from '../../model.ts'
 import { goTo, type Place, pathTo } from '../address.ts'
 import { logOut, useAnswer } from '../server.ts'
 import { visible } from '../text/format.ts'
+import { failure } from './elements.ts'
 
 const views = [
   { path: '/', title: 'Overview' },
@@ -24,6 +25,13 @@ export interface FrameProps {
 }
 
 export function Frame({ session, place, onSession, children }: FrameProps): JSX.Element {
+  const [error, setError] = useState<Error>()
+  const leave = () => {
+    setError(undefined)
+    logOut().then(onSession, (cause: Error) => {
+      setError(new Error(`You are still logged in. ${cause.message}`, { cause }))
+    })
+  }
   const [view] = place.path
   const current = view === 'nodes' ? '/' : `/${view ?? ''}`
   return h(
@@ -46,9 +54,9 @@ export function Frame({ session, place, onSession, children }: FrameProps): JSX.
         ),
       ),
       h(Finder, null),
-      h(Who, { session, onSession }),
+      h(Who, { session, onLogOut: leave }),
     ),
-    h('main', { id: 'content', tabIndex: -1 }, children),
+    h('main', { id: 'content', tabIndex: -1 }, failure(error), children),
   )
 }
 
@@ -56,7 +64,12 @@ function mark(): JSX.Element {
   return h('img', { src: '/icon.svg', alt: '', width: 24, height: 24 })
 }
 
-function Who({ session, onSession }: Pick<FrameProps, 'session' | 'onSession'>): JSX.Element {
+interface WhoProps {
+  readonly session: Session
+  readonly onLogOut: () => void
+}
+
+function Who({ session, onLogOut }: WhoProps): JSX.Element {
   const { user, isReadOnly, needsLogIn, bootstrap } = session
   const [first = '', ...others] = bootstrap.split(',')
   const cluster = others.length === 0 ? first : `${first} +${others.length}`
@@ -66,11 +79,7 @@ function Who({ session, onSession }: Pick<FrameProps, 'session' | 'onSession'>):
     isReadOnly ? h('span', { class: 'state quiet' }, 'Read-only') : null,
     h('span', { title: bootstrap }, user === null ? cluster : visible(user)),
     needsLogIn
-      ? h(
-          'button',
-          { type: 'button', class: 'quiet', onClick: () => void logOut().then(onSession) },
-          'Log out',
-        )
+      ? h('button', { type: 'button', class: 'quiet', onClick: onLogOut }, 'Log out')
       : null,
   )
 }
@@ -103,7 +112,7 @@ function Finder(): JSX.Element {
     goTo(path)
   }
   const onKey = (event: KeyboardEvent) => {
-    if (event.key === 'ArrowDown') setChosen(Math.min(found.length - 1, chosen + 1))
+    if (event.key === 'ArrowDown') setChosen(Math.max(0, Math.min(found.length - 1, chosen + 1)))
     else if (event.key === 'ArrowUp') setChosen(Math.max(0, chosen - 1))
     else if (event.key === 'Enter' && found[chosen] !== undefined) open(found[chosen].path)
     else if (event.key === 'Escape') input.current?.blur()
@@ -135,7 +144,7 @@ function Finder(): JSX.Element {
     }),
     h('kbd', { 'aria-hidden': 'true' }, '/'),
     found.length === 0
-      ? null
+      ? failure(topics.error ?? groups.error)
       : h(
           'ul',
           { id: 'found', role: 'listbox', 'aria-label': 'Found' },

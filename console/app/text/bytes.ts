@@ -16,13 +16,13 @@ export function textOf(bytes: Uint8Array, isWhole = false): string | undefined {
   }
 }
 
-const lineBytes = 16
+export const hexLineBytes = 16
 
 /** Formats bytes like `hexdump -C`: offset, hex digits, characters. */
 export function hexLines(bytes: Uint8Array, linesMax: number): string {
   const lines: string[] = []
-  for (let at = 0; at < bytes.length && lines.length < linesMax; at += lineBytes) {
-    const line = [...bytes.subarray(at, at + lineBytes)]
+  for (let at = 0; at < bytes.length && lines.length < linesMax; at += hexLineBytes) {
+    const line = [...bytes.subarray(at, at + hexLineBytes)]
     const digits = line.map((one) => one.toString(16).padStart(2, '0'))
     const left = digits.slice(0, 8).join(' ').padEnd(23)
     const right = digits.slice(8).join(' ').padEnd(23)

@@ -8,7 +8,10 @@ export interface Piece {
 
 const token = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*|true|false|null|[{}[\],:]|\s+/y
 
-/** Undefined for invalid JSON. */
+/** Indentation grows with the square of the depth: 100 kB of brackets would take gigabytes. */
+const depthMax = 64
+
+/** Undefined for invalid JSON, and for JSON that is nested too deeply to indent. */
 export function jsonPieces(text: string): Piece[] | undefined {
   try {
     JSON.parse(text)
@@ -23,7 +26,7 @@ export function jsonPieces(text: string): Piece[] | undefined {
   for (const [index, one] of tokens.entries()) {
     const next = tokens[index + 1]
     if (one === '{' || one === '[') {
-      depth++
+      if (++depth > depthMax) return undefined
       add('mark', next === '}' || next === ']' ? one : one + line())
     } else if (one === '}' || one === ']') {
       depth--

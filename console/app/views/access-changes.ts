@@ -100,7 +100,8 @@ export function AddAcl({ onClose, onDone }: Closing): JSX.Element {
   const [typedName, setName] = useState('')
   const [pattern, setPattern] = useState('this name')
   const resourceName = resourceType === 'cluster' ? 'kafka-cluster' : typedName
-  const patternType = patterns[pattern as keyof typeof patterns]
+  const patternType =
+    resourceType === 'cluster' ? 'literal' : patterns[pattern as keyof typeof patterns]
   const acl = {
     principal,
     permission,
@@ -144,7 +145,7 @@ export function AddAcl({ onClose, onDone }: Closing): JSX.Element {
             value: typedName,
             onInput: setName,
             isRequired: true,
-            hint: '* is all of them',
+            hint: patternType === 'literal' ? '* is all of them' : 'Their beginning, without a *',
           }),
           field({
             label: 'That is',

@@ -2,7 +2,7 @@
 // users and quotas.
 
 import { h, type JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { AclRow, QuotaRow, RightsAnswer, Access as View } from '../../model.ts'
 import { setQuery } from '../address.ts'
 import { useDialog } from '../parts/dialog.ts'
@@ -11,6 +11,7 @@ import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
 import { count, size, visible } from '../text/format.ts'
 import { verbs } from '../text/verbs.ts'
+import { userOf } from '../text/words.ts'
 import { AddAcl, RemoveAcl, RemoveUser, SetPassword, SetQuota } from './access-changes.ts'
 
 export interface AccessProps {
@@ -31,7 +32,7 @@ export function Access({ part = 'rights', query, mayChange }: AccessProps): JSX.
     'div',
     null,
     h('div', { class: 'title' }, h('h1', null, 'Access')),
-    h(Question, { query, users: usersIn(data) }),
+    h(Question, { query, access: data }),
     tabs(
       [
         { id: 'rights', title: 'Rights', ...countOf(data.acls) },
@@ -55,8 +56,9 @@ function countOf(all: readonly unknown[] | null): { count?: number } {
 }
 
 function usersIn({ users: known, acls }: View): string[] {
-  const principals = (acls ?? []).map(({ principal }) => principal.replace(/^User:/, ''))
-  return [...new Set([...(known ?? []).map((one) => one.name), ...principals])]
+  const principals = (acls ?? []).map(({ principal }) => principal)
+  return [...new Set([...(known ?? []).map((one) => `User:${one.name}`), ...principals])]
+    .map(userOf)
     .filter((one) => one !== '*')
     .sort()
 }
@@ -65,11 +67,11 @@ const things = ['topic', 'group', 'transactional-id', 'cluster'] as const
 
 interface QuestionProps {
   readonly query: URLSearchParams
-  readonly users: readonly string[]
+  readonly access: View
 }
 
 /** Can [billing] [read] the [topic] [orders]? */
-function Question({ query, users: known }: QuestionProps): JSX.Element {
+function Question({ query, access }: QuestionProps): JSX.Element {
   const asked = {
     user: query.get('user') ?? '',
     verb: query.get('may') ?? 'read',
@@ -77,6 +79,9 @@ function Question({ query, users: known }: QuestionProps): JSX.Element {
     thing: query.get('name') ?? '',
   }
   const [given, setGiven] = useState(asked)
+  // The form follows the URL, and an answer is shown only below the question that it belongs to.
+  useLayoutEffect(() => setGiven(asked), [JSON.stringify(asked)])
+  const isSame = JSON.stringify(given) === JSON.stringify(asked)
   const isAsked = asked.user !== '' && (asked.thing !== '' || asked.type === 'cluster')
   const parameters = new URLSearchParams({
     user: asked.user,
@@ -85,12 +90,19 @@ function Question({ query, users: known }: QuestionProps): JSX.Element {
     name: asked.type === 'cluster' ? 'kafka-cluster' : asked.thing,
   })
   const answer = useAnswer<RightsAnswer>(isAsked ? `/api/rights?${parameters.toString()}` : null)
+  // A changed entry may change the answer.
+  const answered = useRef(access)
+  useLayoutEffect(() => {
+    if (answered.current !== access) answer.reload()
+    answered.current = access
+  }, [access])
   const set = (part: keyof typeof given) => (event: Event) => {
     setGiven({ ...given, [part]: (event.target as HTMLInputElement).value })
   }
   const submit = (event: Event) => {
     event.preventDefault()
-    setQuery({ user: given.user, may: given.verb, type: given.type, name: given.thing })
+    if (isSame) answer.reload()
+    else setQuery({ user: given.user, may: given.verb, type: given.type, name: given.thing })
   }
   const choice = (label: string, value: string, all: readonly string[], part: keyof typeof given) =>
     h(
@@ -118,7 +130,7 @@ function Question({ query, users: known }: QuestionProps): JSX.Element {
       h(
         'datalist',
         { id: 'users' },
-        known.map((one) => h('option', { key: one, value: one })),
+        usersIn(access).map((one) => h('option', { key: one, value: one })),
       ),
       choice('Operation', given.verb, [...verbs.keys()], 'verb'),
       ' the ',
@@ -140,8 +152,8 @@ function Question({ query, users: known }: QuestionProps): JSX.Element {
     h(
       'div',
       { 'aria-live': 'polite' },
-      failure(answer.error),
-      answer.data === undefined ? null : answerOf(answer.data),
+      isSame ? failure(answer.error) : null,
+      !isSame || answer.data === undefined ? null : answerOf(answer.data),
     ),
   )
 }

@@ -1,6 +1,7 @@
 // The page of one group: members, assigned partitions, and lag by partition and over time.
 
 import { h, type JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import type { ConfigRow, GroupPartition, GroupView, History } from '../../model.ts'
 import { goTo, pathTo } from '../address.ts'
 import { Chart } from '../parts/chart.ts'
@@ -40,8 +41,9 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
   const history = useAnswer<History>(`/api/history?series=${encodeURIComponent(series)}`, freshMs)
   const { dialog, open } = useDialog()
   const isIdle = data?.members.length === 0
-  const move = () =>
-    open((onClose) => h(MoveOffsets, { group: name, isIdle, onClose, onDone: reload }))
+  // Not by `open`, which keeps the first props: the dialog must see that the members have left.
+  const [isMoving, setMoving] = useState(false)
+  const move = () => setMoving(true)
   const remove = () => open((onClose) => h(DeleteGroup, { name, onClose }))
   return h(
     'div',
@@ -65,13 +67,16 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
           ]
         : null,
     ),
-    failure(error),
+    failure(error ?? (data === undefined ? undefined : history.error)),
     data === undefined
       ? error === undefined
         ? loading()
         : null
       : summary(data, history.data, series),
     data === undefined ? null : partOf(data, part, mayChange),
+    isMoving
+      ? h(MoveOffsets, { group: name, isIdle, onClose: () => setMoving(false), onDone: reload })
+      : null,
     dialog,
   )
 }

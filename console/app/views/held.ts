@@ -1,12 +1,12 @@
-// The messages that a topic has yet to deliver, and the dialog that cancels those of a name.
+// The messages that a topic has yet to deliver, and the dialog that cancels them by name.
 
 import { h, type JSX } from 'preact'
-import { useState } from 'preact/hooks'
 import type { HeldRow, HeldView } from '../../model.ts'
 import { pathTo, setQuery } from '../address.ts'
 import { Dialog, useDialog } from '../parts/dialog.ts'
 import { empty, failure, loading, name as nameOf, state } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
+import { useTyped } from '../parts/typed.ts'
 import { send, useAnswer } from '../server.ts'
 import { count, time, visible } from '../text/format.ts'
 
@@ -31,7 +31,7 @@ export function Held({ topic, query, mayChange }: HeldProps): JSX.Element {
   return h(
     'div',
     null,
-    h(Filter, { key: wanted, wanted, onSame: reload }),
+    h(Filter, { wanted, onSame: reload }),
     failure(error),
     data === undefined && error === undefined ? loading() : null,
     data === undefined ? null : list(data, columnsOf(topic, mayChange ? cancel : null), wanted),
@@ -45,7 +45,7 @@ interface FilterProps {
 }
 
 function Filter({ wanted, onSame }: FilterProps): JSX.Element {
-  const [typed, setTyped] = useState(wanted)
+  const [typed, setTyped] = useTyped(wanted)
   const submit = (event: Event) => {
     event.preventDefault()
     if (typed === wanted) onSame()
@@ -138,7 +138,7 @@ function CancelHeld({ path, name, onClose, onDone }: CancelHeldProps): JSX.Eleme
       action: 'Do not deliver',
       isDanger: true,
       onClose,
-      // The list changes even if the cancel came too late for some.
+      // Reload after a failure too: some messages may have been cancelled, and others delivered.
       onAction: async () => await send(`${path}/cancel`, { name }).finally(onDone),
     },
     h('p', null, 'No waiting message of this name will be delivered. This cannot be undone.'),

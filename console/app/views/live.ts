@@ -7,18 +7,22 @@ export interface Tail {
   cursor: string
 }
 
+type Polled = Pick<RecordPage, 'records' | 'cursor' | 'damaged'>
+
 export interface Following {
   /** Undefined if this poll is skipped. */
-  readonly read: (cursor: string) => Promise<Pick<RecordPage, 'records' | 'cursor'> | undefined>
+  readonly read: (cursor: string) => Promise<Polled | undefined>
   readonly pause: () => Promise<void>
   readonly onRecords: (newestFirst: readonly RecordRow[]) => void
-  readonly onError: (error: Error) => void
+  readonly onDamaged: (reasons: readonly string[]) => void
+  /** Gets undefined when a poll succeeds. */
+  readonly onError: (error: Error | undefined) => void
   readonly signal: AbortSignal
 }
 
 /** Polls until `signal` aborts; an answer that arrives later is dropped. Never rejects. */
 export async function follow(tail: Tail, following: Following): Promise<void> {
-  const { read, pause, onRecords, onError, signal } = following
+  const { read, pause, onRecords, onDamaged, onError, signal } = following
   while (!signal.aborted) {
     try {
       const page = await read(tail.cursor)
@@ -26,6 +30,8 @@ export async function follow(tail: Tail, following: Following): Promise<void> {
       if (page !== undefined) {
         tail.cursor = page.cursor
         if (page.records.length > 0) onRecords(page.records.toReversed())
+        if (page.damaged.length > 0) onDamaged(page.damaged)
+        onError(undefined)
       }
     } catch (error) {
       if (signal.aborted) return

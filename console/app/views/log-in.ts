@@ -1,4 +1,4 @@
-// The log-in form. It takes a user of the cluster, whose rights then apply.
+// The log-in form. People log in as users of the cluster, and have those users' rights.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -17,10 +17,16 @@ export function LogIn({ session, onDone }: LogInProps): JSX.Element {
   const [user, setUser] = useState('')
   const [password, setPassword] = useState('')
   const [error, setError] = useState<Error>()
+  const [isBusy, setBusy] = useState(false)
   const submit = (event: Event) => {
     event.preventDefault()
+    // Two log-ins could leave the page with the token of one and the cookie of the other.
+    if (isBusy) return
+    setBusy(true)
     setError(undefined)
-    logIn(user, password).then(onDone, setError)
+    logIn(user, password)
+      .finally(() => setBusy(false))
+      .then(onDone, setError)
   }
   return h(
     'main',

@@ -8,12 +8,19 @@ import { pathTo } from '../address.ts'
 import { Dialog, field } from '../parts/dialog.ts'
 import { send } from '../server.ts'
 import { count, counted, visible } from '../text/format.ts'
+import { effectOf } from '../text/words.ts'
 
 export interface MoveOffsetsProps {
   readonly group: string
   readonly isIdle: boolean
   readonly onClose: () => void
   readonly onDone: () => void
+}
+
+interface Previewed {
+  readonly to: string
+  readonly topic: string
+  readonly moves: readonly OffsetMove[]
 }
 
 const places = ['To a time', 'To the beginning', 'To the end', 'To an offset'] as const
@@ -23,7 +30,7 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
   const [at, setAt] = useState('')
   const [offset, setOffset] = useState('0')
   const [topic, setTopic] = useState('')
-  const [moves, setMoves] = useState<readonly OffsetMove[]>()
+  const [previewed, setPreviewed] = useState<Previewed>()
   const path = `/api${pathTo('groups', group)}`
   const wanted =
     place === places[1]
@@ -33,10 +40,12 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
         : place === places[3]
           ? offset
           : isoOf(at)
+  // The inputs may have changed while the preview was on its way.
+  const moves = previewed?.to === wanted && previewed.topic === topic ? previewed.moves : undefined
   // Changing an input discards the preview.
   const changed = (set: (value: string) => void) => (value: string) => {
     set(value)
-    setMoves(undefined)
+    setPreviewed(undefined)
   }
   return h(
     Dialog,
@@ -48,7 +57,8 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
       onClose,
       onAction: async () => {
         if (moves === undefined) {
-          setMoves(await send<OffsetMove[]>(`${path}/moves`, { to: wanted, topic }))
+          const asked = { to: wanted, topic }
+          setPreviewed({ ...asked, moves: await send<OffsetMove[]>(`${path}/moves`, asked) })
           return 'stay'
         }
         await send(`${path}/offsets`, { moves })
@@ -100,17 +110,10 @@ function isoOf(local: string): string {
 const shownMax = 200
 
 function preview(moves: readonly OffsetMove[]): JSX.Element {
-  const distance = ({ from, to }: OffsetMove) => (from === null ? 0 : to - from)
-  const again = moves.reduce((sum, one) => sum + Math.max(0, -distance(one)), 0)
-  const passed = moves.reduce((sum, one) => sum + Math.max(0, distance(one)), 0)
-  const said = [
-    ...(again > 0 ? [`${counted(again, 'record')} will be read again`] : []),
-    ...(passed > 0 ? [`${count(passed)} will be passed over`] : []),
-  ].join(', ')
   return h(
     'div',
     { class: 'preview', role: 'status' },
-    h('p', null, said === '' ? 'Nothing would change.' : `${said}.`),
+    h('p', null, effectOf(moves)),
     h(
       'table',
       null,

@@ -3,6 +3,7 @@
 
 import { h, type JSX } from 'preact'
 import type { Event, History, LastingProblem, Overview as View } from '../../model.ts'
+import { ServerError } from '../answer.ts'
 import { Chart } from '../parts/chart.ts'
 import {
   failure,
@@ -31,7 +32,7 @@ export function Overview(): JSX.Element {
   return h(
     'div',
     { class: 'overview' },
-    failure(error),
+    failure(error ?? (data.watchedSinceMs === null ? undefined : history.error)),
     headline(data),
     data.watchedSinceMs === null ? unwatched() : charts(history.data),
     h('div', { class: 'columns' }, h('div', null, nodes(data), first(data)), changes(data)),
@@ -39,20 +40,23 @@ export function Overview(): JSX.Element {
 }
 
 function refused(error: Error): JSX.Element {
+  const isForbidden = error instanceof ServerError && error.status === 403
   return h(
     'div',
     null,
     h('h1', null, 'Overview'),
     failure(error),
-    h(
-      'p',
-      { class: 'hint' },
-      'To see how the cluster stands takes the right to describe it. Your ',
-      h('a', { href: '/topics' }, 'topics'),
-      ' and ',
-      h('a', { href: '/groups' }, 'groups'),
-      ' are there all the same.',
-    ),
+    !isForbidden
+      ? null
+      : h(
+          'p',
+          { class: 'hint' },
+          'To see how the cluster stands takes the right to describe it. Your ',
+          h('a', { href: '/topics' }, 'topics'),
+          ' and ',
+          h('a', { href: '/groups' }, 'groups'),
+          ' are there all the same.',
+        ),
   )
 }
 

@@ -9,6 +9,10 @@ export interface Pages {
   readonly rows: readonly RecordRow[]
   readonly last: RecordPage | undefined
   readonly scanned: number
+  /** Why batches could not be read. */
+  readonly damaged: readonly string[]
+  /** No further page has room, and rows at the end may have been dropped. */
+  readonly isFull: boolean
   readonly isLoading: boolean
   readonly error: Error | undefined
   readonly more: () => void
@@ -16,6 +20,7 @@ export interface Pages {
 
 /** Maximum rows kept; more would slow the page down. */
 const rowsMax = 5_000
+const damagedMax = 20
 const liveMs = 1_000
 
 /** `path`: the request's path and query, without a cursor. */
@@ -26,7 +31,12 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
   const [scanned, setScanned] = useState(0)
   const [isLoading, setLoading] = useState(true)
   const [error, setError] = useState<Error>()
+  const [liveError, setLiveError] = useState<Error>()
+  const [damaged, setDamaged] = useState<readonly string[]>([])
   const stop = useRef(new AbortController())
+  const onDamaged = (added: readonly string[]) => {
+    setDamaged((old) => [...new Set([...old, ...added])].slice(-damagedMax))
+  }
 
   const load = useCallback(
     async (cursor: string | undefined) => {
@@ -42,6 +52,7 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
         )
         setScanned((old) => (cursor === undefined ? 0 : old) + page.scanned)
         setLast(page)
+        onDamaged(page.damaged)
         if (cursor === undefined) setTail({ cursor: page.newest })
       } catch (caught) {
         if (signal.aborted) return
@@ -55,6 +66,7 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
   useEffect(() => {
     stop.current = new AbortController()
     setRows([])
+    setDamaged([])
     setLast(undefined)
     setTail(undefined)
     void load(undefined)
@@ -73,12 +85,17 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
           : await read<RecordPage>(`${path}&cursor=${cursor}&back=0`, signal),
       pause: () => new Promise((resolve) => window.setTimeout(resolve, liveMs)),
       onRecords: (added) => setRows((old) => [...added, ...old].slice(0, rowsMax)),
-      onError: setError,
+      onDamaged,
+      onError: setLiveError,
       signal,
     })
-    return () => off.abort()
+    return () => {
+      off.abort()
+      setLiveError(undefined)
+    }
   }, [isLive, tail, path])
 
   const more = useCallback(() => void load(last?.cursor), [load, last])
-  return { rows, last, scanned, isLoading, error, more }
+  const isFull = rows.length >= rowsMax
+  return { rows, last, scanned, damaged, isFull, isLoading, error: error ?? liveError, more }
 }

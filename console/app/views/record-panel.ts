@@ -2,12 +2,12 @@
 // and previous record.
 
 import { h, type JSX } from 'preact'
-import { useEffect, useMemo, useState } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { Part, RecordRow, WholeRecord } from '../../model.ts'
 import { pathTo, setQuery } from '../address.ts'
 import { failure, loading } from '../parts/elements.ts'
 import { useAnswer } from '../server.ts'
-import { fromBase64, hexLines, textOf } from '../text/bytes.ts'
+import { fromBase64, hexLineBytes, hexLines, textOf } from '../text/bytes.ts'
 import { draftOf, type RecordDraft } from '../text/draft.ts'
 import { duration, size, time, visible } from '../text/format.ts'
 import { jsonPieces } from '../text/json.ts'
@@ -31,8 +31,11 @@ export function RecordPanel({ topic, place, rows, onAgain }: RecordPanelProps): 
     const row = rows[to]
     if (row !== undefined) setQuery({ record: `${row.partition}-${row.offset}` }, { replace: true })
   }
-  useEffect(() => {
+  // Not useEffect: a key pressed before the next paint would start from the previous record.
+  useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent) => {
+      if (event.ctrlKey || event.metaKey || event.altKey) return
+      if (document.querySelector('dialog[open]') !== null) return
       if (event.target instanceof HTMLElement && event.target.matches('input, textarea, select'))
         return
       if (event.key === 'Escape') setQuery({ record: null })
@@ -158,7 +161,10 @@ function storyOf({ story }: WholeRecord): JSX.Element | null {
 function headerText(value: Part | null): string {
   if (value === null) return 'null'
   const bytes = fromBase64(value.base64)
-  return visible(textOf(bytes, bytes.length === value.bytes) ?? hexLines(bytes, 1))
+  const text = textOf(bytes, bytes.length === value.bytes)
+  const shownBytes = text === undefined ? hexLineBytes : bytes.length
+  const rest = shownBytes < value.bytes ? ` … (${size(value.bytes)} in all)` : ''
+  return visible(text ?? hexLines(bytes, 1)) + rest
 }
 
 interface BytesProps {
@@ -206,6 +212,12 @@ function Bytes({ title, part, download }: BytesProps): JSX.Element {
     pieces?.map((one) => one.text).join('') ??
     (form === 'Hex' ? hexLines(bytes, hexLinesMax) : form === 'Record' ? record?.json : text) ??
     ''
+  const shownBytes = Math.min(bytes.length, form === 'Hex' ? hexLinesMax * hexLineBytes : Infinity)
+  const isCut = form === 'Record' ? record?.isCut === true : shownBytes < part.bytes
+  const portion =
+    form === 'Record'
+      ? 'Only the beginning'
+      : `The first ${size(shownBytes)} of ${size(part.bytes)}`
   const shown =
     pieces !== undefined && plain.length <= colouredMax
       ? pieces.map((one, index) =>
@@ -244,13 +256,7 @@ function Bytes({ title, part, download }: BytesProps): JSX.Element {
       ? h('p', { class: 'hint' }, `Shown as it is stored: ${visible(bySchema.reason)}.`)
       : null,
     h('pre', { tabIndex: 0, class: form.toLowerCase() }, shown),
-    isWhole || form === 'Record'
-      ? null
-      : h(
-          'p',
-          { class: 'muted' },
-          `The first ${size(bytes.length)} of ${size(part.bytes)}. The download has all of it.`,
-        ),
+    isCut ? h('p', { class: 'muted' }, `${portion}. The download has all of it.`) : null,
   )
 }
 

@@ -2,11 +2,12 @@
 // selected record opens beside the list. All of this state is in the URL.
 
 import { h, type JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import type { Preview, RecordRow } from '../../model.ts'
 import { pathTo, setQuery } from '../address.ts'
 import { useDialog } from '../parts/dialog.ts'
 import { empty, failure, loading } from '../parts/elements.ts'
+import { useTyped } from '../parts/typed.ts'
 import type { RecordDraft } from '../text/draft.ts'
 import { count, size, time, visible } from '../text/format.ts'
 import { type Pages, usePages } from './pages.ts'
@@ -53,7 +54,6 @@ export function Records(props: RecordsProps): JSX.Element {
     'div',
     { class: 'records' },
     h(Filters, {
-      key: asked.map((one) => query.get(one)).join('\n'),
       query,
       partitions,
       isBack,
@@ -61,7 +61,7 @@ export function Records(props: RecordsProps): JSX.Element {
       onSend: mayChange ? () => send(null) : null,
     }),
     failure(pages.error),
-    pages.last?.damaged.map((one) => h('p', { key: one, class: 'failure' }, one)),
+    pages.damaged.map((one) => h('p', { key: one, class: 'failure' }, one)),
     h(
       'div',
       { class: chosen === null ? 'reading' : 'reading open' },
@@ -69,7 +69,6 @@ export function Records(props: RecordsProps): JSX.Element {
       chosen === null
         ? null
         : h(RecordPanel, {
-            key: chosen,
             topic,
             place: chosen,
             rows: pages.rows,
@@ -92,12 +91,15 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
   const from = query.get('from') ?? 'newest'
   const kind =
     from === 'newest' || from === 'oldest' ? from : /^\d+$/.test(from) ? 'offset' : 'time'
+  const start = kind === 'time' ? localTime(from) : kind === 'offset' ? from : ''
   const [shown, setShown] = useState(kind)
-  const [place, setPlace] = useState(
-    kind === 'time' ? localTime(from) : kind === 'offset' ? from : '',
-  )
-  const [find, setFind] = useState(query.get('find') ?? '')
-  const [key, setKey] = useState(query.get('key') ?? '')
+  const [place, setPlace] = useState(start)
+  useLayoutEffect(() => {
+    setShown(kind)
+    setPlace(start)
+  }, [kind, start])
+  const [find, setFind] = useTyped(query.get('find') ?? '')
+  const [key, setKey] = useTyped(query.get('key') ?? '')
   const apply = (event?: Event) => {
     event?.preventDefault()
     const at = shown === 'time' ? new Date(place) : null
@@ -116,6 +118,8 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
   const choose = (event: Event) => {
     const value = (event.target as HTMLSelectElement).value
     setShown(value)
+    // An offset is no time: 37 would be read as the year 2037.
+    setPlace('')
     if (value === 'newest' || value === 'oldest')
       setQuery({ from: value === 'newest' ? null : value, record: null })
   }
@@ -282,19 +286,21 @@ function previewOf(preview: Preview | null): JSX.Element {
 }
 
 function foot(
-  { rows, last, isLoading, scanned, more }: Pages,
+  { rows, last, isLoading, isFull, scanned, more }: Pages,
   isBack: boolean,
   file: string,
 ): JSX.Element | null {
   if (last === undefined) return null
   const looked = scanned > rows.length ? `, ${count(scanned)} looked at` : ''
+  const full = 'The list is full. To see more, begin at a time or an offset.'
+  const end = isBack ? 'This is the beginning.' : 'This is the end.'
   const about = `${count(rows.length)} shown${looked}`
   return h(
     'div',
     { class: 'foot' },
     h('span', { class: 'muted', role: 'status' }, about),
-    last.isDone
-      ? h('span', { class: 'muted' }, isBack ? 'This is the beginning.' : 'This is the end.')
+    isFull || last.isDone
+      ? h('span', { class: 'muted' }, isFull ? full : end)
       : h(
           'button',
           { type: 'button', disabled: isLoading, onClick: more },

@@ -146,9 +146,11 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
   const wanted = isDefault ? null : value
   const path = `/api${pathTo('configs', type, name)}`
   const isChecked = checked !== undefined && checked === wanted
-  const what = wanted === null ? 'its default' : wanted === '' ? 'an empty value' : wanted
+  const typed = config.isSensitive ? 'the new value' : value
+  const what = wanted === null ? 'its default' : wanted === '' ? 'an empty value' : typed
   const sent = { changes: [{ name: config.name, value: wanted }] }
-  const command = isDefault ? `--delete ${config.name}` : shellWord(`${config.name}=${value}`)
+  const assignment = `${config.name}=${config.isSensitive ? 'VALUE' : value}`
+  const command = isDefault ? `--delete ${config.name}` : shellWord(assignment)
   return h(
     Dialog,
     {
@@ -170,8 +172,14 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
     h('p', { class: 'muted' }, visible(firstSentence(config.documentation ?? ''))),
     isDefault
       ? null
-      : field({ label: `Value for ${type} ${visible(name)}`, value, onInput: setValue }),
-    isOwn(config.source, type)
+      : field({
+          label: `Value for ${type} ${visible(name)}`,
+          value,
+          onInput: setValue,
+          ...(config.isSensitive && { type: 'password', autocomplete: 'new-password' }),
+        }),
+    // Removing a broker's own value does not touch one from its file, or one for all brokers.
+    config.source === type
       ? h(
           'label',
           { class: 'check' },

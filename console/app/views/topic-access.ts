@@ -7,6 +7,7 @@ import { empty, failure, loading, name as nameOf } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
 import { verbOf } from '../text/verbs.ts'
+import { userOf } from '../text/words.ts'
 
 export function TopicAccess({ topic }: { readonly topic: string }): JSX.Element | null {
   const { data, error } = useAnswer<Answer>(`/api${pathTo('topics', topic)}/access`)
@@ -49,6 +50,6 @@ export function TopicAccess({ topic }: { readonly topic: string }): JSX.Element 
 
 function questionOf(principal: string, operation: string, topic: string): string {
   const may = verbOf(operation) ?? ''
-  const user = principal.replace(/^User:/, '')
+  const user = userOf(principal)
   return `/access?${new URLSearchParams({ user, may, type: 'topic', name: topic }).toString()}`
 }

@@ -17,6 +17,7 @@ export interface DeleteTopicProps {
 export function DeleteTopic({ name, readers, onClose }: DeleteTopicProps): JSX.Element {
   const [typed, setTyped] = useState('')
   const groups = readers.slice(0, 5).map(({ groupId }) => visible(groupId))
+  if (readers.length > groups.length) groups.push(`and ${readers.length - groups.length} more`)
   return h(
     Dialog,
     {

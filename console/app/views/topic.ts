@@ -1,4 +1,4 @@
-// One topic: its records first, then partitions, the groups that read it, and its settings.
+// The page of one topic, with tabs for its records, partitions, readers, settings and access.
 
 import { h, type JSX } from 'preact'
 import type { History, PartitionRow, TopicView } from '../../model.ts'
@@ -20,6 +20,7 @@ import {
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
 import { count, short, size } from '../text/format.ts'
+import { keptFor } from '../text/words.ts'
 import { Held } from './held.ts'
 import { Records } from './records.ts'
 import { Settings } from './settings.ts'
@@ -77,7 +78,7 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
         { id: 'records', title: 'Records' },
         ...(part === 'held' || holdsBack(data) ? [{ id: 'held', title: 'Held' }] : []),
         { id: 'partitions', title: 'Partitions', count: data?.partitions.length ?? 0 },
-        { id: 'readers', title: 'Readers', count: data?.readers?.length ?? 0 },
+        { id: 'readers', title: 'Readers', ...(data?.readers && { count: data.readers.length }) },
         { id: 'settings', title: 'Settings' },
         { id: 'access', title: 'Access' },
       ],
@@ -141,20 +142,13 @@ function summary({ partitions, configs }: TopicView): JSX.Element {
       : []),
     {
       label: 'Kept',
-      value: keptFor(config('cleanup.policy'), config('retention.ms'), config('retention.bytes')),
+      value: keptFor({
+        policy: config('cleanup.policy'),
+        ms: config('retention.ms'),
+        bytes: config('retention.bytes'),
+      }),
     },
   ])
-}
-
-const dayMs = 86_400_000
-
-function keptFor(policy: string | null, ms: string | null, bytes: string | null): string {
-  if (policy === null) return '–'
-  if (policy === 'compact') return 'the last of each key'
-  const time = Number(ms)
-  const days = time >= dayMs ? `${short(time / dayMs)} days` : `${short(time / 3_600_000)} h`
-  const limits = [...(time > 0 ? [days] : []), ...(Number(bytes) > 0 ? [size(Number(bytes))] : [])]
-  return limits.length === 0 ? 'for ever' : limits.join(' or ')
 }
 
 function Partitions({ topic }: { readonly topic: TopicView }): JSX.Element {
@@ -164,6 +158,7 @@ function Partitions({ topic }: { readonly topic: TopicView }): JSX.Element {
   return h(
     'div',
     null,
+    failure(history.error),
     h(Chart, {
       title: 'Records written',
       history: history.data,
@@ -244,7 +239,14 @@ function copies({ replicas, isr, offline }: PartitionRow): JSX.Element {
 }
 
 function readers({ name, readers: all }: TopicView): JSX.Element {
-  if (all === null || all.length === 0) {
+  if (all === null) {
+    return empty(
+      'It is not known which groups read this topic.',
+      h('a', { href: '/groups' }, 'The page of each group'),
+      ' shows what it reads.',
+    )
+  }
+  if (all.length === 0) {
     return empty(
       'No group has read this topic.',
       'Read it as one: ',

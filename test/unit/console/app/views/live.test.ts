@@ -6,7 +6,7 @@ import { expect, it, vi } from 'vitest'
 const pageAt = (cursor: string) => {
   const offset = Number(cursor)
   const record = { partition: 0, offset, timestampMs: 0, key: null, value: null, headers: 0 }
-  return { records: [record], cursor: String(offset + 1) }
+  return { records: [record], cursor: String(offset + 1), damaged: [] }
 }
 
 /** Follows the tail, and turns live mode off while the third poll is under way. */
@@ -20,6 +20,7 @@ async function twoPolls(tail: Tail, shown: number[]): Promise<number> {
     },
     pause: async () => undefined,
     onRecords: (added) => shown.push(...added.map(({ offset }) => offset)),
+    onDamaged: vi.fn(),
     onError: vi.fn(),
     signal: off.signal,
   })
@@ -38,4 +39,20 @@ it('shows each record once when it is turned on again', async () => {
   await twoPolls(tail, shown)
   await twoPolls(tail, shown)
   expect(shown).toEqual([0, 1, 2, 3])
+})
+
+it('takes back an error when a later poll is answered, and reports damaged batches', async () => {
+  const off = new AbortController()
+  const [onError, onDamaged] = [vi.fn(), vi.fn()]
+  const error = new Error('no answer')
+  const read = vi
+    .fn()
+    .mockRejectedValueOnce(error)
+    .mockResolvedValueOnce({ records: [], cursor: '1', damaged: ['a bad checksum'] })
+    .mockImplementation(async () => off.abort())
+  const pause = async () => undefined
+  const { signal } = off
+  await follow({ cursor: '0' }, { read, pause, onRecords: vi.fn(), onDamaged, onError, signal })
+  expect(onError.mock.calls).toEqual([[error], [undefined]])
+  expect(onDamaged.mock.calls).toEqual([[['a bad checksum']]])
 })

@@ -1,0 +1,42 @@
+// Puts retention, moved offsets and principals into the words that the page shows. Pure.
+
+import type { OffsetMove } from '../../model.ts'
+import { count, counted, duration, size } from './format.ts'
+
+/** The values of cleanup.policy, retention.ms and retention.bytes; null if unknown. */
+export interface Retention {
+  readonly policy: string | null
+  readonly ms: string | null
+  readonly bytes: string | null
+}
+
+export function keptFor({ policy, ms, bytes }: Retention): string {
+  if (policy === null) return '–'
+  if (policy === 'compact') return 'the last of each key'
+  const limits = [...limitOf(ms, duration), ...limitOf(bytes, size)]
+  return limits.length === 0 ? 'for ever' : limits.join(' or ')
+}
+
+/** 0 is a limit; -1 and Java's Long.MAX_VALUE are not. */
+function limitOf(text: string | null, format: (value: number) => string): string[] {
+  const value = Number(text ?? -1)
+  return value >= 0 && Number.isSafeInteger(value) ? [format(value)] : []
+}
+
+export function effectOf(moves: readonly OffsetMove[]): string {
+  const distances = moves.flatMap(({ from, to }) => (from === null ? [] : [to - from]))
+  const again = distances.reduce((sum, one) => sum + Math.max(0, -one), 0)
+  const passed = distances.reduce((sum, one) => sum + Math.max(0, one), 0)
+  const unread = moves.length - distances.length
+  const said = [
+    ...(again > 0 ? [`${counted(again, 'record')} will be read again`] : []),
+    ...(passed > 0 ? [`${count(passed)} will be passed over`] : []),
+    ...(unread > 0 ? [`${counted(unread, 'partition')} will get a first offset`] : []),
+  ]
+  return said.length === 0 ? 'Nothing would change.' : `${said.join(', ')}.`
+}
+
+/** A principal as the server takes it in a question: text before a colon is read as its type. */
+export function userOf(principal: string): string {
+  return principal.replace(/^User:(?=[^:]*$)/, '')
+}

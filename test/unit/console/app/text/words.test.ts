@@ -1,0 +1,31 @@
+// What the page says of retention, of moved offsets, and of a principal.
+
+import { effectOf, keptFor, userOf } from '@samsa/console/app/text/words'
+import { expect, it } from 'vitest'
+
+it.each([
+  ['604800000', '-1', '7 days'],
+  ['86400000', '-1', '24 h'],
+  ['60000', '-1', '1 min'],
+  ['0', '-1', '0 s'],
+  ['-1', '0', '0 B'],
+  ['3600000', '1000000', '1 h or 1 MB'],
+  ['-1', '-1', 'for ever'],
+  ['9223372036854775807', '-1', 'for ever'],
+])('says of retention.ms=%s and retention.bytes=%s: %s', (ms, bytes, said) => {
+  expect(keptFor({ policy: 'delete', ms, bytes })).toBe(said)
+})
+
+it.each([
+  [5, 5, 'Nothing would change.'],
+  [5, 3, '2 records will be read again.'],
+  [5, 9, '4 will be passed over.'],
+  [null, 9, '1 partition will get a first offset.'],
+])('says of a move from %s to %s: %s', (from, to, said) => {
+  expect(effectOf([{ topic: 'orders', partition: 0, from, to }])).toBe(said)
+})
+
+it('keeps the type of a principal whose name has a colon, which would be read as a type', () => {
+  const principals = ['User:billing', 'User:spiffe://shop/billing', 'Group:staff']
+  expect(principals.map(userOf)).toEqual(['billing', 'User:spiffe://shop/billing', 'Group:staff'])
+})
