@@ -13,14 +13,16 @@ export class BrokerClients {
   readonly #image: () => MetadataImage
   readonly #credentials: NodeCredentials
   readonly #clients = new Map<BrokerId, { readonly target: string; readonly client: Client }>()
+  #isClosed = false
 
   constructor(image: () => MetadataImage, credentials: NodeCredentials) {
     this.#image = image
     this.#credentials = credentials
   }
 
-  /** Throws a BrokerError if the broker has no gRPC endpoint. */
+  /** Throws a BrokerError if the broker has no gRPC endpoint, and after `close`. */
   of(brokerId: BrokerId): Client {
+    if (this.#isClosed) throw new BrokerError('BROKER_NOT_AVAILABLE', 'this node is shutting down')
     const { brokers } = this.#image()
     const endpoint = brokers.get(brokerId)?.endpoints.find((e) => e.listener === grpcListenerName)
     if (endpoint === undefined) {
@@ -37,6 +39,7 @@ export class BrokerClients {
   }
 
   close(): void {
+    this.#isClosed = true
     for (const { client } of this.#clients.values()) client.close()
     this.#clients.clear()
   }
