@@ -77,14 +77,21 @@ export interface DirectoryLock {
   settled(): void
 }
 
+export interface Folder {
+  readonly names: readonly string[]
+  /** The content of some of the files, by name. */
+  readonly contents: ReadonlyMap<string, Buffer>
+}
+
 export interface Disk {
   open(path: string, mode: OpenMode): Promise<DiskFile>
   readFile(path: string): Promise<Buffer>
   /**
-   * Reads a few files of a folder at once, as an optimisation. Any may be left out, as are large
-   * and unreadable ones. Not for segments, which may be encrypted.
+   * An optimisation: lists folders, and reads in each the last file by name with each suffix. Any
+   * folder or file may be left out, as are large and unreadable ones; it never rejects. Not for
+   * segments, which may be encrypted.
    */
-  readSmallFiles(directory: string, names: readonly string[]): Promise<Map<string, Buffer>>
+  readFolders(paths: readonly string[], suffixes: readonly string[]): Promise<(Folder | null)[]>
   /** Names only; in no order. */
   list(path: string): Promise<string[]>
   /** Null when there is nothing at the path. */

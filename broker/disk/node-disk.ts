@@ -4,7 +4,6 @@
 
 import * as fs from 'node:fs'
 import { mkdir, readdir, rename, rm, stat, statfs } from 'node:fs/promises'
-import { sep } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { promisify } from 'node:util'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
@@ -25,7 +24,7 @@ import { isNotFound } from './disk-errors.ts'
 import { cachedLimits, ImmediateReads, StartReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
 import { hasZeroPage } from './missing-page.ts'
-import { readSmallFile } from './small-file.ts'
+import { readFolders } from './read-folders.ts'
 
 const fstat = promisify(fs.fstat)
 
@@ -52,7 +51,7 @@ const cachedReads = new ImmediateReads(() => performance.now(), cachedLimits)
 export const nodeDisk: Disk = {
   open,
   readFile,
-  readSmallFiles,
+  readFolders,
   list: (path) => startReads.run(() => fs.readdirSync(path)) ?? readdir(path),
   status,
   makeDirectory: async (path) => {
@@ -96,18 +95,6 @@ function readFile(path: string): Promise<Buffer> {
       else reject(error)
     })
   })
-}
-
-/** Only during a start: at other times each file would need the pool, like `readFile`. */
-async function readSmallFiles(directory: string, names: readonly string[]) {
-  const contents = new Map<string, Buffer>()
-  await startReads.run(() => {
-    for (const name of names) {
-      const content = readSmallFile(directory + sep + name)
-      if (content !== null) contents.set(name, content)
-    }
-  })
-  return contents
 }
 
 async function status(path: string): Promise<FileStatus | null> {

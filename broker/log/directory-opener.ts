@@ -4,7 +4,7 @@
 
 import { join } from 'node:path'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
-import type { DirectoryLock, Disk } from '../disk/disk.ts'
+import type { DirectoryLock, Disk, Folder } from '../disk/disk.ts'
 import { isNotDirectory, isNotFound, isSystemError } from '../disk/disk-errors.ts'
 import { KeyMissingError } from '../disk/encryption/encrypted-disk.ts'
 import { unrecoveredOf } from './checkpoint/clean-mark.ts'
@@ -22,7 +22,7 @@ import {
 } from './file-names.ts'
 import { openLogsAtOnce } from './limits.ts'
 import { type DirectoryOptions, LogDirectory } from './log-directory.ts'
-import { type LogFolder, readLogFolder } from './log-folder.ts'
+import { LogFolders } from './log-folder.ts'
 import { loadLog } from './log-loader.ts'
 import type { DamagedLog, LogManagerOptions } from './log-manager.ts'
 import type { TopicId } from './partition-log.ts'
@@ -107,7 +107,9 @@ class DirectoryOpener {
     this.futures = names.filter((name) => parseFutureDirectory(name) !== null)
     await this.#removeDeleted(names)
     const tasks = new LimitedTasks(openLogsAtOnce)
-    await Promise.all(partitions.map((name) => tasks.run(() => this.#openLog(name))))
+    const paths = partitions.map((name) => join(path, name))
+    const folders = new LogFolders(disk, paths)
+    await Promise.all(partitions.map((name) => tasks.run(() => this.#openLog(name, folders))))
     await this.#directory.checkSpace()
     return this.#damaged
   }
@@ -130,12 +132,12 @@ class DirectoryOpener {
     for (const name of names) if (isDeletedDirectory(name)) await disk.remove(join(path, name))
   }
 
-  async #openLog(name: string): Promise<void> {
+  async #openLog(name: string, folders: LogFolders): Promise<void> {
     const parsed = parsePartitionDirectory(name)
     if (parsed === null) return
     const { disk, path, logs } = this.#directory
     const directory = join(path, name)
-    const folder = await readLogFolder(disk, directory).catch((error: unknown) => {
+    const folder = await folders.take(directory).catch((error: unknown) => {
       if (isNotDirectory(error) || isNotFound(error)) return null
       throw error
     })
@@ -179,7 +181,7 @@ class DirectoryOpener {
   async #load(
     name: string,
     identity: { topic: string; partition: number; topicId: TopicId; directory: string },
-    folder: LogFolder,
+    folder: Folder,
   ): Promise<DiskPartitionLog> {
     const { clock, random, events, topicConfig } = this.#options
     const config = topicConfig(identity.topic)
@@ -209,6 +211,6 @@ class DirectoryOpener {
  * Whether the node stopped while creating the folder: it has at most a partly written
  * partition.metadata.
  */
-function isUnfinished({ names }: LogFolder): boolean {
+function isUnfinished({ names }: Folder): boolean {
   return names.every((name) => name.startsWith(partitionMetadataFile))
 }

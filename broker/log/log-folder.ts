@@ -1,25 +1,54 @@
-// Lists a partition's folder for the loader, and reads ahead the small files that it will need.
-// Reading them in one go shortens a start with thousands of logs.
+// Lists the partitions' folders for the loader, and reads the small files that it will need. This
+// runs ahead of the loader in the thread pool, many folders to a task, which shortens a start with
+// thousands of logs.
 
-import type { Disk } from '../disk/disk.ts'
+import type { Disk, Folder } from '../disk/disk.ts'
 import { fileSuffix, leaderEpochFile, partitionMetadataFile } from './file-names.ts'
 
-export interface LogFolder {
-  readonly names: readonly string[]
-  /** The content of some of the files, by name. The others are read from the disk as usual. */
-  readonly contents: ReadonlyMap<string, Buffer>
-}
+const suffixes = [
+  partitionMetadataFile,
+  leaderEpochFile,
+  fileSuffix.producerSnapshot,
+  fileSuffix.offsetIndex,
+  fileSuffix.timeIndex,
+]
+const foldersPerTask = 16
+/** Leaves one of the pool's four threads to the loader. */
+const tasksAhead = 3
 
-export async function readLogFolder(disk: Disk, directory: string): Promise<LogFolder> {
-  const names = (await disk.list(directory)).sort()
-  const newest = (suffix: string) =>
-    names.findLast((name) => name.endsWith(suffix) && /^\d/.test(name))
-  const wanted = [
-    partitionMetadataFile,
-    leaderEpochFile,
-    newest(fileSuffix.producerSnapshot),
-    newest(fileSuffix.offsetIndex),
-    newest(fileSuffix.timeIndex),
-  ].filter((name) => name !== undefined)
-  return { names, contents: await disk.readSmallFiles(directory, wanted) }
+export class LogFolders {
+  readonly #disk: Disk
+  readonly #paths: readonly string[]
+  /** By path: the folders that were asked of the disk, and not yet taken. */
+  readonly #ahead = new Map<string, Promise<Folder | null>>()
+  #askedCount = 0
+
+  /** `paths`: in the order in which they will be taken. */
+  constructor(disk: Disk, paths: readonly string[]) {
+    this.#disk = disk
+    this.#paths = paths
+  }
+
+  /** The names are sorted. Rejects as `Disk.list` does. */
+  async take(path: string): Promise<Folder> {
+    this.#readAhead()
+    const reading = this.#ahead.get(path)
+    this.#ahead.delete(path)
+    const folder = await reading
+    const names = folder?.names ?? (await this.#disk.list(path))
+    return { names: names.toSorted(), contents: folder?.contents ?? new Map() }
+  }
+
+  #readAhead(): void {
+    const lowMark = (tasksAhead - 1) * foldersPerTask
+    while (this.#ahead.size <= lowMark && this.#askedCount < this.#paths.length) {
+      const paths = this.#paths.slice(this.#askedCount, this.#askedCount + foldersPerTask)
+      this.#askedCount += paths.length
+      const reading = this.#disk.readFolders(paths, suffixes)
+      for (const [index, path] of paths.entries()) {
+        const folder = reading.then((folders) => folders[index] ?? null)
+        this.#ahead.set(path, folder)
+      }
+    }
+  }
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import type { Logger } from '@samsa/proto/logger'
 import { baseOffset, leaderEpoch } from '@samsa/proto/record/batch'
 import { readFileIfExists } from '../disk/atomic-file.ts'
+import type { Folder } from '../disk/disk.ts'
 import { isDiskFull } from '../disk/disk-errors.ts'
 import { CheckpointDamagedError } from './checkpoint/checkpoint-text.ts'
 import { LeaderEpochs } from './checkpoint/leader-epochs.ts'
@@ -20,7 +21,6 @@ import {
 } from './file-names.ts'
 import type { LogConfig } from './log-config.ts'
 import { LogDamagedError } from './log-errors.ts'
-import type { LogFolder } from './log-folder.ts'
 import { encodeSnapshot } from './producer/producer-snapshot.ts'
 import { ProducerState } from './producer/producer-state.ts'
 import { reloadProducers } from './producer/reload.ts'
@@ -34,7 +34,7 @@ export interface LoadOptions {
   readonly context: SegmentContext
   readonly directory: string
   /** Left out for a folder that was just made. */
-  readonly folder?: LogFolder
+  readonly folder?: Folder
   readonly config: LogConfig
   /** The node was shut down cleanly, so the files can be trusted. */
   readonly clean: boolean
@@ -84,7 +84,7 @@ class LogLoader {
   readonly #producers = new ProducerState()
   #epochs = new LeaderEpochs()
   #epochsAreSound = true
-  #readAhead: LogFolder['contents'] = new Map()
+  #readAhead: Folder['contents'] = new Map()
   /** Index of the first segment to scan; the number of segments if there is none. */
   #firstUnsafe = 0
   #owesAborted: Segment | null = null

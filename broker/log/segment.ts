@@ -46,7 +46,7 @@ export interface BatchFacts {
 
 interface KnownFiles {
   readonly names: ReadonlySet<string>
-  /** See `LogFolder.contents`. */
+  /** See `Folder.contents`. */
   readonly contents: ReadonlyMap<string, Buffer>
 }
 

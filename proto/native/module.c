@@ -1,19 +1,18 @@
 // The Node-API functions for proto/record/native.ts: CRC-32C (if the processor has an instruction
-// for it), the check of a batch's records, the thread's time and yield, and the page cache.
+// for it), the check of a batch's records, the thread's time and yield, the page cache, and
+// reading folders.
 
 #define _GNU_SOURCE
 #include "crc32c.h"
+#include "folder.h"
 #include "node-api.h"
 #include "records.h"
 #include "unpack.h"
-#include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <malloc.h>
 #include <math.h>
 #include <sched.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/sendfile.h>
@@ -143,34 +142,6 @@ static napi_value call_read_cached(napi_env env, napi_callback_info info) {
   return result;
 }
 
-/** The size of the file, or -1 on any error and if it fills the buffer. */
-static ssize_t read_small_file(const char *path, uint8_t *bytes, size_t room) {
-  // O_NOATIME saves a write to the journal, and is refused for files of other users.
-  int descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NOATIME);
-  if (descriptor < 0 && errno == EPERM) descriptor = open(path, O_RDONLY | O_CLOEXEC);
-  if (descriptor < 0) return -1;
-  size_t size = 0;
-  ssize_t count = -1;
-  while (size < room && (count = read(descriptor, bytes + size, room - size)) > 0) size += (size_t)count;
-  close(descriptor);
-  return count == 0 ? (ssize_t)size : -1;
-}
-
-// readSmallFile(path, buffer): see native.ts.
-static napi_value call_read_small_file(napi_env env, napi_callback_info info) {
-  size_t count = 2, length = 0, room = 0;
-  napi_value given[2], result = NULL;
-  char path[PATH_MAX];
-  void *bytes = NULL;
-  napi_get_cb_info(env, info, &count, given, NULL, NULL);
-  // A path that is too long is cut short, by up to one character of four bytes.
-  const bool is_sound = napi_get_value_string_utf8(env, given[0], path, sizeof path, &length) == 0 &&
-                        length + 4 < sizeof path && strlen(path) == length &&
-                        napi_get_buffer_info(env, given[1], &bytes, &room) == 0;
-  napi_create_double(env, is_sound ? (double)read_small_file(path, bytes, room) : -1, &result);
-  return result;
-}
-
 struct file_range {
   uint32_t descriptor, length;
   int64_t position;
@@ -269,10 +240,10 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
   if (has_crc32c()) add_function(env, exports, "crc32c", call_crc32c, NULL);
   add_function(env, exports, "yieldThread", call_yield_thread, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
+  add_function(env, exports, "readFolders", call_read_folders, NULL);
 #ifdef RWF_NOWAIT
   add_function(env, exports, "omitAccessTime", call_omit_access_time, NULL);
   add_function(env, exports, "readCached", call_read_cached, NULL);
-  add_function(env, exports, "readSmallFile", call_read_small_file, NULL);
   add_function(env, exports, "isCached", call_is_cached, NULL);
   add_function(env, exports, "sendFile", call_send_file, NULL);
 #endif

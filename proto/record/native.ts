@@ -24,8 +24,12 @@ interface Native {
     length: number,
     position: number,
   ) => number
-  /** Opens, reads and closes a file. Returns its size; -1 on any error, or if it fills `buffer`. */
-  readonly readSmallFile?: (path: string, buffer: Buffer) => number
+  /**
+   * See `Disk.readFolders`. Each path and suffix ends with a zero byte. The result has fields of an
+   * int32 size (-1: no value) and bytes: for each folder its names, which end likewise; if those
+   * have a value, a name and a content for each suffix. Without memory there is no result.
+   */
+  readonly readFolders?: (paths: Buffer, suffixes: Buffer) => Promise<Buffer | null> | undefined
   /** Whether the page cache has all of these bytes; false for more than 4,096 pages. */
   readonly isCached?: (descriptor: number, position: number, length: number) => boolean
   /** Sends `head`, then calls sendfile. Returns the bytes sent of both; an error only ends it. */

@@ -41,7 +41,7 @@ export class EncryptedDisk implements Disk {
   readonly #encryption: Encryption
   readonly #memory = new ScratchMemory()
   readonly readFile: Disk['readFile']
-  readonly readSmallFiles: Disk['readSmallFiles']
+  readonly readFolders: Disk['readFolders']
   readonly list: Disk['list']
   readonly makeDirectory: Disk['makeDirectory']
   readonly rename: Disk['rename']
@@ -54,7 +54,7 @@ export class EncryptedDisk implements Disk {
     this.#disk = disk
     this.#encryption = encryption
     this.readFile = disk.readFile.bind(disk)
-    this.readSmallFiles = disk.readSmallFiles.bind(disk)
+    this.readFolders = disk.readFolders.bind(disk)
     this.list = disk.list.bind(disk)
     this.makeDirectory = disk.makeDirectory.bind(disk)
     this.rename = disk.rename.bind(disk)

@@ -13,7 +13,8 @@ export function formatCheckpoint(lines: readonly string[]): Buffer {
 
 /** The fields of each entry. Throws a CheckpointDamagedError for what is not a whole checkpoint. */
 export function parseCheckpoint(content: Buffer, path: string, fieldCount: number): string[][] {
-  const [foundVersion, countText, ...lines] = content.toString('utf8').split('\n')
+  const lines = content.toString('utf8').split('\n')
+  const [foundVersion, countText] = lines.splice(0, 2)
   if (foundVersion?.trim() !== version) {
     throw new CheckpointDamagedError(`${path} has no version line ${version}`)
   }

@@ -13,7 +13,7 @@ import type { SnapshotFiles } from './snapshot-files.ts'
 export interface ReloadOptions {
   readonly producers: ProducerState
   readonly snapshots: SnapshotFiles
-  /** See `LogFolder.contents`. */
+  /** See `Folder.contents`. */
   readonly readAhead?: ReadonlyMap<string, Buffer>
   readonly segments: readonly Segment[]
   /** Only batches below it are applied. */

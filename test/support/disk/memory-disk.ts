@@ -10,6 +10,7 @@ import type {
   DiskFile,
   DiskSpace,
   FileStatus,
+  Folder,
   OpenMode,
 } from '@samsa/broker/disk/disk'
 import { hasZeroPage } from '@samsa/broker/disk/missing-page'
@@ -155,14 +156,21 @@ export class MemoryDisk implements Disk {
   }
 
   /** The size limit is low, so that tests with small logs also use the ordinary read path. */
-  async readSmallFiles(directory: string, names: readonly string[]): Promise<Map<string, Buffer>> {
+  readFolders(paths: readonly string[], suffixes: readonly string[]): Promise<(Folder | null)[]> {
+    return Promise.all(paths.map((path) => this.#readFolder(path, suffixes).catch(() => null)))
+  }
+
+  async #readFolder(path: string, suffixes: readonly string[]): Promise<Folder> {
+    const names = await this.list(path)
     const contents = new Map<string, Buffer>()
-    for (const name of names) {
-      const entry = this.#tree.get(`${directory}/${name}`)
+    for (const suffix of suffixes) {
+      const name = names.toSorted().findLast((one) => one.endsWith(suffix))
+      if (name === undefined) continue
+      const entry = this.#tree.get(`${path}/${name}`)
       if (entry === undefined || entry === 'directory' || entry.sizeBytes > 64) continue
       contents.set(name, Buffer.from(entry.bytes()))
     }
-    return contents
+    return { names, contents }
   }
 
   async list(path: string): Promise<string[]> {

@@ -60,11 +60,7 @@ export const broker: readonly Layer[] = [
     values: ['broker/disk', 'proto/record/native.ts'],
     packages: ['node:perf_hooks'],
   },
-  {
-    path: 'broker/disk/small-file.ts',
-    values: ['proto/record/native.ts'],
-    packages: ['node:fs'],
-  },
+  { path: 'broker/disk/read-folders.ts', values: ['broker/disk', 'proto/record/native.ts'] },
   // A directory's lock is a socket: see that file.
   { path: 'broker/disk/directory-lock.ts', packages: ['node:fs/promises', 'node:net'] },
   {
@@ -452,7 +448,14 @@ export const broker: readonly Layer[] = [
   {
     path: 'broker/wiring',
     values: ['broker', 'controller', 'raft', 'proto'],
-    packages: ['node:crypto', 'node:os', 'node:path', 'node:util', 'node:worker_threads'],
+    packages: [
+      'node:crypto',
+      'node:os',
+      'node:path',
+      'node:util',
+      'node:v8',
+      'node:worker_threads',
+    ],
   },
   { path: 'broker/producer-ids.ts', values: ['controller', ...common], types: commonTypes },
   { path: 'broker/services.ts', types: ['broker', 'controller'] },

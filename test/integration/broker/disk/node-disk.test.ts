@@ -2,13 +2,13 @@
 
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readFileIfExists, replaceFile } from '@samsa/broker/disk/atomic-file'
 import { isDiskFull, isNotFound, isSystemError } from '@samsa/broker/disk/disk-errors'
-import { nodeDisk, startReads } from '@samsa/broker/disk/node-disk'
-import { readByNode, readSmallFile } from '@samsa/broker/disk/small-file'
+import { nodeDisk } from '@samsa/broker/disk/node-disk'
+import { native } from '@samsa/proto/record/native'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 
 let folder = ''
@@ -22,30 +22,35 @@ afterEach(async () => {
   await rm(folder, { recursive: true })
 })
 
-describe('small files that a start reads ahead', () => {
-  it('come whole or not at all', async () => {
-    const sizes = { empty: 0, small: 100, largest: 4095, large: 4096 }
-    const written = Object.entries(sizes).map(([name, size]) => [name, randomBytes(size)] as const)
+describe.runIf(native.readFolders)('folders that a start reads ahead', () => {
+  it('have the last file with each suffix, whole or not at all', async () => {
+    const small = { '2.a': 0, '2.größe-€': 100, '2.b': 4095 }
+    const others = { '1.a': 10, '10.b': 10, '1.c': 10, '2.c': 4096, '3.a.tmp': 10 }
+    const sizes = Object.entries({ ...small, ...others })
+    const written = sizes.map(([name, size]) => [name, randomBytes(size)] as const)
     for (const [name, content] of written) await writeFile(at(name), content)
     await nodeDisk.makeDirectory(at('folder'))
-    const names = ['missing', 'folder', ...Object.keys(sizes)]
-    const read = await startReads.during(() => nodeDisk.readSmallFiles(folder, names))
-    expect(read).toEqual(new Map(written.slice(0, 3)))
-    expect(await nodeDisk.readSmallFiles(folder, names)).toEqual(new Map())
+    const suffixes = ['.a', '.größe-€', '.b', '.c', 'folder', 'missing']
+    const [read] = await nodeDisk.readFolders([folder], suffixes)
+    expect(read?.names.toSorted()).toEqual((await readdir(folder)).sort())
+    expect(read?.contents).toEqual(new Map(written.slice(0, 3)))
   })
 
-  it('are the same with and without the native module', async () => {
-    const files = { empty: 0, 'größe-€': 100, largest: 4095, large: 4096 }
-    for (const [name, size] of Object.entries(files)) await writeFile(at(name), randomBytes(size))
-    await nodeDisk.makeDirectory(at('folder'))
-    const odd = ['missing', 'folder', 'empty\0more', `${'./'.repeat(3000)}empty`]
-    for (const name of [...odd, ...Object.keys(files)]) {
-      const path = `${folder}/${name}`
-      const isSmall = !odd.includes(name) && name !== 'large'
-      const expected = isSmall ? await readFile(path) : null
-      expect(readSmallFile(path)).toEqual(expected)
-      expect(readSmallFile(path, readByNode)).toEqual(expected)
-    }
+  it.each([0, 500])('have all of %i names', async (count) => {
+    const names = Array.from({ length: count }, (_, index) => `${index}.`.padEnd(255, 'x'))
+    for (const name of names) await writeFile(at(name), '')
+    const [read] = await nodeDisk.readFolders([folder], ['x'])
+    expect(read?.names.toSorted()).toEqual(names.sort())
+  })
+
+  it('are left out one by one if they cannot be listed', async () => {
+    await writeFile(at('file'), 'text')
+    const good = { names: ['file'], contents: new Map([['file', Buffer.from('text')]]) }
+    const paths = [at('missing'), folder, at('file'), '', folder + '/.'.repeat(3000), folder]
+    const expected = [null, good, null, null, null, good]
+    expect(await nodeDisk.readFolders(paths, ['file'])).toEqual(expected)
+    expect(await nodeDisk.readFolders([`${folder}\0more`], [])).toEqual([null])
+    expect(await nodeDisk.readFolders([], [])).toEqual([])
   })
 })
 

@@ -1,0 +1,158 @@
+#define _GNU_SOURCE
+#include "folder.h"
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { small_bytes = 4096 };
+
+/** Grows as needed. */
+struct bytes {
+  char *start;
+  size_t size, room;
+  bool is_out_of_memory;
+};
+
+struct job {
+  napi_async_work work;
+  napi_deferred promise;
+  struct bytes paths, suffixes, result;
+};
+
+static void append(struct bytes *to, const void *more, size_t size) {
+  if (size == 0) return;
+  if (to->size + size > to->room) {
+    char *larger = realloc(to->start, 2 * (to->size + size));
+    if (larger == NULL) {
+      to->is_out_of_memory = true;
+      return;
+    }
+    to->start = larger;
+    to->room = 2 * (to->size + size);
+  }
+  memcpy(to->start + to->size, more, size);
+  to->size += size;
+}
+
+/** A negative size stands for no value. */
+static void append_field(struct bytes *to, const void *value, int32_t size) {
+  const uint32_t bits = (uint32_t)size;
+  const uint8_t big_endian[] = {bits >> 24, bits >> 16, bits >> 8, bits};
+  append(to, big_endian, sizeof big_endian);
+  if (size > 0) append(to, value, (size_t)size);
+}
+
+/** The first of the zero-terminated texts, or the one after `text`; NULL at the end. */
+static const char *next_text(const struct bytes *texts, const char *text) {
+  const size_t at = text == NULL ? 0 : (size_t)(text - texts->start) + strlen(text) + 1;
+  return at < texts->size ? texts->start + at : NULL;
+}
+
+static int open_in(int folder, const char *name, int flags) {
+  // O_NOATIME saves a write to the journal, and is refused for files of other users.
+  const int descriptor = openat(folder, name, flags | O_CLOEXEC | O_NOATIME);
+  return descriptor < 0 && errno == EPERM ? openat(folder, name, flags | O_CLOEXEC) : descriptor;
+}
+
+/** The size of the file, or -1 on any error and if it fills the buffer. */
+static int32_t read_small_file(int folder, const char *name, char content[small_bytes]) {
+  const int descriptor = open_in(folder, name, O_RDONLY);
+  if (descriptor < 0) return -1;
+  size_t size = 0;
+  ssize_t count = -1;
+  while (size < small_bytes && (count = read(descriptor, content + size, small_bytes - size)) > 0)
+    size += (size_t)count;
+  close(descriptor);
+  return count == 0 ? (int32_t)size : -1;
+}
+
+/** Adds the names as zero-terminated texts. False on any error. */
+static bool list(DIR *folder, struct bytes *names) {
+  for (;;) {
+    errno = 0;
+    const struct dirent *entry = readdir(folder);
+    if (entry == NULL) return errno == 0 && !names->is_out_of_memory && names->size <= INT32_MAX;
+    const char *name = entry->d_name;
+    if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0) append(names, name, strlen(name) + 1);
+  }
+}
+
+/** The last name with this suffix, in byte order; empty if there is none. */
+static const char *last_with(const struct bytes *names, const char *suffix) {
+  const size_t end = strlen(suffix);
+  const char *last = "";
+  for (const char *name = NULL; (name = next_text(names, name)) != NULL;) {
+    const size_t length = strlen(name);
+    if (length >= end && strcmp(name + length - end, suffix) == 0 && strcmp(name, last) > 0) last = name;
+  }
+  return last;
+}
+
+static void read_folder(struct job *job, const char *path) {
+  const int descriptor = open_in(AT_FDCWD, path, O_RDONLY | O_DIRECTORY);
+  DIR *folder = descriptor < 0 ? NULL : fdopendir(descriptor);
+  struct bytes names = {0};
+  const bool is_listed = folder != NULL && list(folder, &names);
+  append_field(&job->result, names.start, is_listed ? (int32_t)names.size : -1);
+  for (const char *suffix = NULL; is_listed && (suffix = next_text(&job->suffixes, suffix)) != NULL;) {
+    char content[small_bytes];
+    const char *name = last_with(&names, suffix);
+    append_field(&job->result, name, (int32_t)strlen(name));
+    append_field(&job->result, content, name[0] == '\0' ? -1 : read_small_file(descriptor, name, content));
+  }
+  free(names.start);
+  if (folder != NULL) closedir(folder);
+  else if (descriptor >= 0) close(descriptor);
+}
+
+// Runs in the pool.
+static void execute(napi_env env, void *data) {
+  (void)env;
+  struct job *job = data;
+  for (const char *path = NULL; (path = next_text(&job->paths, path)) != NULL;) read_folder(job, path);
+}
+
+static void complete(napi_env env, int status, void *data) {
+  (void)status;
+  struct job *job = data;
+  const struct bytes *read = &job->result;
+  napi_value result = NULL;
+  const bool is_made = read->size > 0 && !read->is_out_of_memory &&
+                       napi_create_buffer_copy(env, read->size, read->start, NULL, &result) == 0;
+  if (!is_made) napi_get_null(env, &result);
+  napi_resolve_deferred(env, job->promise, result);
+  if (job->work != NULL) napi_delete_async_work(env, job->work);
+  free(job->paths.start);
+  free(job->suffixes.start);
+  free(job->result.start);
+  free(job);
+}
+
+/** Copies a buffer of zero-terminated texts. */
+static bool get_texts(napi_env env, napi_value buffer, struct bytes *texts) {
+  void *start = NULL;
+  size_t size = 0;
+  if (napi_get_buffer_info(env, buffer, &start, &size) != 0) return false;
+  append(texts, start, size);
+  return !texts->is_out_of_memory && (size == 0 || texts->start[size - 1] == '\0');
+}
+
+napi_value call_read_folders(napi_env env, napi_callback_info info) {
+  size_t count = 2;
+  napi_value given[2], name = NULL, promise = NULL;
+  napi_get_cb_info(env, info, &count, given, NULL, NULL);
+  struct job *job = calloc(1, sizeof *job);
+  if (job == NULL || napi_create_promise(env, &job->promise, &promise) != 0) {
+    free(job);
+    return NULL;
+  }
+  const bool is_queued = get_texts(env, given[0], &job->paths) && get_texts(env, given[1], &job->suffixes) &&
+                         napi_create_string_utf8(env, "readFolders", (size_t)-1, &name) == 0 &&
+                         napi_create_async_work(env, NULL, name, execute, complete, job, &job->work) == 0 &&
+                         napi_queue_async_work(env, job->work) == 0;
+  if (!is_queued) complete(env, 0, job);
+  return promise;
+}

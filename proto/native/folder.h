@@ -1,0 +1,7 @@
+// Lists folders and reads some of their small files, in one task of Node's thread pool.
+
+#pragma once
+#include "node-api.h"
+
+// readFolders(paths, suffixes): see native.ts.
+napi_value call_read_folders(napi_env env, napi_callback_info info);
