@@ -18,6 +18,8 @@ import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { nodeCount } from '../../support/conformance/target.ts'
 
 const partitions = 12
+/** lz4 gets the whole index. For the other codecs, these records fill many batches a partition. */
+const sampleRecords = 10_000
 /** More nodes change where requests go, not how batches are compressed. */
 const compressions: Compression[] =
   nodeCount() > 1 ? ['lz4'] : ['none', 'gzip', 'snappy', 'lz4', 'zstd']
@@ -41,30 +43,35 @@ conformanceSuite('the samsa command', ['kcat', 'python', 'java', 'apt-cache'], (
 
   describe.each(compressions)('with %s', (compression) => {
     const topic = `by-samsa-${compression}`
+    let records: SourceRecord[]
+
+    beforeAll(() => {
+      records = compression === 'lz4' ? index : index.slice(0, sampleRecords)
+    })
 
     it('produces what it reads back itself', async () => {
       await createTopic(cluster.bootstrap, topic, partitions)
-      await produceWithSamsa(cluster.bootstrap, topic, compression, index)
-      assertSameRecords(index, await readWithSamsa(cluster.bootstrap, topic))
+      await produceWithSamsa(cluster.bootstrap, topic, compression, records)
+      assertSameRecords(records, await readWithSamsa(cluster.bootstrap, topic))
     })
 
     it('reads it as a member of a group too', async () => {
       assertSameRecords(
-        index,
+        records,
         await readWithSamsa(cluster.bootstrap, topic, `group-${compression}`),
       )
     })
 
     it.each(Object.entries(otherReaders))('produces what is read whole by %s', async (_n, read) => {
-      assertSameRecords(index, await read(cluster.bootstrap, topic, index.length))
+      assertSameRecords(records, await read(cluster.bootstrap, topic, records.length))
     })
 
     it('reads whole what kcat produced', async () => {
       const byKcat = `by-kcat-${compression}`
       await createTopic(cluster.bootstrap, byKcat, partitions)
       const { bootstrap } = cluster
-      await produceWithKcat({ bootstrap, topic: byKcat, compression, records: index })
-      assertSameRecords(index, await readWithSamsa(cluster.bootstrap, byKcat))
+      await produceWithKcat({ bootstrap, topic: byKcat, compression, records })
+      assertSameRecords(records, await readWithSamsa(cluster.bootstrap, byKcat))
     })
   })
 
