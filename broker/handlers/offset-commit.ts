@@ -1,9 +1,9 @@
 // OffsetCommit (key 8), versions 2-10: commits offsets of a group; returns when they are durable.
 // Metadata of at most offset.metadata.max.bytes. KIP-320 leader epochs (v6), KIP-345 static members
-// (v7), KIP-848 member epochs (v9), topic ids instead of names (v10). A commit without a generation
-// is only allowed if the group has no members.
+// (v7), KIP-848 member epochs (v9), topic ids (v10). A group with members needs a generation.
 // Differs from Kafka: a request may have at most 50,000 partitions, and their number times the
-// bytes of the group id may be at most 16 MiB.
+// bytes of the group id may be at most 16 MiB; new groups and offsets beyond half of a node's heap
+// get COORDINATOR_NOT_AVAILABLE.
 
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'

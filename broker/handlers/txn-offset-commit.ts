@@ -1,9 +1,9 @@
-// TxnOffsetCommit (key 28), versions 0-5: commits a group's offsets as part of a transaction
-// (KIP-98). Returns when they are durable. KIP-320 leader epochs (v2), KIP-447 fencing by member
-// and generation (v3). KIP-890: the transaction is verified first; from v5 on, the request itself
-// adds the partition of `__consumer_offsets`.
+// TxnOffsetCommit (key 28), versions 0-5: commits a group's offsets in a transaction (KIP-98),
+// durably. KIP-320 leader epochs (v2), KIP-447 fencing by member and generation (v3). KIP-890: the
+// transaction is verified first; from v5 on, the request adds its `__consumer_offsets` partition.
 // Differs from Kafka: a request may have at most 50,000 partitions, and their number times the
-// bytes of the group id may be at most 16 MiB.
+// bytes of the group id may be at most 16 MiB; new groups and offsets beyond half of a node's heap
+// get COORDINATOR_NOT_AVAILABLE.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'

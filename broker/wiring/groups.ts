@@ -1,6 +1,7 @@
 // Connects the group coordinator to its partitions, configs and the authorizer.
 
 import { randomUUID } from 'node:crypto'
+import { getHeapStatistics } from 'node:v8'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
@@ -10,6 +11,7 @@ import { consumerGroupSettings, streamsGroupSettings } from '../config/group-con
 import { shareGroupSettings } from '../config/share-groups.ts'
 import { groupConfig } from '../coordinator/group/group-config.ts'
 import { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'
+import { offsetsHeapShare } from '../coordinator/group/limits.ts'
 import type { Persister } from '../coordinator/share/persister.ts'
 import { InternalTopic } from '../partition-io/internal-topic.ts'
 import type { Patterns } from '../pattern-thread/patterns.ts'
@@ -26,6 +28,21 @@ export interface GroupsOptions {
   readonly persister: Persister
   readonly replicas: () => ReplicaManager
   readonly events: Logger
+}
+
+const whenFull = {
+  members: {
+    message: 'group members are refused for lack of memory',
+    hint:
+      'find the clients with very many members or very large subscriptions ' +
+      '(samsa group describe) and stop them, or spread the groups over more brokers',
+  },
+  offsets: {
+    message: 'new groups and offsets are refused for lack of memory',
+    hint:
+      'delete unused groups (samsa group delete), lower offsets.retention.minutes, ' +
+      'or give the node a larger heap (NODE_OPTIONS=--max-old-space-size=MiB)',
+  },
 }
 
 export function makeGroups(options: GroupsOptions): GroupCoordinator {
@@ -54,6 +71,11 @@ export function makeGroups(options: GroupsOptions): GroupCoordinator {
     clock: systemClock,
     timers: systemTimers,
     newUuid: randomUUID,
+    offsetsBytesMax: Math.floor(getHeapStatistics().heap_size_limit * offsetsHeapShare),
+    onFull: (budget, shortage) => {
+      const { message, hint } = whenFull[budget]
+      events.warn({ ...shortage, hint }, message)
+    },
     onFault: (partition, error) =>
       events.error({ topic: offsetsTopic, partition, error }, 'groups are not served'),
   })

@@ -13,6 +13,7 @@ import type {
 import type { GroupConfig } from '../../broker/coordinator/group/group-config.ts'
 import { GroupShard } from '../../broker/coordinator/group/group-shard.ts'
 import { MemberMemory } from '../../broker/coordinator/group/member-memory.ts'
+import { MemoryBudget } from '../../broker/coordinator/group/memory-budget.ts'
 import type {
   FetchedOffsets,
   JoinGroupRequest,
@@ -20,6 +21,7 @@ import type {
   OffsetCommitRequest,
   OffsetFetchGroup,
 } from '../../broker/coordinator/group/messages.ts'
+import { countOffsetsBytes } from '../../broker/coordinator/group/offsets/offset-memory.ts'
 import { readGroupRecord } from '../../broker/coordinator/group/read-record.ts'
 import type { StateFailures, StateJob } from '../../broker/coordinator/group/share/state-job.ts'
 import { noTopics, type TopicsView } from '../../broker/coordinator/group/topics-view.ts'
@@ -47,6 +49,7 @@ export class GroupDriver {
   config: GroupConfig
   topics: TopicsView = noTopics
   memory = new MemberMemory(() => this.shard.state.groups.values())
+  offsetMemory = this.#offsetMemory(Number.POSITIVE_INFINITY)
   nowMs = 0
   /** All records that were written, in order. */
   readonly log: KeyValueRecord[] = []
@@ -75,6 +78,15 @@ export class GroupDriver {
     return wallStartMs + this.nowMs
   }
 
+  /** Sets the limit for groups and their offsets; by default to what they use now. */
+  limitOffsets(bytesMax = this.offsetMemory.count()): void {
+    this.offsetMemory = this.#offsetMemory(bytesMax)
+  }
+
+  #offsetMemory(bytesMax: number): MemoryBudget {
+    return new MemoryBudget({ count: () => countOffsetsBytes(this.shard.state), bytesMax })
+  }
+
   /** Returns what has happened since the last call. */
   take(): string[] {
     const trace = this.#trace
@@ -89,7 +101,8 @@ export class GroupDriver {
 
   feed(event: ShardEvent): void {
     const now = { monotonicMs: this.nowMs, wallMs: this.wallMs }
-    const surroundings = { now, config: this.config, topics: this.topics, memory: this.memory }
+    const { config, topics, memory, offsetMemory } = this
+    const surroundings = { now, config, topics, memory, offsetMemory }
     for (const effect of this.shard.step(event, surroundings)) this.#carryOut(effect)
   }
 
@@ -222,6 +235,43 @@ export class GroupDriver {
         })),
         ...request,
       },
+    })
+  }
+
+  /** Like `commit`, in the transaction of a producer. */
+  commitInTransaction(
+    producerId: number,
+    offsets: Readonly<Record<string, number>>,
+    { groupId = 'g', metadata = '' } = {},
+  ): number {
+    return this.ask('producer', {
+      type: 'commitTransactional',
+      groupId,
+      token: this.newToken(),
+      guard: null,
+      topicIds: new Map(),
+      request: {
+        transactionalId: `tx-${producerId}`,
+        producerId,
+        producerEpoch: 0,
+        groupId,
+        generationId: -1,
+        memberId: '',
+        groupInstanceId: null,
+        topics: Object.entries(offsets).map(([name, offset]) =>
+          topicAndPartition(name, offset, metadata),
+        ),
+      },
+    })
+  }
+
+  endTransaction(producerId: number, isCommit: boolean): number {
+    const epochs = { producerEpoch: 0, coordinatorEpoch: 0 }
+    return this.ask('coordinator', {
+      type: 'endTransaction',
+      groupId: '',
+      token: this.newToken(),
+      marker: { type: 'marker', producerId, ...epochs, isCommit, transactionVersion: 2 },
     })
   }
 

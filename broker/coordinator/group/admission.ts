@@ -7,6 +7,7 @@ import type { Changes } from './changes.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import { joinEpoch } from './consumer/consumer-member.ts'
 import { groupsPerPartitionMax, membersPerGroupMax } from './limits.ts'
+import { groupBytes } from './offsets/offset-sizes.ts'
 import { groupTombstone } from './records.ts'
 import type { Group } from './shard-state.ts'
 import type { Step } from './step.ts'
@@ -24,6 +25,7 @@ export function admitGroup(
     throw new BrokerError('POLICY_VIOLATION', 'This coordinator keeps as many groups as it may.')
   }
   const { groupId } = made
+  if (replaced === undefined) step.offsetMemory.require(groupBytes(groupId), step.now, 'groups')
   groups.set(groupId, made)
   changes.add(replaced?.persisted === true ? [groupTombstone(groupId)] : [], () =>
     restoreGroup(step.state, groupId, replaced),

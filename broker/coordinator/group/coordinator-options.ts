@@ -4,6 +4,7 @@ import type { Clock, Timers } from '../../clock.ts'
 import type { MatchPattern } from '../../pattern-thread/patterns.ts'
 import type { PartitionWriter } from '../partition-writer.ts'
 import type { Persister } from '../share/persister.ts'
+import type { CoordinatorMemoryOptions } from './coordinator-memory.ts'
 import type { Asker } from './events.ts'
 import type { GroupConfig } from './group-config.ts'
 import type { TopicsView } from './topics-view.ts'
@@ -17,7 +18,7 @@ export interface GroupCaller {
   readonly signal: AbortSignal
 }
 
-export interface GroupCoordinatorOptions {
+export interface GroupCoordinatorOptions extends CoordinatorMemoryOptions {
   readonly config: () => GroupConfig
   /** The current topics of the cluster. */
   readonly topics: () => TopicsView

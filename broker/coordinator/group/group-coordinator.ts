@@ -10,11 +10,11 @@ import { joinError, syncError } from './classic/answers.ts'
 import { describeError } from './consumer/describe.ts'
 import { heartbeatError as consumerHeartbeatError } from './consumer/heartbeat.ts'
 import { heartbeatProblem } from './consumer/request-check.ts'
+import { type CoordinatorMemory, coordinatorMemory } from './coordinator-memory.ts'
 import type { GroupCaller, GroupCoordinatorOptions } from './coordinator-options.ts'
 import type { DeletedTopic, RequestEvent } from './events.ts'
 import { type CommittedTopic, LedGroups } from './led-groups.ts'
 import { identifierBytesMax } from './limits.ts'
-import { MemberMemory } from './member-memory.ts'
 import type {
   AlterShareOffsetsRequest,
   AlterShareOffsetsResponse,
@@ -77,15 +77,17 @@ export type CountedGroup = Pick<Group, 'type' | 'state'>
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
   readonly led: LedPartitions<RequestEvent, LedGroups>
+  readonly memory: CoordinatorMemory
   /** The static member of the consumer protocol that last used each connection. */
   readonly #staticMembers = new WeakMap<AbortSignal, StaticMember>()
 
   constructor(options: GroupCoordinatorOptions) {
     this.#options = options
-    const memory = new MemberMemory(() => [...this.led.all()].flatMap((led) => [...led.groups()]))
+    const shards = () => [...this.led.all()].flatMap((led) => led.state ?? [])
+    this.memory = coordinatorMemory(shards, options)
     this.led = new LedPartitions({
       partitionFor: (groupId) => keyPartition(groupId, options.partitionCount()),
-      make: (place) => new LedGroups({ ...options, ...place, memory }),
+      make: (place) => new LedGroups({ ...options, ...place, memory: this.memory }),
       upkeep: [
         {
           intervalMs: () => options.config().offsetsRetentionCheckIntervalMs,

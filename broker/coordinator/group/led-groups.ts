@@ -4,14 +4,14 @@
 import type { MatchPattern } from '../../pattern-thread/patterns.ts'
 import { LedShard, type LedShardOptions } from '../led-shard.ts'
 import type { Persister } from '../share/persister.ts'
+import type { CoordinatorMemory } from './coordinator-memory.ts'
 import type { Effect } from './effect.ts'
 import type { Asker, DeletedTopic, RequestEvent, ShardEvent } from './events.ts'
 import type { GroupConfig } from './group-config.ts'
 import { GroupShard } from './group-shard.ts'
-import type { MemberMemory } from './member-memory.ts'
 import type { ListedGroup } from './messages.ts'
 import type { CommittedOffset } from './offsets/offset-store.ts'
-import type { Group } from './shard-state.ts'
+import type { Group, ShardState } from './shard-state.ts'
 import { changeState } from './share/change-state.ts'
 import type { StateJob } from './share/state-job.ts'
 import { matchRegexes } from './topic-regexes.ts'
@@ -27,7 +27,7 @@ export interface LedGroupsOptions extends LedShardOptions<GroupConfig> {
   readonly mayDescribe: (asker: Asker, topic: string) => boolean
   readonly matchPattern: MatchPattern
   readonly persister: Persister
-  readonly memory: MemberMemory
+  readonly memory: CoordinatorMemory
 }
 
 export interface CommittedTopic {
@@ -44,7 +44,7 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
   readonly #mayDescribe: LedGroupsOptions['mayDescribe']
   readonly #matchPattern: MatchPattern
   readonly #persister: Persister
-  readonly #memory: MemberMemory
+  readonly #memory: CoordinatorMemory
 
   constructor({
     topics,
@@ -78,6 +78,11 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
     else this.feed({ type: 'topicsDeleted', topics })
   }
 
+  /** Undefined while loading. */
+  get state(): ShardState | undefined {
+    return this.core?.state
+  }
+
   groups(): Iterable<Group> {
     return this.core?.state.groups.values() ?? []
   }
@@ -98,7 +103,8 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
       now: this.now(),
       config: config(),
       topics: this.#topics(),
-      memory: this.#memory,
+      memory: this.#memory.members,
+      offsetMemory: this.#memory.offsets,
     })
   }
 

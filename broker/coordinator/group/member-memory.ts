@@ -1,12 +1,11 @@
-// Limits the memory that the members of all groups of one coordinator use. Growth is added up as it
-// is admitted; what was freed or loaded is found by counting again, so that no way of leaving a
-// group or undoing a change has to keep a sum right. Never refuses what does not grow.
+// Estimates the memory that the members of all groups of one coordinator use, and by how much a
+// request makes it grow.
 
-import { BrokerError } from '../../errors.ts'
 import { type ClassicMember, protocolsBytes } from './classic/classic-member.ts'
 import type { ConsumerMember } from './consumer/consumer-member.ts'
 import type { JoinGroupEvent } from './events.ts'
 import { membersBytesMax } from './limits.ts'
+import { MemoryBudget, type MemoryBudgetOptions } from './memory-budget.ts'
 import type { Group } from './shard-state.ts'
 import type { ShareMember } from './share/share-member.ts'
 import type { StreamsMember } from './streams/streams-member.ts'
@@ -17,46 +16,16 @@ type Member = ClassicMember | ConsumerMember | ShareMember | StreamsMember
 /** Rough sizes of a member's objects, and of a string in a list besides its characters. */
 const memberOverheadBytes = 1024
 const nameOverheadBytes = 32
-/** A count visits all members, so a full coordinator does not count for each request. */
-const recountMs = 1_000
-/** It also counts when this share of the limit was admitted since the last count. */
-const recountShare = 1 / 8
 
-/** Clients try again, and there is room once other members have left. */
-export const noRoomError = 'COORDINATOR_NOT_AVAILABLE'
-
-export class MemberMemory {
-  readonly #groups: () => Iterable<Group>
-  readonly #bytesMax: number
+export class MemberMemory extends MemoryBudget {
   readonly #topologyBytes = new WeakMap<Topology, number>()
-  #countedBytes = 0
-  #countedAtMs = Number.NEGATIVE_INFINITY
-  #admittedBytes = 0
 
-  constructor(groups: () => Iterable<Group>, bytesMax = membersBytesMax) {
-    this.#groups = groups
-    this.#bytesMax = bytesMax
-  }
-
-  /** Whether there is room for `bytes` more; if so, they count from now on. */
-  admit(bytes: number, { monotonicMs }: { readonly monotonicMs: number }): boolean {
-    if (bytes <= 0) return true
-    const isDue = !this.#fits(bytes) && monotonicMs - this.#countedAtMs >= recountMs
-    if (isDue || this.#admittedBytes > this.#bytesMax * recountShare) {
-      this.#countedBytes = 0
-      for (const group of this.#groups()) this.#countedBytes += this.#groupBytes(group)
-      this.#countedAtMs = monotonicMs
-      this.#admittedBytes = 0
-    }
-    if (!this.#fits(bytes)) return false
-    this.#admittedBytes += bytes
-    return true
-  }
-
-  /** Like `admit`, for heartbeats: throws if there is no room. */
-  require(bytes: number, now: { readonly monotonicMs: number }): void {
-    if (this.admit(bytes, now)) return
-    throw new BrokerError(noRoomError, 'This coordinator keeps as much about members as it may.')
+  constructor(
+    groups: () => Iterable<Group>,
+    bytesMax = membersBytesMax,
+    onFull?: MemoryBudgetOptions['onFull'],
+  ) {
+    super({ count: () => this.#count(groups()), bytesMax, onFull })
   }
 
   topologyBytes(topology: Topology): number {
@@ -65,8 +34,10 @@ export class MemberMemory {
     return bytes
   }
 
-  #fits(bytes: number): boolean {
-    return this.#countedBytes + this.#admittedBytes + bytes <= this.#bytesMax
+  #count(groups: Iterable<Group>): number {
+    let bytes = 0
+    for (const group of groups) bytes += this.#groupBytes(group)
+    return bytes
   }
 
   #groupBytes(group: Group): number {

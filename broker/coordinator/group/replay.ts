@@ -48,6 +48,7 @@ export function replay(
 /** Called after the last record: starts the timers of groups. */
 export function onLoaded(step: Step): void {
   const { groups, offsets } = step.state
+  step.offsetMemory.onLoaded()
   for (const groupId of offsets.keys()) {
     // Groups that only commit offsets have no record of their own.
     if (!groups.has(groupId)) groups.set(groupId, new ClassicGroup(groupId, null))

@@ -8,6 +8,7 @@ import type { AfterWrite } from './after-write.ts'
 import type { Effect } from './effect.ts'
 import type { GroupConfig } from './group-config.ts'
 import type { MemberMemory } from './member-memory.ts'
+import type { MemoryBudget } from './memory-budget.ts'
 import type { ShardState } from './shard-state.ts'
 import type { Token } from './token.ts'
 import type { TopicsView } from './topics-view.ts'
@@ -17,8 +18,9 @@ export interface Surroundings {
   readonly now: Now
   readonly config: GroupConfig
   readonly topics: TopicsView
-  /** Shared by all shards of the coordinator. */
+  /** Both are shared by all shards of the coordinator. */
   readonly memory: MemberMemory
+  readonly offsetMemory: MemoryBudget
 }
 
 export class Step {
@@ -27,14 +29,16 @@ export class Step {
   readonly config: GroupConfig
   readonly topics: TopicsView
   readonly memory: MemberMemory
+  readonly offsetMemory: MemoryBudget
   readonly effects: Effect[] = []
 
-  constructor(state: ShardState, { now, config, topics, memory }: Surroundings) {
+  constructor(state: ShardState, { now, config, topics, memory, offsetMemory }: Surroundings) {
     this.state = state
     this.now = now
     this.config = config
     this.topics = topics
     this.memory = memory
+    this.offsetMemory = offsetMemory
   }
 
   respond<Response>(token: Token<Response>, response: Response): void {

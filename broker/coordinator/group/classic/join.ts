@@ -12,7 +12,9 @@ import {
   newMemberJoinTimeoutMs,
   pendingMembersMax,
 } from '../limits.ts'
+import { noRoomError } from '../memory-budget.ts'
 import type { JoinGroupRequest } from '../messages.ts'
+import { admitNewGroup } from '../offsets/offset-memory.ts'
 import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
 import { joinAnswer, joinError, unknownMemberId } from './answers.ts'
@@ -78,6 +80,10 @@ function newGroup(step: Step, { request, token, groupId }: JoinGroupEvent): Clas
   }
   if (step.state.groups.size >= groupsPerPartitionMax) {
     step.respond(token, joinError(unknownMemberId, 'POLICY_VIOLATION'))
+    return null
+  }
+  if (!admitNewGroup(step, groupId)) {
+    step.respond(token, joinError(unknownMemberId, noRoomError))
     return null
   }
   const group = new ClassicGroup(groupId, step.now.wallMs)

@@ -13,11 +13,13 @@ import {
   identifierBytesMax,
   partitionsPerCommitMax,
 } from '../limits.ts'
+import { noRoomError } from '../memory-budget.ts'
 import type { OffsetCommitRequest, OffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
 import type { Group } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import { responseCodeOf } from '../write-errors.ts'
+import { admitNewGroup, admitOffset } from './offset-memory.ts'
 import type { OffsetChange } from './offset-store.ts'
 
 /**
@@ -46,7 +48,7 @@ export function commitOffsets(step: Step, event: CommitOffsetsEvent): void {
     const metadata = partition.committedMetadata ?? ''
     const metadataMax = Math.min(step.config.offsetMetadataMaxBytes, identifierBytesMax)
     if (metadata.length > metadataMax) return errorCodes.OFFSET_METADATA_TOO_LARGE
-    changes.push({
+    const change: OffsetChange = {
       topic: topic.name,
       partition: partition.partitionIndex,
       value: {
@@ -60,7 +62,9 @@ export function commitOffsets(step: Step, event: CommitOffsetsEvent): void {
             : step.now.wallMs + request.retentionTimeMs,
         topicId: topic.topicId,
       },
-    })
+    }
+    if (!admitOffset(step, groupId, change)) return errorCodes[noRoomError]
+    changes.push(change)
     return errorCodes.NONE
   })
   if (changes.length === 0) {
@@ -90,12 +94,13 @@ export function isTooLarge(
  */
 function validateWithoutGroup(
   step: Step,
-  { request, apiVersion }: CommitOffsetsEvent,
+  { groupId, request, apiVersion }: CommitOffsetsEvent,
 ): KafkaErrorName | null {
   if (request.generationIdOrMemberEpoch >= 0) {
     return apiVersion >= groupIdNotFoundSince ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
   }
-  return step.state.groups.size >= groupsPerPartitionMax ? 'POLICY_VIOLATION' : null
+  if (step.state.groups.size >= groupsPerPartitionMax) return 'POLICY_VIOLATION'
+  return admitNewGroup(step, groupId) ? null : noRoomError
 }
 
 function validate(

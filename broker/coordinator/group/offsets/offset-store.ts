@@ -1,6 +1,8 @@
 // The durable committed offsets of a shard's groups. Only changed by completed writes and while
 // loading. GroupOffsets.inFlight has the commits that are not durable yet.
 
+import { offsetBytes, topicBytes } from './offset-sizes.ts'
+
 export interface CommittedOffset {
   /** Returned exactly as the client committed it; a bigint above 2^53. */
   readonly offset: number | bigint
@@ -26,6 +28,7 @@ export interface OffsetChange extends OffsetKey {
 export class GroupOffsets {
   readonly #topics = new Map<string, Map<number, CommittedOffset>>()
   #committedCount = 0
+  #committedBytes = 0
   /** Commits in progress by write id, in the order of their writes. */
   readonly inFlight = new Map<number, readonly OffsetChange[]>()
 
@@ -35,6 +38,11 @@ export class GroupOffsets {
 
   get committedCount(): number {
     return this.#committedCount
+  }
+
+  /** Kept as a sum, so that a count of the memory need not visit each offset. */
+  get committedBytes(): number {
+    return this.#committedBytes
   }
 
   get(topic: string, partition: number): CommittedOffset | undefined {
@@ -50,16 +58,25 @@ export class GroupOffsets {
     if (partitions === undefined) {
       partitions = new Map()
       this.#topics.set(key.topic, partitions)
+      this.#committedBytes += topicBytes(key.topic)
     }
-    if (!partitions.has(key.partition)) this.#committedCount++
+    const before = partitions.get(key.partition)
+    if (before === undefined) this.#committedCount++
+    else this.#committedBytes -= offsetBytes(before)
+    this.#committedBytes += offsetBytes(value)
     partitions.set(key.partition, value)
   }
 
   remove(key: OffsetKey): void {
     const partitions = this.#topics.get(key.topic)
-    if (partitions?.delete(key.partition) !== true) return
+    const before = partitions?.get(key.partition)
+    if (partitions === undefined || before === undefined) return
+    partitions.delete(key.partition)
     this.#committedCount--
-    if (partitions.size === 0) this.#topics.delete(key.topic)
+    this.#committedBytes -= offsetBytes(before)
+    if (partitions.size > 0) return
+    this.#topics.delete(key.topic)
+    this.#committedBytes -= topicBytes(key.topic)
   }
 
   /** The partitions with a commit in progress, by topic. */

@@ -112,6 +112,13 @@ export class PendingOffsets {
     return [...this.#producersOf.keys(), ...this.#underWay.keys()]
   }
 
+  /** The durable pending offsets with their group id, for each transaction and group. */
+  *all(): Generator<[string, Iterable<Pending>]> {
+    for (const groups of this.#byProducer.values()) {
+      for (const [groupId, changes] of groups) yield [groupId, changes.values()]
+    }
+  }
+
   /** The durable pending offsets of a partition, one for each transaction. */
   values(groupId: string, key: OffsetKey): CommittedOffset[] {
     return [...(this.#producersOf.get(groupId) ?? [])].flatMap(

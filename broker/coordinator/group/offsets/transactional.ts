@@ -9,12 +9,14 @@ import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommitTransactionalEvent, EndTransactionEvent } from '../events.ts'
 import { kindOf } from '../kinds.ts'
 import { groupsPerPartitionMax, identifierBytesMax } from '../limits.ts'
+import { noRoomError } from '../memory-budget.ts'
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
 import type { Group, ShardState } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import { responseCodeOf, responseErrorOf } from '../write-errors.ts'
 import { isTooLarge } from './commit.ts'
+import { admitNewGroup, admitPendingOffset } from './offset-memory.ts'
 import type { OffsetChange } from './offset-store.ts'
 
 export function commitTransactional(step: Step, event: CommitTransactionalEvent): void {
@@ -31,7 +33,7 @@ export function commitTransactional(step: Step, event: CommitTransactionalEvent)
     const metadata = partition.committedMetadata ?? ''
     const metadataMax = Math.min(step.config.offsetMetadataMaxBytes, identifierBytesMax)
     if (metadata.length > metadataMax) return errorCodes.OFFSET_METADATA_TOO_LARGE
-    changes.push({
+    const change: OffsetChange = {
       topic: topic.name,
       partition: partition.partitionIndex,
       value: {
@@ -42,7 +44,9 @@ export function commitTransactional(step: Step, event: CommitTransactionalEvent)
         expireTimestampMs: -1,
         topicId: event.topicIds.get(topic.name) ?? zeroUuid,
       },
-    })
+    }
+    if (!admitPendingOffset(step, groupId, change)) return errorCodes[noRoomError]
+    changes.push(change)
     return errorCodes.NONE
   })
   if (changes.length === 0) return step.respond(token, response)
@@ -63,7 +67,8 @@ function validate(
   if (isTooLarge(request.groupId, request.topics)) return responseErrorOf('MESSAGE_TOO_LARGE')
   if (group === undefined) {
     if (generationId >= 0) return 'ILLEGAL_GENERATION'
-    return step.state.groups.size >= groupsPerPartitionMax ? 'POLICY_VIOLATION' : null
+    if (step.state.groups.size >= groupsPerPartitionMax) return 'POLICY_VIOLATION'
+    return admitNewGroup(step, request.groupId) ? null : noRoomError
   }
   const { offsets } = kindOf(group)
   if (offsets === null) return 'GROUP_ID_NOT_FOUND'

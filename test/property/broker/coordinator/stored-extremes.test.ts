@@ -4,6 +4,7 @@
 
 import { GroupShard } from '@samsa/broker/coordinator/group/group-shard'
 import { MemberMemory } from '@samsa/broker/coordinator/group/member-memory'
+import { MemoryBudget } from '@samsa/broker/coordinator/group/memory-budget'
 import { noTopics } from '@samsa/broker/coordinator/group/topics-view'
 import type { Core } from '@samsa/broker/coordinator/led-shard'
 import type { KeyValueRecord } from '@samsa/broker/coordinator/partition-writer'
@@ -69,7 +70,8 @@ function faultOf(core: Core, record: KeyValueRecord, work: () => void): string |
 
 it.each(records)('groups live with any %s', (name) => {
   const memory = new MemberMemory(() => [])
-  const surroundings = { now, config: defaultGroupConfig, topics: noTopics, memory }
+  const offsetMemory = new MemoryBudget({ count: () => 0, bytesMax: Number.POSITIVE_INFINITY })
+  const surroundings = { now, config: defaultGroupConfig, topics: noTopics, memory, offsetMemory }
   const regularExpression = 'a.*'
   const recordKey = encodeGroupRecordKey(name, { ...key, regularExpression })
   const findings: string[] = []

@@ -3,6 +3,8 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { registerGroupMetrics } from '../../../../../broker/admin/group-metrics.ts'
+import { Registry } from '../../../../../broker/admin/prometheus.ts'
 import { GroupCoordinator } from '../../../../../broker/coordinator/group/group-coordinator.ts'
 import type { OffsetCommitRequest } from '../../../../../broker/coordinator/group/messages.ts'
 import { noTopics } from '../../../../../broker/coordinator/group/topics-view.ts'
@@ -18,6 +20,7 @@ let time: FakeTime
 let writer: MemoryPartitionWriter
 let coordinator: GroupCoordinator
 let faults: [number, unknown][]
+let full: string[]
 
 /** The partition that stores group 'g'. */
 const home = 3
@@ -26,6 +29,7 @@ beforeEach(() => {
   time = new FakeTime()
   writer = new MemoryPartitionWriter()
   faults = []
+  full = []
   let uuid = 0
   coordinator = new GroupCoordinator({
     config: () => ({ ...defaultGroupConfig, minSessionTimeoutMs: 6_000 }),
@@ -38,6 +42,8 @@ beforeEach(() => {
     clock: time,
     timers: time,
     newUuid: () => String(++uuid),
+    offsetsBytesMax: 100_000,
+    onFull: (budget) => full.push(budget),
     onFault: (partition, error) => faults.push([partition, error]),
   })
 })
@@ -454,6 +460,27 @@ it('a closed coordinator answers what waits and leaves no timer', async () => {
   })
 })
 
+it('all partitions share the memory for offsets, and one that is resigned frees its part', async () => {
+  const registry = new Registry()
+  registerGroupMetrics(registry, coordinator)
+  const [first, second] = ['a'.repeat(20_000), 'b'.repeat(20_001)] as const
+  const [ofFirst, ofSecond] = [first, second].map((id) => coordinator.led.partitionFor(id))
+  expect(ofFirst).not.toBe(ofSecond)
+  for (let partition = 0; partition < 50; partition++) await coordinator.led.onElected(partition, 0)
+  const commit = async (groupId: string) =>
+    commitCode(await coordinator.commitOffsets(commitRequest(7, groupId), caller()))
+  expect(await commit(first)).toBe(errorCodes.NONE)
+  expect(await commit(second)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  expect(full).toEqual(['offsets'])
+  expect(await registry.metrics()).toContain('samsa_group_memory_refusals_total{kind="offsets"} 1')
+  coordinator.led.onResigned(coordinator.led.partitionFor(first))
+  expect(await registry.metrics()).toContain('samsa_group_memory_bytes{kind="offsets"} 0\n')
+  time.advance(1_000)
+  expect(await commit(second)).toBe(errorCodes.NONE)
+  await coordinator.led.onElected(coordinator.led.partitionFor(first), 1)
+  expect([await committed(first), await commit(first)]).toEqual([7, errorCodes.NONE])
+})
+
 it('a shard that breaks one of its rules is dropped and read again', async () => {
   const reader = new MemoryPartitionWriter()
   const careless = new GroupCoordinator({
@@ -467,6 +494,8 @@ it('a shard that breaks one of its rules is dropped and read again', async () =>
     clock: time,
     timers: time,
     newUuid: () => 'always the same',
+    offsetsBytesMax: Number.POSITIVE_INFINITY,
+    onFull: () => undefined,
     onFault: (partition, error) => faults.push([partition, error]),
   })
   await careless.led.onElected(home, 0)

@@ -3,8 +3,10 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { expect, it } from 'vitest'
 import { MemberMemory } from '../../../../../broker/coordinator/group/member-memory.ts'
+import type { Shortage } from '../../../../../broker/coordinator/group/memory-budget.ts'
 import { TestMember, topicsNamed } from '../../../../support/consumer-member.ts'
 import { GroupDriver, joinedGroup } from '../../../../support/group-driver.ts'
+import { StreamsTestMember } from '../../../../support/streams-member.ts'
 
 const protocolsOf = (bytes: number) => [{ name: 'range', metadata: Buffer.alloc(bytes) }]
 
@@ -57,4 +59,41 @@ it('refuses a subscription beyond the limit, and keeps the members that it has',
   modest.beat()
   expect(last()).toMatchObject({ errorCode: errorCodes.NONE })
   expect(driver.shard.state.groups.get('g')?.members.size).toBe(1)
+})
+
+it('refuses a streams member beyond the limit, and keeps the members that it has', () => {
+  const driver = new GroupDriver()
+  driver.topics = topicsNamed({ words: 2, 'by-word': 2, counts: 2 })
+  const a = new StreamsTestMember(driver, 'a')
+  const b = new StreamsTestMember(driver, 'b')
+  a.beat()
+  limited(0, driver)
+  b.beat()
+  a.beat()
+  expect([a.lastError, b.lastError]).toEqual([0, errorCodes.COORDINATOR_NOT_AVAILABLE])
+  expect(driver.shard.state.groups.get('g')?.members.size).toBe(1)
+  expect(driver.memory.refusedCount).toBe(1)
+})
+
+it('counts the topology of a streams group, and keeps nothing of a refused group', () => {
+  // Room for the member alone.
+  const driver = limited(1_200)
+  const a = new StreamsTestMember(driver, 'a')
+  a.beat()
+  expect(a.lastError).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  expect([driver.shard.state.groups.size, driver.log]).toEqual([0, []])
+})
+
+it('reports refusals once a minute, with their number', () => {
+  const reports: Shortage[] = []
+  const memory = new MemberMemory(
+    () => [],
+    10,
+    (shortage) => reports.push(shortage),
+  )
+  for (const monotonicMs of [0, 1, 59_999, 60_000]) memory.admit(11, { monotonicMs })
+  expect(reports).toEqual([
+    { bytes: 0, bytesMax: 10, refusedCount: 1 },
+    { bytes: 0, bytesMax: 10, refusedCount: 4 },
+  ])
 })

@@ -2,7 +2,8 @@
 // topics, members and coordinators come and go.
 
 import { errorByCode, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { MemberMemory } from '../../../../../../broker/coordinator/group/member-memory.ts'
 import type {
   AlterShareOffsetsResponse,
   DeletedGroup,
@@ -80,6 +81,24 @@ describe('a member', () => {
     expect(second).toMatchObject({ epoch: 2, partitions: [0, 1], heartbeatIntervalMs: 5_000 })
     expect(beat('a', { memberEpoch: 2 })).toMatchObject({ epoch: 2, partitions: null })
     expect(driver.stateJobs).toEqual([])
+  })
+
+  it('is refused for lack of memory only if it joins or grows', () => {
+    const { epoch: memberEpoch } = joined('a')
+    const onFull = vi.fn<() => void>()
+    driver.memory = new MemberMemory(() => driver.shard.state.groups.values(), 0, onFull)
+    expect(beat('b').error).toBe('COORDINATOR_NOT_AVAILABLE')
+    const more = { memberEpoch, subscribedTopicNames: ['t', 'u'] }
+    expect(beat('a', more).error).toBe('COORDINATOR_NOT_AVAILABLE')
+    expect(beat('a', { memberEpoch })).toMatchObject({ error: 'NONE', epoch: memberEpoch })
+    expect([...group().members.keys()]).toEqual(['a'])
+    expect([driver.memory.refusedCount, onFull.mock.calls.length]).toEqual([2, 1])
+  })
+
+  it('makes no new group for lack of memory', () => {
+    driver.limitOffsets(0)
+    expect(beat('a').error).toBe('COORDINATOR_NOT_AVAILABLE')
+    expect([driver.shard.state.groups.size, driver.log]).toEqual([0, []])
   })
 
   it('shares partitions with others, and takes over when they leave', () => {

@@ -1,0 +1,37 @@
+// The two budgets of memory that all shards of a group coordinator share.
+
+import { membersBytesMax } from './limits.ts'
+import { MemberMemory } from './member-memory.ts'
+import { MemoryBudget, type Shortage } from './memory-budget.ts'
+import { countOffsetsBytes } from './offsets/offset-memory.ts'
+import type { ShardState } from './shard-state.ts'
+
+export interface CoordinatorMemory {
+  readonly members: MemberMemory
+  /** Also has the groups themselves. */
+  readonly offsets: MemoryBudget
+}
+
+export interface CoordinatorMemoryOptions {
+  readonly offsetsBytesMax: number
+  /** A request was refused; called at most once a minute for each budget. */
+  readonly onFull: (budget: keyof CoordinatorMemory, shortage: Shortage) => void
+}
+
+export function coordinatorMemory(
+  shards: () => readonly ShardState[],
+  { offsetsBytesMax, onFull }: CoordinatorMemoryOptions,
+): CoordinatorMemory {
+  return {
+    members: new MemberMemory(
+      () => shards().flatMap(({ groups }) => [...groups.values()]),
+      membersBytesMax,
+      (shortage) => onFull('members', shortage),
+    ),
+    offsets: new MemoryBudget({
+      count: () => shards().reduce((bytes, state) => bytes + countOffsetsBytes(state), 0),
+      bytesMax: offsetsBytesMax,
+      onFull: (shortage) => onFull('offsets', shortage),
+    }),
+  }
+}

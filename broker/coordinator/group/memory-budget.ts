@@ -1,0 +1,98 @@
+// Limits one kind of memory over all groups of a coordinator. Growth is added up as it is admitted;
+// what was freed or loaded is found by counting again, so that no way of removing something or
+// undoing a change has to keep a sum right. Never refuses what does not grow.
+
+import { BrokerError } from '../../errors.ts'
+
+/** A count visits all groups, so a full coordinator does not count for each request. */
+const recountMs = 1_000
+/** It also counts when this share of the limit was admitted since the last count. */
+const recountShare = 1 / 8
+/** Refused clients try again at once. */
+const reportMs = 60_000
+
+/** Clients try again, and there is room once others have left or were deleted. */
+export const noRoomError = 'COORDINATOR_NOT_AVAILABLE'
+
+export interface Shortage {
+  readonly bytes: number
+  readonly bytesMax: number
+  /** Since the node started. */
+  readonly refusedCount: number
+}
+
+export interface MemoryBudgetOptions {
+  readonly count: () => number
+  readonly bytesMax: number
+  /** Called for a refusal, at most once a minute. */
+  readonly onFull?: ((shortage: Shortage) => void) | undefined
+}
+
+interface Moment {
+  readonly monotonicMs: number
+}
+
+export class MemoryBudget {
+  readonly bytesMax: number
+  /** Returns the bytes in use; visits all groups. */
+  readonly count: () => number
+  readonly #onFull: MemoryBudgetOptions['onFull']
+  #countedBytes = 0
+  /** Null if the next growth must count. */
+  #countedAtMs: number | null = null
+  #admittedBytes = 0
+  #refusedCount = 0
+  #reportedAtMs = Number.NEGATIVE_INFINITY
+
+  constructor({ count, bytesMax, onFull }: MemoryBudgetOptions) {
+    this.count = count
+    this.bytesMax = bytesMax
+    this.#onFull = onFull
+  }
+
+  get refusedCount(): number {
+    return this.#refusedCount
+  }
+
+  /** Whether there is room for `bytes` more; if so, they count from now on. */
+  admit(bytes: number, { monotonicMs }: Moment, bytesMax = this.bytesMax): boolean {
+    if (bytes <= 0) return true
+    const isDue =
+      this.#countedAtMs === null ||
+      this.#admittedBytes > this.bytesMax * recountShare ||
+      (this.#bytes + bytes > bytesMax && monotonicMs - this.#countedAtMs >= recountMs)
+    if (isDue) {
+      this.#countedBytes = this.count()
+      this.#countedAtMs = monotonicMs
+      this.#admittedBytes = 0
+    }
+    if (this.#bytes + bytes > bytesMax) {
+      this.#noteRefusal(monotonicMs)
+      return false
+    }
+    this.#admittedBytes += bytes
+    return true
+  }
+
+  /** Like `admit`, for requests that are refused by throwing. */
+  require(bytes: number, now: Moment, what = 'members'): void {
+    if (this.admit(bytes, now)) return
+    throw new BrokerError(noRoomError, `This coordinator keeps as much about ${what} as it may.`)
+  }
+
+  /** What is loaded is not admitted, and may be more than the limit. */
+  onLoaded(): void {
+    this.#countedAtMs = null
+  }
+
+  get #bytes(): number {
+    return this.#countedBytes + this.#admittedBytes
+  }
+
+  #noteRefusal(monotonicMs: number): void {
+    const refusedCount = ++this.#refusedCount
+    if (monotonicMs - this.#reportedAtMs < reportMs) return
+    this.#reportedAtMs = monotonicMs
+    this.#onFull?.({ bytes: this.#bytes, bytesMax: this.bytesMax, refusedCount })
+  }
+}

@@ -1,0 +1,61 @@
+// Counts the memory of a shard's groups without their members, and of its committed and pending
+// offsets, and decides whether a commit has room. A commit that replaces an offset with one that is
+// not larger has room at the limit, so that running consumers go on.
+
+import { pendingReserveShare } from '../limits.ts'
+import type { ShardState } from '../shard-state.ts'
+import type { Step } from '../step.ts'
+import { groupBytes, offsetBytes, pendingGroupBytes, topicBytes } from './offset-sizes.ts'
+import type { OffsetChange } from './offset-store.ts'
+
+/** Includes the commits that are being written. */
+export function countOffsetsBytes(state: ShardState): number {
+  let bytes = 0
+  for (const groupId of state.groups.keys()) bytes += groupBytes(groupId)
+  for (const offsets of state.offsets.values()) {
+    bytes += offsets.committedBytes
+    for (const changes of offsets.inFlight.values()) bytes += changesBytes(changes)
+  }
+  for (const [groupId, pending] of state.pendingOffsets.all()) {
+    bytes += pendingGroupBytes(groupId)
+    for (const { change } of pending) bytes += changeBytes(change)
+  }
+  for (const { after } of state.writes.values()) {
+    if (after.type === 'transactionalCommitted') bytes += changesBytes(after.changes)
+  }
+  return bytes
+}
+
+export function admitNewGroup(step: Step, groupId: string): boolean {
+  return step.offsetMemory.admit(groupBytes(groupId), step.now)
+}
+
+export function admitOffset(step: Step, groupId: string, change: OffsetChange): boolean {
+  return step.offsetMemory.admit(growthOf(step, groupId, change), step.now)
+}
+
+/**
+ * A pending offset is kept beside the one that it will replace, once for each transaction. So it
+ * always takes memory; one that does not grow may use a reserve above the limit.
+ */
+export function admitPendingOffset(step: Step, groupId: string, change: OffsetChange): boolean {
+  const { offsetMemory: memory, now } = step
+  const share = growthOf(step, groupId, change) > 0 ? 1 : 1 + pendingReserveShare
+  const bytes = pendingGroupBytes(groupId) + changeBytes(change)
+  return memory.admit(bytes, now, memory.bytesMax * share)
+}
+
+function growthOf(step: Step, groupId: string, change: OffsetChange): number {
+  const before = step.state.offsets.get(groupId)?.get(change.topic, change.partition)
+  if (before === undefined) return changeBytes(change)
+  return offsetBytes(change.value) - offsetBytes(before)
+}
+
+/** As if it were the first offset of its topic, which is also about the size of a pending one. */
+function changeBytes({ topic, value }: OffsetChange): number {
+  return topicBytes(topic) + offsetBytes(value)
+}
+
+function changesBytes(changes: readonly OffsetChange[]): number {
+  return changes.reduce((bytes, change) => bytes + changeBytes(change), 0)
+}
