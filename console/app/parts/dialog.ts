@@ -38,12 +38,20 @@ export function Dialog(props: DialogProps): JSX.Element {
     setBusy(false)
   }
   // A request cannot be taken back, and a closed dialog could not show that it has failed.
+  // `closedby` holds against a second Escape too; this is for browsers that lack it.
   const onCancel = (event: Event) => {
     if (isBusy) event.preventDefault()
   }
   return h(
     'dialog',
-    { ref: element, onClose, onCancel, onKeyDown: dropHeldEnter, 'aria-label': title },
+    {
+      ref: element,
+      closedby: isBusy ? 'none' : 'closerequest',
+      onClose,
+      onCancel,
+      onKeyDown: dropHeldEnter,
+      'aria-label': title,
+    },
     h(
       'form',
       { onSubmit: (event: Event) => void act(event) },

@@ -149,6 +149,21 @@ function logInTests(stage: Stage): void {
     expect(await page.evaluate('fetch("/api/topics").then(({ status }) => status)')).toBe(401)
   })
 
+  it('says so if a log-out fails, and logs out at the next try', async () => {
+    const { browser } = stage
+    const page = await browser.load(new URL('/topics', url))
+    await page.getByLabel('User').fill('billing')
+    await page.getByLabel('Password').fill(password)
+    await browser.press('Log in')
+    await browser.rows('Topics', 'orders').waitFor()
+    const ofProxy = { status: 502, body: '<h1>Bad Gateway</h1>' }
+    await page.route('**/api/session', (route) => route.fulfill(ofProxy), { times: 1 })
+    await browser.press('Log out')
+    await browser.shows(/You are still logged in\..*HTTP 502/)
+    await browser.press('Log out')
+    await page.getByLabel('Password').waitFor()
+  })
+
   it('lets in a new user, then by its new password alone, and not once it is removed', async () => {
     const { browser, client } = stage
     // Apache Kafka accepts log-ins only for ASCII user names.

@@ -126,6 +126,19 @@ export function recordTests(stage: Stage): void {
     await panel().waitFor({ state: 'detached' })
   })
 
+  it('leave the focus on Next and Previous, so that Enter goes on', async () => {
+    const page = await stage.open('/topics/orders')
+    await stage.browser.rows('Records', 'order-117').click()
+    for (const [name, order] of [
+      ['Next', 'order-116'],
+      ['Previous', 'order-117'],
+    ] as const) {
+      await panel().getByRole('button', { name, disabled: false }).press('Enter')
+      await eventually(shownValue).toContain(order)
+      expect(await page.locator('button:focus').allTextContents()).toEqual([name])
+    }
+  })
+
   it('show markup and control characters as text, in keys, values and headers', async () => {
     const { browser } = stage
     await stage.open('/topics/hostile')

@@ -11,6 +11,7 @@ import { Stage } from '../../support/console/stage.ts'
 import { accessTests } from './console-access.ts'
 import { clusterTests } from './console-cluster.ts'
 import { groupTests } from './console-groups.ts'
+import { mistakeTests } from './console-mistakes.ts'
 import { pageTests } from './console-pages.ts'
 import { recordTests } from './console-records.ts'
 import { safetyTests } from './console-safety.ts'
@@ -37,6 +38,7 @@ conformanceSuite('The console in a browser', ['chromium'], () => {
   describe('records', () => recordTests(stage))
   describe('groups', () => groupTests(stage))
   describe('access', () => accessTests(stage))
+  describe('mistakes', () => mistakeTests(stage))
   describe('safety', () => safetyTests(stage))
   // Last, as it stops a node.
   describe('the cluster', () => clusterTests(stage))

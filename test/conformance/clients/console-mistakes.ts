@@ -1,0 +1,116 @@
+// Late answers, hasty clicks and left-over input must not make the console change what the user
+// has not read, hide a failure, or show a secret.
+
+import { listAcls } from '@samsa/kafka-client/acls'
+import { fetchOffsets } from '@samsa/kafka-client/groups'
+import type { Page, Route } from 'playwright-core'
+import { expect, it, onTestFinished } from 'vitest'
+import { commitOrders } from '../../support/console/contents.ts'
+import { eventually, type Stage } from '../../support/console/stage.ts'
+import { groupPath } from './console-pages.ts'
+
+/** Runs `act`, and returns its request to `url`, which waits until the test lets it go. */
+async function hold(page: Page, url: string, act: () => Promise<void>): Promise<Route> {
+  const held = Promise.withResolvers<Route>()
+  await page.route(url, held.resolve)
+  onTestFinished(() => page.unroute(url))
+  await act()
+  return await held.promise
+}
+
+export function mistakeTests(stage: Stage): void {
+  const submit = () => stage.browser.dialog.locator('[type=submit]')
+  const offsetsOf = async (groupId: string) =>
+    (await fetchOffsets(stage.client, groupId, null)).map(({ offset }) => offset)
+  /** Opens the dialog that moves a new group from offset 5 to the end. */
+  const beginMove = async (groupId: string) => {
+    await commitOrders(stage.client, groupId, 5)
+    const page = await stage.open(groupPath(groupId))
+    await stage.browser.press('Move offsets')
+    await stage.browser.enter({ Where: 'To the end' })
+    return page
+  }
+
+  it('drops a preview of offsets that arrives after its inputs have changed', async () => {
+    const { browser } = stage
+    const page = await beginMove('late')
+    const late = await hold(page, '**/moves', () => browser.press('Show what would change'))
+    await browser.enter({ Where: 'To the beginning' })
+    await late.continue()
+    await eventually(() => submit().isEnabled()).toBe(true)
+    expect(await submit().textContent()).toBe('Show what would change')
+    await page.unroute('**/moves')
+    await browser.press('Show what would change')
+    await browser.confirm('Move 3 offsets')
+    expect(await offsetsOf('late')).toEqual([0, 0, 0])
+  })
+
+  it('does not confirm a preview by the second click of a double click', async () => {
+    const { browser } = stage
+    const page = await beginMove('clicked')
+    await browser.press('Show what would change')
+    // Not dblclick: the preview must arrive between the two clicks.
+    await page.getByRole('button', { name: 'Move 3 offsets' }).hover()
+    await page.mouse.down({ clickCount: 2 })
+    await page.mouse.up({ clickCount: 2 })
+    expect(await submit().allTextContents()).toEqual(['Move 3 offsets'])
+    expect(await offsetsOf('clicked')).toEqual([5, 5, 5])
+  })
+
+  it('does not confirm a preview by an Enter that is still held', async () => {
+    const { browser } = stage
+    const page = await beginMove('entered')
+    await browser.dialog.getByLabel('Topic').focus()
+    await page.keyboard.down('Enter')
+    await browser.shows('Move 3 offsets')
+    await page.keyboard.down('Enter')
+    await page.keyboard.up('Enter')
+    expect(await submit().allTextContents()).toEqual(['Move 3 offsets'])
+    expect(await offsetsOf('entered')).toEqual([5, 5, 5])
+  })
+
+  it('keeps a dialog open during its request, and shows the failure', async () => {
+    const { browser } = stage
+    const page = await beginMove('escaped')
+    const request = await hold(page, '**/moves', () => browser.press('Show what would change'))
+    // Browsers let a page refuse only the first of several `cancel` events.
+    for (let times = 0; times < 3; times++) await page.keyboard.press('Escape')
+    await request.fulfill({ status: 503, json: { error: 'no coordinator' } })
+    expect(await browser.dialog.count()).toBe(1)
+    expect(await browser.dialog.getByRole('alert').textContent()).toBe('No coordinator.')
+    await page.keyboard.press('Escape')
+    await browser.dialog.waitFor({ state: 'detached' })
+  })
+
+  it('does not make an entry for the cluster a prefixed one', async () => {
+    const { browser, client } = stage
+    await stage.open('/access')
+    await browser.press('Add an entry')
+    await browser.enter({
+      User: 'undecided',
+      'That is': 'names that begin so',
+      'On a': 'cluster',
+      Operation: 'Describe',
+    })
+    await browser.confirm('Allow it')
+    const entries = () => listAcls(client, { principal: 'User:undecided' })
+    await eventually(entries).toHaveLength(1)
+    expect(await entries()).toMatchObject([{ resourceType: 'cluster', patternType: 'literal' }])
+  })
+
+  it('does not put the value of a sensitive setting on the screen', async () => {
+    const { browser } = stage
+    const secret = 'open-sesame'
+    const page = await stage.open('/nodes/1')
+    await page.getByLabel('Name or meaning').fill('ssl.key.password')
+    await browser.press('Change ssl.key.password')
+    await browser.enter({ 'Value for broker 1': secret })
+    // The brokers have no TLS listener whose password could change.
+    const check = await hold(page, '**/check', () => browser.press('Check the change'))
+    expect(check.request().postData()).toContain(secret)
+    await check.fulfill({ json: {} })
+    await browser.shows('The cluster accepts it.')
+    expect(await browser.dialog.textContent()).not.toContain(secret)
+    expect(await page.getByLabel('Value for broker 1').getAttribute('type')).toBe('password')
+  })
+}
