@@ -16,15 +16,17 @@ const foldersPerTask = 16
 /** Leaves one of the pool's four threads to the loader. */
 const tasksAhead = 3
 
+type FolderDisk = Pick<Disk, 'readFolders' | 'list'>
+
 export class LogFolders {
-  readonly #disk: Disk
+  readonly #disk: FolderDisk
   readonly #paths: readonly string[]
   /** By path: the folders that were asked of the disk, and not yet taken. */
   readonly #ahead = new Map<string, Promise<Folder | null>>()
   #askedCount = 0
 
   /** `paths`: in the order in which they will be taken. */
-  constructor(disk: Disk, paths: readonly string[]) {
+  constructor(disk: FolderDisk, paths: readonly string[]) {
     this.#disk = disk
     this.#paths = paths
   }

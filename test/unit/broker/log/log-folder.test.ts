@@ -7,15 +7,18 @@ const paths = Array.from({ length: 1000 }, (_, index) => `/logs/t-${index}`)
 
 /** Reads ahead every folder whose path does not end with 7. */
 function fakeDisk() {
-  const asked = []
-  const listed = []
-  const folderOf = (path) => ({ names: ['b', 'a'], contents: new Map([['a', Buffer.from(path)]]) })
+  const asked: string[] = []
+  const listed: string[] = []
+  const folderOf = (path: string) => ({
+    names: ['b', 'a'],
+    contents: new Map([['a', Buffer.from(path)]]),
+  })
   const disk = {
-    async readFolders(some) {
+    async readFolders(some: readonly string[]) {
       asked.push(...some)
       return some.map((path) => (path.endsWith('7') ? null : folderOf(path)))
     },
-    async list(path) {
+    async list(path: string) {
       listed.push(path)
       return ['b', 'a']
     },
