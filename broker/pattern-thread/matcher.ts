@@ -7,7 +7,7 @@ import { RE2JS, RE2JSException } from 're2js'
 /** Limit of a pattern's length, because its memory is proportional to it. */
 export const patternCharsMax = 4_096
 
-/** Limit for all texts of a request; ordinary ones take a microsecond each. */
+/** Limit for all texts of one MatchRequest; ordinary ones take a microsecond each. */
 const matchingMsMax = 2_000
 
 export interface MatchRequest {
@@ -23,7 +23,7 @@ export interface MatchAnswer {
 }
 
 export class PatternMatcher {
-  /** The last pattern, because its texts arrive in several requests. */
+  /** The last pattern, because its texts arrive in several messages to the thread. */
   #compiled: RE2JS | null = null
   readonly #monotonicMs: () => number
 

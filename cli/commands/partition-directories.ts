@@ -73,7 +73,7 @@ async function brokersOf(cluster: Cluster, named: readonly number[] | undefined)
   return named ?? up
 }
 
-/** Returns null when there is nothing to move. */
+/** Returns null if no option asks for a move. */
 function planFor(
   { options: given }: ClientInvocation<typeof options>,
   places: ReplicaDirectories,

@@ -251,7 +251,7 @@ function readCurrent(bytes: Buffer | null): CurrentTasks | null {
   }
 }
 
-/** Older records have no epochs; the member's own epoch is safe. */
+/** Tasks in older records have no epochs; they count as assigned in the member's epoch. */
 function readActive(
   ids: readonly (TaskIds & { readonly assignmentEpochs: readonly number[] | null })[],
   memberEpoch: number,
