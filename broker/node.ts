@@ -11,6 +11,7 @@ import { randomUuid } from './uuid.ts'
 import type { BrokerRole } from './wiring/broker-role.ts'
 import type { ClusterLink, ClusterLinkOptions, ReachedController } from './wiring/cluster-link.ts'
 import { startControllerThread } from './wiring/controller.ts'
+import { heapBytesMax } from './wiring/heap-limit.ts'
 import { openHttp } from './wiring/http.ts'
 import { type NodeIdentity, readIdentity } from './wiring/identity.ts'
 import { type OpenedKeys, openKeys } from './wiring/node-keys.ts'
@@ -24,6 +25,8 @@ export interface NodeOptions {
   readonly onLogLevel?: (level: string) => void
   /** Aborts the start, even while it waits for other nodes. */
   readonly signal?: AbortSignal
+  /** The process's NODE_OPTIONS, which may limit the heap. */
+  readonly nodeOptions?: string
 }
 
 export interface RunningNode {
@@ -149,6 +152,7 @@ class Node {
   async #makeBroker(Broker: typeof BrokerRole, cluster: ClusterLink): Promise<BrokerRole> {
     const { identity, incarnationId, events, onFault } = this.#link
     const broker = new Broker({
+      heapBytesMax: heapBytesMax(this.#options.nodeOptions ?? ''),
       file: this.#file,
       identity,
       incarnationId,

@@ -97,6 +97,7 @@ export interface BrokerRoleOptions {
   readonly cluster: ClusterLink
   readonly keys: OpenedKeys
   readonly registry: MetricsRegistry
+  readonly heapBytesMax: number
   readonly events: Logger
   readonly auditEvents: Logger
   readonly onLogLevel: (level: string) => void
@@ -160,6 +161,7 @@ export class BrokerRole {
       patterns: this.#patterns,
       producerIds: this.#producerIds,
       brokers: this.#brokers,
+      heapBytesMax: options.heapBytesMax,
       events,
     })
     this.#audit = new NodeAudit({

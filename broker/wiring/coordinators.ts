@@ -29,6 +29,7 @@ export interface CoordinatorsOptions {
   readonly patterns: Patterns
   readonly producerIds: ProducerIds
   readonly brokers: BrokerClients
+  readonly heapBytesMax: number
   readonly events: Logger
 }
 

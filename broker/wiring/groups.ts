@@ -1,7 +1,6 @@
 // Connects the group coordinator to its partitions, configs and the authorizer.
 
 import { randomUUID } from 'node:crypto'
-import { getHeapStatistics } from 'node:v8'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
@@ -11,7 +10,6 @@ import { consumerGroupSettings, streamsGroupSettings } from '../config/group-con
 import { shareGroupSettings } from '../config/share-groups.ts'
 import { groupConfig } from '../coordinator/group/group-config.ts'
 import { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'
-import { offsetsHeapShare } from '../coordinator/group/limits.ts'
 import type { Persister } from '../coordinator/share/persister.ts'
 import { InternalTopic } from '../partition-io/internal-topic.ts'
 import type { Patterns } from '../pattern-thread/patterns.ts'
@@ -27,6 +25,7 @@ export interface GroupsOptions {
   readonly patterns: Patterns
   readonly persister: Persister
   readonly replicas: () => ReplicaManager
+  readonly heapBytesMax: number
   readonly events: Logger
 }
 
@@ -35,7 +34,8 @@ const whenFull = {
     message: 'group members are refused for lack of memory',
     hint:
       'find the clients with very many members or very large subscriptions ' +
-      '(samsa group describe) and stop them, or spread the groups over more brokers',
+      '(samsa group describe) and stop them, spread the groups over more brokers, ' +
+      'or give the node a heap of 2 GiB (NODE_OPTIONS=--max-old-space-size=2048) if it has less',
   },
   offsets: {
     message: 'new groups and offsets are refused for lack of memory',
@@ -71,7 +71,7 @@ export function makeGroups(options: GroupsOptions): GroupCoordinator {
     clock: systemClock,
     timers: systemTimers,
     newUuid: randomUUID,
-    offsetsBytesMax: Math.floor(getHeapStatistics().heap_size_limit * offsetsHeapShare),
+    heapBytesMax: options.heapBytesMax,
     onFull: (budget, shortage) => {
       const { message, hint } = whenFull[budget]
       events.warn({ ...shortage, hint }, message)

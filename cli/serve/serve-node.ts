@@ -35,7 +35,7 @@ export async function serveNode(options: ServeOptions, io: Io): Promise<void> {
   const pidFile = isDev ? join(dirname(options.configFile), pidFileName) : undefined
   for (const warning of warnings) logger.warn({ warning }, 'configuration')
   try {
-    const node = await startOrGiveUp(config, logger, io.signal)
+    const node = await startOrGiveUp(config, logger, io)
     if (node === undefined) return logger.info({}, 'stopped before it had started')
     try {
       if (pidFile !== undefined) writePidFile(pidFile)
@@ -91,17 +91,17 @@ const giveUpMs = 3_000
 async function startOrGiveUp(
   config: BrokerConfig,
   logger: ReturnType<typeof openLogger>['logger'],
-  signal: AbortSignal,
+  io: Io,
 ): Promise<RunningNode | undefined> {
   let timer: NodeJS.Timeout | undefined
-  const givenUp = aborted(signal).then(
+  const givenUp = aborted(io.signal).then(
     () =>
       new Promise<undefined>((resolve) => {
         timer = setTimeout(() => resolve(undefined), giveUpMs)
       }),
   )
   try {
-    return await Promise.race([start(config, logger, signal), givenUp])
+    return await Promise.race([start(config, logger, io), givenUp])
   } finally {
     clearTimeout(timer)
   }
@@ -110,7 +110,7 @@ async function startOrGiveUp(
 async function start(
   config: BrokerConfig,
   logger: ReturnType<typeof openLogger>['logger'],
-  signal: AbortSignal,
+  { signal, env }: Io,
 ): Promise<RunningNode | undefined> {
   try {
     const onLogLevel = (level: string) => {
@@ -118,7 +118,8 @@ async function start(
     }
     // Has its own level, so that samsa.log.level does not suppress audit events.
     const auditEvents = logger.child({ name: 'samsa.audit' }, { level: 'info' })
-    return await startNode({ config, events: logger, auditEvents, onLogLevel, signal })
+    const nodeOptions = env?.['NODE_OPTIONS'] ?? ''
+    return await startNode({ config, events: logger, auditEvents, onLogLevel, signal, nodeOptions })
   } catch (error) {
     if (signal.aborted) return undefined
     if (error instanceof ConfigError) throw new CommandError(error.message, 2, { cause: error })

@@ -1,6 +1,6 @@
 // The two budgets of memory that all shards of a group coordinator share.
 
-import { membersBytesMax } from './limits.ts'
+import { membersBytesMax, membersHeapShare, offsetsHeapShare } from './limits.ts'
 import { MemberMemory } from './member-memory.ts'
 import { MemoryBudget, type Shortage } from './memory-budget.ts'
 import { countOffsetsBytes } from './offsets/offset-memory.ts'
@@ -13,24 +13,25 @@ export interface CoordinatorMemory {
 }
 
 export interface CoordinatorMemoryOptions {
-  readonly offsetsBytesMax: number
+  /** The limit of the heap; each budget is a share of it. */
+  readonly heapBytesMax: number
   /** A request was refused; called at most once a minute for each budget. */
   readonly onFull: (budget: keyof CoordinatorMemory, shortage: Shortage) => void
 }
 
 export function coordinatorMemory(
   shards: () => readonly ShardState[],
-  { offsetsBytesMax, onFull }: CoordinatorMemoryOptions,
+  { heapBytesMax, onFull }: CoordinatorMemoryOptions,
 ): CoordinatorMemory {
   return {
     members: new MemberMemory(
       () => shards().flatMap(({ groups }) => [...groups.values()]),
-      membersBytesMax,
+      Math.min(membersBytesMax, Math.floor(heapBytesMax * membersHeapShare)),
       (shortage) => onFull('members', shortage),
     ),
     offsets: new MemoryBudget({
       count: () => shards().reduce((bytes, state) => bytes + countOffsetsBytes(state), 0),
-      bytesMax: offsetsBytesMax,
+      bytesMax: Math.floor(heapBytesMax * offsetsHeapShare),
       onFull: (shortage) => onFull('offsets', shortage),
     }),
   }

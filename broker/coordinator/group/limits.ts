@@ -30,14 +30,20 @@ export const memberProtocolsBytesMax = 4 * 1024 * 1024
  */
 export const membersBytesMax = 512 * 1024 * 1024
 
+/** Share of the heap's limit for those members, if that is less. */
+export const membersHeapShare = 1 / 4
+
 /**
  * Share of the heap's limit for the groups that one node coordinates, without their members, and
  * for their committed and pending offsets. 1 GiB holds five million offsets without metadata.
  */
 export const offsetsHeapShare = 1 / 2
 
-/** Share of that limit which pending offsets may use above it, if they replace committed ones. */
-export const pendingReserveShare = 1 / 2
+/**
+ * Share of that limit which pending offsets may use above it, if they replace committed ones. With
+ * members and offsets at their limits too, an eighth of the heap is left.
+ */
+export const pendingReserveShare = 1 / 4
 
 /**
  * Memory of a protocol besides its name and metadata, which may be empty: 248 bytes of heap,

@@ -46,7 +46,7 @@ export async function startLocalGroups(overrides: readonly string[]): Promise<Lo
     clock: time,
     timers: time,
     newUuid: () => `0-0-0-0-${++uuids}`,
-    offsetsBytesMax: Number.POSITIVE_INFINITY,
+    heapBytesMax: Number.POSITIVE_INFINITY,
     onFull: () => undefined,
     onFault: (_, error) => {
       throw error

@@ -14,7 +14,7 @@ import {
 } from '../limits.ts'
 import { noRoomError } from '../memory-budget.ts'
 import type { JoinGroupRequest } from '../messages.ts'
-import { admitNewGroup } from '../offsets/offset-memory.ts'
+import { admitNewGroup, admitProtocolType } from '../offsets/offset-memory.ts'
 import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
 import { joinAnswer, joinError, unknownMemberId } from './answers.ts'
@@ -61,6 +61,8 @@ export function joinGroup(step: Step, event: JoinGroupEvent): void {
     completeJoinIfReady(step, group)
   } else if (!group.supportsProtocols(request.protocolType, request.protocols, former)) {
     step.respond(token, joinError(memberId, 'INCONSISTENT_GROUP_PROTOCOL'))
+  } else if (!admitProtocolType(step, group.protocolType, request.protocolType)) {
+    step.respond(token, joinError(memberId, noRoomError))
   } else if (memberId === unknownMemberId) {
     joinNewMember(step, group, event)
   } else {

@@ -5,13 +5,22 @@
 import { pendingReserveShare } from '../limits.ts'
 import type { ShardState } from '../shard-state.ts'
 import type { Step } from '../step.ts'
-import { groupBytes, offsetBytes, pendingGroupBytes, topicBytes } from './offset-sizes.ts'
+import {
+  groupBytes,
+  offsetBytes,
+  pendingGroupBytes,
+  protocolTypeBytes,
+  topicBytes,
+} from './offset-sizes.ts'
 import type { OffsetChange } from './offset-store.ts'
 
 /** Includes the commits that are being written. */
 export function countOffsetsBytes(state: ShardState): number {
   let bytes = 0
-  for (const groupId of state.groups.keys()) bytes += groupBytes(groupId)
+  for (const group of state.groups.values()) {
+    bytes += groupBytes(group.groupId)
+    if (group.type === 'classic') bytes += protocolTypeBytes(group.protocolType)
+  }
   for (const offsets of state.offsets.values()) {
     bytes += offsets.committedBytes
     for (const changes of offsets.inFlight.values()) bytes += changesBytes(changes)
@@ -28,6 +37,10 @@ export function countOffsetsBytes(state: ShardState): number {
 
 export function admitNewGroup(step: Step, groupId: string): boolean {
   return step.offsetMemory.admit(groupBytes(groupId), step.now)
+}
+
+export function admitProtocolType(step: Step, before: string | null, type: string): boolean {
+  return step.offsetMemory.admit(protocolTypeBytes(type) - protocolTypeBytes(before), step.now)
 }
 
 export function admitOffset(step: Step, groupId: string, change: OffsetChange): boolean {

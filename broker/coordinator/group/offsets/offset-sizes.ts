@@ -11,6 +11,14 @@ export function groupBytes(groupId: string): number {
   return 2_560 + 2 * textBytes(groupId)
 }
 
+/**
+ * A classic group keeps its protocol type when its members have left. Types of a usual length are
+ * part of `groupBytes`, so that members can join a group at the limit.
+ */
+export function protocolTypeBytes(protocolType: string | null): number {
+  return Math.max(0, textBytes(protocolType ?? '') - 128)
+}
+
 /** For each topic in which a group has offsets. */
 export function topicBytes(topic: string): number {
   return 208 + textBytes(topic)

@@ -36,7 +36,7 @@ beforeEach(() => {
     timers: time,
     // Duplicate member ids: a second member breaks an invariant of the core.
     newUuid: () => 'always the same',
-    offsetsBytesMax: Number.POSITIVE_INFINITY,
+    heapBytesMax: Number.POSITIVE_INFINITY,
     onFull: () => undefined,
     onFault: (_, error) => faults.push(error),
   })

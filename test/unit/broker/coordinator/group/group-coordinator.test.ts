@@ -42,7 +42,7 @@ beforeEach(() => {
     clock: time,
     timers: time,
     newUuid: () => String(++uuid),
-    offsetsBytesMax: 100_000,
+    heapBytesMax: 200_000,
     onFull: (budget) => full.push(budget),
     onFault: (partition, error) => faults.push([partition, error]),
   })
@@ -494,7 +494,7 @@ it('a shard that breaks one of its rules is dropped and read again', async () =>
     clock: time,
     timers: time,
     newUuid: () => 'always the same',
-    offsetsBytesMax: Number.POSITIVE_INFINITY,
+    heapBytesMax: Number.POSITIVE_INFINITY,
     onFull: () => undefined,
     onFault: (partition, error) => faults.push([partition, error]),
   })

@@ -69,7 +69,7 @@ it('gives back all the memory that groups and offsets took', () => {
         checkSums(driver)
         // Replacements that are being written count, but are never refused.
         if (driver.held.length > 0) continue
-        expect(driver.offsetMemory.count()).toBeLessThanOrEqual(1.5 * bytesMax)
+        expect(driver.offsetMemory.count()).toBeLessThanOrEqual(1.25 * bytesMax)
       }
       driver.holdWrites = false
       while (driver.held.length > 0) driver.endWrite()

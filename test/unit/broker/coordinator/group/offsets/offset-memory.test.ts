@@ -64,6 +64,8 @@ it('makes no group at the limit, and lets members join those that it has', () =>
 })
 
 it('at the limit, lets transactions replace offsets again and again, but not add any', () => {
+  // So that the reserve, a share of the limit, has room for an offset.
+  driver.commit('a', { 't-0': 0 }, { groupId: 'other' })
   driver.commit('a', { 't-0': 0 })
   driver.limitOffsets()
   for (let offset = 1; offset <= 100; offset++) {
@@ -80,7 +82,7 @@ it('limits the open transactions that replace the same offset', () => {
   const commit = (id: number) => errors(driver.commitInTransaction(id, { 't-0': 1 }, { metadata }))
   const answers = Array.from({ length: 30 }, (_, producerId) => commit(producerId))
   expect(answers.at(-1)).toEqual([refused])
-  expect(driver.offsetMemory.count()).toBeLessThanOrEqual(150_000)
+  expect(driver.offsetMemory.count()).toBeLessThanOrEqual(125_000)
   driver.endTransaction(0, false)
   driver.advance(1_000)
   expect(commit(30)).toEqual(['NONE'])
@@ -96,4 +98,27 @@ it('loads more than the limit, and then refuses only growth', () => {
   driver.restart()
   expect(driver.committed()).toHaveLength(20)
   expect(errors(driver.commit('a', { 't-0': 2, 'u-0': 2 }))).toEqual(['NONE', refused])
+})
+
+it('counts a long protocol type, which a group keeps without its members', () => {
+  driver.limitOffsets(100_000)
+  const joinAndLeave = (groupId: string) => {
+    driver.join(groupId, { groupId, version: 3, protocolType: 'x'.repeat(20_000) })
+    driver.advance(3_000)
+    const [answer] = driver.take()
+    driver.advance(60_000)
+    driver.take()
+    return answer?.includes(refused)
+  }
+  expect(['a', 'b', 'c'].map(joinAndLeave)).toEqual([false, false, true])
+  expect(driver.memory.count()).toBe(0)
+})
+
+it('at the limit, lets a consumer join a classic group that only had offsets', () => {
+  driver.commit('a', { 't-0': 1 })
+  driver.limitOffsets()
+  driver.take()
+  driver.join('a', { version: 3 })
+  driver.advance(3_000)
+  expect(driver.take()).toEqual(['a joinGroup: generation 1 range leads a-1'])
 })
