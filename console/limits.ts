@@ -14,6 +14,9 @@ export const stalledAnswerMs = 60_000
 export const peopleMax = 100
 export const idleMs = 30 * 60_000
 export const endIdleMs = 60_000
+/** How often a session in use logs in again, and how long its requests wait for a broker then. */
+export const passwordCheckMs = 60_000
+export const passwordCheckTimeoutMs = 3_000
 /** Concurrent requests per user, and how many more may wait. */
 export const questionsAtOnce = 4
 export const questionsWaitingMax = 30

@@ -135,7 +135,7 @@ export class Console {
       secret = undefined
       response.setHeader('set-cookie', cookieOf('', this.#options.isSecure))
     }
-    const person = this.#people.find(secret, Date.now())
+    const person = await this.#people.find(secret, Date.now())
     const session: Session = {
       user: person?.name ?? null,
       isLoggedIn: person !== null,
@@ -151,11 +151,11 @@ export class Console {
   async #api(request: IncomingMessage, response: ServerResponse, url: URL): Promise<void> {
     const found = findRoute(routes, request.method ?? 'GET', url.pathname)
     if (found === undefined) throw new HttpError(404, 'there is no such question')
-    const person = this.#people.find(this.#secretOf(request), Date.now())
-    if (person === null) throw new HttpError(401, 'log in first')
-    const { route, names } = found
     // Taken first: a socket that has closed has no address.
     const host = request.socket.remoteAddress
+    const person = await this.#people.find(this.#secretOf(request), Date.now())
+    if (person === null) throw new HttpError(401, 'log in first')
+    const { route, names } = found
     let fields: Fields = {}
     const audit = (failure: { readonly error: unknown } | null) => {
       const { audited } = route

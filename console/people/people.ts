@@ -3,7 +3,9 @@
 // Owns the sessions; a password is kept no longer than its session.
 
 import { randomBytes, timingSafeEqual } from 'node:crypto'
+import { ClientError } from '@samsa/kafka-client/client-error'
 import { Cluster } from '@samsa/kafka-client/cluster'
+import { AuthenticationError } from '@samsa/kafka-client/errors'
 import type { ClientSecurity, PasswordLogIn } from '@samsa/kafka-client/security'
 import type { Address } from '@samsa/proto/address'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
@@ -13,6 +15,8 @@ import {
   endIdleMs,
   idleMs,
   logInsAtOnce,
+  passwordCheckMs,
+  passwordCheckTimeoutMs,
   peopleMax,
   questionsAtOnce,
   questionsWaitingMax,
@@ -40,7 +44,11 @@ interface SessionEntry {
   readonly person: Person
   /** Closes the connections for good. */
   readonly end: () => void
+  readonly security: ClientSecurity
   lastSeenMs: number
+  checkedMs: number
+  /** The last check of the password, which may still be in progress. */
+  check: Promise<void>
 }
 
 export interface PeopleOptions {
@@ -87,14 +95,45 @@ export class People {
     return this.#everybody === null
   }
 
-  /** The user of a session, by its cookie's secret; null if there is none. Marks it as used. */
-  find(secret: string | undefined, nowMs: number): Person | null {
+  /**
+   * The user of a session, by its cookie's secret; null if there is none, or if the cluster no
+   * longer accepts its password. Marks it as used.
+   */
+  async find(secret: string | undefined, nowMs: number): Promise<Person | null> {
     if (this.#everybody !== null) return this.#everybody
     this.#endIdle(nowMs)
     const entry = secret === undefined ? undefined : this.#sessions.get(secret)
-    if (entry === undefined) return null
+    if (secret === undefined || entry === undefined) return null
     entry.lastSeenMs = nowMs
-    return entry.person
+    // Also after the clock was set back.
+    if (Math.abs(nowMs - entry.checkedMs) >= passwordCheckMs) {
+      entry.checkedMs = nowMs
+      entry.check = this.#checkPassword(secret, entry)
+    }
+    await entry.check
+    return this.#sessions.has(secret) ? entry.person : null
+  }
+
+  /**
+   * Logs in on a new connection, as brokers keep serving the open ones of a removed user. Only a
+   * refusal ends the session: people need the console most when brokers do not answer.
+   */
+  async #checkPassword(secret: string, { person, security }: SessionEntry): Promise<void> {
+    const { bootstrap, signal } = this.#options
+    const cluster = new Cluster({
+      bootstrap: [...person.cluster.brokers, ...bootstrap],
+      requestTimeoutMs: passwordCheckTimeoutMs,
+      signal,
+      security,
+    })
+    try {
+      await cluster.refresh([])
+    } catch (error) {
+      if (error instanceof AuthenticationError) this.logOut(secret)
+      else if (!(error instanceof ClientError)) throw error
+    } finally {
+      cluster.close()
+    }
   }
 
   /** Logs in to the cluster, and returns the secret for the session cookie. */
@@ -105,7 +144,7 @@ export class People {
     if (this.#loggingIn >= logInsAtOnce) throw new HttpError(429, tooMany)
     this.#loggingIn++
     let logIn: PasswordLogIn | null = { mechanism, username, password, isToken: false }
-    const cluster = this.#open({
+    const own: ClientSecurity = {
       tls: security.tls,
       // Read for each new connection: a closed client connects again for retries and for requests
       // that were still waiting.
@@ -113,7 +152,8 @@ export class People {
         if (logIn === null) throw new HttpError(401, 'log in first')
         return logIn
       },
-    })
+    }
+    const cluster = this.#open(own)
     const end = () => {
       logIn = null
       cluster.close()
@@ -129,7 +169,14 @@ export class People {
     }
     const secret = newSecret()
     const person = personOf(username, cluster, this.#listings, this.#readingOf(username))
-    this.#sessions.set(secret, { person, end, lastSeenMs: nowMs })
+    this.#sessions.set(secret, {
+      person,
+      end,
+      security: own,
+      lastSeenMs: nowMs,
+      checkedMs: nowMs,
+      check: Promise.resolve(),
+    })
     return secret
   }
 

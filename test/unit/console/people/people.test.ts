@@ -2,9 +2,10 @@
 
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import { peopleMax } from '@samsa/console/limits'
+import { passwordCheckMs, peopleMax } from '@samsa/console/limits'
 import { People, type Person } from '@samsa/console/people/people'
 import { Cluster } from '@samsa/kafka-client/cluster'
+import { AuthenticationError } from '@samsa/kafka-client/errors'
 import { noSecurity } from '@samsa/kafka-client/security'
 import type { Address } from '@samsa/proto/address'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
@@ -26,8 +27,13 @@ function peopleOf(bootstrap: readonly Address[] = []): People {
   return people
 }
 
-function personIn(people: People, secret: string): Person {
-  const person = people.find(secret, 0)
+async function endedOf(people: People, secrets: readonly string[], nowMs: number) {
+  const found = await Promise.all(secrets.map((secret) => people.find(secret, nowMs)))
+  return secrets.filter((_, index) => found[index] === null)
+}
+
+async function personIn(people: People, secret: string): Promise<Person> {
+  const person = await people.find(secret, 0)
   if (person === null) throw new Error('there is no such session')
   return person
 }
@@ -40,7 +46,7 @@ it('after a log-out a request that was still waiting does not connect with the p
   await once(broker, 'listening')
   const people = peopleOf([{ host: '127.0.0.1', port: (broker.address() as AddressInfo).port }])
   const secret = await people.logIn('ann', 'secret', 0)
-  const { cluster } = personIn(people, secret)
+  const { cluster } = await personIn(people, secret)
   await expect(cluster.listTopics()).rejects.toThrow()
   expect(connected).toHaveBeenCalledOnce()
   people.logOut(secret)
@@ -53,10 +59,10 @@ it('a user with all sessions gives up the least recently used one for another us
   const people = peopleOf()
   const secrets: string[] = []
   while (secrets.length < peopleMax) secrets.push(await people.logIn('ann', 'secret', 0))
-  people.find(secrets[0], 1)
+  await people.find(secrets[0], 1)
   await expect(people.logIn('ann', 'secret', 2)).rejects.toMatchObject({ status: 429 })
-  expect(personIn(people, await people.logIn('bob', 'secret', 2)).name).toBe('bob')
-  expect(secrets.filter((secret) => people.find(secret, 3) === null)).toEqual([secrets[1]])
+  expect((await personIn(people, await people.logIn('bob', 'secret', 2))).name).toBe('bob')
+  expect(await endedOf(people, secrets, 3)).toEqual([secrets[1]])
 })
 
 it('nobody loses their only session, and nobody loses one to a wrong password', async () => {
@@ -66,7 +72,17 @@ it('nobody loses their only session, and nobody loses one to a wrong password', 
     secrets.push(await people.logIn(`user-${n || 1}`, 'secret', 0))
   vi.spyOn(Cluster.prototype, 'refresh').mockRejectedValueOnce(new Error('wrong'))
   await expect(people.logIn('bob', 'wrong', 0)).rejects.toThrow()
-  expect(secrets.every((secret) => people.find(secret, 0) !== null)).toBe(true)
+  expect(await endedOf(people, secrets, 0)).toEqual([])
   await people.logIn('bob', 'secret', 0)
   await expect(people.logIn('cy', 'secret', 0)).rejects.toMatchObject({ status: 429 })
+})
+
+it('checks a password once a minute, and lets no request pass a check in progress', async () => {
+  const people = peopleOf()
+  const secret = await people.logIn('ann', 'secret', 0)
+  const refresh = vi.spyOn(Cluster.prototype, 'refresh').mockClear()
+  refresh.mockRejectedValue(new AuthenticationError('refused'))
+  expect(await endedOf(people, [secret], passwordCheckMs - 1)).toEqual([])
+  expect(await endedOf(people, [secret, secret], passwordCheckMs)).toEqual([secret, secret])
+  expect(refresh).toHaveBeenCalledOnce()
 })
