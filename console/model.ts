@@ -150,6 +150,8 @@ export interface RecordPage {
   /** Cursor at the end of the topic, where newer records will start. */
   readonly newest: string
   readonly isDone: boolean
+  /** Offsets between `cursor` and `newest`. */
+  readonly behind: number
   readonly scanned: number
   readonly damaged: readonly string[]
 }

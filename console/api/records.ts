@@ -64,11 +64,13 @@ async function page(call: Call): Promise<RecordPage> {
     found = await readOne(call, question, limit, keep)
   }
   const ends = question.partitions.map(({ partition, end }): [number, number] => [partition, end])
+  const behind = ends.reduce((sum, [index, end]) => sum + end - (found.next.get(index) ?? end), 0)
   return {
     records: found.records.map(({ record }) => record),
     cursor: cursorOf(found.next),
     newest: cursorOf(new Map(ends)),
     isDone: found.isDone,
+    behind,
     scanned: found.scanned,
     damaged: found.damaged,
   }

@@ -7,11 +7,16 @@ export interface Tail {
   cursor: string
 }
 
-type Polled = Pick<RecordPage, 'records' | 'cursor' | 'damaged'>
+type Polled = Pick<RecordPage, 'records' | 'cursor' | 'behind' | 'damaged'>
+
+/** Offsets that live mode reads page by page to catch up; beyond them it skips to the newest. */
+export const behindMax = 500
 
 export interface Following {
   /** Undefined if this poll is skipped. */
   readonly read: (cursor: string) => Promise<Polled | undefined>
+  /** Replaces the list with the newest records; returns the cursor that follows them. */
+  readonly startOver: () => Promise<string>
   readonly pause: () => Promise<void>
   readonly onRecords: (newestFirst: readonly RecordRow[]) => void
   readonly onDamaged: (reasons: readonly string[]) => void
@@ -22,16 +27,20 @@ export interface Following {
 
 /** Polls until `signal` aborts; an answer that arrives later is dropped. Never rejects. */
 export async function follow(tail: Tail, following: Following): Promise<void> {
-  const { read, pause, onRecords, onDamaged, onError, signal } = following
+  const { read, startOver, pause, onRecords, onDamaged, onError, signal } = following
   while (!signal.aborted) {
     try {
       const page = await read(tail.cursor)
       if (signal.aborted) return
-      if (page !== undefined) {
+      if (page !== undefined && page.behind > behindMax) {
+        tail.cursor = await startOver()
+        onError(undefined)
+      } else if (page !== undefined) {
         tail.cursor = page.cursor
         if (page.records.length > 0) onRecords(page.records.toReversed())
         if (page.damaged.length > 0) onDamaged(page.damaged)
         onError(undefined)
+        if (page.records.length > 0 && page.behind > 0) continue
       }
     } catch (error) {
       if (signal.aborted) return

@@ -13,6 +13,8 @@ export interface Pages {
   readonly damaged: readonly string[]
   /** No further page has room, and rows at the end may have been dropped. */
   readonly isFull: boolean
+  /** Live mode could not keep up, and has replaced the list with the newest records. */
+  readonly hasSkipped: boolean
   readonly isLoading: boolean
   readonly error: Error | undefined
   readonly more: () => void
@@ -29,6 +31,7 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
   const [last, setLast] = useState<RecordPage>()
   const [tail, setTail] = useState<Tail>()
   const [scanned, setScanned] = useState(0)
+  const [hasSkipped, setSkipped] = useState(false)
   const [isLoading, setLoading] = useState(true)
   const [error, setError] = useState<Error>()
   const [liveError, setLiveError] = useState<Error>()
@@ -67,6 +70,7 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
     stop.current = new AbortController()
     setRows([])
     setDamaged([])
+    setSkipped(false)
     setLast(undefined)
     setTail(undefined)
     void load(undefined)
@@ -83,6 +87,20 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
         document.hidden
           ? undefined
           : await read<RecordPage>(`${path}&cursor=${cursor}&back=0`, signal),
+      startOver: async () => {
+        const page = await read<RecordPage>(path, signal)
+        signal.throwIfAborted()
+        // Older records that are being loaded belong to the list that is replaced.
+        stop.current.abort()
+        stop.current = new AbortController()
+        setLoading(false)
+        setRows(page.records)
+        setScanned(page.scanned)
+        setLast(page)
+        setSkipped(true)
+        onDamaged(page.damaged)
+        return page.newest
+      },
       pause: () => new Promise((resolve) => window.setTimeout(resolve, liveMs)),
       onRecords: (added) => setRows((old) => [...added, ...old].slice(0, rowsMax)),
       onDamaged,
@@ -97,5 +115,6 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
 
   const more = useCallback(() => void load(last?.cursor), [load, last])
   const isFull = rows.length >= rowsMax
-  return { rows, last, scanned, damaged, isFull, isLoading, error: error ?? liveError, more }
+  const failure = error ?? liveError
+  return { rows, last, scanned, damaged, isFull, hasSkipped, isLoading, error: failure, more }
 }

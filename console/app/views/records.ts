@@ -24,6 +24,10 @@ export interface RecordsProps {
 
 const asked = ['from', 'partition', 'find', 'key'] as const
 
+const skipped =
+  'Records came faster than they can be shown, so the list has started over with the newest. ' +
+  'To read the others, turn Live off and choose Older records.'
+
 export function Records(props: RecordsProps): JSX.Element {
   const { topic, partitions, query, mayChange, hasRegistry } = props
   const { dialog, open } = useDialog()
@@ -61,6 +65,7 @@ export function Records(props: RecordsProps): JSX.Element {
       onSend: mayChange ? () => send(null) : null,
     }),
     failure(pages.error),
+    pages.hasSkipped ? h('p', { class: 'hint' }, skipped) : null,
     pages.damaged.map((one) => h('p', { key: one, class: 'failure' }, one)),
     h(
       'div',

@@ -97,6 +97,27 @@ export function recordTests(stage: Stage): void {
     await eventually(values).toEqual(['third', 'second', 'first'])
   })
 
+  it('are skipped by Live when they come too fast, and are then found as older ones', async () => {
+    const { browser, client } = stage
+    const burst = async (name: string, length: number) => {
+      const records = Array.from({ length }, (_, index) => ({ value: `${name}-${index}` }))
+      await write(client, 'busy', records)
+      await browser.press('Live')
+      await eventually(async () => (await values())[0]).toBe(`${name}-${length - 1}`)
+      await browser.press('Live')
+    }
+    await addTopics(client, ['busy'])
+    await write(client, 'busy', [{ value: 'first' }])
+    await stage.open('/topics/busy')
+    await eventually(values).toEqual(['first'])
+    await burst('few', 120)
+    expect(await values()).toHaveLength(121)
+    await burst('many', 2_000)
+    await browser.shows('the list has started over with the newest')
+    await browser.press('Older records')
+    await eventually(values).toEqual(Array.from({ length: 100 }, (_, at) => `many-${1_999 - at}`))
+  })
+
   it('are shown as JSON, text or hex, and copied', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/orders?record=0-0')

@@ -1,12 +1,12 @@
 // Live mode that is turned off and on.
 
-import { follow, type Tail } from '@samsa/console/app/views/live'
+import { behindMax, follow, type Tail } from '@samsa/console/app/views/live'
 import { expect, it, vi } from 'vitest'
 
 const pageAt = (cursor: string) => {
   const offset = Number(cursor)
   const record = { partition: 0, offset, timestampMs: 0, key: null, value: null, headers: 0 }
-  return { records: [record], cursor: String(offset + 1), damaged: [] }
+  return { records: [record], cursor: String(offset + 1), behind: 0, damaged: [] }
 }
 
 /** Follows the tail, and turns live mode off while the third poll is under way. */
@@ -18,6 +18,7 @@ async function twoPolls(tail: Tail, shown: number[]): Promise<number> {
       if (++polls === 3) off.abort()
       return pageAt(cursor)
     },
+    startOver: vi.fn(),
     pause: async () => undefined,
     onRecords: (added) => shown.push(...added.map(({ offset }) => offset)),
     onDamaged: vi.fn(),
@@ -48,11 +49,45 @@ it('takes back an error when a later poll is answered, and reports damaged batch
   const read = vi
     .fn()
     .mockRejectedValueOnce(error)
-    .mockResolvedValueOnce({ records: [], cursor: '1', damaged: ['a bad checksum'] })
+    .mockResolvedValueOnce({ records: [], cursor: '1', behind: 0, damaged: ['a bad checksum'] })
     .mockImplementation(async () => off.abort())
   const pause = async () => undefined
   const { signal } = off
-  await follow({ cursor: '0' }, { read, pause, onRecords: vi.fn(), onDamaged, onError, signal })
+  const unused = { startOver: vi.fn(), onRecords: vi.fn() }
+  await follow({ cursor: '0' }, { ...unused, read, pause, onDamaged, onError, signal })
   expect(onError.mock.calls).toEqual([[error], [undefined]])
   expect(onDamaged.mock.calls).toEqual([[['a bad checksum']]])
+})
+
+/** What happens while polls find that they are so far behind. */
+async function stepsOf(...behind: number[]): Promise<string[]> {
+  const off = new AbortController()
+  const steps: string[] = []
+  await follow(
+    { cursor: '0' },
+    {
+      read: async (cursor) => {
+        if (behind.length === 0) off.abort()
+        return { ...pageAt(cursor), behind: behind.shift() ?? 0 }
+      },
+      startOver: async () => {
+        steps.push('start over')
+        return '900'
+      },
+      pause: async () => void steps.push('pause'),
+      onRecords: ([record]) => steps.push(`record ${record?.offset}`),
+      onDamaged: vi.fn(),
+      onError: vi.fn(),
+      signal: off.signal,
+    },
+  )
+  return steps
+}
+
+it('catches up without a pause', async () => {
+  expect(await stepsOf(behindMax, 1, 0)).toEqual(['record 0', 'record 1', 'record 2', 'pause'])
+})
+
+it('starts over with the newest records when it is too far behind', async () => {
+  expect(await stepsOf(behindMax + 1, 0)).toEqual(['start over', 'pause', 'record 900', 'pause'])
 })
