@@ -71,6 +71,10 @@ export class CurrentEnvironment implements LogEnvironment {
     return this.#environment.producerIdExpirationMs
   }
 
+  admitProducer(): boolean {
+    return this.#environment.admitProducer()
+  }
+
   noteWritten(bytes: number): void {
     this.#environment.noteWritten(bytes)
   }

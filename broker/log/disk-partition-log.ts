@@ -282,6 +282,10 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#state.producers.guardFor(batch, this.#environment.clock.nowMs())
   }
 
+  get producerCount(): number {
+    return this.#state.producers.producerCount
+  }
+
   expireProducers(): void {
     this.#state.producers.expire(
       this.#environment.clock.nowMs(),

@@ -63,6 +63,13 @@ export const scanChunkBytes = 1024 * 1024
  */
 export const producerBatchesMax = 5
 
+/** A producer in one log: 460 bytes with one batch, 810 with five (70,000 of them, Node 24). */
+export const producerBytes = 810
+/** Share of the heap's limit for the producers of all logs. */
+export const producersHeapShare = 1 / 2
+/** While new producers come, those of all logs are counted this often. */
+export const producersCountedForMs = 1000
+
 /**
  * Per log: producers whose first batch was refused once, in case an earlier one is still to come.
  */

@@ -11,6 +11,8 @@ import {
   lastOffsetDelta,
   leaderEpoch,
   maxTimestamp,
+  noProducerId,
+  producerId,
   recordCount,
   setBaseOffset,
   setLeaderEpoch,
@@ -66,6 +68,8 @@ export class LogAppender implements WriteHost {
     const state = this.#state
     const nowMs = this.#appendMs()
     const batch = checked(given, { origin, config: state.config, nowMs }, options.check)
+    // The cluster's own producers are few, and must go on.
+    if (origin === 'client' && options.isBackground !== true) this.#requireRoomFor(batch)
     const offset = state.nextOffset
     const duplicate = state.producers.check(batch, origin, offset, options)
     if (duplicate !== undefined) return this.#duplicate(duplicate)
@@ -164,6 +168,17 @@ export class LogAppender implements WriteHost {
     } catch (error) {
       throwAsBrokerError(error)
     }
+  }
+
+  #requireRoomFor(batch: Buffer): void {
+    const id = producerId(batch, 0)
+    if (id === noProducerId || this.#state.producers.get(id) !== undefined) return
+    if (this.#environment.admitProducer()) return
+    // All clients retry this error, and in order.
+    throw new BrokerError(
+      'NOT_ENOUGH_REPLICAS',
+      `the broker has no memory for producer ${id}, which is new in this partition: see its log`,
+    )
   }
 
   #requireWritable(): void {

@@ -31,6 +31,7 @@ export interface DirectoryOptions {
   readonly random: () => number
   readonly events: Logger
   readonly onFailure: (directory: LogDirectory, error: Error) => void
+  readonly admitProducer: () => boolean
   readonly lock: DirectoryLock
 }
 
@@ -53,6 +54,7 @@ export class LogDirectory implements LogEnvironment {
   readonly timers: Timers
   readonly random: () => number
   readonly events: Logger
+  readonly admitProducer: () => boolean
   /** By the name of the partition's folder. */
   readonly logs = new Map<string, DiskPartitionLog>()
   /** Logs of other directories that are moving here: included in the checkpoints already. */
@@ -85,6 +87,7 @@ export class LogDirectory implements LogEnvironment {
     this.timers = options.timers
     this.random = options.random
     this.events = options.events
+    this.admitProducer = options.admitProducer
     this.#config = options.config
     this.#onFailure = options.onFailure
     const { disk } = options.context.files

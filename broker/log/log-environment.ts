@@ -17,6 +17,8 @@ export interface LogEnvironment {
   /** Why appends are refused because of low disk space; null if there is enough. */
   readonly fullReason: string | null
   readonly producerIdExpirationMs: number
+  /** Whether the node has memory for one more producer in a log. */
+  admitProducer(): boolean
   /** Call after each write, so that free space is checked while there is traffic. */
   noteWritten(bytes: number): void
   /** Call when a write failed because the disk is full. */

@@ -4,6 +4,7 @@
 
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../clock.ts'
+import type { MemoryBudget } from '../memory-budget.ts'
 import type { CleanWorker } from './cleaner/clean-job.ts'
 import type { CleanerConfig, CleanerView } from './cleaner/log-cleaner.ts'
 import type { LogConfig } from './log-config.ts'
@@ -59,6 +60,8 @@ export interface LogManagerOptions {
    * directories.
    */
   readonly movesAtOnce?: number
+  /** The limit of the heap, of which producers get a share. Default: no limit. */
+  readonly heapBytesMax?: number
 }
 
 /**
@@ -104,6 +107,8 @@ export interface LogManager {
   readonly full: boolean
   /** Null for a simulated manager. */
   readonly cleaner: CleanerView | null
+  /** Null for a simulated manager. */
+  readonly producerMemory: MemoryBudget | null
 
   get(topic: string, partition: number): PartitionLog | undefined
   all(): Iterable<PartitionLog>

@@ -33,6 +33,7 @@ import { MoveRequests, type PlacedLog } from './move/move-requests.ts'
 import { ReplicaMoves } from './move/replica-moves.ts'
 import { OpenFiles } from './open-files.ts'
 import type { PartitionLog, TopicId } from './partition-log.ts'
+import { ProducerMemory } from './producer/producer-memory.ts'
 import { SerialTasks } from './serial-tasks.ts'
 
 /** Rejects if a directory belongs to another node, or if none can be opened. */
@@ -99,6 +100,7 @@ class DiskLogManager implements LogManager {
   readonly #removals = new SerialTasks()
   readonly #background: Background
   readonly cleaner: LogCleaner
+  readonly producerMemory: ProducerMemory
   #closing: Promise<void> | null = null
 
   constructor(disk: Disk, options: LogManagerOptions) {
@@ -132,12 +134,18 @@ class DiskLogManager implements LogManager {
       worker: options.cleanWorker,
       config: () => options.config().cleaner,
     })
+    this.producerMemory = new ProducerMemory({
+      logs: () => this.all(),
+      heapBytesMax: options.heapBytesMax ?? Number.POSITIVE_INFINITY,
+      events: options.events,
+    })
   }
 
   async open(): Promise<void> {
     const { clock, timers, random, events, config, logDirs } = this.#options
     const context = { files: new OpenFiles(this.#disk, openFilesMax), pages: new IndexPages() }
-    const shared = { context, config, clock, timers, random, events }
+    const admitProducer = () => this.producerMemory.admitProducer(clock.monotonicMs())
+    const shared = { context, config, clock, timers, random, events, admitProducer }
     const onFailure = (directory: LogDirectory, error: Error) => this.#onFailure(directory, error)
     const futures: { readonly directory: LogDirectory; readonly name: string }[] = []
     const locked = await lockAll(this.#disk, logDirs)

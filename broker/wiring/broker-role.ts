@@ -14,6 +14,7 @@ import type { Logger } from '@samsa/proto/logger'
 import { registerFetchSessionMetrics } from '../admin/fetch-session-metrics.ts'
 import { registerGroupLag } from '../admin/group-lag.ts'
 import { registerGroupMetrics } from '../admin/group-metrics.ts'
+import { registerMemoryMetrics } from '../admin/memory-metrics.ts'
 import { registerNodeMetrics } from '../admin/node-metrics.ts'
 import type { MetricsRegistry } from '../admin/prometheus.ts'
 import { registerQuotaMetrics } from '../admin/quota-metrics.ts'
@@ -249,18 +250,7 @@ export class BrokerRole {
     })
     this.#server = server
     await this.#own(() => server.close(drainGraceMs))
-    registerNodeMetrics(this.#options.registry, { server: () => server, replicas })
-    registerShareGroupMetrics(
-      this.#options.registry,
-      services.sharePartitions,
-      systemClock.monotonicMs,
-    )
-    registerGroupLag(this.#options.registry, {
-      committed: () => this.#coordinators.groups.committed(),
-      image: () => this.#client.image(),
-      endOffsets: services.endOffsets,
-      timers: systemTimers,
-    })
+    this.#registerMetrics(services, server)
     const ports = await server.ports()
     this.#endpoints = brokerEndpoints(this.#file, ports, grpcPort)
     this.#phase = null
@@ -269,6 +259,24 @@ export class BrokerRole {
     await server.open()
     await this.#tidyUpAfterStart(server)
     return { ports, grpcPort }
+  }
+
+  #registerMetrics(services: Services, server: NetworkServer): void {
+    const { registry } = this.#options
+    const { replicas, groups, transactions } = services
+    registerNodeMetrics(registry, { server: () => server, replicas })
+    registerMemoryMetrics(registry, {
+      ...groups.memory,
+      transactional_ids: transactions.memory,
+      producers: replicas.logs.producerMemory,
+    })
+    registerShareGroupMetrics(registry, services.sharePartitions, systemClock.monotonicMs)
+    registerGroupLag(registry, {
+      committed: () => groups.committed(),
+      image: () => this.#client.image(),
+      endOffsets: services.endOffsets,
+      timers: systemTimers,
+    })
   }
 
   /** Collects the garbage of the start, which V8 would keep while the node is idle. */
@@ -306,7 +314,8 @@ export class BrokerRole {
     const { clusterId } = this.#client.image()
     const [file, current, events] = [this.#file, this.#config, this.#events]
     const clock = { ...systemClock, latestMs: () => this.#time.latestMs() }
-    const logs = await openNodeLogs({ file, current, clusterId, clock, events })
+    const { heapBytesMax } = this.#options
+    const logs = await openNodeLogs({ file, current, clusterId, clock, heapBytesMax, events })
     await this.#own(() => logs.close({ brokerEpoch: this.#session.epoch }))
     this.#logs = logs
     logs.onDirectoryFailure((directoryId, error) => {

@@ -20,6 +20,7 @@ export interface NodeLogsOptions {
   readonly current: CurrentConfig
   readonly clusterId: string
   readonly clock: Clock
+  readonly heapBytesMax: number
   readonly events: Logger
 }
 
@@ -57,6 +58,7 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
       random: Math.random,
       events,
       cleanWorker: thread,
+      heapBytesMax: options.heapBytesMax,
       movesAtOnce: file.numReplicaAlterLogDirsThreads ?? file.logDirs.length,
     })
   return startReads.during(open)

@@ -33,6 +33,7 @@ export interface NodeTransactionsOptions {
   readonly image: () => MetadataImage
   readonly replicas: () => ReplicaManager
   readonly producerIds: ProducerIds
+  readonly heapBytesMax: number
   readonly events: Logger
   readonly brokers: BrokerClients
 }
@@ -46,6 +47,11 @@ const addPartitionsTimeoutMs = 5_000
  * could be committed later.
  */
 const commitTimeoutMs = 2 ** 31
+
+const hint =
+  'find the clients that use ever new ids (samsa txn list), ' +
+  'lower transactional.id.expiration.ms, ' +
+  'or give the node a larger heap (NODE_OPTIONS=--max-old-space-size=MiB)'
 
 export class NodeTransactions {
   readonly coordinator: TransactionCoordinator
@@ -69,6 +75,9 @@ export class NodeTransactions {
       writer: new InternalTopic(topic, replicas, commitTimeoutMs),
       markers: this.#makeMarkers(),
       newProducerId: () => producerIds.next(),
+      heapBytesMax: options.heapBytesMax,
+      onFull: (shortage) =>
+        events.warn({ ...shortage, hint }, 'new transactional ids are refused for lack of memory'),
       onFault: (partition, error) =>
         events.error({ topic: transactionTopic, partition, error }, 'transactions are not served'),
     })

@@ -13,7 +13,6 @@ import type {
 import type { GroupConfig } from '../../broker/coordinator/group/group-config.ts'
 import { GroupShard } from '../../broker/coordinator/group/group-shard.ts'
 import { MemberMemory } from '../../broker/coordinator/group/member-memory.ts'
-import { MemoryBudget } from '../../broker/coordinator/group/memory-budget.ts'
 import type {
   FetchedOffsets,
   JoinGroupRequest,
@@ -26,6 +25,7 @@ import { readGroupRecord } from '../../broker/coordinator/group/read-record.ts'
 import type { StateFailures, StateJob } from '../../broker/coordinator/group/share/state-job.ts'
 import { noTopics, type TopicsView } from '../../broker/coordinator/group/topics-view.ts'
 import type { KeyValueRecord } from '../../broker/coordinator/partition-writer.ts'
+import { MemoryBudget } from '../../broker/memory-budget.ts'
 import { subscription } from './consumer-protocol.ts'
 import { defaultGroupConfig } from './group-config.ts'
 

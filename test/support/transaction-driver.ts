@@ -15,6 +15,7 @@ import type {
 } from '../../broker/coordinator/transaction/transaction.ts'
 import type { TransactionConfig } from '../../broker/coordinator/transaction/transaction-config.ts'
 import { TransactionShard } from '../../broker/coordinator/transaction/transaction-shard.ts'
+import { MemoryBudget } from '../../broker/memory-budget.ts'
 
 export interface Producer {
   readonly producerId: number
@@ -50,10 +51,16 @@ export class TransactionDriver {
   clientVersion = 2
   readonly answers = new Map<number, unknown>()
   #nextToken = 1
+  #memory = new MemoryBudget({ count: () => 0, bytesMax: Number.POSITIVE_INFINITY })
+
+  limitMemory(bytesMax: number): void {
+    this.#memory = new MemoryBudget({ count: () => this.shard.countBytes(), bytesMax })
+  }
 
   feed(event: TransactionEvent): void {
     const now = { monotonicMs: this.nowMs, wallMs: this.nowMs }
-    for (const effect of this.shard.step(event, now, this.config)) this.#carryOut(effect)
+    for (const effect of this.shard.step(event, now, this.config, this.#memory))
+      this.#carryOut(effect)
   }
 
   #carryOut(effect: Effect): void {

@@ -1,8 +1,8 @@
 // The two budgets of memory that all shards of a group coordinator share.
 
+import { MemoryBudget, type Shortage } from '../../memory-budget.ts'
 import { membersBytesMax, membersHeapShare, offsetsHeapShare } from './limits.ts'
 import { MemberMemory } from './member-memory.ts'
-import { MemoryBudget, type Shortage } from './memory-budget.ts'
 import { countOffsetsBytes } from './offsets/offset-memory.ts'
 import type { ShardState } from './shard-state.ts'
 

@@ -3,6 +3,7 @@
 // time, because everything that it has acknowledged is in the partition's records.
 
 import { assert, assertNever } from '../../assert.ts'
+import { noRoomError } from '../../memory-budget.ts'
 import type { Core } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import { joinError } from './classic/answers.ts'
@@ -20,7 +21,6 @@ import type { Effect } from './effect.ts'
 import type { RequestEvent, ShardEvent } from './events.ts'
 import { kindOf } from './kinds.ts'
 import { joinGrowth } from './member-memory.ts'
-import { noRoomError } from './memory-budget.ts'
 import type { ListedGroup } from './messages.ts'
 import { commitOffsets, onOffsetsCommitted } from './offsets/commit.ts'
 import { fetchOffsets } from './offsets/fetch.ts'

@@ -41,7 +41,7 @@ export const offsetsHeapShare = 1 / 2
 
 /**
  * Share of that limit which pending offsets may use above it, if they replace committed ones. With
- * members and offsets at their limits too, an eighth of the heap is left.
+ * members and offsets at their limits too, groups take seven eighths of the heap.
  */
 export const pendingReserveShare = 1 / 4
 

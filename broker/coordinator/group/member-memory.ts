@@ -1,11 +1,11 @@
 // Estimates the memory that the members of all groups of one coordinator use, and by how much a
 // request makes it grow.
 
+import { MemoryBudget, type MemoryBudgetOptions } from '../../memory-budget.ts'
 import { type ClassicMember, protocolsBytes } from './classic/classic-member.ts'
 import type { ConsumerMember } from './consumer/consumer-member.ts'
 import type { JoinGroupEvent } from './events.ts'
 import { membersBytesMax } from './limits.ts'
-import { MemoryBudget, type MemoryBudgetOptions } from './memory-budget.ts'
 import type { Group } from './shard-state.ts'
 import type { ShareMember } from './share/share-member.ts'
 import type { StreamsMember } from './streams/streams-member.ts'

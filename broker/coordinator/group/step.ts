@@ -2,13 +2,13 @@
 // functions of the core get a Step and only change the shard's state and this list; the shell
 // carries out the effects.
 
+import type { MemoryBudget } from '../../memory-budget.ts'
 import type { Now } from '../led-shard.ts'
 import type { BatchKind, KeyValueRecord } from '../partition-writer.ts'
 import type { AfterWrite } from './after-write.ts'
 import type { Effect } from './effect.ts'
 import type { GroupConfig } from './group-config.ts'
 import type { MemberMemory } from './member-memory.ts'
-import type { MemoryBudget } from './memory-budget.ts'
 import type { ShardState } from './shard-state.ts'
 import type { Token } from './token.ts'
 import type { TopicsView } from './topics-view.ts'

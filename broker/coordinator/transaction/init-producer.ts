@@ -2,10 +2,11 @@
 // transactions of earlier producers (KIP-98, KIP-360, KIP-588).
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { noRoomError } from '../../memory-budget.ts'
 import { responseErrorOf } from '../group/write-errors.ts'
 import { prepareFence } from './end-transaction.ts'
 import type { InitProducerEvent, ProducerIdAndEpoch } from './events.ts'
-import { transactionalIdsPerPartitionMax } from './limits.ts'
+import { transactionalIdBytes, transactionalIdsPerPartitionMax } from './limits.ts'
 import { type Entry, refusedProducer, type Step } from './step.ts'
 import {
   isEpochExhausted,
@@ -53,6 +54,9 @@ function begin(step: Step, event: InitProducerEvent): void {
   }
   const producerId = step.needProducerId(event)
   if (producerId === undefined) return
+  if (!step.memory.admit(transactionalIdBytes(transactionalId), step.now)) {
+    return step.respond(token, refusedProducer(noRoomError))
+  }
   const entry: Entry = { transaction: null, write: null, markersDue: new Map() }
   entries.set(transactionalId, entry)
   const first: Transaction = {

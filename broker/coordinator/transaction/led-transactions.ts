@@ -1,6 +1,7 @@
 // The shell of the core, for one led partition of `__transaction_state`. Owns the unsent markers
 // and the requests for producer ids.
 
+import type { MemoryBudget } from '../../memory-budget.ts'
 import { LedShard, type LedShardOptions } from '../led-shard.ts'
 import type { Allocated, TransactionEvent, TransactionRequest } from './events.ts'
 import type { MarkerSender } from './marker-sender.ts'
@@ -11,6 +12,7 @@ import { TransactionShard } from './transaction-shard.ts'
 
 export interface LedTransactionsOptions extends LedShardOptions<TransactionConfig> {
   readonly markers: MarkerSender
+  readonly memory: MemoryBudget
   /** Rejects if the controller does not allocate one. */
   readonly newProducerId: () => Promise<number>
 }
@@ -39,7 +41,11 @@ export class LedTransactions extends LedShard<
   }
 
   protected override step(shard: TransactionShard, event: TransactionEvent): Effect[] {
-    return shard.step(event, this.now(), this.options.config())
+    return shard.step(event, this.now(), this.options.config(), this.#options.memory)
+  }
+
+  countBytes(): number {
+    return this.core?.countBytes() ?? 0
   }
 
   transactions(): Iterable<Transaction> {

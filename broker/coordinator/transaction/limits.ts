@@ -1,7 +1,18 @@
 // Limits on the memory that clients can use in the transaction coordinator.
 
-/** Transactional ids of one partition of `__transaction_state`; each uses about 0.5 KiB. */
+/** Transactional ids of one partition of `__transaction_state`. */
 export const transactionalIdsPerPartitionMax = 100_000
+
+/** Share of the heap's limit for the transactional ids that one node coordinates. */
+export const transactionalIdsHeapShare = 1 / 4
+
+/**
+ * Memory of a transactional id between its transactions. The overhead was measured with 70,000 of
+ * them (Node 24); a character may take two bytes.
+ */
+export function transactionalIdBytes(transactionalId: string): number {
+  return 480 + 2 * transactionalId.length
+}
 
 /** Partitions of one transaction: its record must fit in a batch. */
 export const partitionsPerTransactionMax = 20_000

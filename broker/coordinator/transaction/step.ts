@@ -2,6 +2,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assert } from '../../assert.ts'
+import type { MemoryBudget } from '../../memory-budget.ts'
 import type { Now, RespondEffect, WriteEffect } from '../led-shard.ts'
 import type { EndTransactionEvent, InitProducerEvent, Token, TransactionRequest } from './events.ts'
 import { transactionRecord, transactionTombstone } from './records.ts'
@@ -55,12 +56,20 @@ export class Step {
   readonly state: TransactionShardState
   readonly now: Now
   readonly config: TransactionConfig
+  /** Of the transactional ids of all shards. */
+  readonly memory: MemoryBudget
   readonly effects: Effect[] = []
 
-  constructor(state: TransactionShardState, now: Now, config: TransactionConfig) {
+  constructor(
+    state: TransactionShardState,
+    now: Now,
+    config: TransactionConfig,
+    memory: MemoryBudget,
+  ) {
     this.state = state
     this.now = now
     this.config = config
+    this.memory = memory
   }
 
   respond<Response>(token: Token<Response>, response: Response): void {

@@ -4,6 +4,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../../clock.ts'
+import { MemoryBudget, type Shortage } from '../../memory-budget.ts'
 import { keyPartition } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
 import type { PartitionWriter } from '../partition-writer.ts'
@@ -17,6 +18,7 @@ import type {
   VerifyPartitionsEvent,
 } from './events.ts'
 import { LedTransactions } from './led-transactions.ts'
+import { transactionalIdsHeapShare } from './limits.ts'
 import type { MarkerSender } from './marker-sender.ts'
 import { refusedProducer } from './step.ts'
 import type { Transaction } from './transaction.ts'
@@ -31,6 +33,10 @@ export interface TransactionCoordinatorOptions {
   readonly newProducerId: () => Promise<number>
   readonly clock: Clock
   readonly timers: Timers
+  /** The limit of the heap, of which transactional ids get a share. */
+  readonly heapBytesMax: number
+  /** A new transactional id was refused; called at most once a minute. */
+  readonly onFull: (shortage: Shortage) => void
   /**
    * A partition could not be read, or an error occurred in its core. It is loaded again
    * automatically.
@@ -49,13 +55,19 @@ const forGood = new AbortController().signal
 export class TransactionCoordinator {
   readonly #options: TransactionCoordinatorOptions
   readonly led: LedPartitions<TransactionRequest, LedTransactions>
+  readonly memory: MemoryBudget
 
   constructor(options: TransactionCoordinatorOptions) {
     this.#options = options
     const { partitionCount, config, timers } = options
+    this.memory = new MemoryBudget({
+      count: () => [...this.led.all()].reduce((bytes, led) => bytes + led.countBytes(), 0),
+      bytesMax: Math.floor(options.heapBytesMax * transactionalIdsHeapShare),
+      onFull: options.onFull,
+    })
     this.led = new LedPartitions({
       partitionFor: (transactionalId) => keyPartition(transactionalId, partitionCount()),
-      make: (place) => new LedTransactions({ ...options, ...place }),
+      make: (place) => new LedTransactions({ ...options, ...place, memory: this.memory }),
       upkeep: [
         {
           intervalMs: () => config().abortTimedOutIntervalMs,

@@ -4,6 +4,7 @@
 // coordinator completes what they decided.
 
 import { assert, assertNever } from '../../assert.ts'
+import type { MemoryBudget } from '../../memory-budget.ts'
 import type { Core, Now } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import { addPartitions, verifyPartitions } from './add-partitions.ts'
@@ -17,6 +18,7 @@ import {
 } from './end-transaction.ts'
 import type { TransactionEvent, TransactionRequest } from './events.ts'
 import { initProducer } from './init-producer.ts'
+import { transactionalIdBytes } from './limits.ts'
 import { decodeTransactionRecord, transactionOfRecord } from './records.ts'
 import { type Effect, Step, type TransactionShardState } from './step.ts'
 import { isPrepared, type Transaction } from './transaction.ts'
@@ -46,10 +48,21 @@ export class TransactionShard implements Core {
     this.state.entries.delete(transactionalId)
   }
 
-  step(event: TransactionEvent, now: Now, config: TransactionConfig): Effect[] {
-    const step = new Step(this.state, now, config)
+  step(
+    event: TransactionEvent,
+    now: Now,
+    config: TransactionConfig,
+    memory: MemoryBudget,
+  ): Effect[] {
+    const step = new Step(this.state, now, config, memory)
     this.#dispatch(step, event)
     return step.effects
+  }
+
+  countBytes(): number {
+    let bytes = 0
+    for (const id of this.state.entries.keys()) bytes += transactionalIdBytes(id)
+    return bytes
   }
 
   *transactions(): Generator<Transaction> {
@@ -118,6 +131,7 @@ export class TransactionShard implements Core {
 
 /** Continues transactions whose end was decided and not completed. */
 function resume(step: Step): void {
+  step.memory.onLoaded()
   for (const entry of step.state.entries.values()) {
     const known = entry.transaction
     if (known !== null && isPrepared(known)) sendMarkers(step, entry, known)

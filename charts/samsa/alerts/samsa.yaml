@@ -72,18 +72,18 @@
       annotations:
         summary: Group {{ $labels.group }} falls behind on {{ $labels.topic }}
         description: Its lag has grown for an hour. `samsa group describe` shows the partitions and members.
-    - alert: SamsaGroupMemoryHigh
-      expr: max by (namespace, cluster, pod, kind) (samsa_group_memory_bytes / samsa_group_memory_limit_bytes) > 0.8
+    - alert: SamsaStateMemoryHigh
+      expr: max by (namespace, cluster, pod, kind) (samsa_state_memory_bytes / samsa_state_memory_limit_bytes) > 0.8
       for: 15m
       labels:
         severity: warning
       annotations:
-        summary: "{{ $labels.pod }} has little memory left for the {{ $labels.kind }} of groups"
-        description: At the limit new ones are refused. Delete unused groups, or give the broker more memory.
-    - alert: SamsaGroupMemoryFull
-      expr: sum by (namespace, cluster, pod, kind) (increase(samsa_group_memory_refusals_total[10m])) > 0
+        summary: "{{ $labels.pod }} has little memory left for {{ $labels.kind }}"
+        description: At the limit new ones are refused. Find the clients that make so many, or give the broker more memory.
+    - alert: SamsaStateMemoryFull
+      expr: sum by (namespace, cluster, pod, kind) (increase(samsa_state_memory_refusals_total[10m])) > 0
       labels:
         severity: critical
       annotations:
-        summary: "{{ $labels.pod }} refuses new {{ $labels.kind }} of groups"
-        description: New consumers cannot start or commit. The broker's log says how to make room.
+        summary: "{{ $labels.pod }} refuses new {{ $labels.kind }} for lack of memory"
+        description: New clients cannot start. The broker's log says how to make room.

@@ -14,6 +14,7 @@ export class ModelLogs implements LogManager {
   readonly pendingBytes = 0
   readonly full = false
   readonly cleaner = null
+  readonly producerMemory = null
   readonly #disk: ModelDisk
   readonly #world: ModelLogWorld
   readonly #logs = new Map<string, ModelLog>()

@@ -145,6 +145,7 @@ export interface OpenOptions {
   readonly topicConfig?: Partial<LogConfig>
   readonly nodeId?: number
   readonly clusterId?: string
+  readonly heapBytesMax?: number
 }
 
 export async function openManager(given: Disk, options: OpenOptions = {}): Promise<LogManager> {
@@ -161,6 +162,7 @@ export async function openManager(given: Disk, options: OpenOptions = {}): Promi
     random: () => 0.5,
     events: options.events ?? new RecordedEvents(),
     cleanWorker: cleanWorkerOn(disk),
+    heapBytesMax: options.heapBytesMax ?? Number.POSITIVE_INFINITY,
   }
   return openLogManager(disk, full)
 }

@@ -10,6 +10,7 @@ const common = [
   'broker/errors.ts',
   'broker/file-range.ts',
   'broker/free-buffer.ts',
+  'broker/memory-budget.ts',
   'broker/thread-entry.ts',
   'broker/time-slices.ts',
   'broker/uuid.ts',
@@ -23,6 +24,7 @@ export const broker: readonly Layer[] = [
   { path: 'broker/clock.ts' },
   { path: 'broker/errors.ts', values: ['proto/kafka/errors.ts'] },
   { path: 'broker/file-range.ts' },
+  { path: 'broker/memory-budget.ts', values: ['broker/errors.ts'] },
   { path: 'broker/thread-entry.ts' },
   { path: 'broker/uuid.ts', packages: ['node:crypto'] },
   {

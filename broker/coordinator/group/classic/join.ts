@@ -3,6 +3,7 @@
 // (v8, not stored).
 
 import { assert, assertNever } from '../../../assert.ts'
+import { noRoomError } from '../../../memory-budget.ts'
 import type { JoinGroupEvent } from '../events.ts'
 import {
   groupsPerPartitionMax,
@@ -12,7 +13,6 @@ import {
   newMemberJoinTimeoutMs,
   pendingMembersMax,
 } from '../limits.ts'
-import { noRoomError } from '../memory-budget.ts'
 import type { JoinGroupRequest } from '../messages.ts'
 import { admitNewGroup, admitProtocolType } from '../offsets/offset-memory.ts'
 import type { Step } from '../step.ts'

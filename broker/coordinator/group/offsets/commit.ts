@@ -3,6 +3,7 @@
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assert } from '../../../assert.ts'
+import { noRoomError } from '../../../memory-budget.ts'
 import type { AfterWrite } from '../after-write.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommitOffsetsEvent } from '../events.ts'
@@ -13,7 +14,6 @@ import {
   identifierBytesMax,
   partitionsPerCommitMax,
 } from '../limits.ts'
-import { noRoomError } from '../memory-budget.ts'
 import type { OffsetCommitRequest, OffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
 import type { Group } from '../shard-state.ts'

@@ -4,12 +4,12 @@
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
+import { noRoomError } from '../../../memory-budget.ts'
 import type { AfterWrite } from '../after-write.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommitTransactionalEvent, EndTransactionEvent } from '../events.ts'
 import { kindOf } from '../kinds.ts'
 import { groupsPerPartitionMax, identifierBytesMax } from '../limits.ts'
-import { noRoomError } from '../memory-budget.ts'
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
 import type { Group, ShardState } from '../shard-state.ts'

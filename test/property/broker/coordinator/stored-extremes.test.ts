@@ -4,11 +4,11 @@
 
 import { GroupShard } from '@samsa/broker/coordinator/group/group-shard'
 import { MemberMemory } from '@samsa/broker/coordinator/group/member-memory'
-import { MemoryBudget } from '@samsa/broker/coordinator/group/memory-budget'
 import { noTopics } from '@samsa/broker/coordinator/group/topics-view'
 import type { Core } from '@samsa/broker/coordinator/led-shard'
 import type { KeyValueRecord } from '@samsa/broker/coordinator/partition-writer'
 import { TransactionShard } from '@samsa/broker/coordinator/transaction/transaction-shard'
+import { MemoryBudget } from '@samsa/broker/memory-budget'
 import { encodeGroupRecordKey, type GroupRecordName } from '@samsa/proto/kafka/group-records'
 import { transactionLogKey } from '@samsa/proto/kafka/transaction-records'
 import { encodeVersioned } from '@samsa/proto/kafka/versioned'
@@ -107,15 +107,16 @@ it('transactions live with any record', () => {
     removeExpiredIntervalMs: 3_600_000,
     verifiesPartitions: true,
   }
+  const memory = new MemoryBudget({ count: () => 0, bytesMax: Number.POSITIVE_INFINITY })
   const recordKey = encodeVersioned(transactionLogKey, { transactionalId: 'tx' }, 0)
   const findings: string[] = []
   for (const { what, value } of extremeValues('TransactionLogValue')) {
     const shard = new TransactionShard()
     const fault = faultOf(shard, { key: recordKey, value }, () => {
       for (const type of ['loaded', 'abortTimedOut', 'removeExpired'] as const) {
-        shard.step({ type }, now, config)
+        shard.step({ type }, now, config, memory)
       }
-      shard.step({ type: 'describe', transactionalId: 'tx', token: 1 }, now, config)
+      shard.step({ type: 'describe', transactionalId: 'tx', token: 1 }, now, config, memory)
     })
     if (fault !== null) findings.push(`${what}: ${fault}`)
   }

@@ -3,7 +3,7 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { registerGroupMetrics } from '../../../../../broker/admin/group-metrics.ts'
+import { registerMemoryMetrics } from '../../../../../broker/admin/memory-metrics.ts'
 import { Registry } from '../../../../../broker/admin/prometheus.ts'
 import { GroupCoordinator } from '../../../../../broker/coordinator/group/group-coordinator.ts'
 import type { OffsetCommitRequest } from '../../../../../broker/coordinator/group/messages.ts'
@@ -462,7 +462,7 @@ it('a closed coordinator answers what waits and leaves no timer', async () => {
 
 it('all partitions share the memory for offsets, and one that is resigned frees its part', async () => {
   const registry = new Registry()
-  registerGroupMetrics(registry, coordinator)
+  registerMemoryMetrics(registry, { ...coordinator.memory })
   const [first, second] = ['a'.repeat(20_000), 'b'.repeat(20_001)] as const
   const [ofFirst, ofSecond] = [first, second].map((id) => coordinator.led.partitionFor(id))
   expect(ofFirst).not.toBe(ofSecond)
@@ -472,9 +472,9 @@ it('all partitions share the memory for offsets, and one that is resigned frees 
   expect(await commit(first)).toBe(errorCodes.NONE)
   expect(await commit(second)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
   expect(full).toEqual(['offsets'])
-  expect(await registry.metrics()).toContain('samsa_group_memory_refusals_total{kind="offsets"} 1')
+  expect(await registry.metrics()).toContain('samsa_state_memory_refusals_total{kind="offsets"} 1')
   coordinator.led.onResigned(coordinator.led.partitionFor(first))
-  expect(await registry.metrics()).toContain('samsa_group_memory_bytes{kind="offsets"} 0\n')
+  expect(await registry.metrics()).toContain('samsa_state_memory_bytes{kind="offsets"} 0\n')
   time.advance(1_000)
   expect(await commit(second)).toBe(errorCodes.NONE)
   await coordinator.led.onElected(coordinator.led.partitionFor(first), 1)

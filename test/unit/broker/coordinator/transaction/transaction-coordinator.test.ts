@@ -41,6 +41,8 @@ beforeEach(() => {
     newProducerId: () => Promise.resolve(1_000),
     clock: time,
     timers: time,
+    heapBytesMax: Number.POSITIVE_INFINITY,
+    onFull: () => undefined,
     onFault: (_, error) => faults.push(error),
   }
   coordinator = new TransactionCoordinator(options)

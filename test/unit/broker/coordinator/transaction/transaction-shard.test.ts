@@ -411,3 +411,33 @@ describe('time', () => {
     expect(d.add('idle', producer, 0)).toBe('INVALID_PRODUCER_ID_MAPPING')
   })
 })
+
+describe('at the limit of memory', () => {
+  const long = (letter: string) => letter.repeat(20_000)
+
+  it('new ids are refused and known ones served, until some have expired', () => {
+    d.limitMemory(100_000)
+    const errors = ['a', 'b', 'c'].map((letter) => d.init(long(letter))?.error)
+    expect(errors).toEqual(['NONE', 'NONE', 'COORDINATOR_NOT_AVAILABLE'])
+    expect(d.log).toHaveLength(2)
+    d.nowMs += d.config.idExpirationMs
+    const producer = d.begin(long('a'))
+    expect(d.add(long('a'), producer, 0)).toBe('NONE')
+    d.feed({ type: 'removeExpired' })
+    expect(d.init(long('c'))?.error).toBe('NONE')
+  })
+
+  it('all stored ids are loaded, and count at once', () => {
+    for (const letter of ['a', 'b', 'c']) d.begin(long(letter))
+    const stored = d.log.splice(0)
+    d.limitMemory(100_000)
+    d.fail()
+    d.begin('early')
+    d.log.push(...stored)
+    d.fail()
+    expect([d.init(long('c'))?.error, d.init('new')?.error]).toEqual([
+      'NONE',
+      'COORDINATOR_NOT_AVAILABLE',
+    ])
+  })
+})

@@ -1,17 +1,17 @@
-// Limits one kind of memory over all groups of a coordinator. Growth is added up as it is admitted;
-// what was freed or loaded is found by counting again, so that no way of removing something or
-// undoing a change has to keep a sum right. Never refuses what does not grow.
+// Limits the memory of one kind of state that a node keeps for clients. Growth is added up as it is
+// admitted; what was freed or loaded is found by counting again, so that no way of removing
+// something or undoing a change has to keep a sum right. Never refuses what does not grow.
 
-import { BrokerError } from '../../errors.ts'
+import { BrokerError } from './errors.ts'
 
-/** A count visits all groups, so a full coordinator does not count for each request. */
+/** A count visits all the state, so a full budget does not count for each request. */
 const recountMs = 1_000
 /** It also counts when this share of the limit was admitted since the last count. */
 const recountShare = 1 / 8
 /** Refused clients try again at once. */
 const reportMs = 60_000
 
-/** Clients try again, and there is room once others have left or were deleted. */
+/** A coordinator's refusal. Clients try again, and there is room once others have left or were deleted. */
 export const noRoomError = 'COORDINATOR_NOT_AVAILABLE'
 
 export interface Shortage {
@@ -34,7 +34,7 @@ interface Moment {
 
 export class MemoryBudget {
   readonly bytesMax: number
-  /** Returns the bytes in use; visits all groups. */
+  /** Returns the bytes in use; visits all the state. */
   readonly count: () => number
   readonly #onFull: MemoryBudgetOptions['onFull']
   #countedBytes = 0

@@ -1,5 +1,6 @@
-// A node with a small heap whose clients fill it with offsets and members: it refuses them before
-// the heap is full, serves its other clients, and starts again with all that it stored.
+// A node with a small heap whose clients fill it with offsets, members, transactional ids or
+// producers: it refuses them before the heap is full, serves its other clients, and starts again
+// with all that it stored.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,9 +9,11 @@ import { errorByCode } from '@samsa/proto/kafka/errors'
 import { expect, it, onTestFinished } from 'vitest'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
+import { sequencedBatch } from '../../support/disk/log-fixture.ts'
 import { KafkaClient } from '../../support/kafka-client.ts'
 
 const heapMebibytes = 160
+const httpOffset = 20_000
 const topic = 'orders'
 const partitions = Array.from({ length: 100 }, (_, index) => index)
 /** One character outside Latin-1 doubles the memory of the string. */
@@ -24,10 +27,14 @@ async function start(folder: string, port: number) {
     'node.id=1',
     'process.roles=broker,controller',
     `listeners=PLAINTEXT://127.0.0.1:${port}`,
+    `samsa.http.listener=127.0.0.1:${port + httpOffset}`,
     `log.dirs=${join(folder, 'logs')}`,
     `num.partitions=${partitions.length}`,
     'offsets.topic.replication.factor=1',
     'offsets.topic.num.partitions=1',
+    'transaction.state.log.replication.factor=1',
+    'transaction.state.log.min.isr=1',
+    'transaction.state.log.num.partitions=1',
     'group.initial.rebalance.delay.ms=0',
   ]
   writeFileSync(file, settings.join('\n'))
@@ -40,7 +47,8 @@ async function start(folder: string, port: number) {
   await client.send('metadata', 4, { topics: [{ name: topic }], allowAutoTopicCreation: true })
   await client.send('findCoordinator', 4, { keyType: 0, coordinatorKeys: ['steady'] })
   await expect.poll(() => commit(client, 'steady', ''), patience).toEqual(['NONE'])
-  return { node, client }
+  const metrics = async () => (await fetch(`http://127.0.0.1:${port + httpOffset}/metrics`)).text()
+  return { node, client, metrics }
 }
 
 /** Commits all partitions; returns the different error names. */
@@ -70,10 +78,58 @@ async function joinLarge(client: KafkaClient, groupId: string): Promise<string> 
   return errorByCode(errorCode).name
 }
 
-it('refuses offsets and members before a small heap is full', { timeout: 180_000 }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'samsa-groups-'))
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-small-heap-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  const port = await freePort()
+  return folder
+}
+
+it('refuses transactional ids before a small heap is full', { timeout: 180_000 }, async () => {
+  const { node, client, metrics } = await start(newFolder(), await freePort([httpOffset]))
+  const init = async (index: number) => {
+    const transactionalId = `${index}ā`.padEnd(32_000, 'x')
+    const request = { transactionalId, transactionTimeoutMs: 60_000 }
+    return errorByCode((await client.send('initProducerId', 1, request)).errorCode).name
+  }
+  await client.send('findCoordinator', 4, { keyType: 1, coordinatorKeys: ['any'] })
+  await expect.poll(() => init(0), patience).toBe('NONE')
+  let ids = 1
+  while ((await init(ids)) === 'NONE') ids++
+  expect([await init(ids), await init(0)]).toEqual([refused, 'NONE'])
+  const logged = () => node.stdout + node.stderr
+  await expect.poll(logged, patience).toContain('new transactional ids are refused')
+  const text = await metrics()
+  expect(text).toContain('samsa_state_memory_refusals_total{kind="transactional_ids"} 2')
+})
+
+it('refuses producers before a small heap is full', { timeout: 180_000 }, async () => {
+  const folder = newFolder()
+  const port = await freePort([httpOffset])
+  const { node, client, metrics } = await start(folder, port)
+  const produce = async (to: KafkaClient, producerId: number, sequence = 0) => {
+    const records = sequencedBatch({ producerId, sequence })
+    const partitionData = partitions.map((index) => ({ index, records }))
+    const request = { acks: 1, timeoutMs: 30_000, topicData: [{ name: topic, partitionData }] }
+    const [answered] = (await to.send('produce', 9, request)).responses
+    const names = answered?.partitionResponses.map(({ errorCode }) => errorByCode(errorCode).name)
+    return [...new Set(names)].join()
+  }
+  await expect.poll(() => produce(client, 0), patience).toBe('NONE')
+  let producers = 1
+  while ((await produce(client, producers)) === 'NONE') producers++
+  expect(producers).toBe(1_035)
+  expect(await produce(client, 0, 1)).toBe('NONE')
+  expect(await metrics()).toMatch(/^samsa_state_memory_refusals_total\{kind="producers"\} [1-9]/m)
+
+  await node.stop('SIGKILL')
+  const { client: again } = await start(folder, port)
+  await expect.poll(() => produce(again, 0, 2), patience).toBe('NONE')
+  expect(await produce(again, producers + 1)).toBe('NOT_ENOUGH_REPLICAS')
+})
+
+it('refuses offsets and members before a small heap is full', { timeout: 180_000 }, async () => {
+  const folder = newFolder()
+  const port = await freePort([httpOffset])
   const { node, client } = await start(folder, port)
 
   let groups = 0

@@ -1,0 +1,52 @@
+// Limits the memory of the producers of all logs. Never forgets a producer before it expires: its
+// retries would be appended twice. New ones are refused instead.
+
+import type { Logger } from '@samsa/proto/logger'
+import { MemoryBudget } from '../../memory-budget.ts'
+import { producerBytes, producersCountedForMs, producersHeapShare } from '../limits.ts'
+
+interface ProducersOfLog {
+  readonly producerCount: number
+  expireProducers(): void
+}
+
+export interface ProducerMemoryOptions {
+  readonly logs: () => Iterable<ProducersOfLog>
+  readonly heapBytesMax: number
+  readonly events: Logger
+}
+
+const hint =
+  'find the clients that make a producer for each message and let them keep one, ' +
+  'lower producer.id.expiration.ms (samsa config set --all-brokers), ' +
+  'or give the node a larger heap (NODE_OPTIONS=--max-old-space-size=MiB)'
+
+export class ProducerMemory extends MemoryBudget {
+  #loadedAtMs = Number.NEGATIVE_INFINITY
+
+  constructor({ logs, heapBytesMax, events }: ProducerMemoryOptions) {
+    super({
+      bytesMax: Math.floor(heapBytesMax * producersHeapShare),
+      count: () => {
+        let count = 0
+        for (const log of logs()) count += log.producerCount
+        return count * producerBytes
+      },
+      onFull: (shortage) => {
+        events.warn({ ...shortage, hint }, 'new producers are refused for lack of memory')
+        // A lower producer.id.expiration.ms must not wait ten minutes for the next check.
+        for (const log of logs()) log.expireProducers()
+      },
+    })
+  }
+
+  /** Whether a log has room for one more producer. */
+  admitProducer(monotonicMs: number): boolean {
+    // Followers add their leaders' producers all the time, without asking.
+    if (monotonicMs - this.#loadedAtMs >= producersCountedForMs) {
+      this.#loadedAtMs = monotonicMs
+      this.onLoaded()
+    }
+    return this.admit(producerBytes, { monotonicMs })
+  }
+}

@@ -1,0 +1,81 @@
+// The limit on the producers of all logs of a node.
+
+import { producerBytes, producersHeapShare } from '@samsa/broker/log/limits'
+import type { AppendOptions, PartitionLog } from '@samsa/broker/log/partition-log'
+import { expect, it, onTestFinished } from 'vitest'
+import {
+  batchOf,
+  FakeTime,
+  type OpenOptions,
+  openLog,
+  openManager,
+  RecordedEvents,
+  sequencedBatch,
+} from '../../../../support/disk/log-fixture.ts'
+import { MemoryDisk } from '../../../../support/disk/memory-disk.ts'
+
+const asClient = { leaderEpoch: 0, origin: 'client' } as const
+const refusal = expect.objectContaining({ kafkaError: 'NOT_ENOUGH_REPLICAS' })
+
+/** Two logs, on a node with room for so many producers. */
+async function open(producersMax: number, options: OpenOptions = {}, disk = new MemoryDisk()) {
+  const heapBytesMax = (producersMax * producerBytes) / producersHeapShare
+  const manager = await openManager(disk, { ...options, heapBytesMax })
+  onTestFinished(() => manager.close())
+  return { manager, one: await openLog(manager), other: await openLog(manager, {}, 1) }
+}
+
+function write(log: PartitionLog, producerId: number, sequence = 0, as: AppendOptions = asClient) {
+  return log.append(sequencedBatch({ producerId, sequence }), as)
+}
+
+it('refuses new producers in any log, and serves all others', async () => {
+  const events = new RecordedEvents()
+  const { one, other } = await open(2, { events })
+  write(one, 1)
+  write(other, 1)
+  expect(() => write(one, 2)).toThrow(refusal)
+  expect(() => write(other, 2)).toThrow(refusal)
+  expect(write(one, 1)).toMatchObject({ duplicate: true, baseOffset: 0 })
+  expect(write(one, 1, 1).baseOffset).toBe(1)
+  expect(one.append(batchOf(['no producer id']), asClient).baseOffset).toBe(2)
+  expect(write(one, 3, 0, { ...asClient, isBackground: true }).baseOffset).toBe(3)
+  expect(write(one, 4, 0, { ...asClient, origin: 'coordinator' }).baseOffset).toBe(4)
+  const warnings = events.all.filter(({ level }) => level === 'warn')
+  expect(warnings).toMatchObject([{ message: 'new producers are refused for lack of memory' }])
+})
+
+it('has room a minute after the expiry is lowered, and keeps the order of batches', async () => {
+  const time = new FakeTime()
+  const config = { producerIdExpirationMs: 86_400_000 }
+  const { one } = await open(1, { time, config })
+  write(one, 1)
+  expect(() => write(one, 2, 1)).toThrow(refusal)
+  config.producerIdExpirationMs = 30_000
+  time.advance(60_000)
+  expect(() => write(one, 2, 0)).toThrow(refusal)
+  time.advance(1_000)
+  // It was in flight behind the refused one.
+  expect(() => write(one, 2, 1)).toThrow(refusal)
+  time.advance(1_000)
+  expect([write(one, 2, 0).baseOffset, write(one, 2, 1).baseOffset]).toEqual([1, 2])
+})
+
+it('counts producers that it did not admit, such as those of a follower', async () => {
+  const time = new FakeTime()
+  const { one, other } = await open(100, { time })
+  write(one, 0)
+  for (let id = 1; id < 100; id++) write(other, id, 0, { ...asClient, origin: 'coordinator' })
+  time.advance(1_000)
+  expect(() => write(one, 100)).toThrow(refusal)
+})
+
+it('loads more producers than it has room for', async () => {
+  const disk = new MemoryDisk()
+  const before = await open(3, {}, disk)
+  for (const id of [1, 2, 3]) await write(before.one, id).written
+  await before.manager.close()
+  const { one } = await open(1, {}, disk)
+  expect([1, 2, 3].map((id) => write(one, id).duplicate)).toEqual([true, true, true])
+  expect(() => write(one, 4)).toThrow(refusal)
+})
