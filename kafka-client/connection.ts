@@ -23,6 +23,7 @@ import {
   AuthenticationError,
   ConnectionError,
   IncompatibleError,
+  LogInRefusedError,
   StoppedError,
   TimeoutError,
 } from './errors.ts'
@@ -310,7 +311,7 @@ export class Connection {
     const { mechanism } = user
     const who = mechanism === 'OAUTHBEARER' ? 'the bearer of the token' : user.username
     const refused = (why: string) => {
-      return new AuthenticationError(`${this.address} does not let ${who} in: ${why}`)
+      return new LogInRefusedError(`${this.address} does not let ${who} in: ${why}`)
     }
     const handshake = await this.#request('saslHandshake', { mechanism }, { timeoutMs })
     const { errorCode, mechanisms } = handshake.response

@@ -27,6 +27,9 @@ export class AuthenticationError extends ClientError {
   override readonly name = 'AuthenticationError'
 }
 
+/** A broker answered the log-in with an error; unlike a failure of TLS, this concerns the user. */
+export class LogInRefusedError extends AuthenticationError {}
+
 export class TimeoutError extends ClientError {
   override readonly name = 'TimeoutError'
 }

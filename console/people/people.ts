@@ -5,7 +5,7 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { AuthenticationError } from '@samsa/kafka-client/errors'
+import { LogInRefusedError } from '@samsa/kafka-client/errors'
 import type { ClientSecurity, PasswordLogIn } from '@samsa/kafka-client/security'
 import type { Address } from '@samsa/proto/address'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
@@ -129,7 +129,7 @@ export class People {
     try {
       await cluster.refresh([])
     } catch (error) {
-      if (error instanceof AuthenticationError) this.logOut(secret)
+      if (error instanceof LogInRefusedError) this.logOut(secret)
       else if (!(error instanceof ClientError)) throw error
     } finally {
       cluster.close()

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { passwordCheckMs, peopleMax } from '@samsa/console/limits'
 import { People, type Person } from '@samsa/console/people/people'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { AuthenticationError } from '@samsa/kafka-client/errors'
+import { AuthenticationError, LogInRefusedError } from '@samsa/kafka-client/errors'
 import { noSecurity } from '@samsa/kafka-client/security'
 import type { Address } from '@samsa/proto/address'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
@@ -81,8 +81,15 @@ it('checks a password once a minute, and lets no request pass a check in progres
   const people = peopleOf()
   const secret = await people.logIn('ann', 'secret', 0)
   const refresh = vi.spyOn(Cluster.prototype, 'refresh').mockClear()
-  refresh.mockRejectedValue(new AuthenticationError('refused'))
+  refresh.mockRejectedValue(new LogInRefusedError('refused'))
   expect(await endedOf(people, [secret], passwordCheckMs - 1)).toEqual([])
   expect(await endedOf(people, [secret, secret], passwordCheckMs)).toEqual([secret, secret])
   expect(refresh).toHaveBeenCalledOnce()
+})
+
+it('keeps a session if a broker breaks off the TLS handshake of its check', async () => {
+  const people = peopleOf()
+  const secret = await people.logIn('ann', 'secret', 0)
+  vi.spyOn(Cluster.prototype, 'refresh').mockRejectedValue(new AuthenticationError('no TLS'))
+  expect(await endedOf(people, [secret], passwordCheckMs)).toEqual([])
 })
