@@ -4,8 +4,8 @@
 // PRODUCER_FENCED (v4).
 // Differs from Kafka: the first request waits for its id, where Kafka returns
 // COORDINATOR_LOAD_IN_PROGRESS while it fetches a block of ids. The unstable version 6 with
-// prepared transactions (KIP-939) is not supported. New transactional ids beyond a quarter of a
-// node's heap get COORDINATOR_NOT_AVAILABLE.
+// prepared transactions (KIP-939) is not supported. New transactional ids beyond half of a node's
+// heap get COORDINATOR_NOT_AVAILABLE.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Services } from '../services.ts'

@@ -293,6 +293,11 @@ export class DiskPartitionLog implements PartitionLog {
     )
   }
 
+  expireProducersByTimestamps(): void {
+    const { clock, producerIdExpirationMs } = this.#environment
+    this.#state.producers.expireByTimestamps(clock.nowMs(), producerIdExpirationMs)
+  }
+
   flush(): Promise<void> {
     return this.#upkeep.flush()
   }

@@ -67,6 +67,11 @@ export const producerBatchesMax = 5
 export const producerBytes = 810
 /** Share of the heap's limit for the producers of all logs. */
 export const producersHeapShare = 1 / 2
+/**
+ * Even for lack of memory, a producer is kept this long after its last batch came: the default time
+ * for which librdkafka retries one, and longer than Java's.
+ */
+export const producerKeptMsMin = 300_000
 /** While new producers come, those of all logs are counted this often. */
 export const producersCountedForMs = 1000
 

@@ -174,6 +174,7 @@ export class LogAppender implements WriteHost {
     const id = producerId(batch, 0)
     if (id === noProducerId || this.#state.producers.get(id) !== undefined) return
     if (this.#environment.admitProducer()) return
+    this.#state.producers.onRefusedUnchecked(id)
     // All clients retry this error, and in order.
     throw new BrokerError(
       'NOT_ENOUGH_REPLICAS',

@@ -50,7 +50,7 @@ const commitTimeoutMs = 2 ** 31
 
 const hint =
   'find the clients that use ever new ids (samsa txn list), ' +
-  'lower transactional.id.expiration.ms, ' +
+  'lower transactional.id.expiration.ms and restart, ' +
   'or give the node a larger heap (NODE_OPTIONS=--max-old-space-size=MiB)'
 
 export class NodeTransactions {

@@ -52,11 +52,11 @@ function begin(step: Step, event: InitProducerEvent): void {
   if (entries.size >= transactionalIdsPerPartitionMax) {
     return step.respond(token, refusedProducer('POLICY_VIOLATION'))
   }
+  // Only before the producer id is allocated, so that refused retries use up none.
+  const bytes = event.allocated === undefined ? transactionalIdBytes(transactionalId) : 0
+  if (!step.memory.admit(bytes, step.now)) return step.respond(token, refusedProducer(noRoomError))
   const producerId = step.needProducerId(event)
   if (producerId === undefined) return
-  if (!step.memory.admit(transactionalIdBytes(transactionalId), step.now)) {
-    return step.respond(token, refusedProducer(noRoomError))
-  }
   const entry: Entry = { transaction: null, write: null, markersDue: new Map() }
   entries.set(transactionalId, entry)
   const first: Transaction = {

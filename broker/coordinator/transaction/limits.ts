@@ -4,7 +4,7 @@
 export const transactionalIdsPerPartitionMax = 100_000
 
 /** Share of the heap's limit for the transactional ids that one node coordinates. */
-export const transactionalIdsHeapShare = 1 / 4
+export const transactionalIdsHeapShare = 1 / 2
 
 /**
  * Memory of a transactional id between its transactions. The overhead was measured with 70,000 of

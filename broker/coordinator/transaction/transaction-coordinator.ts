@@ -63,7 +63,13 @@ export class TransactionCoordinator {
     this.memory = new MemoryBudget({
       count: () => [...this.led.all()].reduce((bytes, led) => bytes + led.countBytes(), 0),
       bytesMax: Math.floor(options.heapBytesMax * transactionalIdsHeapShare),
-      onFull: options.onFull,
+      onFull: (shortage) => {
+        options.onFull(shortage)
+        // The next check for expired ids may be an hour away. Not now: a shard is in its step.
+        timers.schedule(0, () => {
+          for (const led of this.led.all()) led.feed({ type: 'removeExpired' })
+        })
+      },
     })
     this.led = new LedPartitions({
       partitionFor: (transactionalId) => keyPartition(transactionalId, partitionCount()),

@@ -32,7 +32,7 @@ export class FirstBatches {
     return true
   }
 
-  /** Call when the log knows the producer. */
+  /** Call when the log knows the producer, or when an earlier batch may be outstanding again. */
   forget(producerId: number): void {
     if (this.#refused.size > 0) this.#refused.delete(producerId)
   }

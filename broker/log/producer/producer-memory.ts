@@ -1,5 +1,5 @@
-// Limits the memory of the producers of all logs. Never forgets a producer before it expires: its
-// retries would be appended twice. New ones are refused instead.
+// Limits the memory of the producers of all logs. Never forgets a producer that Kafka would keep:
+// its retries would be appended twice. New ones are refused instead.
 
 import type { Logger } from '@samsa/proto/logger'
 import { MemoryBudget } from '../../memory-budget.ts'
@@ -8,6 +8,7 @@ import { producerBytes, producersCountedForMs, producersHeapShare } from '../lim
 interface ProducersOfLog {
   readonly producerCount: number
   expireProducers(): void
+  expireProducersByTimestamps(): void
 }
 
 export interface ProducerMemoryOptions {
@@ -34,8 +35,11 @@ export class ProducerMemory extends MemoryBudget {
       },
       onFull: (shortage) => {
         events.warn({ ...shortage, hint }, 'new producers are refused for lack of memory')
-        // A lower producer.id.expiration.ms must not wait ten minutes for the next check.
-        for (const log of logs()) log.expireProducers()
+        for (const log of logs()) {
+          // A lower producer.id.expiration.ms must not wait ten minutes for the next check.
+          log.expireProducers()
+          log.expireProducersByTimestamps()
+        }
       },
     })
   }

@@ -20,6 +20,7 @@ import {
 import { decodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { BrokerError } from '../../errors.ts'
 import type { AbortedTxn } from '../index/transaction-index.ts'
+import { producerKeptMsMin } from '../limits.ts'
 import { FirstBatches } from './first-batches.ts'
 import { type ProducedBatch, type ProducerBatch, ProducerEntry } from './producer-entry.ts'
 import {
@@ -271,6 +272,23 @@ export class ProducerState {
     for (const [id, entry] of this.#producers) {
       if (isExpired(entry, nowMs, expirationMs)) this.#producers.delete(id)
     }
+  }
+
+  /**
+   * Removes idle producers whose records are older than `expirationMs`, which is Kafka's rule. A
+   * replica that copies or replays a log counts all its producers as written just now, so it can
+   * have many times those of its leader.
+   */
+  expireByTimestamps(nowMs: number, expirationMs: number): void {
+    for (const [id, entry] of this.#producers) {
+      const isOld = entry.lastTimestamp >= 0 && entry.lastTimestamp <= nowMs - expirationMs
+      if (isOld && isExpired(entry, nowMs, producerKeptMsMin)) this.#producers.delete(id)
+    }
+  }
+
+  /** Call when a new producer's batch is refused unchecked, so that no later one overtakes it. */
+  onRefusedUnchecked(id: number): void {
+    this.#firstBatches.forget(id)
   }
 
   /** Replaces the state by that of a snapshot. */

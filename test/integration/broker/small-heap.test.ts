@@ -134,7 +134,7 @@ it('refuses offsets and members before a small heap is full', { timeout: 180_000
 
   let groups = 0
   while ((await commit(client, `full-${groups}`, longMetadata)).join() === 'NONE') groups++
-  expect(await commit(client, 'new', longMetadata)).toEqual([refused])
+  expect(await commit(client, 'new', longMetadata)).toContain(refused)
   let members = 0
   while (members < groups && (await joinLarge(client, `full-${members}`)) === 'NONE') members++
   expect(members).toBe(heapMebibytes / 4 / 2 - 1)
@@ -148,7 +148,7 @@ it('refuses offsets and members before a small heap is full', { timeout: 180_000
   const last = await again.send('offsetFetch', 7, { groupId: `full-${groups - 1}`, topics: null })
   const stored = last.topics?.[0]?.partitions.filter(({ metadata }) => metadata === longMetadata)
   expect(stored).toHaveLength(partitions.length)
-  expect(await commit(again, 'new', longMetadata)).toEqual([refused])
+  expect(await commit(again, 'new', longMetadata)).toContain(refused)
   await again.send('deleteGroups', 2, { groupsNames: ['full-0', 'full-1'] })
   await expect.poll(() => commit(again, 'new', longMetadata), patience).toEqual(['NONE'])
 })

@@ -31,7 +31,7 @@ beforeEach(() => {
     config: () => ({
       maxTimeoutMs: 900_000,
       verifiesPartitions: true,
-      idExpirationMs: 7 * 86_400_000,
+      idExpirationMs: 60_000,
       abortTimedOutIntervalMs: 10_000,
       removeExpiredIntervalMs: 3_600_000,
     }),
@@ -41,7 +41,7 @@ beforeEach(() => {
     newProducerId: () => Promise.resolve(1_000),
     clock: time,
     timers: time,
-    heapBytesMax: Number.POSITIVE_INFINITY,
+    heapBytesMax: 100_000,
     onFull: () => undefined,
     onFault: (_, error) => faults.push(error),
   }
@@ -96,4 +96,18 @@ describe('a coordinator', () => {
     // The previous leadership's write may or may not be in the log; the reload handles both.
     expect((await init()).producerEpoch).toBe(0)
   })
+})
+
+it('removes expired ids as soon as a new one is refused, in any partition', async () => {
+  for (const partition of [0, 1, 2, 3]) await coordinator.led.onElected(partition, 0)
+  const initLong = async (letter: string) => {
+    const request = { transactionalId: letter.repeat(20_001), timeoutMs: 1, expected: null }
+    return (await coordinator.initProducer(request)).error
+  }
+  expect(await initLong('a')).toBe('NONE')
+  time.advance(60_000)
+  expect(await initLong('b')).toBe('COORDINATOR_NOT_AVAILABLE')
+  time.advance(1_000)
+  await settle()
+  expect(await initLong('b')).toBe('NONE')
 })

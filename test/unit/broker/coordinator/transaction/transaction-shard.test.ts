@@ -419,7 +419,7 @@ describe('at the limit of memory', () => {
     d.limitMemory(100_000)
     const errors = ['a', 'b', 'c'].map((letter) => d.init(long(letter))?.error)
     expect(errors).toEqual(['NONE', 'NONE', 'COORDINATOR_NOT_AVAILABLE'])
-    expect(d.log).toHaveLength(2)
+    expect([d.log.length, d.nextProducerId]).toEqual([2, 1_002])
     d.nowMs += d.config.idExpirationMs
     const producer = d.begin(long('a'))
     expect(d.add(long('a'), producer, 0)).toBe('NONE')

@@ -1,6 +1,6 @@
 // The limit on the producers of all logs of a node.
 
-import { producerBytes, producersHeapShare } from '@samsa/broker/log/limits'
+import { producerBytes, producerKeptMsMin, producersHeapShare } from '@samsa/broker/log/limits'
 import type { AppendOptions, PartitionLog } from '@samsa/broker/log/partition-log'
 import { expect, it, onTestFinished } from 'vitest'
 import {
@@ -78,4 +78,38 @@ it('loads more producers than it has room for', async () => {
   const { one } = await open(1, {}, disk)
   expect([1, 2, 3].map((id) => write(one, id).duplicate)).toEqual([true, true, true])
   expect(() => write(one, 4)).toThrow(refusal)
+})
+
+it('lets no batch overtake one that was refused, when room comes and goes', async () => {
+  const time = new FakeTime()
+  const { one, other } = await open(100, { time })
+  for (let id = 0; id < 99; id++) write(other, id)
+  time.advance(1_000)
+  // Refused once as a first batch with a gap; its room is given back at the next count.
+  expect(() => write(one, 1, 1)).toThrow(refusal)
+  expect(() => write(one, 1, 0)).toThrow(refusal)
+  time.advance(1_000)
+  expect(() => write(one, 1, 1)).toThrow(refusal)
+  time.advance(1_000)
+  expect([write(one, 1, 0).baseOffset, write(one, 1, 1).baseOffset]).toEqual([0, 1])
+})
+
+it('at the limit, forgets idle producers of old records, as a new replica has them', async () => {
+  const time = new FakeTime()
+  const { one } = await open(4, { time })
+  const old = { sequence: 0, timestampMs: time.now - 2 * 86_400_000 }
+  const batches = {
+    idle: { ...old, producerId: 1 },
+    inTransaction: { ...old, producerId: 2, isTransactional: true },
+    recent: { sequence: 0, timestampMs: time.now, producerId: 3 },
+    busy: { ...old, producerId: 4 },
+  }
+  const { busy, ...early } = batches
+  for (const batch of Object.values(early)) one.append(sequencedBatch(batch), asClient)
+  time.advance(producerKeptMsMin)
+  one.append(sequencedBatch(busy), asClient)
+  expect(() => write(one, 5)).toThrow(refusal)
+  expect([1, 2, 3, 4].filter((id) => one.lastBatchOf(id) === null)).toEqual([1])
+  time.advance(1_000)
+  expect(write(one, 5).baseOffset).toBe(4)
 })
