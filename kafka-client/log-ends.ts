@@ -6,7 +6,7 @@ import type { Cluster } from './cluster.ts'
 import { ConnectionError, KafkaError, TimeoutError } from './errors.ts'
 import { groupByTopic, type IsolationLevel, isolationCode, type TopicPartition } from './offsets.ts'
 
-export interface LedPartition extends TopicPartition {
+export interface PartitionWithLeader extends TopicPartition {
   /** -1 without a leader. */
   readonly leader: number
 }
@@ -21,7 +21,7 @@ export interface LogEnds {
 /** `timestamp`: one of the special timestamps in offsets.ts. */
 export async function logEnds(
   cluster: Cluster,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   timestamp: number,
   isolation: IsolationLevel = 'read_uncommitted',
 ): Promise<LogEnds> {

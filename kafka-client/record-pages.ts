@@ -32,7 +32,7 @@ export interface PageRequest<T> {
   readonly bytesMax: number
   readonly timeMs: number
   /** Limits concurrent reads, as each holds a batch in memory. */
-  readonly inTurn: <R>(read: () => Promise<R>) => Promise<R>
+  readonly queueRead: <R>(read: () => Promise<R>) => Promise<R>
 }
 
 export interface Kept<T> {
@@ -77,7 +77,7 @@ export async function readPage<T>(cluster: Cluster, request: PageRequest<T>): Pr
   await cluster.topic(request.topic)
   const reads = new Map<number, Read<T>>()
   const asked = request.partitions.map(async (range) => {
-    const read = await request.inTurn(async () => {
+    const read = await request.queueRead(async () => {
       // The time limit starts with the first read: time in the queue could otherwise use it all up.
       spent.untilMs = Math.min(spent.untilMs, performance.now() + request.timeMs)
       return request.isBack

@@ -250,9 +250,9 @@ async function rangesOf(cluster: Cluster, topic: string): Promise<PartitionRange
 }
 
 function pageOf(topic: string, range: PartitionRange) {
-  const inTurn = <R>(read: () => Promise<R>) => read()
+  const queueRead = <R>(read: () => Promise<R>) => read()
   const isolation = 'read_committed' as const
-  return { ...page, topic, partitions: [range], isBack: false, isolation, inTurn }
+  return { ...page, topic, partitions: [range], isBack: false, isolation, queueRead }
 }
 
 /** The letters of a plan in offset order; each batch is from one partition. */

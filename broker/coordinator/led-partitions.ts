@@ -11,7 +11,7 @@ interface Asked<Response> {
 }
 
 /** The part of a LedShard that its coordinator uses. */
-export interface LedPartition<Request> {
+export interface CoordinatorPartition<Request> {
   readonly isServed: boolean
   load(): Promise<void>
   ask<Response>(requestFor: (token: number) => Request, asked: Asked<Response>): Promise<Response>
@@ -26,7 +26,7 @@ export interface Upkeep<P> {
 
 /** The methods for other parts of the broker. */
 export type CoordinatorPartitions = Pick<
-  LedPartitions<never, LedPartition<never>>,
+  LedPartitions<never, CoordinatorPartition<never>>,
   'partitionFor' | 'isServing' | 'onElected' | 'onResigned'
 >
 
@@ -43,7 +43,7 @@ interface Led<P> {
   readonly leaderEpoch: number
 }
 
-export class LedPartitions<Request, P extends LedPartition<Request>> {
+export class LedPartitions<Request, P extends CoordinatorPartition<Request>> {
   readonly #options: LedPartitionsOptions<P>
   readonly #led = new Map<number, Led<P>>()
   /** Running timers by task; started with the first election. */

@@ -102,12 +102,12 @@ async function readOnce(
 
 /** Upper bound of the readable bytes; stops searching at `enough`. */
 async function bytesThere(reads: readonly PartitionRead[], enough: number): Promise<number> {
-  const turns = new TimeSlices()
+  const slices = new TimeSlices()
   let bytes = 0
   for (const read of reads) {
     bytes += await read.bytesThere(enough - bytes)
     if (bytes >= enough) break
-    if (turns.isOver) await turns.next()
+    if (slices.isOver) await slices.next()
   }
   return bytes
 }

@@ -15,7 +15,7 @@ export const saslAuthenticate: Handler<'saslAuthenticate'> = async (
   const session = logIn.sessionOf(connection)
   const result =
     session === undefined ? undefined : await logIn.step(connection, session, authBytes)
-  if (result === undefined || result.type === 'out-of-turn') {
+  if (result === undefined || result.type === 'illegal-state') {
     return {
       errorCode: errorCodes.ILLEGAL_SASL_STATE,
       errorMessage: 'SaslAuthenticate request received after successful authentication',

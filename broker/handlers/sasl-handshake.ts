@@ -8,7 +8,7 @@ import type { Handler } from './handler.ts'
 export const saslHandshake: Handler<'saslHandshake'> = ({ mechanism }, services, context) => {
   const session = services.logIn.sessionOf(context.connection)
   const result = session?.handshake(mechanism, context.apiVersion)
-  if (session === undefined || result === undefined || result.type === 'out-of-turn') {
+  if (session === undefined || result === undefined || result.type === 'illegal-state') {
     return { errorCode: errorCodes.ILLEGAL_SASL_STATE, mechanisms: [] }
   }
   if (result.type === 'agreed') {

@@ -65,7 +65,7 @@ export class HoldLeader {
   readonly #end = new AbortController()
   #timer: { cancel(): void } | null = null
   /** Rotates the partition for records without a key. */
-  #turn = 0
+  #rotation = 0
   /** Batches that are being read and built. */
   readonly #building = new Set<Promise<void>>()
 
@@ -151,7 +151,7 @@ export class HoldLeader {
     if (plan === null) return
     const { nowMs, parts, nextDueMs } = plan
     const nextDueInMs = nextDueMs === never ? null : Math.max(nextDueMs - nowMs, 1)
-    this.#turn++
+    this.#rotation++
     this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs }, reachedMs()) ?? [])
   }
 
@@ -181,7 +181,7 @@ export class HoldLeader {
       partitionCount,
       only,
       busy: given.busy.filter(isHere).map(({ partition }) => partition),
-      first: (this.leading.index + this.#turn) % partitionCount,
+      first: (this.leading.index + this.#rotation) % partitionCount,
       bytesMax: Math.min(batchBytesMax * spareShare, partBytesMax),
       limits: new Map(given.limits.filter(isHere).map((one) => [one.partition, one.records])),
     }

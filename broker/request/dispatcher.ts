@@ -282,7 +282,7 @@ export class Dispatcher implements ConnectionService {
     session: SaslSession,
   ): Promise<OutgoingResponse> {
     const result = await this.#options.services.logIn.step(connection, session, frame)
-    if (result.type === 'out-of-turn' || result.type === 'failed') {
+    if (result.type === 'illegal-state' || result.type === 'failed') {
       throw new InvalidRequestError('the log-in failed')
     }
     const size = Buffer.alloc(frameSizeBytes)

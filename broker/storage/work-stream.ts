@@ -52,7 +52,7 @@ export class WorkStream {
   /** Ends the wait for records. */
   #waiting = new AbortController()
   #isDelivering = false
-  #turn = 0
+  #rotation = 0
   /** Acknowledgements whose results have not been sent yet. */
   #acknowledging = 0
   #results: AcknowledgementResultInit[] = []
@@ -223,7 +223,7 @@ export class WorkStream {
       if (typeof one === 'string') await this.#refuse({ topicId, partition }, one)
       else found.push(one)
     }
-    const first = this.#turn++ % Math.max(1, found.length)
+    const first = this.#rotation++ % Math.max(1, found.length)
     return [...found.slice(first), ...found.slice(0, first)]
   }
 

@@ -19,7 +19,7 @@ const copiedAtOnceBytes = 64 * 1024
 
 export class LargeBatches {
   readonly #thread: OnDemandThread<ToUnpackingThread, FromUnpackingThread>
-  readonly #turns = new FairQueue()
+  readonly #queue = new FairQueue()
 
   constructor(timers: Timers) {
     const moved = ({ batch }: ToUnpackingThread) => [batch.buffer]
@@ -31,8 +31,8 @@ export class LargeBatches {
     let answer: FromUnpackingThread
     try {
       // Copied, one batch at a time, because it is in memory shared with other requests.
-      const turn = { client: producerId(batch, 0), cost: batch.length }
-      answer = await this.#turns.run(turn, () =>
+      const task = { client: producerId(batch, 0), cost: batch.length }
+      answer = await this.#queue.run(task, () =>
         this.#thread.ask(async () => ({ batch: await copyOf(batch), check })),
       )
     } catch (error) {

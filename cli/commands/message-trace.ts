@@ -103,7 +103,7 @@ async function eventsOf(cluster: Cluster, key: string, fromMs: number): Promise<
         record.key?.toString() === key ? (record.value?.toString() ?? undefined) : undefined,
       bytesMax: pageBytes,
       timeMs: pageMs,
-      inTurn: (read) => read(),
+      queueRead: (read) => read(),
     })
     for (const { record } of page.records) events.add(record)
     isDone = page.isDone

@@ -7,7 +7,7 @@ import { textField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import { heldListedMax, previewBytes } from '../limits.ts'
 import type { HeldRow, HeldView } from '../model.ts'
-import { inTurn } from './records.ts'
+import { queueRead } from './records.ts'
 
 export const heldRoutes: readonly Route[] = [
   get('/api/topics/:topic/held', list),
@@ -25,7 +25,7 @@ async function list(call: Call): Promise<HeldView> {
   if (held === null) return { count: null, records: [] }
   const records: HeldRow[] = []
   for (const record of held.records) {
-    const named = await inTurn(call, async () => await withName(cluster, topic, record))
+    const named = await queueRead(call, async () => await withName(cluster, topic, record))
     records.push({ ...named, key: named.key?.slice(0, previewBytes) ?? null })
   }
   return { count: held.count, records }

@@ -118,7 +118,7 @@ async function readOne<T>(
     keep: (record) => (wanted(record) ? keep(record) : undefined),
     bytesMax: pageBytesMax,
     timeMs: pageTimeMs,
-    inTurn: async (one) => await inTurn(call, one),
+    queueRead: async (one) => await queueRead(call, one),
   })
 }
 
@@ -230,7 +230,7 @@ function rowOf(
 }
 
 /** Queues a read. Skips it if its browser has disconnected, so that it delays no other read. */
-export async function inTurn<R>({ request, reading }: Call, read: () => Promise<R>): Promise<R> {
+export async function queueRead<R>({ request, reading }: Call, read: () => Promise<R>): Promise<R> {
   return await reading.run(async () => {
     if (request.socket.destroyed) throw new HttpError(499, 'the browser has gone')
     return await read()
@@ -243,7 +243,7 @@ async function oneRecord(call: Call): Promise<ReadRecord> {
   if (!Number.isSafeInteger(partition) || !Number.isSafeInteger(offset) || offset < 0) {
     throw new HttpError(400, 'partition and offset are whole numbers')
   }
-  const record = await inTurn(call, async () => {
+  const record = await queueRead(call, async () => {
     return await readRecord(cluster, names.topic ?? '', { partition, offset })
   })
   if (record !== undefined) return record

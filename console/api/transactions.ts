@@ -3,7 +3,7 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { type LedPartition, logEnds } from '@samsa/kafka-client/log-ends'
+import { type PartitionWithLeader, logEnds } from '@samsa/kafka-client/log-ends'
 import { latestTimestamp } from '@samsa/kafka-client/offsets'
 import {
   abortAt,
@@ -106,9 +106,9 @@ async function known(
 }
 
 /** Partitions whose last stable offset is below their end offset. */
-async function heldPartitions(cluster: Cluster): Promise<LedPartition[]> {
+async function heldPartitions(cluster: Cluster): Promise<PartitionWithLeader[]> {
   const all = await allPartitions(cluster)
-  const held: LedPartition[] = []
+  const held: PartitionWithLeader[] = []
   for (let from = 0; from < all.length && held.length < askedMax; from += comparedAtOnce) {
     const led = all.slice(from, from + comparedAtOnce)
     const stable = await logEnds(cluster, led, latestTimestamp, 'read_committed')
@@ -122,7 +122,7 @@ async function heldPartitions(cluster: Cluster): Promise<LedPartition[]> {
 }
 
 /** A function of its own, so that the far larger metadata is not kept while the caller waits. */
-async function allPartitions(cluster: Cluster): Promise<LedPartition[]> {
+async function allPartitions(cluster: Cluster): Promise<PartitionWithLeader[]> {
   return (await cluster.listTopics()).flatMap(({ name, partitions }) =>
     partitions.map(({ index, leader }) => ({ topic: name, partition: index, leader })),
   )
@@ -130,7 +130,7 @@ async function allPartitions(cluster: Cluster): Promise<LedPartition[]> {
 
 async function openIn(
   cluster: Cluster,
-  partitions: readonly Pick<LedPartition, 'topic' | 'partition'>[],
+  partitions: readonly Pick<PartitionWithLeader, 'topic' | 'partition'>[],
 ): Promise<Open[]> {
   const asked = partitions.map(async ({ topic, partition }) => {
     const leader = await cluster.leaderOf(topic, partition)

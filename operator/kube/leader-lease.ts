@@ -55,7 +55,7 @@ export class LeaderLease {
   #observed: Observed | null = null
   #expiry: { cancel(): void } | null = null
   #next: { cancel(): void } | null = null
-  #turn: Promise<void> = Promise.resolve()
+  #attempt: Promise<void> = Promise.resolve()
   #closed = false
 
   constructor(options: LeaseOptions) {
@@ -67,14 +67,14 @@ export class LeaderLease {
   }
 
   start(): void {
-    this.#turn = this.#take()
+    this.#attempt = this.#take()
   }
 
   /** Releases the lease, so that the next leader need not wait. */
   async close(): Promise<void> {
     this.#closed = true
     this.#next?.cancel()
-    await this.#turn
+    await this.#attempt
     const held = this.#held
     this.#lose('stopping')
     if (held === null) return
@@ -98,7 +98,7 @@ export class LeaderLease {
     // request follows at once.
     const nextMs = startedMs + renewMs * (0.8 + 0.4 * random())
     this.#next = timers.schedule(Math.max(0, nextMs - timers.nowMs()), () => {
-      this.#turn = this.#take()
+      this.#attempt = this.#take()
     })
   }
 

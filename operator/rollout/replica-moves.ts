@@ -8,7 +8,7 @@ import { makePlan } from '@samsa/kafka-client/plan/plan'
 import type { BrokerFacts, Reassignment } from '../cluster/admin.ts'
 import type { PartitionFacts } from './facts.ts'
 
-export interface LedPartition extends PartitionFacts {
+export interface PartitionWithLeader extends PartitionFacts {
   readonly leader: number
 }
 
@@ -25,7 +25,7 @@ interface Movable {
 
 interface ClusterState {
   readonly brokers: readonly BrokerFacts[]
-  readonly partitions: readonly LedPartition[]
+  readonly partitions: readonly PartitionWithLeader[]
 }
 
 /**

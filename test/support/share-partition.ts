@@ -105,7 +105,7 @@ export class MemoryPersister implements Persister {
   }
 }
 
-export class LedPartition {
+export class TestPartition {
   readonly topic = 'events'
   readonly topicId = topicId
   readonly index = 0
@@ -207,7 +207,7 @@ export async function openSharePartitions(
   const queue = { ...none, ...given }
   const time = new FakeTime()
   const manager = await openManager(new MemoryDisk(), { time })
-  const partition = new LedPartition(await openLog(manager))
+  const partition = new TestPartition(await openLog(manager))
   const persister = new MemoryPersister()
   const leader = (topic: object | undefined, index: number) => {
     if (topic === undefined || index !== 0) return 'UNKNOWN_TOPIC_OR_PARTITION'

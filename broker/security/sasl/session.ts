@@ -12,7 +12,7 @@ export interface SaslSessionOptions {
 
 export type HandshakeResult =
   | { readonly type: 'agreed' }
-  | { readonly type: 'unsupported' | 'out-of-turn' }
+  | { readonly type: 'unsupported' | 'illegal-state' }
 
 export type StepResult =
   | { readonly type: 'continues'; readonly reply: Buffer }
@@ -28,7 +28,7 @@ export type StepResult =
     }
   /** `claimed`: the user name that the client claimed. */
   | { readonly type: 'failed'; readonly message: string; readonly claimed: string | null }
-  | { readonly type: 'out-of-turn' }
+  | { readonly type: 'illegal-state' }
 
 type State =
   /** Not logged in. */
@@ -80,7 +80,7 @@ export class SaslSession {
     const config = this.#options.config()
     // As in Kafka, a client whose session does not expire may not log in again.
     const again = this.#state === 'authenticated' && this.#expiresAtMs < Number.POSITIVE_INFINITY
-    if (this.#state !== 'new' && !again) return { type: 'out-of-turn' }
+    if (this.#state !== 'new' && !again) return { type: 'illegal-state' }
     const found = config.mechanisms.find((name) => name === mechanism)
     if (found === undefined || (again && found !== this.#mechanism)) {
       this.#state = 'failed'
@@ -96,7 +96,7 @@ export class SaslSession {
   /** The time is read after the exchange, which may take a while. */
   async step(token: Buffer, nowMs: () => number): Promise<StepResult> {
     const exchange = this.#exchange
-    if (exchange === null || this.#mechanism === null) return { type: 'out-of-turn' }
+    if (exchange === null || this.#mechanism === null) return { type: 'illegal-state' }
     try {
       const step = await exchange.step(token)
       return step.type === 'done' ? this.#succeed(step, this.#mechanism, nowMs()) : step

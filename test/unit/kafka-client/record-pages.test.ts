@@ -108,7 +108,7 @@ describe('a page back in time', () => {
       keep: ({ offset }) => offset,
       bytesMax,
       timeMs: 4_000,
-      inTurn: async (read) => {
+      queueRead: async (read) => {
         vi.advanceTimersByTime(10_000)
         return await read()
       },
@@ -130,7 +130,7 @@ describe('a page back in time', () => {
         keep: ({ offset }) => (offset % 500 === 499 ? offset : undefined),
         bytesMax,
         timeMs: 60_000,
-        inTurn: async (read) => await read(),
+        queueRead: async (read) => await read(),
       })
       expect(bytes).toBeLessThan(bytesMax + 50 * valueBytes)
       found.push(...page.records.map(({ record }) => record))
@@ -177,7 +177,7 @@ describe('a log that has become shorter since its range was read', () => {
       keep: ({ offset }) => offset,
       bytesMax: 1_000_000,
       timeMs: 60_000,
-      inTurn: async (read) => await read(),
+      queueRead: async (read) => await read(),
     })
     expect(page.records.map(({ record }) => record)).toEqual(offsets)
     expect(page.isDone).toBe(true)

@@ -9,7 +9,7 @@ import { LoadBalancer } from './load-balancer.ts'
 
 /** Maximum number of rounds over all topics, as in Kafka. */
 const roundsMax = 16
-const nobody = -1
+const noOwner = -1
 
 export function assignHeterogeneous(spec: AssignmentSpec): Map<string, Map<string, Set<number>>> {
   const builder = new Builder(spec)
@@ -43,7 +43,7 @@ class Builder {
       const length = spec.partitionCount(topicId)
       this.#owners.set(
         topicId,
-        Array.from({ length }, () => nobody),
+        Array.from({ length }, () => noOwner),
       )
     }
   }
@@ -80,7 +80,7 @@ class Builder {
 
   #assignFree(topicId: string): void {
     const owners = this.#owners.get(topicId) ?? []
-    const free = [...owners.keys()].filter((partition) => owners[partition] === nobody)
+    const free = [...owners.keys()].filter((partition) => owners[partition] === noOwner)
     if (free.length === 0) return
     this.#balancer.begin(this.#subscribersOf(topicId))
     for (const partition of free) this.#assign(topicId, partition, this.#balancer.takeLeast())
@@ -130,7 +130,7 @@ class Builder {
   #takeFromFullest(held: Map<number, number[]>): number | undefined {
     for (;;) {
       const fullest = this.#balancer.takeMost()
-      if (fullest === nobody) return undefined
+      if (fullest === noOwner) return undefined
       const partition = held.get(fullest)?.pop()
       if (partition !== undefined) return partition
       this.#balancer.excludeMost()
@@ -140,8 +140,8 @@ class Builder {
   #assign(topicId: string, partition: number, member: number): void {
     const owners = this.#owners.get(topicId)
     if (owners === undefined) return
-    const before = owners[partition] ?? nobody
-    if (before !== nobody) this.#resize(before, -1)
+    const before = owners[partition] ?? noOwner
+    if (before !== noOwner) this.#resize(before, -1)
     owners[partition] = member
     this.#resize(member, 1)
   }

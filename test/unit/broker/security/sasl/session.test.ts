@@ -60,15 +60,15 @@ describe('SaslSession', () => {
     one.handshake('PLAIN', 1)
     const result = await one.step(bytes, () => 0)
     expect(result).toMatchObject({ type: 'failed', message: expect.stringContaining(message) })
-    expect(await one.step(token('alice', 'secret'), () => 0)).toEqual({ type: 'out-of-turn' })
-    expect(one.handshake('PLAIN', 1)).toEqual({ type: 'out-of-turn' })
+    expect(await one.step(token('alice', 'secret'), () => 0)).toEqual({ type: 'illegal-state' })
+    expect(one.handshake('PLAIN', 1)).toEqual({ type: 'illegal-state' })
     expect(one.isAuthenticated(0)).toBe(false)
   })
 
   it('does not know other mechanisms', async () => {
     const one = session()
     expect(one.handshake('GSSAPI', 1)).toEqual({ type: 'unsupported' })
-    expect(one.handshake('PLAIN', 1)).toEqual({ type: 'out-of-turn' })
+    expect(one.handshake('PLAIN', 1)).toEqual({ type: 'illegal-state' })
   })
 
   it('asks for a new log-in after the configured time, of the same user', async () => {
@@ -90,7 +90,7 @@ describe('SaslSession', () => {
     const one = session()
     one.handshake('PLAIN', 1)
     await one.step(token('alice', 'secret'), () => 0)
-    expect(one.handshake('PLAIN', 1)).toEqual({ type: 'out-of-turn' })
+    expect(one.handshake('PLAIN', 1)).toEqual({ type: 'illegal-state' })
     expect(one.isAuthenticated(0)).toBe(true)
   })
 })
