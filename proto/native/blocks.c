@@ -72,7 +72,7 @@ bool unpack_lz4_block(struct output *out, const uint8_t *at, const uint8_t *end,
   return false;
 }
 
-/** Up to four bytes, the lowest first. */
+/** Reads a little-endian number of up to four bytes. */
 static bool read_number(const uint8_t **at, const uint8_t *end, int count, size_t *number) {
   if (end - *at < count) return false;
   *number = 0;

@@ -12,7 +12,7 @@ struct output {
   const uint8_t *start;
   uint8_t *at;
   const uint8_t *end;
-  /** Whether a block was given up because it did not fit. */
+  /** Whether decompression stopped because the block did not fit. */
   bool is_full;
 };
 

@@ -5,7 +5,7 @@ exec >/dev/null 2>&1
 [ "$(uname)" = Linux ] || exit 0
 source=$(dirname "$0")
 folder=${1:-$source}
-# An installed package has no TypeScript beside this, and loads it from dist/.
+# An installed package has no TypeScript sources and loads the module from dist/.
 [ -n "$1" ] || [ -e "$source/../record" ] || folder=$source/../../dist/native
 # Replace it atomically: a running node may be using the old file.
 mkdir -p "$folder" &&

@@ -34,10 +34,10 @@ bool has_crc32c(void) {
 
 static const uint32_t polynomial = 0x82f63b78; // bits reversed
 
-// Bytes of each of the three parts; the larger, the less often they are joined.
+// Size in bytes of each of the three parts. Larger parts need fewer combining steps.
 enum { long_part = 8192, short_part = 256 };
 
-// A checksum after that many zero bytes, by each of its four bytes.
+// Advances a checksum over one part's length of zero bytes; one table per byte of the checksum.
 typedef uint32_t zeros_table[4][256];
 static zeros_table long_zeros, short_zeros;
 

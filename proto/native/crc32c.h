@@ -3,7 +3,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Whether this processor has the instruction; nothing else here may be called without it. */
+/** Whether the processor has a CRC-32C instruction. The other functions require it. */
 bool has_crc32c(void);
 
 /** Call once per process, before any thread calls crc32c. */

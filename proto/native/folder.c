@@ -9,7 +9,7 @@
 
 enum { small_bytes = 4096 };
 
-/** Grows as needed. */
+/** A growable byte buffer. */
 struct bytes {
   char *start;
   size_t size, room;
@@ -37,7 +37,7 @@ static void append(struct bytes *to, const void *more, size_t size) {
   to->size += size;
 }
 
-/** A negative size stands for no value. */
+/** Appends a length-prefixed field. A negative size means no value. */
 static void append_field(struct bytes *to, const void *value, int32_t size) {
   const uint32_t bits = (uint32_t)size;
   const uint8_t big_endian[] = {bits >> 24, bits >> 16, bits >> 8, bits};
@@ -45,7 +45,7 @@ static void append_field(struct bytes *to, const void *value, int32_t size) {
   if (size > 0) append(to, value, (size_t)size);
 }
 
-/** The first of the zero-terminated texts, or the one after `text`; NULL at the end. */
+/** The zero-terminated string after `text`, or the first if `text` is NULL; NULL at the end. */
 static const char *next_text(const struct bytes *texts, const char *text) {
   const size_t at = text == NULL ? 0 : (size_t)(text - texts->start) + strlen(text) + 1;
   return at < texts->size ? texts->start + at : NULL;
@@ -57,7 +57,7 @@ static int open_in(int folder, const char *name, int flags) {
   return descriptor < 0 && errno == EPERM ? openat(folder, name, flags | O_CLOEXEC) : descriptor;
 }
 
-/** The size of the file, or -1 on any error and if it fills the buffer. */
+/** Reads a file into `content`. Returns its size, or -1 on any error or if it fills the buffer. */
 static int32_t read_small_file(int folder, const char *name, char content[small_bytes]) {
   const int descriptor = open_in(folder, name, O_RDONLY);
   if (descriptor < 0) return -1;
@@ -69,7 +69,7 @@ static int32_t read_small_file(int folder, const char *name, char content[small_
   return count == 0 ? (int32_t)size : -1;
 }
 
-/** Adds the names as zero-terminated texts. False on any error. */
+/** Appends the folder's entry names as zero-terminated strings. False on any error. */
 static bool list(DIR *folder, struct bytes *names) {
   for (;;) {
     errno = 0;
@@ -108,7 +108,7 @@ static void read_folder(struct job *job, const char *path) {
   else if (descriptor >= 0) close(descriptor);
 }
 
-// Runs in the pool.
+// Runs in Node's thread pool.
 static void execute(napi_env env, void *data) {
   (void)env;
   struct job *job = data;
@@ -131,7 +131,7 @@ static void complete(napi_env env, int status, void *data) {
   free(job);
 }
 
-/** Copies a buffer of zero-terminated texts. */
+/** Copies a buffer of zero-terminated strings. */
 static bool get_texts(napi_env env, napi_value buffer, struct bytes *texts) {
   void *start = NULL;
   size_t size = 0;

@@ -1,6 +1,6 @@
 // The Node-API functions for proto/record/native.ts: CRC-32C (if the processor has an instruction
-// for it), the check of a batch's records, the thread's time and yield, the page cache, and
-// reading folders.
+// for it), validating a batch's records, measuring and yielding the thread's CPU time, page cache
+// access, and reading folders.
 
 #define _GNU_SOURCE
 #include "crc32c.h"
@@ -147,7 +147,7 @@ struct file_range {
   int64_t position;
 };
 
-/** From the arguments (descriptor, position, length). */
+/** Reads a range from the arguments (descriptor, position, length). */
 static bool get_range(napi_env env, const napi_value *given, struct file_range *range) {
   return napi_get_value_uint32(env, given[0], &range->descriptor) == 0 &&
          napi_get_value_int64(env, given[1], &range->position) == 0 && range->position >= 0 &&

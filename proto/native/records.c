@@ -3,7 +3,7 @@
 
 #include "records.h"
 
-/** Headers of a record; see limits.ts. */
+/** Maximum number of headers per record; see limits.ts. */
 enum { headers_max = 100000 };
 
 struct reader {
@@ -28,7 +28,7 @@ static inline int64_t read_int(struct reader *in) {
   return read_varint(in, 4);
 }
 
-/** A key or a value: its size, -1 for none, and that many bytes. Returns the size. */
+/** Skips a key or value: its size (-1 for null) and that many bytes. Returns the size. */
 static inline int64_t pass_part(struct reader *in) {
   const int64_t size = read_int(in);
   if (size < -1 || size > in->end - in->at) in->is_sound = false;

@@ -57,7 +57,7 @@ static bool unpack_gzip(struct output *out, const uint8_t *at, const uint8_t *en
   return result == stream_end && stream.avail_in == 0;
 }
 
-/** The format of snappy-java's streams, or a block alone: see snappy.ts. */
+/** Decompresses a snappy-java stream or a single raw block; see snappy.ts. */
 static bool unpack_snappy(struct output *out, const uint8_t *at, const uint8_t *end) {
   static const uint8_t header[16] = {0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0, 0, 0, 0, 1, 0, 0, 0, 1};
   if (end - at < (ptrdiff_t)sizeof header || memcmp(at, header, sizeof header) != 0)
@@ -74,7 +74,7 @@ static bool unpack_snappy(struct output *out, const uint8_t *at, const uint8_t *
 
 enum { has_content_checksum = 4, has_content_size = 8, has_block_checksums = 16 };
 
-/** lz4_Frame_format.md of lz4/lz4. */
+/** Decompresses an LZ4 frame; see lz4_Frame_format.md of lz4/lz4. */
 static bool unpack_lz4(struct output *out, const uint8_t *at, const uint8_t *end) {
   if (ZSTD_XXH32 == NULL || end - at < 15 || number_at(at) != 0x184d2204) return false;
   const uint8_t flags = at[4], size_code = at[5] >> 4;
@@ -168,7 +168,7 @@ struct unpacked unpack(struct unpacker *own, int codec, const uint8_t *at, size_
 
 void after_unpacking(struct unpacker *own, struct unpacked last) {
   enum { kept_bytes = 4 << 20 };
-  // How much was touched before a failure is not known.
+  // After a failure, the amount of memory touched is unknown.
   const bool is_small = last.outcome == is_unpacked && last.size <= kept_bytes;
   if (is_small || own->room_bytes <= kept_bytes) return;
   free(own->room);
