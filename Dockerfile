@@ -1,9 +1,9 @@
-# The one image of Samsa: node, tools and (later) operator are commands of `samsa`.
-# Runs as a plain user on a read-only root file system; data goes to what is mounted at /data.
+# Samsa's only image: the node, the tools and the operator are subcommands of `samsa`. Runs as a
+# non-root user on a read-only root file system; data goes to the volume at /data.
 
 ARG NODE_IMAGE=docker.io/library/node:24-bookworm-slim
 
-# Compiles with the development packages; nothing of this stage ships but dist/.
+# Compiles with the development dependencies; only dist/ ships from this stage.
 FROM ${NODE_IMAGE} AS build
 WORKDIR /build
 COPY package.json package-lock.json ./
@@ -17,14 +17,14 @@ COPY cli/package.json cli/
 COPY client/package.json client/
 COPY operator/package.json operator/
 RUN npm ci --no-audit --no-fund --ignore-scripts
-# For the quick checks of batches (proto/native), which the build does without where this fails.
+# A C compiler for the fast batch checks (proto/native). If this fails, the build omits them.
 RUN apt-get update -q \
  && apt-get install -y -q --no-install-recommends gcc libc6-dev \
  || echo 'no C compiler: the image will check batches more slowly'
 COPY . .
 RUN npm run build
 
-# The packages that dist/ does not hold already, as the lockfile has them.
+# Runtime dependencies that are not bundled in dist/, at the lockfile's versions.
 FROM ${NODE_IMAGE} AS packages
 WORKDIR /build
 COPY --from=build /build/dist/package.json /build/dist/package-lock.json ./
@@ -39,8 +39,8 @@ ENV NODE_ENV=production
 COPY --from=packages /build/node_modules /opt/samsa/node_modules
 COPY --from=build /build/dist /opt/samsa/dist
 COPY LICENSE /opt/samsa/LICENSE
-# These flags spare a node most full garbage collections, which are half the work of replication.
-# The operator and the console keep smaller heaps. NODE_OPTIONS is left to whoever runs the image.
+# These flags avoid most of a node's full garbage collections, which are half the work of
+# replication. The operator and the console keep smaller heaps. NODE_OPTIONS stays free for users.
 RUN printf '%s\n' '#!/bin/sh' \
     'case "$1" in node | dev) floor=--initial-old-space-size=64 ;; *) floor= ;; esac' \
     'exec node --expose-gc $floor /opt/samsa/dist/cli/main.js "$@"' \

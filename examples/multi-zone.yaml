@@ -1,5 +1,5 @@
-# Brokers and controllers bound to three zones: replicas of a partition are in different ones, and
-# the loss of a zone leaves a majority of voters and two replicas of each.
+# Brokers and controllers pinned to three zones. A partition's replicas are in different zones, so
+# losing one zone leaves a majority of voters and two replicas of each partition.
 apiVersion: samsa.io/v1
 kind: KafkaCluster
 metadata:

@@ -1,4 +1,5 @@
-# Controllers of their own, brokers spread over zones, replaced for changes only on Sunday nights.
+# Dedicated controllers, and brokers spread over zones. Changes that replace pods are applied only
+# on Sunday nights.
 apiVersion: samsa.io/v1
 kind: KafkaCluster
 metadata:

@@ -1,4 +1,4 @@
-# Three nodes that are both: the smallest cluster that goes on without one of them.
+# Three nodes, each both broker and controller: the smallest cluster that survives losing a node.
 apiVersion: samsa.io/v1
 kind: KafkaCluster
 metadata:

@@ -1504,7 +1504,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
-# Nobody can give an operator rights that they have not themselves.
+# To install an operator, an admin must hold every permission that it is granted.
 rules:
   - apiGroups: [samsa.io]
     resources: [kafkaclusters, kafkatopics, kafkausers]

@@ -1644,7 +1644,7 @@ spec:
         runAsNonRoot: true
         runAsUser: 1000
         runAsGroup: 1000
-        # Mounted Secrets are readable by it, and by nobody else.
+        # Only this group can read mounted Secrets.
         fsGroup: 1000
         seccompProfile:
           type: RuntimeDefault

@@ -1,29 +1,29 @@
-# The operator and what nodes run.
+# The image of the operator and of the Samsa nodes.
 image:
   repository: samsa
   # The chart's appVersion when empty.
   tag: ""
   pullPolicy: IfNotPresent
-# As `- name: my-registry`. Each namespace with a KafkaCluster needs a Secret of that name, too.
+# Entries such as `- name: my-registry`. Each namespace with a KafkaCluster also needs a Secret of
+# that name.
 imagePullSecrets: []
 
-# One acts, the others take over.
+# One replica is active; the others are standbys.
 replicas: 2
 
-# False: a Role in each of the namespaces, and nothing of the cluster.
+# If false, the operator gets a Role in each watched namespace and no cluster-wide permissions.
 clusterWide: true
-# With clusterWide false: whose resources are looked after; the release's own when empty.
+# Namespaces that the operator watches if clusterWide is false. Defaults to the release's namespace.
 namespaces: []
-# ClusterRoles by which people who may view, edit or administer a namespace may do so with its
-# KafkaClusters, KafkaTopics and KafkaUsers. With clusterWide false administrators may install an operator
-# of its own, too.
+# Creates ClusterRoles that extend the view, edit and admin roles to KafkaClusters, KafkaTopics and
+# KafkaUsers. If clusterWide is false, a namespace's admins may also install an operator for it.
 createAggregateRoles: false
 
 crds:
-  # Whether the definitions of the resources are part of this release. Where nothing is said they are,
-  # unless somebody else has installed them: an administrator, or another release.
+  # Whether the CRDs are part of this release. If unset they are, unless an administrator or another
+  # release has installed them.
   install:
-  # Kept when the release goes: with the definitions all KafkaClusters would go.
+  # Keeps the CRDs on uninstall. Deleting them would delete all KafkaClusters.
   keep: true
 
 logLevel: info
@@ -47,21 +47,23 @@ networkPolicy:
   enabled: true
 podDisruptionBudget:
   enabled: true
-# Who reads the operator's own metrics shows a token. The Secret that has it, as `token`; one is made
-# for the PodMonitor where none is named. Without either, /metrics is closed.
+# Reading the operator's own metrics requires a token. tokenSecret names the Secret that holds it in
+# the key `token`. If it is empty and the PodMonitor is enabled, the chart creates a Secret. Without
+# a Secret, /metrics is closed.
 metrics:
   tokenSecret: ""
-# A PodMonitor of the Prometheus operator for them.
+# A PodMonitor (Prometheus operator) that scrapes those metrics.
 podMonitor:
   enabled: false
   labels: {}
 
-# Alerts as a PrometheusRule of the Prometheus operator. Labels: what its ruleSelector looks for.
+# Alerts as a PrometheusRule (Prometheus operator). Set the labels that Prometheus's ruleSelector
+# matches.
 alerts:
   enabled: false
   labels: {}
 
-# A Grafana dashboard in a ConfigMap, found by its label by the sidecar of Grafana's chart.
+# A Grafana dashboard in a ConfigMap. The sidecar of Grafana's chart finds it by its label.
 dashboard:
   enabled: false
   labels:

@@ -1,4 +1,4 @@
-{{/* Names and labels that all templates agree on. */}}
+{{/* Names and labels shared by all templates. */}}
 {{- define "samsa.name" -}}
 {{- if contains "samsa" .Release.Name }}{{ .Release.Name | trunc 50 | trimSuffix "-" }}{{ else }}{{ printf "%s-samsa" .Release.Name | trunc 50 | trimSuffix "-" }}{{ end }}-operator
 {{- end }}
@@ -15,7 +15,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 
-{{/* The Secret that opens /metrics; empty where nothing does. */}}
+{{/* Name of the Secret with the token for /metrics; empty if there is none. */}}
 {{- define "samsa.metricsSecret" -}}
 {{- if .Values.metrics.tokenSecret }}{{ .Values.metrics.tokenSecret }}{{ else if .Values.podMonitor.enabled }}{{ include "samsa.name" . }}-metrics{{ end }}
 {{- end }}
@@ -24,14 +24,14 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
-{{/* Whose resources are looked after, one a line; not used when clusterWide. */}}
+{{/* Namespaces that the operator watches, one per line; not used with clusterWide. */}}
 {{- define "samsa.namespaces" -}}
 {{- range (.Values.namespaces | default (list .Release.Namespace)) }}
 - {{ . }}
 {{- end }}
 {{- end }}
 
-{{/* Whether annotations, the second of two, are of something that this release has made. */}}
+{{/* Takes (list context annotations). Whether the annotated object belongs to this release. */}}
 {{- define "samsa.isOwn" -}}
 {{- $release := (index . 0).Release }}
 {{- $annotations := index . 1 }}
@@ -39,21 +39,23 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 
 {{/*
-Whether the chart is only rendered for a cluster that knows KafkaClusters, as Argo CD does at each look:
-nothing can be looked up then, not even what every cluster has, and each time seems to be the first.
+Whether the chart is only being rendered, for a cluster that has the KafkaCluster CRD, as Argo CD does
+on each refresh. `lookup` then finds nothing, not even objects that every cluster has, and each
+rendering looks like a first install.
 */}}
 {{- define "samsa.isOnlyRendered" -}}
 {{- if not (.Capabilities.APIVersions.Has "samsa.io/v1/KafkaCluster") }}false
 {{- else if lookup "v1" "ServiceAccount" .Release.Namespace "default" }}false
-{{- /* The namespace may be made with the release. */}}
+{{- /* The release's namespace may not exist yet. */}}
 {{- else if lookup "v1" "Namespace" "" "default" }}false
 {{- else }}true
 {{- end }}
 {{- end }}
 
 {{/*
-Whether the definitions are part of this release: true or false. What it has it keeps, since Helm would
-delete them, and with them all KafkaClusters. A release without the annotation is one of 0.1.0.
+Whether the CRDs are part of this release: true or false. A release that has them keeps them, because
+Helm would otherwise delete them, and with them all KafkaClusters. A release without the annotation
+samsa.io/definitions was installed by chart 0.1.0 and counts as having them.
 */}}
 {{- define "samsa.definitions" -}}
 {{- $release := lookup "apps/v1" "Deployment" .Release.Namespace (include "samsa.name" .) }}
@@ -61,17 +63,17 @@ delete them, and with them all KafkaClusters. A release without the annotation i
 {{- if kindIs "bool" .Values.crds.install }}{{ .Values.crds.install }}
 {{- else if or (not .Values.crds.keep) (and $release (ne $before "false")) }}true
 {{- else if not (.Capabilities.APIVersions.Has "samsa.io/v1/KafkaCluster") }}true
-{{- /* They may be its own, and Argo CD would prune them. */}}
+{{- /* The CRDs may belong to this release, and Argo CD would prune them if they were omitted. */}}
 {{- else if eq (include "samsa.isOnlyRendered" . | trim) "true" }}true
 {{- else if .Values.clusterWide }}
-  {{- /* Those that it left when it was uninstalled are its own again. */}}
+  {{- /* A reinstalled release takes back the CRDs that it kept on uninstall. */}}
   {{- $present := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "kafkaclusters.samsa.io" }}
   {{- include "samsa.isOwn" (list . (dig "metadata" "annotations" dict $present)) }}
 {{- else }}false
 {{- end }}
 {{- end }}
 
-{{/* What the operator may do in the namespaces that it looks after. */}}
+{{/* The operator's RBAC rules for the namespaces that it watches. */}}
 {{- define "samsa.rules" -}}
 - apiGroups: [samsa.io]
   resources: [kafkaclusters, kafkatopics, kafkausers]

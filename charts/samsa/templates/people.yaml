@@ -1,5 +1,5 @@
 {{- if .Values.createAggregateRoles }}
-{{- /* Kubernetes adds them to its own roles view, edit and admin. */}}
+{{- /* Kubernetes aggregates these ClusterRoles into its built-in roles view, edit and admin. */}}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -25,8 +25,8 @@ rules:
     verbs: [create, patch, update, delete, deletecollection]
 {{- if not .Values.clusterWide }}
 {{- /*
-An operator for all namespaces leaves no room for others, and trusts what the status of a KafkaUser says
-of its name: who could write it could take away the users of other namespaces.
+Not with clusterWide: a cluster-wide operator rules out other operators, and it trusts the user name in
+a KafkaUser's status. An admin who could write that status could remove the users of other namespaces.
 */}}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -36,7 +36,7 @@ metadata:
   labels: {{- include "samsa.labels" . | nindent 4 }}
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
-# Nobody can give an operator rights that they have not themselves.
+# To install an operator, an admin must hold every permission that it is granted.
 rules: {{- include "samsa.rules" . | nindent 2 }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- /* Settings that would do nothing, or harm. Releases that have them already can be upgraded. */}}
+{{- /* Rejects ineffective or harmful settings. Releases that already have them can still be upgraded. */}}
 {{- if and .Release.IsInstall (ne (include "samsa.isOnlyRendered" . | trim) "true") }}
 {{- if and .Values.clusterWide .Values.namespaces }}
 {{- fail "namespaces has no effect while clusterWide is true: set clusterWide=false, or leave namespaces out" }}
@@ -19,7 +19,7 @@
 {{- end }}
 {{- end }}
 {{- else if eq (toString .Values.crds.install) "false" }}
-{{- /* Whoever may not read definitions has not installed them either. */}}
+{{- /* Reads the CRD only if this release may own it: a user who may not read CRDs cannot have installed them. */}}
 {{- $release := lookup "apps/v1" "Deployment" .Release.Namespace (include "samsa.name" .) }}
 {{- if or .Values.clusterWide (eq (dig "metadata" "annotations" "samsa.io/definitions" "" $release) "true") }}
 {{- $present := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "kafkaclusters.samsa.io" }}
