@@ -10,7 +10,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 public class SteadyProducer {
-    /** Enough for the JIT compiler, whose work would flatter the figures from before a load. */
+    /** Enough to finish JIT compilation, which would otherwise distort the baseline before a load. */
     private static final int WARM_UP_REQUESTS = 30_000;
     private static final long EVERY_NANOS = 2_000_000;
 

@@ -1,9 +1,8 @@
 #!/usr/bin/env node
-// Starts samsa: from its TypeScript source in a checkout, as built where it is installed. Plain
-// JavaScript that old Nodes can run: they would otherwise answer the .ts file with a stack trace.
-// The compiled program opens with main.js itself, which makes the same check.
-// Enables V8's compile cache: a node then starts with 1.5 CPU-s instead of 2.8 (2-core VM, Node
-// 24).
+// Starts samsa: from the TypeScript source in a checkout, or from the build in an installed
+// package. This file is plain JavaScript, so that old Node versions print a message instead of a
+// stack trace. The compiled program starts at main.js, which makes the same version check. Enables
+// V8's compile cache: a node then starts in 1.5 CPU-s instead of 2.8 (2-core VM, Node 24).
 
 import { existsSync } from 'node:fs'
 import module from 'node:module'

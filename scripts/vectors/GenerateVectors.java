@@ -223,7 +223,7 @@ public final class GenerateVectors {
         for (int version = min; version <= max; version++) {
             for (int instance = 0; instance < INSTANCES; instance++) {
                 Message filled = make.get();
-                // The first instance keeps every default that the version can say.
+                // The first instance keeps every default that the version can express.
                 fill(filled, schemaOf(filled.getClass(), version), version, instance == 0 ? 1.0 : 0.15, 0);
                 ByteBuffer bytes = MessageUtil.toByteBufferAccessor(filled, (short) version).buffer();
                 byte[] copy = new byte[bytes.remaining()];

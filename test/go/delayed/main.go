@@ -1,6 +1,6 @@
 // Command delayed sends and reads delayed records with Sarama, kafka-go and franz-go, each on the
 // topic `delays-CLIENT`. Takes the address, and prints a JSON object with the values that each client
-// has read: by a reader that waits for them, and by one that comes late.
+// has read: with a reader that waits for them, and with one that starts after they are due.
 package main
 
 import (
@@ -49,7 +49,7 @@ func main() {
 	must(json.NewEncoder(os.Stdout).Encode(seen))
 }
 
-// Batches that are held wholly lie before and behind one that is held at both ends.
+// Sends a batch whose first and last records are delayed, between batches that are entirely delayed.
 func round(c client) [][]string {
 	never := record{"never", "3600000"}
 	c.send(never)
@@ -99,7 +99,7 @@ func withSarama(ctx context.Context, address, topic string) client {
 	return client{send, open}
 }
 
-// kafka-go cannot read a topic that holds records itself: it returns control records as messages, and
+// kafka-go cannot read a topic that delays records in place: it returns control records as messages, and
 // goes back to offset 1 after a response that has only an empty batch. So it sends to a topic with
 // delivery.target.
 func withKafkaGo(ctx context.Context, address, topic string) client {

@@ -1,5 +1,5 @@
 // Command everyday is a client that lives as long as its cluster (franz-go): it writes and reads all the
-// time and never restarts. What it says and is told is described in test/support/month/everyday-client.ts.
+// time and never restarts. Its input and output are described in test/support/month/everyday-client.ts.
 // Usage: everyday BOOTSTRAP NAME PLAIN_TOPIC COMPACTED_TOPIC RECREATED_TOPIC
 package main
 
@@ -32,7 +32,7 @@ func main() {
 	bootstrap, name, plain, compacted, recreated := os.Args[1], os.Args[2], os.Args[3], os.Args[4], os.Args[5]
 	quiet, stopWriting := context.WithCancel(context.Background())
 	ending, stopReading := context.WithCancel(context.Background())
-	// A node that stops closes new connections too. By default franz-go takes that for a missing log-in.
+	// A stopping node also closes new connections. By default franz-go treats that as missing authentication.
 	common := []kgo.Opt{kgo.SeedBrokers(strings.Split(bootstrap, ",")...), kgo.ClientID(name), kgo.AlwaysRetryEOF()}
 	var all sync.WaitGroup
 	all.Go(func() { produce(quiet, common, name, []string{plain, compacted, recreated}, compacted) })
@@ -63,7 +63,7 @@ func produce(quiet context.Context, common []kgo.Opt, name string, topics []stri
 				}
 				tell("F", sent.Topic, strings.ReplaceAll(err.Error(), " ", "-"))
 				if errors.Is(err, kerr.UnknownTopicID) {
-					// What franz-go asks its users to do when a topic was deleted and made again.
+					// franz-go requires this after a topic was deleted and re-created.
 					go client.PurgeTopicsFromProducing(sent.Topic)
 				}
 			})

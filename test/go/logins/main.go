@@ -1,6 +1,5 @@
-// Command logins does by franz-go, for each way to log in, what log-ins.ts says. Reads a JSON object of
-// log-ins by the name of their users, and prints one of what became of each attempt, as the name of
-// Kafka's error.
+// Command logins runs the attempts of log-ins.ts with franz-go, for each log-in method. Reads a JSON object
+// of log-ins by user name, and prints one with the outcome of each attempt, as a Kafka error name.
 package main
 
 import (
@@ -28,7 +27,7 @@ const elsewhere = "elsewhere"
 type logIn struct {
 	Bootstrap string
 	Trusted   string
-	// Key and certificate in one file; empty where none is shown.
+	// Key and certificate in one file; empty if the client presents none.
 	Key       string
 	Mechanism string
 	User      string
@@ -137,7 +136,7 @@ func produce(ctx context.Context, client *kgo.Client, topic string) string {
 	return nameOf(client.ProduceSync(ctx, record).FirstErr())
 }
 
-// Until the first record or error.
+// Polls until the first record or error.
 func consume(ctx context.Context, options []kgo.Opt, topic, group string) string {
 	client, err := kgo.NewClient(append(options[:len(options):len(options)],
 		kgo.ConsumerGroup(group),

@@ -1,6 +1,6 @@
-// Command readers reads partition 0 of a topic from its start until it has seen the key `last`, by
-// clients that move on by records alone: Sarama as it was in 2023, and kafka-go. Reads a JSON object
-// that names the address and the topic, and prints one of the keys that each client has seen.
+// Command readers reads partition 0 of a topic from its start until it sees the key `last`, with clients that
+// advance their offset only by the records they receive: Sarama 1.42 and kafka-go. Reads a JSON object with
+// the address and the topic, and prints one with the keys that each client saw.
 package main
 
 import (

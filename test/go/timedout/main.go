@@ -1,7 +1,7 @@
-// Command timedout has a transactional producer of franz-go whose transactions take longer than their
+// Command timedout runs a transactional producer of franz-go whose transactions take longer than their
 // timeout. Usage: timedout BOOTSTRAP TOPIC WAY...
-// For each WAY the producer notices it by (abort, commit or send), it writes WAY-lost in the
-// transaction that is late, and WAY in the next one. The topic has one partition.
+// WAY is the call at which the producer notices the timeout (abort, commit or send). For each, it
+// writes WAY-lost in the transaction that times out, and WAY in the next one. The topic has one partition.
 package main
 
 import (
@@ -39,7 +39,7 @@ func main() {
 func overstay(ctx context.Context, client *kgo.Client, way string) {
 	must(client.BeginTransaction())
 	must(send(ctx, client, way+"-lost"))
-	// The marker of the abort comes behind the record.
+	// Waits for the abort marker, which follows the record.
 	for before := end(ctx, client); end(ctx, client) == before; {
 		time.Sleep(50 * time.Millisecond)
 	}

@@ -1,5 +1,5 @@
 // A client that lives as long as its cluster (Java): writes and reads all the time and never restarts.
-// What it says and is told is described in test/support/month/everyday-client.ts.
+// Its input and output are described in test/support/month/everyday-client.ts.
 // Usage: Everyday BOOTSTRAP NAME PLAIN_TOPIC COMPACTED_TOPIC RECREATED_TOPIC
 
 import java.io.BufferedReader;

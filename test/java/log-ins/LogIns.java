@@ -1,4 +1,4 @@
-// What a Java client does by each way to log in: see log-ins.ts.
+// Runs the attempts of log-ins.ts with the Java client, for each log-in method.
 // Usage: LogIns USER=PROPERTIES_FILE...
 // Prints a line "USER: ATTEMPT: OUTCOME" for each attempt, the outcome as the name of Kafka's error.
 
@@ -99,7 +99,7 @@ public final class LogIns {
         return producer.send(new ProducerRecord<>(topic, "by java")).get();
     }
 
-    /** Until the first record. */
+    /** Polls until the first record. */
     private Object consume(String topic, String group) {
         Properties all = new Properties();
         all.putAll(config);

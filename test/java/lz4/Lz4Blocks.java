@@ -6,8 +6,9 @@ import net.jpountz.lz4.LZ4Factory;
 
 /**
  * Unpacks LZ4 blocks as Kafka's clients and brokers do: with room for the largest block of a frame,
- * and natively or in Java, depending on the system. Blocks of the smallest kind, in Base64, are read
- * from the lines of standard input, and for each a line says "taken", by all, or "refused".
+ * and natively or in Java, depending on the system. Reads one Base64 block per line of standard
+ * input, for frames with the smallest block size (64 KiB). Prints "taken" if all decompressors accept
+ * the block, otherwise "refused".
  */
 public final class Lz4Blocks {
     private static final int ROOM = 64 * 1024;

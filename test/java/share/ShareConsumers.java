@@ -1,5 +1,5 @@
-// Share consumers, producers and an admin client in one process, which do what standard input says,
-// a command a line, and answer each with a line of JSON: see test/support/conformance/share-consumers.ts.
+// Share consumers, producers and an admin client in one process. Reads one command per line of standard input
+// and answers each with a line of JSON: see test/support/conformance/share-consumers.ts.
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -40,16 +40,16 @@ public final class ShareConsumers {
     private static Admin admin;
     private static KafkaProducer<String, String> producer;
     private static final Map<String, Member> MEMBERS = new HashMap<>();
-    /** Open transactions, by what their values begin with. */
+    /** Open transactions, by the prefix of their values. */
     private static final Map<String, KafkaProducer<String, String>> TRANSACTIONS = new ConcurrentHashMap<>();
 
     /** A consumer belongs to one thread. */
     private static final class Member {
         final ExecutorService thread = Executors.newSingleThreadExecutor();
         KafkaShareConsumer<String, String> consumer;
-        /** Of all polls, by their places. */
+        /** The records of all polls, by topic:partition:offset. */
         final Map<String, ConsumerRecord<String, String>> records = new HashMap<>();
-        /** What the acknowledgement commit callback was told: offset and outcome. */
+        /** Results passed to the acknowledgement commit callback: offset and outcome. */
         final List<String> completed = new ArrayList<>();
     }
 
@@ -251,7 +251,7 @@ public final class ShareConsumers {
         return pairs;
     }
 
-    /** Topic, count, and what values begin with; a length for each where they are to be long. */
+    /** Arguments: topic, count, value prefix and, optionally, the length of padding for each value. */
     private static void send(KafkaProducer<String, String> by, String[] args) throws Exception {
         String filling = args.length > 3 ? "x".repeat(Integer.parseInt(args[3])) : "";
         List<Future<?>> sent = new ArrayList<>();

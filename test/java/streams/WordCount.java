@@ -1,6 +1,6 @@
 // Counts words with Kafka Streams: a repartition topic, a state store with its changelog, and an
 // output topic. Run from source by the conformance suite. Prints its state whenever that changes,
-// and ends in order on SIGTERM. Arguments: a properties file, the input and the output topic.
+// and shuts down cleanly on SIGTERM. Arguments: a properties file, the input and the output topic.
 
 import java.io.FileInputStream;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 // A transactional producer of the Java client whose transactions take longer than their timeout.
 // Usage: TimedOut BOOTSTRAP TOPIC WAY...
-// For each WAY the producer notices it by (abort, commit, send or offsets), it writes WAY-lost in the
-// transaction that is late, and WAY in the next one. The topic has one partition.
+// WAY is the call at which the producer notices the timeout (abort, commit, send or offsets). For each,
+// it writes WAY-lost in the transaction that times out, and WAY in the next one. The topic has one partition.
 
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class TimedOut {
             throws Exception {
         producer.beginTransaction();
         producer.send(record(way + "-lost")).get();
-        // The marker of the abort comes behind the record.
+        // Waits for the abort marker, which follows the record.
         for (long before = end(); end() == before; ) Thread.sleep(50);
         try {
             switch (way) {

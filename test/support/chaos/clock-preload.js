@@ -1,5 +1,5 @@
-// Loaded into a node under test before anything else: its wall clock is off by as many milliseconds
-// as a file says. Monotonic time is not touched, as with a real clock that is set.
+// Preloaded into a node under test: shifts its wall clock by the milliseconds in CHAOS_CLOCK_FILE.
+// Monotonic time is unaffected, as when a real clock is set.
 
 import { readFileSync } from 'node:fs'
 

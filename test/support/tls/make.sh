@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Makes the certificates that tests use, valid for a hundred years: two authorities (`ca`, `ca2`), a
-# server's certificate of each, for localhost, and clients `alice` and `bob` of the first. Each .pem
-# but those of authorities holds a private key, its certificate and nothing worth protecting.
+# Creates the test certificates, valid for a hundred years: two CAs (`ca`, `ca2`), a server
+# certificate for localhost from each, and client certificates `alice` and `bob` from the first.
+# Each .pem except the CAs' holds a private key and its certificate. The keys protect nothing.
 set -euo pipefail
 cd "$(dirname "$0")"
 days=36500

@@ -1,15 +1,15 @@
-# A confluent-kafka producer (idempotent, acks=all) and a consumer group of it, at work through whatever
-# happens to the brokers, that tell what they sent, were acknowledged, read and committed.
+# A confluent-kafka producer (idempotent, acks=all) and consumer group that keep running through broker
+# faults, and print each send, acknowledgement, read and commit.
 # Usage: chaos_clients.py BOOTSTRAP TOPIC PARTITIONS NAME
 #
-# Output, a line each:  S partition number            a record is handed over, with the key NAME:number
+# Output, a line each:  S partition number            a record is sent, with the key NAME:number
 #                       A partition number offset     its acknowledgement
-#                       D partition number            the same, where it is not told the offset
-#                       F partition number reason     the producer gave it up
-#                       B reason                      the producer takes a new epoch
+#                       D partition number            an acknowledgement without an offset
+#                       F partition number reason     the producer gave up on the record
+#                       B reason                      the producer starts a new epoch
 #                       P assignment partition offset key    a record read by the group
 #                       C partition offset            a commit's acknowledgement
-#                       H                             the consumer does not close, and is left behind
+#                       H                             the consumer hangs on close and is abandoned
 #                       E                             the producer has ended, everything flushed
 # Ends when standard input ends. SIGUSR1 writes the stacks of all threads to standard error.
 
@@ -57,7 +57,7 @@ def delivered(number):
 
 
 class EpochChanges(logging.Handler):
-    # librdkafka sends its unanswered batches again in the new epoch, where no broker can know them.
+    # librdkafka resends unanswered batches in the new epoch, where brokers cannot detect them as duplicates.
     def emit(self, record):
         text = record.getMessage()
         if "Beginning partition drain" in text:
@@ -103,7 +103,7 @@ def produce():
 
 
 def consume():
-    # One at a time: of several, one that is sent again would come after the later ones.
+    # One commit at a time: otherwise a retried commit could arrive after later ones.
     is_committing = False
 
     def committed(error, offsets):
@@ -139,11 +139,11 @@ def consume():
         if not is_committing and time.monotonic() - last_commit > 0.5:
             last_commit = time.monotonic()
             try:
-                # Never waited for: one that is under way while all brokers die may never end.
+                # Asynchronous: a commit that is in flight when all brokers die may never complete.
                 consumer.commit(asynchronous=True)
                 is_committing = True
             except KafkaException:
-                # Nothing to commit, or a coordinator that is away: the next turn tries again.
+                # Nothing to commit, or the coordinator is unavailable: a later iteration retries.
                 pass
     if not closes(consumer):
         tell("H")
@@ -156,5 +156,5 @@ sys.stdin.read()
 stopping.set()
 for thread in threads:
     thread.join()
-# Past a consumer that was left behind.
+# Exits even if an abandoned consumer is still closing.
 os._exit(0)

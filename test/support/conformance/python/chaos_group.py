@@ -1,15 +1,15 @@
-# Members of one consumer group (confluent-kafka) that come and go through whatever happens to the
-# brokers, and tell what they own, read and commit.
+# Members of one consumer group (confluent-kafka) that join and leave during broker faults, and
+# print their assignments, reads and commits.
 # Usage: chaos_group.py BOOTSTRAP TOPIC GROUP PROTOCOL SEED     PROTOCOL is classic or consumer
 #
 # Output, a line each, where a member is a number that is used once:
-#   O member partition            the partition is the member's
-#   R member partition            the member gives it back
+#   O member partition            the partition is assigned to the member
+#   R member partition            the partition is revoked
 #   L member partition            the member was told that it has lost it
 #   P member partition first last records are read, with all offsets from the first to the last
 #   C member partition offset     a commit's acknowledgement
 #   X member                      the member has left
-#   H member                      the member does not close, and is left behind
+#   H member                      the member hangs on close and is abandoned
 # Ends when standard input ends. SIGUSR1 writes the stacks of all threads to standard error.
 
 import faulthandler
@@ -58,7 +58,7 @@ def settings():
 
 
 def runs(messages):
-    """Offsets that follow one another, in the order in which they came."""
+    """Yields (partition, first, last) for each run of consecutive offsets, in arrival order."""
     open_runs = {}
     for message in messages:
         if message.error() is not None:
@@ -83,7 +83,7 @@ def member(chance):
 
         return on_change
 
-    # One at a time: of several, one that is sent again would come after the later ones.
+    # One commit at a time: otherwise a retried commit could arrive after later ones.
     is_committing = False
 
     def committed(error, offsets):
@@ -103,11 +103,11 @@ def member(chance):
         if not is_committing and time.monotonic() - last_commit > 0.3:
             last_commit = time.monotonic()
             try:
-                # Never waited for: one that is under way while all brokers die may never end.
+                # Asynchronous: a commit that is in flight when all brokers die may never complete.
                 consumer.commit(asynchronous=True)
                 is_committing = True
             except KafkaException:
-                # Nothing to commit, a rebalance, or a coordinator that is away.
+                # Nothing to commit, a rebalance, or an unavailable coordinator.
                 pass
     tell(f"{'X' if closes(consumer) else 'H'} {number}")
 
@@ -126,5 +126,5 @@ sys.stdin.read()
 stopping.set()
 for thread in threads:
     thread.join()
-# Past those that were left behind.
+# Exits even if abandoned members are still closing.
 os._exit(0)

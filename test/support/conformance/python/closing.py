@@ -1,6 +1,6 @@
-# Closes a consumer of confluent-kafka that may never close: librdkafka 2.16 can lose all its brokers
-# while all of them are away. It then has no connection, asks for none, and neither a commit nor the
-# close comes to an end (seen by its stacks: each broker's thread waits for work that nobody gives).
+# Closes a confluent-kafka consumer with a timeout. While all brokers are down, librdkafka 2.16 can lose all
+# of them for good: it has no connection and opens none, so commit and close never return. (Its stacks show
+# every broker thread waiting for work that never arrives.)
 
 import threading
 
@@ -8,7 +8,7 @@ close_timeout_s = 30
 
 
 def closes(consumer):
-    """False where it does not end: it is left behind, and only os._exit() gets past it."""
+    """False if close() hangs. The consumer is then abandoned, and only os._exit() ends the process."""
     closing = threading.Thread(target=consumer.close, daemon=True)
     closing.start()
     closing.join(close_timeout_s)

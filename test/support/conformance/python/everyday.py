@@ -1,5 +1,5 @@
 # A client that lives as long as its cluster (confluent-kafka): writes and reads all the time and never restarts.
-# What it says and is told is described in test/support/month/everyday-client.ts.
+# Its input and output are described in test/support/month/everyday-client.ts.
 # Usage: everyday.py BOOTSTRAP NAME PLAIN_TOPIC COMPACTED_TOPIC RECREATED_TOPIC
 
 import sys
@@ -23,7 +23,7 @@ def tell(*words):
 common = {
     "bootstrap.servers": bootstrap,
     "client.id": name,
-    # As people set it who want to see new partitions soon; each refresh may meet a node that restarts.
+    # A typical setting for seeing new partitions soon; each refresh may hit a restarting node.
     "topic.metadata.refresh.interval.ms": 5000,
 }
 

@@ -1,6 +1,6 @@
-# What confluent-kafka (librdkafka) does by each way to log in: see log-ins.ts.
-# Usage: log_ins.py < JSON, an object of configurations by the name of the user
-# Prints a JSON object: what became of each attempt, by user, as the name of Kafka's error.
+# Runs the attempts of log-ins.ts with confluent-kafka (librdkafka), for each log-in method.
+# Usage: log_ins.py < JSON, an object of configurations by user name
+# Prints a JSON object: the outcome of each attempt, by user, as a Kafka error name.
 
 import json
 import sys
@@ -43,7 +43,7 @@ def configure(admin, topic):
 def produce(producer, topic):
     errors = []
     on_delivery = lambda error, _: errors.append(error)
-    # It throws where the answer about the topic came before the record was assigned.
+    # produce() throws if the topic's metadata error arrived before the record was assigned a partition.
     thrown = outcome(lambda: producer.produce(topic, b"by confluent", on_delivery=on_delivery))
     if thrown != "NONE":
         return thrown
@@ -54,7 +54,7 @@ def produce(producer, topic):
 
 
 def consume(config, topic, group):
-    """Until the first record or error."""
+    """Polls until the first record or error."""
     consumer = Consumer({**config, "group.id": group, "auto.offset.reset": "earliest"})
     consumer.subscribe([topic])
     deadline = time.monotonic() + 60
@@ -71,7 +71,7 @@ def consume(config, topic, group):
 
 
 def attempt(user, config):
-    # OIDC works in the background of a client that is polled, or whose first call waits.
+    # OIDC runs in the background once a client is polled or its first call blocks.
     admin = AdminClient(config)
     producer = Producer(config)
     own = f"{user}-confluent"

@@ -1,6 +1,6 @@
-# What confluent-kafka (librdkafka) does with a broker: admin, producer and groups, step by step.
+# Tests a broker with confluent-kafka (librdkafka): admin, producer and groups, step by step.
 # Usage: matrix.py BOOTSTRAP
-# Prints "ok NAME" or "not ok NAME: reason" for each step, and "1..N" at the end; exits 0 when it got there.
+# Prints "ok NAME" or "not ok NAME: reason" for each step, and "1..N" at the end; exits 0 if it reaches the end.
 
 import sys
 import time
@@ -163,7 +163,7 @@ def describes_and_alters_configs():
     )
     result(admin.incremental_alter_configs([resource]))
     resource = ConfigResource(ResourceType.TOPIC, "py-configured")
-    # Another broker may answer, and hear of it a moment later.
+    # Another broker may answer, and it learns of the change a moment later.
     within(
         10,
         "the change",
@@ -298,7 +298,7 @@ def keeps_the_place_of_a_static_member():
     again = consumer("g-static", **config)
     again.subscribe(["py-static"])
     assigned([again], [2])
-    # Had the group to rebalance, it would wait for the first member's session of ten seconds.
+    # A rebalance would wait for the first member's session timeout of ten seconds.
     expect(time.monotonic() - started < 9, True)
     again.close()
 

@@ -1,10 +1,10 @@
-# Produces numbered records for as long as it is let (confluent-kafka, idempotent, acks=all) and commits
-# offsets for a group all the while, through any number of broker crashes. Tells what was acknowledged.
+# Produces numbered records until it is stopped (confluent-kafka, idempotent, acks=all) and keeps
+# committing offsets for a group, through any number of broker crashes. Prints each acknowledgement.
 # Usage: produce_and_commit.py BOOTSTRAP TOPIC PARTITIONS GROUP
 #
 # Output, a line each:  A partition number offset   the record's acknowledgement
 #                       C partition offset          the commit's acknowledgement
-#                       E                           all that was sent is acknowledged; the end
+#                       E                           all records are acknowledged; the last line
 # Ends when standard input ends. Any other failure ends it with a reason on standard error.
 
 import os
@@ -18,7 +18,7 @@ bootstrap, topic, partitions, group = sys.argv[1], sys.argv[2], int(sys.argv[3])
 stopping = threading.Event()
 write_lock = threading.Lock()
 payload = b"x" * 200
-# Some thousand records a second: enough to be in the middle of a batch at any time, few enough to read the
+# A few thousand records a second: enough to be in the middle of a batch at any time, few enough to read the
 # whole topic again after each crash.
 records_per_turn = 10
 seconds_per_turn = 0.02

@@ -30,7 +30,7 @@ while received < count:
         out.write(b"%d\x1f%d\x1f" % (message.partition(), message.offset()))
         out.write(message.key() + b"\x1f" + message.value() + b"\x1e")
         received += 1
-# Says "no offset stored" when nothing was read.
+# commit() fails with "no offset stored" if nothing was read.
 if received > 0:
     consumer.commit(asynchronous=False)
 consumer.close()

@@ -1,6 +1,6 @@
-"""The storage API by grpcio, from the .proto file alone: storage.py ADDRESS PROTO TOPIC.
+"""Calls the storage API with grpcio, using only the .proto file: storage.py ADDRESS PROTO TOPIC.
 
-Prints what it saw as one line of JSON.
+Prints the results as one line of JSON.
 """
 
 import json
@@ -38,7 +38,7 @@ with tempfile.TemporaryDirectory() as out:
         )
 
     def stream():
-        # Each is sent twice: the second time it is known already.
+        # Each append is sent twice; the second is a duplicate.
         for sequence in range(100):
             for attempt in range(2):
                 one = api.StreamAppend(id=2 * sequence + attempt, append=append(sequence))
@@ -67,7 +67,7 @@ with tempfile.TemporaryDirectory() as out:
         [details] = [
             value for key, value in error.trailing_metadata() if key == "grpc-status-details-bin"
         ]
-        # The Failure is in a google.protobuf.Any in a google.rpc.Status: its name is in there.
+        # The Failure is in a google.protobuf.Any in a google.rpc.Status, so the bytes contain its name.
         failure = [error.code().name, b"OUT_OF_ORDER_SEQUENCE_NUMBER" in details]
 
     print(

@@ -1,7 +1,7 @@
 # A transactional producer of confluent-kafka whose transactions take longer than their timeout.
 # Usage: timed_out.py BOOTSTRAP TOPIC WAY...
-# For each WAY the producer notices it by (abort, commit, send or offsets), it writes WAY-lost in the
-# transaction that is late, and WAY in the next one. The topic has one partition.
+# WAY is the call at which the producer notices the timeout (abort, commit, send or offsets). For each,
+# it writes WAY-lost in the transaction that times out, and WAY in the next one. The topic has one partition.
 
 import sys
 import time
@@ -26,7 +26,7 @@ def send(producer, value):
 def overstay(producer, way):
     producer.begin_transaction()
     send(producer, f"{way}-lost")
-    # The marker of the abort comes behind the record.
+    # Waits for the abort marker, which follows the record.
     before = end()
     while end() == before:
         time.sleep(0.05)
@@ -45,7 +45,7 @@ def overstay(producer, way):
 
 
 def go_on(producer, way):
-    # librdkafka counts a batch that was refused, and finds that out with the next one.
+    # librdkafka counts a rejected batch in its sequence, and notices that only with the next batch.
     for _ in range(2):
         producer.begin_transaction()
         try:
