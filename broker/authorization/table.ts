@@ -48,7 +48,7 @@ export const guards: { readonly [N in ApiName]?: Guard<N> } = {
   alterReplicaLogDirs: cluster.alterReplicaLogDirs,
   describeLogDirs: cluster.describeLogDirs,
   saslAuthenticate: open,
-  // Depends on the caller and its log-in, so their handlers decide.
+  // Access depends on the caller and how it logged in, so the token handlers check it.
   createDelegationToken: open,
   renewDelegationToken: open,
   expireDelegationToken: open,

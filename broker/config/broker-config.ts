@@ -41,8 +41,8 @@ export function withDynamicConfigs(
     resolvable({ file, dynamicBroker, dynamicDefault: clusterDefault.usable })
   const all = resolved(broker.usable)
   if (!(all instanceof ConfigError)) return { config: all, warnings }
-  // Each is valid alone, but the file has changed since. The node must start nevertheless, so the
-  // conflicting ones are dropped.
+  // Each dynamic config is valid alone, but the file has changed since they were set. The node must
+  // start nevertheless, so the conflicting ones are dropped.
   for (const name of broker.usable.keys()) {
     const others = resolved(new Map([...broker.usable].filter(([other]) => other !== name)))
     if (others instanceof ConfigError) continue
@@ -378,7 +378,7 @@ function transactionFields(values: BrokerValues) {
 }
 
 function clusterFields(values: BrokerValues) {
-  // Kafka's defaults are longer, because it detects a failure only by silence.
+  // Null if not set. Kafka's defaults are longer, because it detects a failure only by timeout.
   const ifSet = (name: string) => {
     const value = values.number(name)
     return values.isSet(name) ? value : null

@@ -20,7 +20,7 @@ export class CurrentConfig {
   #dynamic: readonly (Overrides | undefined)[] = []
   readonly #topics = new Map<string, KnownTopic>()
   #lastImage: MetadataImage | null = null
-  /** Topics remember this number, not the image, which they would keep in memory. */
+  /** Cached topics store this counter, because a reference would keep an old image in memory. */
   #imageCount = 0
 
   constructor(file: BrokerConfig, image: () => MetadataImage) {
@@ -41,7 +41,8 @@ export class CurrentConfig {
     }
     const imageCount = this.#imageCount
     const known = this.#topics.get(name)
-    // Each append asks several times, and finding the overrides builds and hashes a string.
+    // Fast path: each append calls this several times, and looking up the overrides builds and
+    // hashes a string.
     if (known?.imageCount === imageCount) return known.config
     const overrides = configOverrides(image, 'topic', name)
     if (known?.overrides === overrides) {

@@ -43,7 +43,7 @@ export function readOauthConfig(
   const audience = values.forMechanism(key('expected.audience'), mechanism)
   const allowed = values.list(allowedUrlsKey)
   const jwksUrl = text('jwks.endpoint.url')
-  // All keys are read in any case: see ListenerValues.
+  // Read even if the mechanism is disabled, so that a test can detect which keys are used.
   const rest = {
     trustedPath: trustedPathOf(modules),
     refreshMs: number('jwks.endpoint.refresh.ms'),

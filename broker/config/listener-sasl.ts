@@ -46,7 +46,7 @@ export function readSaslConfig(values: ListenerValues): SaslConfig {
   }
 }
 
-/** Kafka's default is GSSAPI alone, which does not mean that Kerberos is wanted: ignored. */
+/** Ignores a list with only GSSAPI: that is Kafka's default, not a request for Kerberos. */
 function mechanism(name: string, values: ListenerValues): SaslMechanism | null {
   const key = 'sasl.enabled.mechanisms'
   if (name === 'GSSAPI' && values.list(key).length === 1) return null

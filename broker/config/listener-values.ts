@@ -20,7 +20,7 @@ export class ListenerValues {
   }
 
   get(name: string): ConfigValue {
-    // Read in any case, so that a test can detect which plain keys are used.
+    // Read even if overridden, so that a test can detect which plain keys are used.
     const shared = this.#values.get(name)
     const own = this.#prefix + name
     return this.#values.isSet(own) ? this.#values.read(brokerConfigs.expect(name), own) : shared

@@ -48,7 +48,7 @@ export type CompressionType = 'uncompressed' | 'zstd' | 'lz4' | 'snappy' | 'gzip
 export type TimestampType = 'CreateTime' | 'LogAppendTime'
 
 export interface QueueConfig {
-  /** queue.enable: without it the headers of records have no meaning, and no batch is opened. */
+  /** queue.enable: without it record headers are ignored, and batches are not decoded. */
   readonly isEnabled: boolean
   /** message.ttl.ms; infinite if there is none. */
   readonly ttlMs: number
@@ -83,8 +83,8 @@ export interface TopicConfig {
   /** `partition:broker` or `*`. */
   readonly followerThrottledReplicas: readonly string[]
   /**
-   * Records may wait in the topic for their delivery. With queue.enable=false, too: those that wait
-   * by then are still delivered.
+   * Whether records may wait in the topic for their delivery. Also true if queue.enable is set to
+   * false: records that are already waiting must still be delivered.
    */
   readonly holdsRecords: boolean
   readonly indexIntervalBytes: number

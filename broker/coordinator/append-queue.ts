@@ -10,7 +10,7 @@ import type { BatchKind, KeyValueRecord } from './partition-writer.ts'
 
 export interface QueuedWrite {
   readonly writeId: number
-  /** Those of a divisible write are taken batch by batch, so they can be encoded that late. */
+  /** The records of a divisible write are read batch by batch, so they can be encoded lazily. */
   readonly records: Iterable<KeyValueRecord>
   /**
    * Whether the records may be split into several batches, as with removals. All others must be
@@ -122,7 +122,7 @@ export class AppendQueue {
     return batch
   }
 
-  /** If the rest of a divisible write is at this index, its next part is put there. */
+  /** Returns the part at this index, splitting the next one off a divisible write if necessary. */
   #partAt(index: number): Part | undefined {
     const queued = this.#parts[index]
     if (queued === undefined || !('parts' in queued)) return queued

@@ -30,8 +30,8 @@ export interface Plan {
 }
 
 /**
- * The batch's last offset in the target, or that the target refuses it. `abandoned`: refused, too,
- * but an earlier attempt may still arrive and be appended.
+ * The batch's last offset in the target, or `refused`. `abandoned` is a refusal after which an
+ * earlier attempt may still arrive and be appended.
  */
 export type SendResult = { readonly lastOffset: number } | 'refused' | 'abandoned'
 
@@ -67,8 +67,8 @@ export class Deliveries {
   }
 
   /**
-   * Call before `sent` for an abandoned part. If that is still appended, the next part of the same
-   * producer would be taken for its duplicate, and lost.
+   * Call before `sent` for an abandoned part. If that part is still appended, the target would drop
+   * the next part with the same producer id as a duplicate.
    */
   changeProducer(producerId: number): void {
     this.#producerId = producerId

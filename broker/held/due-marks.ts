@@ -1,5 +1,5 @@
-// Where the search for due records begins, so that the backlog of a stalled target partition is
-// passed once and not in every plan. Pure, and only in memory.
+// Where the search for due records starts, so that the backlog of a stalled target partition is
+// scanned once and not in every plan. Pure, and only in memory.
 
 /** A position in the order of delivery. */
 export interface Mark {
@@ -9,9 +9,9 @@ export interface Mark {
 
 /** For a range of due times, the marks before which the partitions have no waiting record. */
 export class DueMarks {
-  /** Holds for records without a key, and for all partitions that are not behind. */
+  /** Applies to records without a key, and to all partitions that are not in `#behind`. */
   #common: Mark
-  /** Partitions that were busy when the others went on. */
+  /** Marks of the partitions that were busy while the common mark advanced. */
   readonly #behind = new Map<number, Mark>()
   /** The first record added before the common mark since the last search. */
   #added: Mark | null = null
@@ -40,7 +40,7 @@ export class DueMarks {
     return start
   }
 
-  /** That search has found nothing before `first`. */
+  /** Advances the marks after a search that found no record before `first`. */
   reach(first: Mark, busy: ReadonlySet<number>): void {
     const hasCaughtUp = !isBefore(first, this.#common)
     if (hasCaughtUp) this.#common = first

@@ -7,9 +7,9 @@ import { native } from '@samsa/proto/record/native'
 
 /** Work between two yields. */
 const workMs = 0.15
-/** A yield that took longer met a busy thread, not one that only had a request to answer. */
+/** A yield that takes longer than this means that a busy thread competes for the processor. */
 const busyMs = 2
-/** After that there is no yield for this many times as long, so as to keep a fair share. */
+/** After a slow yield, none follows for this multiple of its duration, to keep a fair CPU share. */
 const restFactor = 4
 
 export class Yielder {

@@ -28,7 +28,7 @@ export interface HeldEntry extends DueRecord {
   readonly kind: 'record' | 'cancel' | 'half' | 'commit' | 'rollback'
 }
 
-/** Learns of the records that begin to wait, and of those that another one removes. */
+/** Notified of records that are added to the index, or removed by a later record. */
 export interface HoldWatcher {
   /** The following changes come from a batch with this timestamp. */
   onBatch(appendedMs: number): void
@@ -65,7 +65,7 @@ export interface QuestionTimes {
 const locationColumns = 'batch integer, start integer, stop integer, checksum integer'
 /** One statement for many records is far cheaper than one for each. */
 const amongOffsets = 'offset in (select value from json_each(?))'
-/** Offsets in one such statement: some 0.2 ms, in which the thread cannot give way. */
+/** Most offsets in one such statement: about 0.2 ms, during which the thread cannot yield. */
 const listedOffsetsMax = 200
 
 // While a record is being delivered, `due` is -1 minus its due time. `asked` is set for half
@@ -264,7 +264,7 @@ export class HoldIndex {
     this.#records.add({ offset, dueMs: 0 })
   }
 
-  /** Runs an update after which a record waits again; returns whether it has found one. */
+  /** Runs an update that makes records wait again; returns whether it matched any. */
   #reschedule(update: string, ...values: Value[]): boolean {
     const rows = this.#all(`update held set ${update} returning offset, due, asked`, ...values)
     for (const { offset, due, asked } of rows) {

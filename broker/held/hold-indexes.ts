@@ -97,7 +97,7 @@ export class HoldIndexes {
   }
 
   answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
-    // The thread that woke this one may have lost its processor by that.
+    // Waking this thread may have preempted the thread that sent the request.
     giveWay()
     try {
       return this.#answer(request)

@@ -93,7 +93,7 @@ export class HoldLeader {
     const { feed, nextProducerId } = this.#options
     // Journal entries of earlier leaders count, even if those never saw them committed.
     if ((await this.leading.whenCaughtUp()) !== null) return
-    // So does that of a HoldLeader that this one replaces within a leadership, written or not.
+    // So does an entry of an earlier HoldLeader in the same leadership, even if not yet written.
     const { log } = this.leading
     if (log.pendingBytes > 0) await this.#untilDone(() => log.flush())
     const { logEndOffset, highWatermark } = log
@@ -141,7 +141,7 @@ export class HoldLeader {
 
   async #plan(given: Constraints): Promise<void> {
     const { reachedMs } = this.#options
-    // Batches need the index's thread first; it can plan while the targets append them.
+    // Let the index thread build the batches first; it can plan while the targets append them.
     await Promise.all(this.#building)
     const plan = await this.#untilDone(async () => {
       // Read the time before catching up, so that all cancels committed by then are applied.

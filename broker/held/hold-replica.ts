@@ -119,7 +119,7 @@ export class HoldReplica implements AdvanceListener {
     if (this.#leader === null) return
     this.#leader.end()
     this.#leader = null
-    // This fails only if the thread has ended, and the batches with it.
+    // This fails only if the index thread has ended, which has freed the batches anyway.
     this.feed.dropBatches().catch(() => undefined)
   }
 

@@ -92,7 +92,7 @@ export class IndexFeed implements Indexes {
     }
   }
 
-  /** Frees the batches that a leader has left unfinished, before the next one has caught up. */
+  /** Frees the batches that a HoldLeader left unfinished; runs before any later `catchUp`. */
   dropBatches(): Promise<void> {
     return this.#inOrder(async () => {
       if (this.#path !== null) await this.ask({ type: 'drop', path: this.#path })

@@ -1,6 +1,7 @@
 // Where a held record lies within a large batch, and which reads a delivery needs. The records of a
-// batch fall due at any times, and reading the whole batch for each would cost a thousand times
-// their size. A location is only a hint: what is read there counts if its checksum matches. Pure.
+// batch fall due at different times, and reading the whole batch for each would cost a thousand
+// times their size. A location is only a hint: its bytes are used only if the checksum matches.
+// Pure.
 
 import {
   batchField,
@@ -17,14 +18,14 @@ import type { RecordCursor } from '@samsa/proto/record/record-cursor'
 import type { Excerpt } from '../log/partition-log.ts'
 
 export interface Location extends Excerpt {
-  /** Of the batch's header and the record. */
+  /** Checksum of the batch's header and the record. */
   readonly checksum: number
 }
 
 /** An excerpt, or the whole batches of some ascending offsets. */
 export type Read = Excerpt | { readonly offsets: readonly number[] }
 
-/** Copying so many bytes costs less than another read. */
+/** Copying up to this many unneeded bytes is cheaper than a separate read. */
 export const smallBatchBytes = 8 * 1024
 const nearOffsets = 16
 

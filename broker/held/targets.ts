@@ -30,8 +30,9 @@ const refusals: readonly KafkaErrorName[] = [
   'UNSUPPORTED_COMPRESSION_TYPE',
 ]
 /**
- * Permanent only if this node's own metadata agrees. That has known the partition since the part
- * was planned; another node's may be behind, although an earlier attempt has appended the batch.
+ * Permanent only if the partition is also missing from this node's metadata, which had it when the
+ * part was planned. Another node's metadata may be behind, even though an earlier attempt has
+ * appended the batch.
  */
 const absences: readonly KafkaErrorName[] = ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID']
 

@@ -153,9 +153,7 @@ export class BrokerSession {
     return Promise.race([done, timeout])
   }
 
-  /**
-   * Ends the stream in order, so that the controller does not probe for a broker it has released.
-   */
+  /** Ends the stream gracefully, so that the controller does not probe a broker it has released. */
   async close(): Promise<void> {
     if (this.#closed) return
     this.#closed = true
@@ -324,7 +322,7 @@ export class BrokerSession {
     this.#changed()
   }
 
-  /** 0 comes from an earlier version, or from a controller that knows no other node's clock yet. */
+  /** Ignores 0, sent by older controllers and by one that knows no other node's clock yet. */
   #learnTime(wallMs: number, askedAtMs: number): void {
     const { time, clock } = this.#options
     if (wallMs !== 0) time.learn({ wallMs, askedAtMs, answeredAtMs: clock.monotonicMs() })

@@ -41,7 +41,7 @@ export class ClusterTime {
     this.#isForgetting = true
   }
 
-  /** The latest time that both clocks have certainly reached. */
+  /** A lower bound of both this node's clock and the controller's. */
   reachedMs(): number {
     const nowMs = this.#clock.nowMs()
     const least = this.#samples.map(({ wallMs, answeredAtMs }) => wallMs - answeredAtMs)
@@ -49,7 +49,7 @@ export class ClusterTime {
     return least.length === 0 ? nowMs : Math.floor(Math.min(nowMs, controllerMs))
   }
 
-  /** The earliest time that neither clock can have passed. */
+  /** An upper bound of both this node's clock and the controller's. */
   latestMs(): number {
     const nowMs = this.#clock.nowMs()
     const most = this.#samples.map(({ wallMs, askedAtMs }) => wallMs - askedAtMs)

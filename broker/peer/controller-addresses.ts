@@ -22,7 +22,7 @@ export interface ControllerAddressesOptions {
   readonly credentials: NodeCredentials
 }
 
-/** More than a quorum has; beyond it, the caller used least recently is closed. */
+/** Most open callers, more than a quorum needs; beyond it the least recently used is closed. */
 const callersMax = 16
 
 export class ControllerAddresses {

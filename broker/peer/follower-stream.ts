@@ -97,8 +97,9 @@ export class FollowerStream implements FeedStream {
     const feed = new Feed(this, channel, { slot, nextOffset: logEndOffset, isThrottled })
     const member = { brokerId: this.brokerId, brokerEpoch: this.brokerEpoch }
     this.#bySlot.get(start.slot)?.drop()
-    // This request may be a late one, of a stream that the follower gave up: then the subscription
-    // that it replaces is in use, and must be made again. Not so that of an earlier process.
+    // This request may be a late one from a stream that the follower has abandoned. The replaced
+    // subscription is then still in use, so it gets an error that makes the follower subscribe
+    // again. A subscription of an earlier process is dropped silently.
     const replaced = channel.feedOf(this.brokerId)
     if (replaced !== undefined && replaced.brokerEpoch < this.brokerEpoch) replaced.drop()
     else replaced?.end('NOT_LEADER_OR_FOLLOWER')
@@ -181,7 +182,7 @@ export class FollowerStream implements FeedStream {
     this.#unblock()
   }
 
-  /** Gives the room to the channels that waited longest; thousands may wait, and few get some. */
+  /** Resumes blocked channels, oldest first, while there is room; thousands may be waiting. */
   #unblock(): void {
     for (const channel of this.#blocked) {
       if (!this.#hasRoomForRead) return
@@ -199,7 +200,7 @@ export class FollowerStream implements FeedStream {
   }
 
   pushHighWatermark(piece: Buffer): void {
-    // While records are on their way, more usually follow soon.
+    // While records are unacknowledged, more usually follow soon, and this can be sent with them.
     if (this.#unacknowledgedBytes > 0) this.#outbox.pushLater(piece)
     else this.#outbox.push(piece)
   }

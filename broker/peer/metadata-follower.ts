@@ -42,14 +42,14 @@ export interface MetadataFollowerOptions {
 const backoffMinMs = 20
 const backoffMaxMs = 500
 /**
- * After this long without a leader, or behind the committed offset, a controller is left for
- * another.
+ * Switch to another controller if the followed one has no leader, or stays behind the committed
+ * offset, for this long.
  */
 const cutOffMs = 1_000
 /**
  * Controllers send an update four times a second; after this long without one, the controller has
- * stalled. Another node's controller is left earlier, before the next active controller could miss
- * this broker.
+ * stalled. The limit is shorter for another node's controller, so that this broker switches before
+ * the next active controller could consider it lost.
  */
 const silenceMaxMs = 1_250
 const silenceOfOtherMaxMs = 700

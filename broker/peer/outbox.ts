@@ -1,5 +1,6 @@
-// The outgoing messages of a replication stream. A message costs both ends more than 100 KiB of its
-// bytes do, so all pieces that wait are joined into one, and only one is written at a time.
+// The outgoing messages of a replication stream. The fixed cost of a message, on both ends, exceeds
+// that of 100 KiB of content. So all waiting pieces are joined into one message, and only one
+// message is written at a time.
 
 import type { Timers } from '../clock.ts'
 
@@ -8,7 +9,7 @@ const joinedBytesMax = 1024 * 1024
 /** Longest wait of a piece that is not urgent. */
 const laterMs = 5
 
-/** Encoded `LeaderMessage`s, which together are one again; see data-piece.ts. */
+/** Encoded `LeaderMessage`s, whose concatenation is one valid message; see data-piece.ts. */
 export class JoinedPieces {
   readonly pieces: readonly Buffer[]
   readonly byteLength: number

@@ -133,7 +133,7 @@ export class PartitionChannel {
       const isDoubtful =
         found.isOutOfOrder === true || (await this.#mayHideBatches(wanted.offset, found.records))
       if (isDoubtful) {
-        // What follows may take long, and other partitions wait for the room.
+        // Checking the log may take long, so release the reserved bytes for other partitions.
         for (const feed of feeds) feed.release(reservedBytes)
         reservedBytes = 0
         read = await this.#readGap(wanted)
@@ -167,14 +167,14 @@ export class PartitionChannel {
   }
 
   /**
-   * Whether only a check of the whole log tells if a read has passed over batches. The checksum
-   * does not cover the base offset, and reads skip a batch whose offset has become too low.
+   * Whether the read may have skipped batches, so that the whole log must be checked. The checksum
+   * does not cover the base offset, and reads skip a batch whose damaged offset is too low.
    */
   async #mayHideBatches(offset: number, records: Buffer): Promise<boolean> {
     if (records.length === 0) return true
     const upTo = firstOffset(records, 0)
     if (upTo <= offset || offset === 0) return false
-    // Compaction leaves many gaps. One is real if no other batch lies between those around it.
+    // Compaction leaves many gaps. A gap is real if no batch is stored between its two neighbours.
     const { log } = this.leading
     const maxBytes = await log.bytesWithin(offset - 1, upTo, Number.POSITIVE_INFINITY)
     if (offset <= log.logStartOffset) return true
@@ -184,9 +184,9 @@ export class PartitionChannel {
   }
 
   /**
-   * Reads across a gap. A damaged header hides batches just as compaction does, and followers must
-   * not pass over those. A log that was truncated within a gap has no batch at its end; one without
-   * records takes the followers there.
+   * Reads across a gap after checking the log: a damaged header looks like a compaction gap, and
+   * followers must not skip the batches it hides. A log that was truncated within a gap has no
+   * batch at its end; an empty batch then advances the followers to that end.
    */
   async #readGap(wanted: WantedRead): Promise<LogRead> {
     const damage = await this.leading.findDamage()
@@ -335,7 +335,7 @@ export class Feed implements FollowerFeed {
   }
 
   sendProgress(piece: Buffer, fields: DataFields): void {
-    // Deleted records would be readable again on a new leader that has not heard of it.
+    // A new log start is urgent: a follower elected without it would serve deleted records again.
     const isUrgent = fields.logStartOffset !== this.#sentLogStart
     this.#noteFields(fields)
     if (isUrgent) this.#stream.push(piece)

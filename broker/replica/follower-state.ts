@@ -87,7 +87,7 @@ export class FollowerState {
   #follow = 0
   #leaderHighWatermark = -1
   #leaderLogStart = -1
-  /** Follow an empty log from here, if that differs from the log's end; else -1. */
+  /** The offset to follow from while the log is empty, if it is beyond the log's end; else -1. */
   #startsAt = -1
 
   constructor(leaderEpoch: number, log: FollowerLog) {

@@ -66,7 +66,7 @@ export class Following implements LinkSubscriber {
     this.#options.link.leave?.(this, this.#state.follow)
   }
 
-  /** Takes `leave` back: the leader ignores this replica's progress until it follows anew. */
+  /** Undoes `leave` by following again; until then the leader ignores this replica's progress. */
   stay(): void {
     if (!this.#isLeaving) return
     this.#isLeaving = false
@@ -163,7 +163,7 @@ export class Following implements LinkSubscriber {
   }
 
   #append(follow: number, records: Buffer): void {
-    // The log would accept what comes after the failed records: compaction leaves gaps, too.
+    // Drop the records after a failed append: the log would accept the gap as one from compaction.
     if (follow === this.#failedFollow) return
     const { log, onChange } = this.#options
     try {

@@ -33,7 +33,7 @@ export interface LeaderStateOptions {
 
 interface Follower {
   readonly id: BrokerId
-  /** Epoch of the registration that follows; -1 before it followed in this leader epoch. */
+  /** The follower's broker epoch; -1 before it followed in this leader epoch. */
   brokerEpoch: number
   /** -1 before it followed in this leader epoch. */
   logEndOffset: number

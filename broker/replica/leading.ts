@@ -268,7 +268,8 @@ export class Leading implements WriteWaiter {
   }
 
   #proposeIsr(): void {
-    // After a failure of the disk the followers fall behind, but only they can take over.
+    // No proposals after the end: if this disk failed, the followers fall behind, but must stay in
+    // the ISR to take over.
     if (this.#ended !== null) return
     if (this.#image.replicas.length === 1 && !this.#image.recovering) return
     const proposal = this.#state.propose(this.#context.clock.monotonicMs())
@@ -284,7 +285,7 @@ export class Leading implements WriteWaiter {
     const { highWatermark } = this.#state
     if (highWatermark > this.log.highWatermark) this.log.updateHighWatermark(highWatermark)
     const tooFew = this.#state.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' : null
-    // Only once: V8 reports each further call to Node, which schedules a tick for it.
+    // Resolve only once: V8 reports each further call to Node, which schedules a tick for it.
     if (!this.#wasCaughtUp && this.#state.isCaughtUp) {
       this.#wasCaughtUp = true
       this.#caughtUp.resolve(null)

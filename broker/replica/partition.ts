@@ -232,7 +232,7 @@ export class Partition implements PartitionIdentity {
     this.#seenSizeBytes = log.sizeBytes
     const { leader } = this.#image
     if (leader === this.#context.nodeId) this.#beginToLead(log)
-    // On a failed disk it would count as in sync until the next write.
+    // A follower on a failed disk would count as in sync until the next write.
     else if (leader >= 0 && log.online) this.#beginToFollow(log)
   }
 

@@ -106,8 +106,8 @@ export class Repairs {
   }
 
   /**
-   * A leader that has answered the new log knows its end; a later one never knew the old log.
-   * Returns whether any replacement was forgotten.
+   * Forgets a replaced log once the leader has answered the new log, and so knows its end, or once
+   * there is a later leader, which never saw the old log. Returns whether any was forgotten.
    */
   forgetKnownReplacements(): boolean {
     const count = this.#replaced.size
@@ -121,7 +121,7 @@ export class Repairs {
 
   #leaveIsr(partition: Partition): void {
     if (this.#isDispensable(partition)) partition.following?.leave()
-    // Another member may have left the ISR since this one asked to.
+    // Another member may have left the ISR since this replica asked to leave.
     else partition.following?.stay()
   }
 
@@ -138,12 +138,13 @@ export class Repairs {
     const { image } = partition
     const { nodeId } = this.#context
     if (partition.log === null) {
-      // It would stay eligible until the ISR is large enough, which it may never be without it.
+      // Otherwise it stays eligible until the ISR is large enough, which may never happen without
+      // it.
       return image.leader >= 0 && image.elr.includes(nodeId) && this.#wasDamagedAtStart(partition)
     }
     if (!this.#damaged.has(partition)) return this.#replaced.has(partition)
     if (!partition.isLeader) return isReplaceable(image, nodeId)
-    // While this replica leads, none can catch up: the ISR would stay too small.
+    // While this replica leads, no follower can catch up: the ISR would stay too small.
     const blocksFollowers = this.#blockingFollowers.has(partition) && image.isr.length > 1
     return blocksFollowers || this.#isDispensable(partition)
   }

@@ -375,7 +375,7 @@ export class ReplicaManager {
 
   /**
    * Defers deleting a replica that was removed by metadata older than this process's registration:
-   * it may have been added again since, and be needed for its data (simulator, seed 11688).
+   * it may have been added again since, and be needed for its data.
    */
   #deferDeletion(partition: Partition): void {
     this.#forget(partition)

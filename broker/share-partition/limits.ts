@@ -75,5 +75,5 @@ export const deadLetterHopsMax = 16
 /** Groups with counters of their own; beyond that, those of the group idle longest are dropped. */
 export const countedGroupsMax = 1_000
 
-/** However many members come, a share partition asks the store whether it was reset only so often. */
+/** Minimum interval between a share partition's checks whether its stored state was reset. */
 export const storeCheckEveryMs = 1_000

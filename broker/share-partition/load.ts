@@ -26,7 +26,7 @@ export interface LoadOptions {
 export interface LoadedDeliveries {
   readonly deliveries: Deliveries
   readonly stateEpoch: number
-  /** As it is stored; the window may begin later. */
+  /** The stored start offset; the window may begin later. */
   readonly startOffset: number
 }
 

@@ -39,7 +39,7 @@ export interface MemberReadsOptions extends QueueReadsOptions {
   readonly scans: BacklogScans
 }
 
-/** The share partition that is read for. */
+/** The share partition that owns these reads. */
 export interface ReadsHost {
   readonly deliveries: Deliveries | null
   readonly hasEnded: boolean

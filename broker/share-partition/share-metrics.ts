@@ -22,7 +22,7 @@ export class ShareMetrics {
   writes = 0
   failedWrites = 0
   writeMs = 0
-  /** Its reader resets it. */
+  /** Longest write since admin/share-group-metrics.ts last reset this. */
   writeMsMax = 0
   /** Sessions whose connections closed. */
   evictedSessions = 0

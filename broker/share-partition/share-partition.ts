@@ -110,7 +110,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     while (this.#storing !== null) await this.#storing
   }
 
-  /** Whether dead letters are unfinished, or the state that is still loading may have such. */
+  /** Whether dead letters are unfinished, or may turn out to be once the state is loaded. */
   get mayHaveLetters(): boolean {
     if (this.#deliveries === null) return this.#options.settings().deadLetters !== null
     return this.#deliveries.archiving > 0 || this.#lettersWrite > 0
@@ -123,8 +123,9 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   }
 
   /**
-   * Call when a member comes. The offsets can be reset, or the group deleted, while former members
-   * that hang still have their sessions; no write would notice that if the group had caught up.
+   * Checks whether the stored state was replaced. Call when a member opens a session: the offsets
+   * can be reset, or the group deleted, while hung former members still have their sessions. A
+   * group that has caught up makes no write that would reveal this.
    */
   checkStore(): void {
     this.#checks ??= new StoreChecks(this.#options, () => this.#endIfReplaced())
@@ -132,8 +133,9 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   }
 
   /**
-   * The state epoch alone does not tell: a new group with the same name may have the same. Returns
-   * false if that cannot be known yet.
+   * Ends this share partition if its stored state was replaced. Also compares the start offset: a
+   * new group with the same name may have the same state epoch. Returns false if the check must be
+   * repeated.
    */
   async #endIfReplaced(): Promise<boolean> {
     if (this.#leading === null) return false
@@ -265,7 +267,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     return new DeadLetterWriter({ ...this.#options, stateEpoch, topic, log, unpack, topics })
   }
 
-  /** Writes one batch at a time, each after the records of the last are stored as archived. */
+  /** Writes one batch at a time, once the previous batch's records are stored as archived. */
   #writeDeadLetters(): void {
     if (this.#ended !== null || this.#writingLetters !== null || this.#lettersWrite > 0) return
     const due = this.#deliveries?.dueLetters() ?? []

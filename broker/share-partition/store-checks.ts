@@ -1,5 +1,6 @@
-// Paces the checks whether the stored state of a share partition was replaced. One runs at a time,
-// with a pause between them. No request is dropped: a check that begins after it gets an answer.
+// Rate-limits the checks whether the stored state of a share partition was replaced. One runs at a
+// time, with a pause between them. Every `ask` is followed by a check that starts after it and is
+// repeated until it has a result.
 
 import type { Clock, Timers } from '../clock.ts'
 import { storeCheckEveryMs } from './limits.ts'

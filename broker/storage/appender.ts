@@ -60,7 +60,7 @@ export class Appender {
     const { topic } = ledPartition(this.#services, request)
     if (delayId === '') throw new StorageError('INVALID_REQUEST', 'delay_id is empty')
     const { deliveryTarget, queue } = this.#services.topicConfig(topic)
-    // Consumers would get it as an ordinary record.
+    // On such a topic, consumers would get the cancel record as an ordinary one.
     if (deliveryTarget === '' && !queue.isEnabled) {
       const text = `${topic} has neither delivery.target nor queue.enable=true`
       throw new StorageError('INVALID_REQUEST', text)

@@ -58,7 +58,7 @@ export class PublicServices {
     host.addPublic(reflectionV1AlphaDefinition, reflection)
   }
 
-  /** Ends what is open, before the server is closed: callers go elsewhere at once. */
+  /** Ends open streams before the server closes, so that callers switch to another broker. */
   close(): void {
     this.#health.close()
     this.#storage.close()

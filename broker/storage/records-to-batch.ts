@@ -65,7 +65,7 @@ export function batchOfRecords(records: Buffer, { batchBytesMax, nowMs }: BatchR
 }
 
 const roomForHeader = 128
-/** Field 1 of Records, and 2, both messages. */
+/** Tags of the fields 1 and 2 of Records; both are embedded messages. */
 const recordTag = 0x0a
 const producerTag = 0x12
 

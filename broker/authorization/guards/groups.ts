@@ -38,7 +38,7 @@ export const heartbeat: Guard<'heartbeat'> = (request, rights) =>
 export const leaveGroup: Guard<'leaveGroup'> = (request, rights) =>
   mayRead(request.groupId, rights) ? { request } : { response: { errorCode, members: [] } }
 
-/** Of a request's key type; share partitions (2) are known from version 6 on. */
+/** Errors indexed by FindCoordinator's key type; share partitions (2) exist from version 6 on. */
 const refusedCoordinators: readonly KafkaErrorName[] = [
   'GROUP_AUTHORIZATION_FAILED',
   'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',

@@ -24,7 +24,7 @@ export const addPartitionsToTxn: Guard<'addPartitionsToTxn'> = (
   { apiVersion },
 ) => {
   if (apiVersion >= 4) {
-    // Only nodes send batches of transactions.
+    // From version 4 on, a request has several transactions, and only brokers send it.
     if (rights.canOnCluster('CLUSTER_ACTION')) return { request }
     const code = errorCodes.CLUSTER_AUTHORIZATION_FAILED
     return {

@@ -1,5 +1,4 @@
-// Configs that a group can have of its own (GroupConfig of Kafka). Its bounds are broker configs:
-// group-configs.ts.
+// Per-group configs (Kafka's GroupConfig). Their bounds are broker configs: see group-configs.ts.
 
 import { atLeast, deadLetterTopic, headerFilter, offsetReset, oneOf } from '../checks.ts'
 import { type ConfigDefinition, flag, int, string } from '../definition.ts'

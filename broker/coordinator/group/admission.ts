@@ -60,7 +60,7 @@ interface Claim {
 
 /**
  * A member that missed the response to its last heartbeat sends the previous epoch. It may continue
- * if it owns only its own partitions.
+ * if all partitions that it reports are assigned to it.
  */
 export function checkEpoch(
   member: { readonly memberEpoch: number; readonly previousMemberEpoch: number },

@@ -29,7 +29,7 @@ export class Changes {
     this.#undo.push(undo)
   }
 
-  /** Runs `act` if the changes are kept; it cannot be undone. */
+  /** Runs `act` only if the changes are kept. For side effects that cannot be undone. */
   afterwards(act: () => void): void {
     this.#afterwards.push(act)
   }
@@ -42,7 +42,7 @@ export class Changes {
     this.followUps.push({ effect, refusal })
   }
 
-  /** The changes are kept, and their write has begun. */
+  /** Runs the `afterwards` actions. Call once the changes are kept and their write has started. */
   settle(): void {
     for (const act of this.#afterwards.splice(0)) act()
   }

@@ -8,7 +8,7 @@ import type { ShardState } from './shard-state.ts'
 
 export interface CoordinatorMemory {
   readonly members: MemberMemory
-  /** Also has the groups themselves. */
+  /** Covers the offsets, and the groups without their members. */
   readonly offsets: MemoryBudget
 }
 

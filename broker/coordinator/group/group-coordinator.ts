@@ -162,7 +162,7 @@ export class GroupCoordinator {
     }))
   }
 
-  /** ConsumerGroupHeartbeat: a member joins, keeps up with or leaves a group (KIP-848). */
+  /** ConsumerGroupHeartbeat: a member joins, stays in or leaves a group (KIP-848). */
   async consumerHeartbeat(
     request: ConsumerHeartbeatRequest,
     caller: GroupCaller,
@@ -214,7 +214,7 @@ export class GroupCoordinator {
     return this.#askEach(groupIds, caller, describeError, 'describeConsumerGroup')
   }
 
-  /** StreamsGroupHeartbeat: a member joins, keeps up with or leaves a group (KIP-1071). */
+  /** StreamsGroupHeartbeat: a member joins, stays in or leaves a group (KIP-1071). */
   streamsHeartbeat(
     request: StreamsHeartbeatRequest,
     caller: GroupCaller,
@@ -243,7 +243,7 @@ export class GroupCoordinator {
     return this.#askEach(groupIds, caller, describeStreamsError, 'describeStreamsGroup')
   }
 
-  /** ShareGroupHeartbeat: a member joins, keeps up with or leaves a share group (KIP-932). */
+  /** ShareGroupHeartbeat: a member joins, stays in or leaves a share group (KIP-932). */
   shareHeartbeat(
     request: ShareHeartbeatRequest,
     caller: GroupCaller,

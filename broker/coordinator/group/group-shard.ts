@@ -273,7 +273,7 @@ function exclusiveWrite(step: Step, { type, groupId }: RequestEvent): PendingWri
   return type === 'deleteGroup' ? lastChange(step, groupId) : conversionOf(step, groupId)
 }
 
-/** Drops a group without members and stored records, which a client created and left. */
+/** Drops a classic group that has no members, offsets or stored record. */
 function dropIfVoid(step: Step, groupId: string): void {
   const offsets = step.state.offsets.get(groupId)
   if (offsets?.isEmpty === true) step.state.offsets.delete(groupId)

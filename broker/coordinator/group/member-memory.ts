@@ -55,7 +55,7 @@ export class MemberMemory extends MemoryBudget {
 export function heartbeatGrowth(group: Group, told: Exclude<Member, ClassicMember>): number {
   const before = group.members.get(told.memberId)
   if (before === undefined) return memberBytes(told)
-  // Most heartbeats leave the list as it is, and it may be long.
+  // Most heartbeats do not change the subscribed topics, so skip counting that long list.
   if ('subscribedTopics' in told && 'subscribedTopics' in before) {
     const isSame = told.subscribedTopics === before.subscribedTopics
     if (isSame) return bytesBesidesTopics(told) - bytesBesidesTopics(before)
@@ -77,7 +77,7 @@ export function joinGrowth(
     const member = group.members.get(group.placeOf(memberId, groupInstanceId))
     if (member !== undefined) return bytes - protocolsBytes(member.classic?.protocols ?? [])
   }
-  // The member id repeats one of the two.
+  // Counted twice, because the member id contains the client id or the instance id.
   return memberOverheadBytes + bytes + 2 * namesBytes([clientId, groupInstanceId])
 }
 

@@ -45,7 +45,7 @@ function overlay(left: Batches, right: Batches): Batches {
     const atY = y !== undefined && yFirst === first ? y : undefined
     const winner = atX === undefined || (atY !== undefined && outranks(atY, atX)) ? atY : atX
     if (winner === undefined) return result.batches
-    // Up to where one of them ends, or the other begins.
+    // The segment ends where a current batch ends, or just before the other side's batch starts.
     const last = Math.min(atX?.lastOffset ?? xFirst - 1, atY?.lastOffset ?? yFirst - 1)
     result.add(winner, first, last)
     from = last + 1

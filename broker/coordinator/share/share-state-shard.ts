@@ -279,7 +279,8 @@ export class ShareStateShard implements Core {
         continue
       }
       if (known === null || entry.isUnreadable || snapshots === coldSnapshotsMax) continue
-      // After a round of snapshots all are among the last `size` records, so none triggers again.
+      // Only a snapshot far behind the log's end prevents pruning. After a round of snapshots all
+      // are among the last `size` records, so none of them triggers another round.
       const holdsUp = this.#lastOffset - known.snapshotFrom > 2 * this.#entries.size
       const ageMs = now.wallMs - known.writtenMs
       if (!holdsUp || ageMs < config.coldPartitionSnapshotIntervalMs) continue
@@ -382,7 +383,7 @@ function refusalOf(step: Step, entry: Entry, request: StateRequest): KafkaErrorN
     const { leaderEpoch } = epochs
     if (leaderEpoch !== -1 && leaderEpoch < known.leaderEpoch) return 'FENCED_LEADER_EPOCH'
     const stateEpoch = 'stateEpoch' in epochs ? epochs.stateEpoch : -1
-    // A higher epoch is that of a deleted group with the same name. Kafka would accept it.
+    // A higher state epoch comes from a deleted group with the same name. Kafka would accept it.
     if (stateEpoch !== -1 && stateEpoch !== known.stateEpoch) return 'FENCED_STATE_EPOCH'
   }
   return step.hasPartition(key.topicId, key.partition) ? null : 'UNKNOWN_TOPIC_OR_PARTITION'

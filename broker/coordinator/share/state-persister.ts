@@ -154,7 +154,7 @@ export class StatePersister implements Persister {
   }
 
   async #call(partition: number, batch: readonly Waiting[]): Promise<readonly StateAnswer[]> {
-    // A call would open a connection that nobody closes.
+    // After close, a call would open a connection that is never closed.
     if (this.#isClosed) return []
     const { nodeId, leaderOf, askBroker } = this.#options
     // The leader may have changed meanwhile. If it is this node, the retry uses `askHere`.

@@ -69,7 +69,7 @@ function refusalOf(
   if (isNext) return 'CONCURRENT_TRANSACTIONS'
   if (known.producerId !== producerId) return 'INVALID_PRODUCER_ID_MAPPING'
   if (known.producerEpoch !== producerEpoch) return 'PRODUCER_FENCED'
-  // Only markers have this epoch: no higher one could end a transaction in it.
+  // The highest epoch is reserved for markers: a transaction in it could not be fenced.
   if (producerEpoch === epochMax) return 'PRODUCER_FENCED'
   return isPrepare ? 'CONCURRENT_TRANSACTIONS' : null
 }

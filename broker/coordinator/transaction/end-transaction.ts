@@ -56,9 +56,9 @@ function producerAfter({ producerId, producerEpoch, nextProducerId }: Transactio
 
 type Verdict =
   | { readonly type: 'end' }
-  /** It already ended in this way. */
+  /** The transaction has already ended with the requested outcome. */
   | { readonly type: 'done' }
-  /** It was ended by its timeout. */
+  /** The transaction was aborted by its timeout; the producer continues with its epoch. */
   | { readonly type: 'resume'; readonly as: Transaction }
   | { readonly type: 'refused'; readonly error: KafkaErrorName }
 
@@ -92,7 +92,10 @@ function judgeRetry({ state }: Transaction, { isCommit }: EndTransactionEvent): 
   return refused('INVALID_TXN_STATE')
 }
 
-/** The current epoch belongs to a new transaction, the previous one to a retry. */
+/**
+ * For transaction version 2: a request with the current epoch ends a new transaction, and one with
+ * the previous epoch is a retry.
+ */
 function judgeV2(known: Transaction, event: EndTransactionEvent): Verdict {
   const { producerId, producerEpoch, isCommit } = event
   const wasBumped = known.clientVersion >= epochPerTransactionSince
@@ -112,7 +115,7 @@ function judgeV2(known: Transaction, event: EndTransactionEvent): Verdict {
   if (known.producerEpoch !== producerEpoch) return refused('PRODUCER_FENCED')
   if (known.state === 'Ongoing') return { type: 'end' }
   if (isPrepared(known)) return refused('PRODUCER_FENCED')
-  // Nothing was written, but an abort gives a new epoch, out of reach of delayed requests.
+  // No transaction is open. An abort still bumps the epoch, which fences delayed requests.
   return isCommit ? refused('INVALID_TXN_STATE') : { type: 'end' }
 }
 
@@ -129,7 +132,7 @@ function prepared(step: Step, event: EndTransactionEvent, known: Transaction): T
     lastUpdateMs,
     clientVersion,
   }
-  // The epoch is used up, so no retry can ask for it.
+  // The producer has used its epoch, so a retried InitProducerId must not return it again.
   if (clientVersion < epochPerTransactionSince) return { ...ended, lastProducerEpoch: noEpoch }
   const bumped = {
     producerEpoch: epochAfter(known.producerEpoch),

@@ -51,7 +51,7 @@ export interface VerifyPartitionsEvent extends ProducerIdAndEpoch {
   readonly partitions: TopicPartitions
 }
 
-/** One error for all partitions, or those that were added. */
+/** One error for all partitions, or the partitions that are in the transaction. */
 export type VerifyAnswer =
   | { readonly type: 'refused'; readonly error: KafkaErrorName }
   | { readonly type: 'known'; readonly partitions: TopicPartitions }

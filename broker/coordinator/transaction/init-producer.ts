@@ -45,14 +45,14 @@ export function initProducer(step: Step, event: InitProducerEvent): void {
   }
 }
 
-/** Starts with a new or expired transactional id. */
+/** Handles a transactional id that is new or has expired. */
 function begin(step: Step, event: InitProducerEvent): void {
   const { transactionalId, timeoutMs, token } = event
   const { entries } = step.state
   if (entries.size >= transactionalIdsPerPartitionMax) {
     return step.respond(token, refusedProducer('POLICY_VIOLATION'))
   }
-  // Only before the producer id is allocated, so that refused retries use up none.
+  // Check the memory before a producer id is allocated, so that refused retries waste no ids.
   const bytes = event.allocated === undefined ? transactionalIdBytes(transactionalId) : 0
   if (!step.memory.admit(bytes, step.now)) return step.respond(token, refusedProducer(noRoomError))
   const producerId = step.needProducerId(event)

@@ -56,7 +56,7 @@ export class Step {
   readonly state: TransactionShardState
   readonly now: Now
   readonly config: TransactionConfig
-  /** Of the transactional ids of all shards. */
+  /** Memory budget for the transactional ids of all shards. */
   readonly memory: MemoryBudget
   readonly effects: Effect[] = []
 

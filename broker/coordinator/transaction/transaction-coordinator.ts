@@ -65,7 +65,8 @@ export class TransactionCoordinator {
       bytesMax: Math.floor(options.heapBytesMax * transactionalIdsHeapShare),
       onFull: (shortage) => {
         options.onFull(shortage)
-        // The next check for expired ids may be an hour away. Not now: a shard is in its step.
+        // Remove expired ids early: the regular check may be an hour away. Deferred, because this
+        // is called in the middle of a shard's step.
         timers.schedule(0, () => {
           for (const led of this.led.all()) led.feed({ type: 'removeExpired' })
         })

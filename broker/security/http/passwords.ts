@@ -10,7 +10,7 @@ import { digest } from '../digest.ts'
 import { scramKeysOf, scramMechanismOf, scramMechanisms } from '../sasl/scram.ts'
 
 const derive = promisify(pbkdf2)
-/** Scrapers are few; beyond this, each request derives the key. */
+/** Most cached log-ins, enough for metrics scrapers; a full cache is cleared for a new one. */
 const rememberedMax = 16
 
 export class Passwords {

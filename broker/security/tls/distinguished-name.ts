@@ -16,7 +16,7 @@ const keywords: ReadonlyMap<string, string> = new Map([
 ])
 const utf8String = 0x0c
 const bmpString = 0x1e
-/** With PrintableString, T61String, IA5String and GeneralString. */
+/** DER string types; the numbers are PrintableString, T61String, IA5String and GeneralString. */
 const textTags: readonly number[] = [utf8String, 0x13, 0x14, 0x16, 0x1b, bmpString]
 const versionTag = 0xa0
 
@@ -66,8 +66,8 @@ function escaped(text: string): string {
 }
 
 /**
- * Seven bits per byte; the eighth bit means that the number continues. The first number encodes
- * two.
+ * Decodes an OID: seven bits per byte, and the eighth bit means that the number continues. The
+ * first number holds the first two components.
  */
 function objectId(bytes: Buffer): string {
   const numbers: bigint[] = []

@@ -70,7 +70,7 @@ export function acceptable(letter: RecordInput, origin: Origin, offset: number):
   return { ...letter, key, headers }
 }
 
-/** How many dead letters led to a record. */
+/** How many times a record has been dead-lettered, according to its header. */
 export function hopsOf(headers: readonly RecordHeader[]): number {
   const hops = Number(headerText(headers, deadLetterHeaders.hops) ?? 0)
   return Number.isSafeInteger(hops) && hops > 0 ? hops : 0

@@ -151,7 +151,8 @@ export class DeadLetterWriter {
       const producer = { producerId: this.#producerId, producerEpoch: 0, baseSequence: 0 }
       const records = encodeBatch(letters.records, producer)
       const place = { topicId: topic.id, partition: this.#origin.partition % topic.partitions }
-      // The first answer may be an earlier leader's batch, and the second that this batch is gone.
+      // Up to three tries: the first may return an earlier leader's batch, and the second may
+      // report that this batch is no longer in the log.
       for (let tries = 0; tries < 3 && !this.#isClosed; tries++) {
         const afterOffset = this.#lastAt(place)
         const { lastOffset, other } = await topics.append({ ...place, records, afterOffset })
@@ -172,8 +173,8 @@ export class DeadLetterWriter {
   }
 
   /**
-   * An unknown batch may be a successor's, which has written these letters before it. Only the
-   * store knows whether there is one.
+   * Returns a reason to stop if the state store refuses this leader. An unknown batch may come from
+   * a newer leader that has already written these letters; only the store knows if there is one.
    */
   async #refusal(): Promise<string | null> {
     const { persister, key } = this.#options

@@ -36,7 +36,7 @@ export class BacklogScans {
   }
 
   async #run(): Promise<void> {
-    // The iteration also visits what is added meanwhile.
+    // The loop also visits backlogs that are added meanwhile.
     for (const backlog of this.#waiting) {
       // A read from the page cache may not yield to the event loop.
       await new Promise((resolve) => setImmediate(resolve))

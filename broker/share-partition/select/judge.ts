@@ -38,7 +38,7 @@ export class Judge implements BatchReader {
     this.#headers = new RecordHeaders([ttlHeader, ...(rules.filter?.headers ?? [])])
   }
 
-  /** Returns true, and adds the batch as expired, if its timestamps show that all of it is. */
+  /** Returns true, and adds the batch as expired, if its timestamps show that all records are. */
   isKnown(batch: FoundBatch): boolean {
     const { ttlMs, nowMs, filter } = this.#rules
     const { at } = batch

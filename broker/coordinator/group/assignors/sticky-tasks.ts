@@ -210,7 +210,7 @@ function perMember(tasks: number, members: number): number {
   return members === 0 ? 0 : Math.ceil(tasks / members)
 }
 
-/** `task`: skips processes that have it. */
+/** If `task` is not null, processes that already have it are skipped. */
 function leastLoaded(holders: readonly Holder[] | undefined, task: Task | null) {
   const [first, ...others] = holders ?? []
   if (first === undefined) return undefined

@@ -35,7 +35,7 @@ export const classicKind: GroupKind<ClassicGroup> = {
       return generationId === group.generationId ? null : 'ILLEGAL_GENERATION'
     },
     validateFetch: () => null,
-    /** The used topics are only known for groups of consumers. */
+    /** Subscribed topics are only known for groups with the protocol type `consumer`. */
     validateDelete: ({ state, usesConsumerProtocol }) =>
       state !== 'Empty' && !usesConsumerProtocol ? 'NON_EMPTY_GROUP' : null,
     retentionStart(group) {

@@ -17,7 +17,8 @@ export function joinInPlaceOf<G extends Group>(
   event: JoinGroupEvent,
 ): void {
   const { memberId } = event.request
-  // No classic group would be created, and the offsets would be left without a group.
+  // Refuse before removing the old group: the join would fail, and leave the offsets without a
+  // group.
   const isTooLarge = hasTooLargeProtocols(event.request)
   if (isTooLarge || memberId !== unknownMemberId) {
     const error = isTooLarge ? 'MESSAGE_TOO_LARGE' : 'UNKNOWN_MEMBER_ID'

@@ -153,7 +153,7 @@ function answerAfterReplacement(
   if (apiVersion >= skipAssignmentSince) {
     return joinAnswer(group, member, { skipAssignment: group.leaderId === member.memberId })
   }
-  // Returned as a follower of itself, so that an older client that was the leader does not send a
-  // new assignment, for which the others would not ask.
+  // Report the previous leader id, so that an older client that was the leader acts as a follower.
+  // Otherwise it would send a new assignment, which the other members would not fetch.
   return joinAnswer(group, member, { members: [], leader: leaderBefore ?? '' })
 }

@@ -40,7 +40,7 @@ export interface ConsumerMember {
   readonly previousMemberEpoch: number
   readonly state: MemberState
   readonly assigned: AssignedPartitions
-  /** Partitions that the member must give up; nobody else gets them until it confirms that. */
+  /** Partitions that the member must give up; no other member gets them until it confirms that. */
   readonly pendingRevocation: AssignedPartitions
 }
 

@@ -41,7 +41,7 @@ export function allowsDowngrade(step: Step, memberCount: number): boolean {
 
 export interface Downgrade {
   readonly group: ConsumerGroup
-  /** Members that are not taken over. */
+  /** Members that are left out of the classic group. */
   readonly leaving: ReadonlySet<string>
   readonly rebalances: boolean
 }
@@ -53,7 +53,7 @@ export function downgradeGroup(step: Step, changes: Changes, downgrade: Downgrad
   step.state.groups.set(group.groupId, classic)
   changes.add([groupRecord(classic, ({ assignment }) => assignment)], () => {
     onConsumerGroupLoaded(step, group)
-    // The result of a search may have arrived meanwhile without an effect.
+    // The result of resolving its patterns may have arrived meanwhile, and been ignored.
     group.resolvingRegexes = false
   })
   changes.convertsGroup = true

@@ -37,7 +37,7 @@ export function memberForHeartbeat(
   if (isJoin) {
     if (existing === undefined) return group.members.get(memberId) ?? newMember(memberId)
     const isAway = existing.classic !== null || existing.memberEpoch === staticLeaveEpoch
-    // It missed the response to its join.
+    // The member repeats its join because it missed the response.
     if (!isAway && existing.memberId === memberId) return existing
     if (!isAway) checkReleased(step, group, { existing, memberId })
     return replaceStaticMember(changes, group, { existing, memberId })

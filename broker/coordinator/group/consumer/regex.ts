@@ -12,7 +12,7 @@ import { type ConsumerMember, regexOf } from './consumer-member.ts'
 import { metadataHash } from './metadata-hash.ts'
 import { refreshEpoch } from './subscription.ts'
 
-/** Minimum interval between two searches for one group, as in Kafka. */
+/** Minimum interval between two resolutions of a group's patterns, as in Kafka. */
 const refreshIntervalMsMin = 10_000
 
 /**
@@ -21,7 +21,7 @@ const refreshIntervalMsMin = 10_000
  */
 export type RegexChange = 'none' | 'changed' | 'resolved'
 
-/** Call this when the changed member is in the group. */
+/** Call this after the changed member has been stored in the group. */
 export function onRegexChange(
   changes: Changes,
   group: ConsumerGroup,
@@ -41,8 +41,8 @@ export function dropUnused(changes: Changes, group: ConsumerGroup, regex: string
 }
 
 /**
- * Starts a search if one is due. Topics that this caller may not see are not matched for the whole
- * group, as in Kafka.
+ * Starts resolving the group's patterns, if that is due. As in Kafka, this caller's rights decide
+ * for the whole group: topics that it may not describe are not matched.
  */
 export function refreshRegexes(step: Step, group: ConsumerGroup, asker: Asker): void {
   const { regexMembers, regexes, groupId } = group

@@ -46,8 +46,8 @@ export function upgradeGroup(step: Step, changes: Changes, classic: ClassicGroup
   }
   changes.afterwards(() => {
     answerWaiting(step, classic, 'REBALANCE_IN_PROGRESS')
-    // The result of that write no longer reaches this group; if it is restored, the leader may try
-    // again.
+    // The result of a pending assignment write no longer reaches the classic group. If that group
+    // is restored, its leader may send the assignment again.
     classic.assignmentInFlight = null
     for (const { member } of members) extendSession(step, group, member)
   })

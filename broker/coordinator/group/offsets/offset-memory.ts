@@ -48,8 +48,9 @@ export function admitOffset(step: Step, groupId: string, change: OffsetChange): 
 }
 
 /**
- * A pending offset is kept beside the one that it will replace, once for each transaction. So it
- * always takes memory; one that does not grow may use a reserve above the limit.
+ * A pending offset is kept beside the committed one that it will replace, once per transaction, so
+ * it always takes memory. If it is no larger than the committed one, it may use a reserve above the
+ * limit.
  */
 export function admitPendingOffset(step: Step, groupId: string, change: OffsetChange): boolean {
   const { offsetMemory: memory, now } = step
@@ -64,7 +65,7 @@ function growthOf(step: Step, groupId: string, change: OffsetChange): number {
   return offsetBytes(change.value) - offsetBytes(before)
 }
 
-/** As if it were the first offset of its topic, which is also about the size of a pending one. */
+/** Size of an offset plus its topic's entry, which is also about the size of a pending offset. */
 function changeBytes({ topic, value }: OffsetChange): number {
   return topicBytes(topic) + offsetBytes(value)
 }

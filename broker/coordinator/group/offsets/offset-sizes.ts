@@ -1,12 +1,12 @@
-// Estimates of the heap that groups without their members and committed offsets use. The overheads
-// were measured with 100,000 objects of each kind (Node 24).
+// Estimates of the heap used by groups (without their members) and by committed offsets. The
+// overheads were measured with 100,000 objects of each kind (Node 24).
 
-/** A single character outside Latin-1 makes V8 use two bytes for each one of its string. */
+/** V8 uses two bytes per character for a string with any character outside Latin-1. */
 export function textBytes(text: string): number {
   return 2 * text.length
 }
 
-/** With its store of offsets, which has a copy of the id. */
+/** Includes the group's offset store, which has a copy of the id. */
 export function groupBytes(groupId: string): number {
   return 2_560 + 2 * textBytes(groupId)
 }

@@ -174,7 +174,7 @@ function writeRemoval(step: Step, groupId: string, keys: readonly OffsetKey[]): 
   step.write(records, { type: 'offsetsRemoved', groupId, keys }, { divisible: true })
 }
 
-/** Encoded as their batches are due: there may be millions, and each repeats the group id. */
+/** Encodes the tombstones lazily: there may be millions, and each repeats the group id. */
 function* tombstones(
   groupId: string,
   keys: readonly OffsetKey[],

@@ -62,5 +62,5 @@ function applyTo(state: ShardState, group: ShareGroup, record: ShareGroupRecord)
   }
 }
 
-/** For a member that is about to be removed. */
+/** Epochs and assignment of a member that is about to be removed. */
 const noCurrent = { memberEpoch: -1, previousMemberEpoch: -1, assigned: noPartitions } as const

@@ -24,7 +24,7 @@ import {
   withoutTopics,
 } from './state-partitions.ts'
 
-/** `deleteGroup` deletes a group after its state. */
+/** `deleteGroup` is called to delete a group once its share partitions' state is deleted. */
 export function onStateChanged(
   step: Step,
   { job, failures }: StateChangedEvent,
@@ -60,7 +60,7 @@ export function onStateChanged(
         (topicId) =>
           !failures.has(topicId) && group?.statePartitions.deleting.has(topicId) === true,
       )
-      // A record behind the group's tombstones would bring the group back.
+      // A record written after the group's tombstones would recreate the group.
       if (group?.deletionWriteId === null && gone.length > 0) {
         const value = withoutTopics(group.statePartitions, gone)
         changeShare(changes, { type: 'statePartitions', groupId: job.groupId, value })

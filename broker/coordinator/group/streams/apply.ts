@@ -66,7 +66,7 @@ function applyTo(state: ShardState, group: StreamsGroup, record: StreamsGroupRec
   }
 }
 
-/** For a member that is about to be removed. */
+/** Epochs and assignment of a member that is about to be removed. */
 const noCurrent = {
   memberEpoch: -1,
   previousMemberEpoch: -1,

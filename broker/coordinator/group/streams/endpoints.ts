@@ -29,7 +29,8 @@ export function endpointsOf(group: StreamsGroup, topics: TopicsView): Endpoints 
 type AnyTasks = ReadonlyMap<string, { keys(): IterableIterator<number> }>
 
 /**
- * If a topic has fewer partitions than others of its subtopology, the last tasks have none of it.
+ * The input partitions of these tasks. A topic may have fewer partitions than its subtopology has
+ * tasks; the last tasks then read no partition of it.
  */
 function partitionsOfTasks(
   tasks: AnyTasks,

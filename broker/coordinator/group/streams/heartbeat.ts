@@ -237,7 +237,7 @@ function answer(
 ): StreamsHeartbeatResult {
   const isNews = request.memberEpoch === joinEpoch || !sameTasks(before.assigned, member.assigned)
   if (isNews && member.userEndpoint !== null) group.endpointEpoch++
-  // A member that reports other tasks may have missed the response with its own.
+  // A member that reports other tasks than its assigned ones may have missed a response.
   const owned = ownedOf(request)
   const mustTell = isNews || (owned !== null && !sameTasks(owned, member.assigned))
   const { problem, missingTopics } = group.configured ?? { problem: null, missingTopics: [] }

@@ -63,7 +63,7 @@ class PartitionCounts {
       }
     }
     while (!this.#spreadCounts(counts)) {
-      // Until nothing is left to find out.
+      // Repeat until all counts that can be derived are known.
     }
     for (const { repartitionSourceTopics } of this.#subtopologies) {
       if (repartitionSourceTopics.every(({ name }) => counts.has(name))) continue

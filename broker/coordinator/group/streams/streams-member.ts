@@ -3,7 +3,7 @@
 
 import { noTasks, type OwnedTasks } from './tasks.ts'
 
-/** The index is the number in the records. */
+/** Keyed by the state's number in the records. */
 export const streamsMemberStates = {
   1: 'Stable',
   2: 'UnrevokedTasks',
@@ -35,7 +35,7 @@ export interface StreamsMember {
   readonly previousMemberEpoch: number
   readonly state: StreamsMemberState
   readonly assigned: OwnedTasks
-  /** Tasks that the member must give up; nobody else gets them until it confirms that. */
+  /** Tasks that the member must give up; no other member gets them until it confirms that. */
   readonly pendingRevocation: OwnedTasks
 }
 

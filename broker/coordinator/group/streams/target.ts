@@ -49,7 +49,7 @@ export function refreshTarget(step: Step, changes: Changes, group: StreamsGroup)
   changeStreams(changes, { type: 'targetEpoch', groupId, value })
 }
 
-/** Nobody gets tasks while topics of the topology are missing. */
+/** No member gets tasks while topics of the topology are missing. */
 function newTargets(group: StreamsGroup): ReadonlyMap<string, AssignedTasks> {
   const { configured } = group
   if (configured === null || !isReady(configured)) return new Map()
