@@ -53,7 +53,7 @@ interface Node {
   readonly client: KafkaClient
 }
 
-/** CPU seconds of the slices, without an authorizer and with one. */
+/** CPU seconds of each slice: of the node without an authorizer, and of the node with one. */
 type Spent = readonly [number[], number[]]
 
 async function main(): Promise<void> {

@@ -23,7 +23,7 @@ export async function besideBystander(
   return { bystanderP999Ms: quantile(sorted, 0.999), bystanderLongestMs: sorted.at(-1) ?? 0 }
 }
 
-/** The bystander's waits in milliseconds, sorted. */
+/** Runs `work` beside the bystander; returns the bystander's latencies in milliseconds, sorted. */
 export async function bystanderTimes(
   { topicId, leaderPorts }: TopicPlace,
   work: () => Promise<unknown>,
@@ -52,7 +52,10 @@ export async function bystanderTimes(
   return Float64Array.from(tookMs).sort()
 }
 
-/** Runs Kafka's producer until `endMs`. The function returns its waits in a period, sorted. */
+/**
+ * Runs Kafka's Java producer until `endMs`. Resolves with a function that returns the producer's
+ * latencies in a given period, sorted.
+ */
 export async function javaBystander(
   port: number,
   topic: string,

@@ -1,4 +1,4 @@
-// The client of the bench of delays: sends numbered records to a topic with delivery.target, and
+// The client of `npm run bench:held`: sends numbered records to a topic with delivery.target, and
 // notes when each arrives at the target.
 
 import { setTimeout as delay } from 'node:timers/promises'
@@ -16,7 +16,7 @@ const target = 'target'
 const deadlineMs = 600_000
 /** After this long without a record, the remaining ones count as lost. */
 const silenceMs = 120_000
-/** More than a node indexes or delivers. */
+/** Upper bound of the rate at which a node indexes or delivers records. */
 const recordsPerMsMax = 400
 
 export interface Arrivals {
@@ -69,7 +69,7 @@ export class HeldLoad {
     const endMs = performance.now() + deadlineMs
     for (let held = await this.#held(); held !== count; held = await this.#held()) {
       if (performance.now() > endMs) throw new Error(`the node does not hold ${count} records`)
-      // Asks seldom while the end is far: each request delays a bystander in this process.
+      // Poll rarely while far from `count`: each request delays a bystander in this process.
       await delay(Math.max(50, Math.abs((held ?? count) - count) / recordsPerMsMax))
     }
   }

@@ -50,7 +50,7 @@ const port = Number(options.port)
 const paths = { port, dir: join(options['data-dir'], 'held-records'), nodeFlags: [] }
 const { deliverAt, delayMs, id, cancel } = delayHeaders
 const hourMs = 3_600_000
-/** Before a burst, for the bystander's own figures. */
+/** Time before a burst, in which the bystander's latency is measured without load. */
 const quietMs = 10_000
 const javaWarmUpMs = 15_000
 /** Longer than a burst takes. */

@@ -16,9 +16,9 @@ const performanceFlags = [
   '-Djava.awt.headless=true',
 ]
 
-/** kafka-server-start. */
+/** The heap flags of kafka-server-start. */
 export const brokerHeap = ['-Xmx1G', '-Xms1G']
-/** kafka-producer-perf-test and the related tools. */
+/** The heap flags of kafka-producer-perf-test and the related tools. */
 const perfToolHeap = ['-Xmx512M']
 
 export function javaArguments(heap: readonly string[], mainClass: string, args: readonly string[]) {

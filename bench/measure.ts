@@ -66,7 +66,7 @@ async function* measureGroup(
     for (const name of names) {
       if (name !== 'idle' && name !== 'cluster-kill') yield* measureRow(name, running, options)
     }
-    // Last of all: the others need every node.
+    // Last, because it kills a node and the other rows need all of them.
     if (names.includes('cluster-kill')) yield* measureKill(running)
     for (const { name: system, servers, startMs } of running) {
       const used = servers.filter(({ isRunning }) => isRunning()).map(({ pid }) => memory(pid))
@@ -79,7 +79,7 @@ async function* measureGroup(
     }
   } finally {
     for (const { servers, dir } of running) {
-      // Nodes that all stop at once would wait, with no node left to hand over to.
+      // Cluster nodes are killed: a clean stop would wait for another node to take over.
       for (const server of servers) await (nodes === 1 ? server.stop() : server.kill())
       rmSync(dir, { recursive: true, force: true })
     }

@@ -22,7 +22,7 @@ export interface BenchOptions {
   nodeFlags: readonly string[]
   /** Whether docs/PERFORMANCE.md is written. */
   writesPage: boolean
-  /** Kept results that are shown instead of measuring. */
+  /** Files of saved results, which are shown instead of measuring. */
   from: readonly string[]
 }
 

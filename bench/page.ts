@@ -20,7 +20,7 @@ interface Column {
   hasRatio?: boolean
 }
 
-/** Returns the file. */
+/** Updates the page's tables; returns its path. */
 export function writePage(results: Results): string {
   const file = fileURLToPath(new URL(`../${pageFile}`, import.meta.url))
   const text = readFileSync(file, 'utf8')
@@ -72,7 +72,7 @@ function section(title: string, runs: readonly Run[], columns: readonly Column[]
   ]
 }
 
-/** Processor times with their parts, user and system. */
+/** Formats a table cell; a CPU time is followed by its user and system parts. */
 function cell(
   runs: readonly Run[],
   system: SystemName,

@@ -24,9 +24,9 @@ export interface Load {
 }
 
 export interface ProducerSettings {
-  /** With records that compress as those of applications do. */
+  /** If set, the records are realistic payloads that compress well (payloads.ts). */
   compression?: 'lz4' | 'zstd'
-  /** Kafka's default otherwise. */
+  /** The producer's batch.size; Kafka's default if absent. */
   batchBytes?: number
 }
 

@@ -1,4 +1,4 @@
-// What the kernel says of a process: CPU time and resident memory (Linux, /proc).
+// Reads the CPU time and resident memory of a process from /proc (Linux).
 
 import { readFileSync } from 'node:fs'
 

@@ -37,7 +37,7 @@ export interface Server {
   pid: number
   /** When the program was started, by performance.now(). */
   startedAtMs: number
-  /** Throws, with the end of its log, once the program has ended. */
+  /** Throws if the program has ended; the error includes the end of its log. */
   assertRuns: () => void
   isRunning: () => boolean
   stop: () => Promise<void>

@@ -10,15 +10,15 @@ export interface Figures {
   recordsPerSecond?: number
   p50Ms?: number
   p99Ms?: number
-  /** Of the broker alone, per 10^9 bytes of records. */
+  /** CPU time of the broker alone, per 10^9 bytes of records. */
   cpuSecondsPerGb?: number
   cpuUserSecondsPerGb?: number
   cpuSystemSecondsPerGb?: number
-  /** Of the broker alone, where bytes do not matter. */
+  /** CPU time of the broker alone, for rows in which bytes do not matter. */
   cpuMicrosecondsPerRecord?: number
   cpuUserMicrosecondsPerRecord?: number
   cpuSystemMicrosecondsPerRecord?: number
-  /** Of one small record every 2 ms beside the load. */
+  /** Latency of a separate producer that sends one small record every 2 ms during the load. */
   bystanderP999Ms?: number
   bystanderLongestMs?: number
   idleCpuMsPerSecond?: number
@@ -49,8 +49,9 @@ export interface Results {
 }
 
 /**
- * The best of all rounds, figure by figure: interference only ever makes a figure worse. Processor
- * times are all of the run that used the least, so that they add up. Undefined where no run has it.
+ * The best value of a figure over all rounds: interference only ever makes a figure worse. All CPU
+ * times come from the run that used the least, so that user and system time add up to the total.
+ * Undefined if no run has the figure.
  */
 export function best(runs: readonly Run[], figure: FigureName): number | undefined {
   if (figure.startsWith('cpu')) return thriftiest(runs)?.figures[figure]

@@ -42,7 +42,7 @@ export function isOnCluster(name: RowName): boolean {
   return name.startsWith('cluster-')
 }
 
-/** As a share of Kafka's: the processor time at most, the rate at least. */
+/** Limits as fractions of Kafka's figures: the maximum CPU time and the minimum rate. */
 export interface Share {
   cost: number
   rate?: number

@@ -6,7 +6,7 @@ import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import type { KafkaClient } from '../test/support/kafka-client.ts'
 
-/** What a client repeats. */
+/** One round of a client's work, which the bench calls in a loop. */
 export type Step = () => Promise<void>
 
 const timeoutMs = 120_000
@@ -44,7 +44,10 @@ export async function fillPartitions(
   }
 }
 
-/** Waits behind the one record of each partition, in a fetch session if the node grants one. */
+/**
+ * A consumer that long-polls at the end of its partitions (one record each), in a fetch session if
+ * the node grants one.
+ */
 export async function consumer(
   client: KafkaClient,
   topicId: string,
@@ -91,7 +94,7 @@ async function join(client: KafkaClient, groupId: string) {
   const request = { groupId, memberId: '', protocolType: 'bench', protocols, ...times }
   const endMs = performance.now() + timeoutMs
   for (;;) {
-    // The first one creates __consumer_offsets.
+    // The first such request creates __consumer_offsets.
     await client.send('findCoordinator', 3, { key: groupId })
     const answer = await client.send('joinGroup', 3, request)
     if (!coordinatorStarting.includes(answer.errorCode) || performance.now() > endMs) {

@@ -91,7 +91,7 @@ const measureMemory: Measure = async (client, pid) => {
     const records = await work(client, group, topic, partitions)
     for (let count = 0; count < partitions; count++) await (await next(records)).acknowledge()
   }
-  // The first group pays for the internal topics and the code.
+  // The first group is not measured: it creates the internal topics and loads the code.
   await addGroup('first')
   const before = await collected(pid)
   for (let index = 0; index < groups; index++) await addGroup(`group-${index}`)

@@ -124,7 +124,7 @@ export function samsaConfig({ dir }: SystemPaths, id: number): string {
   return join(dir, `node-${id}/server.properties`)
 }
 
-/** Segments that a node begins from now on are encrypted. */
+/** Configures a node to encrypt its new segments. */
 function encryptLogs(paths: SystemPaths, id: number): void {
   const keyFile = join(paths.dir, 'keys')
   writeFileSync(keyFile, `bench = ${Buffer.alloc(32, 'bench').toString('base64')}\n`)

@@ -1,7 +1,7 @@
 // `npm run bench:tls`: what TLS costs a node. The same requests go to a plain and to an encrypted
-// listener of one node in turn, as Kafka's producer sends them under load; the CPU time of the node
-// is what counts, the best of each. Requests are made once, so that a busy machine changes none of
-// them. Ends with 1 where TLS costs more than it may.
+// listener of one node in turn, as Kafka's producer sends them under load; the node's lowest CPU
+// time for each listener counts. Requests are built once, so that a busy machine changes none of
+// them. Exits with 1 if the cost of TLS is above the limit.
 // Options: --gigabytes N --rounds N --port P --data-dir DIR --node-flags="...".
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -29,7 +29,7 @@ const port = Number(options.port)
 const dir = join(options['data-dir'], 'tls')
 const ratioMax = 1.6
 
-// As Kafka's producer has them by default: batches of 16 KiB, five requests under way.
+// The defaults of Kafka's producer: batches of 16 KiB, five requests in flight.
 const partitions = 6
 const recordsPerBatch = 15
 const recordBytes = 1024

@@ -1,17 +1,20 @@
-// Limits the memory of one kind of state that a node keeps for clients. Growth is added up as it is
-// admitted; what was freed or loaded is found by counting again, so that no way of removing
-// something or undoing a change has to keep a sum right. Never refuses what does not grow.
+// Limits the memory of one kind of state that a node keeps for clients. Admitted growth is added to
+// the total; freed or loaded state is found by recounting, so that code that removes state or
+// undoes a change need not update the total. A change that needs no more memory is never refused.
 
 import { BrokerError } from './errors.ts'
 
-/** A count visits all the state, so a full budget does not count for each request. */
+/** Least interval between recounts of a full budget, because each visits all the state. */
 const recountMs = 1_000
-/** It also counts when this share of the limit was admitted since the last count. */
+/** A recount is also due when this share of the limit was admitted since the last one. */
 const recountShare = 1 / 8
-/** Refused clients try again at once. */
+/** Least interval between reports of refusals, because refused clients retry at once. */
 const reportMs = 60_000
 
-/** A coordinator's refusal. Clients try again, and there is room once others have left or were deleted. */
+/**
+ * The error of a coordinator without memory. Clients retry it, and succeed once other state is
+ * removed.
+ */
 export const noRoomError = 'COORDINATOR_NOT_AVAILABLE'
 
 export interface Shortage {
@@ -38,7 +41,7 @@ export class MemoryBudget {
   readonly count: () => number
   readonly #onFull: MemoryBudgetOptions['onFull']
   #countedBytes = 0
-  /** Null if the next growth must count. */
+  /** Time of the last recount; null forces one at the next `admit`. */
   #countedAtMs: number | null = null
   #admittedBytes = 0
   #refusedCount = 0
@@ -80,7 +83,7 @@ export class MemoryBudget {
     throw new BrokerError(noRoomError, `This coordinator keeps as much about ${what} as it may.`)
   }
 
-  /** What is loaded is not admitted, and may be more than the limit. */
+  /** Forces a recount: loaded state does not pass through `admit`, and may exceed the limit. */
   onLoaded(): void {
     this.#countedAtMs = null
   }

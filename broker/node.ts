@@ -104,7 +104,10 @@ class Node {
     }
   }
 
-  /** Nobody waits for `failed` during the start, which could wait forever for the failed part. */
+  /**
+   * A fault during the start closes the node: `failed` is not awaited yet, and the start could wait
+   * forever for the failed part.
+   */
   #onFault(error: Error): void {
     this.#fail(error)
     if (!this.#isStarting || this.#closing !== null) return

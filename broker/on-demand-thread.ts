@@ -33,7 +33,7 @@ export interface ThreadOptions<Request> {
   readonly timers: Timers
   /** Options of Node for the thread. */
   readonly execArgv?: string[]
-  /** It ends after so long without a request; infinite: it ends with the broker. */
+  /** Idle time after which the thread ends; if infinite, it ends with the broker. */
   readonly idleMsMax?: number
   /** Buffers to transfer to the thread instead of copying them. */
   readonly moved?: (request: Request) => ArrayBuffer[]

@@ -1,7 +1,7 @@
 // The real clock and timers. Only main-like files use them; everything else is passed a Clock and
 // Timers.
 
-// The global of this name is looked up by a getter, which takes as long as the call: 90 ns.
+// Imported because the global `performance` is a getter, which takes as long as the call: 90 ns.
 import { performance } from 'node:perf_hooks'
 import { setTimeout } from '@samsa/proto/timers'
 import type { Clock, Timers } from './clock.ts'

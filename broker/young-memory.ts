@@ -8,7 +8,10 @@ import { collectYoung, hasHeapFloor } from './garbage.ts'
 
 const mebibyte = 1024 * 1024
 
-/** Without a floor, 8 MB of growth start a full collection, and each byte has several copies. */
+/**
+ * Without a heap floor (see `hasHeapFloor`), 8 MB of growth start a full collection, and each byte
+ * has several copies.
+ */
 const shortLivedBytesMax = hasHeapFloor ? 4 * mebibyte : mebibyte
 
 export class YoungMemory {

@@ -1,5 +1,6 @@
-// Consumer lag: records behind the committed offsets of the groups that this broker coordinates, by
-// group and topic. Computed when metrics are read; ends of partitions led elsewhere are asked for.
+// Consumer lag: records after the committed offsets of the groups that this broker coordinates, by
+// group and topic. Computed when metrics are read; end offsets of partitions led by other brokers
+// are requested from them.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Timers } from '../clock.ts'

@@ -92,8 +92,8 @@ function makeServer(tls: HttpTls | undefined): Server {
     headersTimeout: requestTimeoutMs,
     connectionsCheckingInterval: timeoutCheckMs,
   }
-  // Not by import, for which Node evaluates every export of the module. That loads its HTTP client
-  // for WebSocket, and takes 5 MB of memory and 30 ms of the start (Node 24.21).
+  // Avoids `import`, for which Node evaluates every export of the module. That loads its HTTP
+  // client for WebSocket, and takes 5 MB of memory and 30 ms of the start (Node 24.21).
   if (tls === undefined) return process.getBuiltinModule('node:http').createServer(limits)
   const server = process.getBuiltinModule('node:https').createServer({
     ...limits,

@@ -77,7 +77,9 @@ export function registerShareGroupMetrics(
   registerInFlight(registry, shared)
 }
 
-/** A write counts for at least a minute, so that every scraper sees it. */
+/**
+ * The longest recent write in seconds. Kept for at least a minute, so that every scraper sees it.
+ */
 function longestWrite({ metrics }: SharePartitions, monotonicMs: () => number): () => number {
   let [beforeMs, sinceMs] = [0, monotonicMs()]
   return () => {

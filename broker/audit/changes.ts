@@ -178,7 +178,7 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
       errorCode,
     },
   ],
-  // Their requests identify the token only by its secret.
+  // These two requests identify the token only by its secret, so no token id is logged.
   renewDelegationToken: (_, { errorCode }) => [
     { resource: 'DELEGATION_TOKEN', change: 'renewed', errorCode },
   ],

@@ -1,4 +1,4 @@
-// Limits of the audit log. Refused clients determine how many events there are, and of what.
+// Limits of the audit log. Needed because refused clients control the number and content of events.
 
 import type { AuditKind } from './event.ts'
 

@@ -13,7 +13,7 @@ export type ToCleanerThread =
     }
   /** The answer to `swap`: whether to continue. */
   | { readonly type: 'swapped'; readonly goesOn: boolean }
-  /** The job is void. */
+  /** Cancels the current job. */
   | { readonly type: 'abort' }
 
 export type FromCleanerThread =

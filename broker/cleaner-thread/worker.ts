@@ -43,7 +43,10 @@ class JobHost implements CleanHost {
     this.#swapped = null
   }
 
-  /** A swap still waits for its answer: the next job would get it, and overwrite its files. */
+  /**
+   * Leaves a pending swap waiting for its answer. If this job ended first, the next job would get
+   * that answer, and overwrite the files being swapped.
+   */
   abort(): void {
     this.aborted = true
   }

@@ -64,7 +64,7 @@ const probeTimeoutMs = 250
 const handOverMs = 1_000
 /** Time for calls in progress to finish; then streams are ended. */
 const closeGraceMs = 200
-/** Interval of signs of life to the brokers that follow the metadata. */
+/** Interval of heartbeats to the brokers that follow the metadata. */
 const feedTickMs = 250
 /** A standalone node has no failover to be quick about, and each wake-up costs 0.15 ms of CPU. */
 const standaloneFeedTickMs = 500

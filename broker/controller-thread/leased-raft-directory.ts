@@ -12,7 +12,7 @@ export class LeasedRaftDirectory implements RaftDirectory {
   readonly #directory: RaftDirectory
   readonly #lease: () => WriteLease | null
 
-  /** `lease`: null where there are none. */
+  /** `lease` returns null until the directory is locked, and on systems other than Linux. */
   constructor(directory: RaftDirectory, lease: () => WriteLease | null) {
     this.#directory = directory
     this.#lease = lease

@@ -21,7 +21,7 @@ import {
  */
 const underWayBytesMax = 1024 * 1024
 
-/** The used methods of the service. */
+/** The methods of the controller's service that the broker calls. */
 export type CalledService = Pick<ControllerService, CalledMethods>
 type CalledMethods = 'ask' | 'openSession' | 'follow'
 

@@ -22,14 +22,14 @@ export interface QuorumLogOptions {
   readonly config: BrokerConfig
   readonly directoryId: string
   readonly image: () => MetadataImage
-  /** null: nobody else is to find it. */
+  /** The address at which other controllers reach this one. */
   readonly ownAddress: () => Address
   /** Called when damaged files were found; they are restored from the other voters. */
   readonly onDamage: () => void
   readonly events: Logger
   readonly credentials: NodeCredentials
   readonly isNode: GrpcServer['isNode']
-  /** Of the log's directory, once that is locked. */
+  /** The lease on the log's directory; null until that is locked, and without lease support. */
   readonly lease: () => WriteLease | null
 }
 

@@ -1,6 +1,6 @@
-// The entry of the controller's thread: a garbage collection or a long turn of the broker must not
-// cost the quorum its leader. Reads its configuration, runs a ControllerNode, and answers the main
-// thread.
+// Entry point of the controller's thread, which is separate so that a garbage collection or a
+// blocked event loop in the broker does not cost the quorum its leader. Reads its configuration,
+// runs a ControllerNode, and answers the main thread.
 
 import { getPriority, setPriority } from 'node:os'
 import { parentPort, workerData } from 'node:worker_threads'
@@ -65,7 +65,7 @@ async function run(): Promise<void> {
   goFirst()
   const { settings, ...identity } = workerData as ControllerThreadData
   const config = resolveBrokerConfig(fileLayer(settings))
-  // The threads share only files.
+  // Threads cannot share loaded keys, so this one reads the controllers' key files itself.
   const nodeSecurity = { ...config.nodeSecurity, brokers: null }
   const keys = await openKeys({ nodeId: config.nodeId, nodeSecurity }, events)
   const node = new ControllerNode({ config, ...identity, keys, events, onFault: fail })

@@ -2,7 +2,10 @@
 // an in-memory implementation that injects faults. No operation blocks the event loop for long.
 
 export interface DiskFile {
-  /** Absent or null where the bytes are not stored as they are read, or the system lacks the means. */
+  /**
+   * Direct access to the page cache. Absent or null if the stored bytes differ from those read
+   * (encryption), or the system does not support it.
+   */
   readonly cached?: CachedFile | null
   /**
    * Reads up to `length` bytes at `position` into `buffer` from `start` on; fewer only at the end
@@ -87,9 +90,9 @@ export interface Disk {
   open(path: string, mode: OpenMode): Promise<DiskFile>
   readFile(path: string): Promise<Buffer>
   /**
-   * An optimisation: lists folders, and reads in each the last file by name with each suffix. Any
-   * folder or file may be left out, as are large and unreadable ones; it never rejects. Not for
-   * segments, which may be encrypted.
+   * An optimisation: lists folders and, for each suffix, reads the file whose name sorts last. May
+   * leave out any folder or file, and does leave out large and unreadable ones; never rejects. Not
+   * for segments, which may be encrypted.
    */
   readFolders(paths: readonly string[], suffixes: readonly string[]): Promise<(Folder | null)[]>
   /** Names only; in no order. */

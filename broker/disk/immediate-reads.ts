@@ -10,8 +10,9 @@ export interface ReadLimits {
 }
 
 /**
- * For a node that does not serve yet, which makes some 25 small reads for each log. They may block.
- * A slow one came from the device, which is faster with several at a time.
+ * For the start, when the node does not serve yet and makes some 25 small reads for each log. These
+ * reads may block. A slow read means that the device was accessed, which is faster with the pool's
+ * parallel reads.
  */
 const startLimits: ReadLimits = { sliceMs: 10, slowMs: 0.3, restFactor: 4 }
 

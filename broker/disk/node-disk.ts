@@ -38,9 +38,9 @@ const openFlags = {
 const writeBuffersMax = 1024
 
 /**
- * Large reads leave two of the thread pool's four threads to everything else. While 100 readers
- * asked for 50 MB each, a producer's longest wait was 70 to 90 ms without, and mostly 15 to 60 with
- * it.
+ * Reads of this size use at most two of the thread pool's four threads. While 100 readers asked for
+ * 50 MB each, a producer's longest wait was 70 to 90 ms without this limit, and mostly 15 to 60 ms
+ * with it.
  */
 const largeReadBytes = 256 * 1024
 const largeReads = new LimitedTasks(2)

@@ -23,7 +23,7 @@ export async function readFolders(
     const contents = new Map<string, Buffer>()
     for (let count = 0; count < suffixes.length; count++) {
       const [name, content] = [String(nextField()), nextField()]
-      // A copy, because an index that is kept would keep the whole result.
+      // Copied, because a view that an index keeps would keep the whole result in memory.
       if (content !== null) contents.set(name, Buffer.from(content))
     }
     return { names, contents }

@@ -136,7 +136,7 @@ export class FetchSession implements FetchedPartitions {
   *update({ topics, forgottenTopicsData }: FetchRequest): Generator<void, void, void> {
     let count = 0
     for (const asked of topics) {
-      // Limits count partitions, so such topics could pile up.
+      // The limits count only partitions, so topics without any could pile up.
       if (asked.partitions.length === 0) continue
       const topic = this.#topic(asked)
       for (const partition of asked.partitions) {

@@ -36,7 +36,7 @@ export const addPartitionsToTxn: Handler<'addPartitionsToTxn'> = async (request,
   return { resultsByTopicV3AndBelow: resultsOf(topics, known) }
 }
 
-/** The form of version 4 and later. */
+/** Handles version 4 and later, in which a request has several transactions. */
 export async function addForSeveral(
   { transactions }: RequestOf<'addPartitionsToTxn'>,
   services: Services,

@@ -9,7 +9,7 @@ import type { Services } from '../services.ts'
 import { mapInTimeSlices } from '../time-slices.ts'
 import type { Handler, RequestOf } from './handler.ts'
 
-/** More than a person reads; few milliseconds of work. */
+/** Held records listed per partition: more than a person reads, and a few milliseconds of work. */
 const heldRecordsMax = 1_000
 
 export const describeProducers: Handler<'describeProducers'> = async (request, services) => {

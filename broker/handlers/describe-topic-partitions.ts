@@ -80,7 +80,7 @@ function missing(name: string): Topic {
 function describe(view: ListenerView, topic: TopicImage, first: number, countMax: number): Topic {
   const partitions = topic.partitions.slice(first, first + countMax).map((image) => ({
     ...view.partition(image),
-    // Leader -1 expresses it; Kafka returns no error here.
+    // A missing leader is reported as leader -1; Kafka returns no error here.
     errorCode: errorCodes.NONE,
     eligibleLeaderReplicas: image.elr,
     lastKnownElr: image.lastKnownElr,

@@ -23,8 +23,8 @@ import type { PartitionRead } from './shared/partition-read.ts'
 import { isWhole, wholeFetch } from './shared/whole-fetch.ts'
 
 /**
- * Clients that advance only by records repeat a fetch of the emptied batches at the end of a log;
- * this is the least interval. Other clients wait for this long once.
+ * Longest wait of a fetch that finds only emptied batches at the end of a log. Clients that advance
+ * only by records repeat such a fetch at this interval; other clients wait once.
  */
 const emptyEndWaitMs = 500
 

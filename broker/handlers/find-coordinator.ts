@@ -18,10 +18,10 @@ import { endpointOf } from './shared/topic-view.ts'
 import { untilServed } from './shared/until-served.ts'
 
 interface Coordinator {
-  /** That its state is kept in. */
+  /** The internal topic that stores the coordinator's state. */
   readonly topic: string
   readonly led: (services: Services) => CoordinatorPartitions
-  /** The first version of the request that may ask for it. */
+  /** The first request version that supports this coordinator type. */
   readonly since: number
   readonly isKey: (key: string) => boolean
 }
@@ -70,11 +70,11 @@ export const findCoordinator: Handler<'findCoordinator'> = async (request, servi
   const [only] = found
   if (isBatched || only === undefined) return { coordinators: found }
   const { key: _, ...answer } = only
-  // Kafka names the absence of an error here, and only here.
+  // Kafka sets the message "NONE" on success, in these versions of this API only.
   return answer.errorCode === errorCodes.NONE ? { ...answer, errorMessage: 'NONE' } : answer
 }
 
-/** What answers for each key; decided once for all of them. */
+/** Does the checks common to all keys; returns a function that finds the coordinator of a key. */
 async function finder(
   keyType: number,
   keys: readonly string[],
@@ -92,7 +92,7 @@ async function finder(
   const led = coordinator.led(services)
   await untilServed(topic, led, keys.slice(0, awaitedKeysMax), services)
   const image = services.metadata()
-  // One for each partition, however many keys are asked for.
+  // Cached by partition, because many keys may map to the same one.
   const keepers = new Map<number, Found>()
   return (key) => {
     if (!coordinator.isKey(key)) return invalidKey
@@ -109,7 +109,7 @@ function notFound(error: KafkaErrorName, message: string): Found {
   return { errorCode: errorCodes[error], errorMessage: message, nodeId: -1, host: '', port: -1 }
 }
 
-/** The broker that leads the partition, where this listener's clients reach it. */
+/** The partition's leader, with its address on the client's listener. */
 function keeperOf(
   name: string,
   index: number,
@@ -128,12 +128,12 @@ function keeperOf(
   return { errorCode: errorCodes.NONE, errorMessage: '', nodeId: broker.id, host, port }
 }
 
-/** Makes the topic where there is none; a sentence when that cannot be done. */
+/** Creates the topic if it is missing. Returns the error message if that fails, else null. */
 async function topicProblem(name: string, services: Services): Promise<string | null> {
   if (services.metadata().topicsByName.has(name)) return null
   const asked = await autoCreateTopics(services, [name])
   const outcome = asked.type === 'refused' ? asked.outcome : asked.answer[0]
   if (outcome === undefined || outcome.error === 'NONE') return null
-  // Another request of the same moment was quicker.
+  // A concurrent request may have created it first.
   return outcome.error === 'TOPIC_ALREADY_EXISTS' ? null : errorText(outcome)
 }

@@ -23,7 +23,7 @@ export interface RequestContext {
   readonly sendsFiles?: boolean
   /** Pooled memory, returned automatically after the response is sent. Do not keep it longer. */
   allocate(sizeBytes: number): Buffer
-  /** How much of it may be allocated now: less when memory is short, null when it is used up. */
+  /** Bytes that `allocate` may take now: fewer when memory is short, null when it is used up. */
   allocatableBytes(): number | null
   /** Returns the allocated memory early; undefined if there is none. */
   readonly release: (() => void) | undefined

@@ -54,7 +54,7 @@ function unknownUpgradeType({ feature, maxVersionLevel }: Update): Outcome {
   }
 }
 
-/** An invalid update refuses all of them, with this text before the reason, as in Kafka. */
+/** One invalid update fails all updates, with this text before the reason, as in Kafka. */
 function ofAll({ error, message }: Outcome): Outcome {
   const why = 'The update failed for all features since the following feature had an error'
   return { error, message: `${why}: ${message ?? error}` }

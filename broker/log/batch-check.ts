@@ -141,7 +141,10 @@ function checkOwn(batch: Buffer, { config }: BatchCheck, unpackedBytes: number):
   return repacked(batch, decompress(compressionId(batch, 0), content, unpackedBytes), packing)
 }
 
-/** Stored unpacked, so that consumers can be given the other records without unpacking. */
+/**
+ * Prepares a batch that has delayed records. It is stored uncompressed, so that consumers can be
+ * given its other records without decompression.
+ */
 function holdingBatch(batch: Buffer, { config }: BatchCheck, unpackedBytes: number): Buffer {
   const codec = compressionId(batch, 0)
   const content = batch.subarray(batchHeaderBytes)
@@ -195,14 +198,14 @@ function produceRules(config: LogConfig, nowMs: number, unpackedBytes: number): 
     if (before < Number.MAX_SAFE_INTEGER) rules.timestampMin = nowMs - before
     if (after < Number.MAX_SAFE_INTEGER) {
       rules.timestampMax = nowMs + after
-      // Kafka's sum overflows below this, to a time that is too far ahead.
+      // For older timestamps Kafka's 64-bit arithmetic overflows, and finds them too far ahead.
       rules.timestampMin ??= nowMs - 2 ** 63
     }
   }
   return rules
 }
 
-/** The most bytes that a batch of this topic may have inside. */
+/** The largest decompressed size allowed for a batch of this topic. */
 export function unpackedMax({ maxMessageBytes }: LogConfig): number {
   return Math.max(unpackedBytesMax, unpackedTimesMax * maxMessageBytes)
 }

@@ -44,7 +44,10 @@ export async function readForConsumer(
   return seenOf(await readStored({ ...options, offset: startAt(end, options) }), upTo)
 }
 
-/** After the range that ends there, or at its last batch if nothing follows. */
+/**
+ * The offset to read from after an invisible range that ends at `end`: `end` itself, or an offset
+ * in the range's last batch if nothing follows.
+ */
 function startAt(end: number, { offset, upTo }: ReadOptions): number {
   return end < upTo ? end : Math.max(offset, upTo - 1)
 }

@@ -35,7 +35,9 @@ export interface DirectoryOptions {
   readonly lock: DirectoryLock
 }
 
-/** What a start knew of a log that it could not load: it is damaged, or its key is missing. */
+/**
+ * The checkpointed state of a log that could not be loaded: it is damaged, or its key is missing.
+ */
 export interface UnloadedLog {
   readonly logStartOffset: number
   readonly recoveryPoint: number

@@ -21,7 +21,7 @@ type FolderDisk = Pick<Disk, 'readFolders' | 'list'>
 export class LogFolders {
   readonly #disk: FolderDisk
   readonly #paths: readonly string[]
-  /** By path: the folders that were asked of the disk, and not yet taken. */
+  /** Folders being read ahead that the loader has not taken yet, by path. */
   readonly #ahead = new Map<string, Promise<Folder | null>>()
   #askedCount = 0
 

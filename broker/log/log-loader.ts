@@ -252,7 +252,10 @@ class LogLoader {
     return { endOffset, cutAt: null }
   }
 
-  /** The segment of the recovery point can wait for room: it is scanned until another follows. */
+  /**
+   * Syncs a rebuilt transaction index. On a full disk this is deferred for the segment with the
+   * recovery point, because each start scans that segment again until another one follows it.
+   */
   async #saveAborted(segment: Segment, segments: readonly Segment[]): Promise<void> {
     try {
       await segment.transactionIndex.sync()
@@ -396,7 +399,7 @@ class LogLoader {
   }
 }
 
-/** A node must start on a full disk: only its retention or a deletion can make room. */
+/** Ignores a full disk: the node must start anyway, as only retention or a deletion makes room. */
 async function unlessFull(write: Promise<void>): Promise<void> {
   try {
     await write

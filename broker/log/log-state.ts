@@ -41,7 +41,10 @@ export class LogState {
    * hide the records appended below it.
    */
   isStartLowered: boolean
-  /** Its transaction index must be on the device before another segment follows it there. */
+  /**
+   * A segment whose transaction index is not synced yet, because the disk was full at start. It
+   * must be synced before a later segment is written.
+   */
   owesAborted: LoadedLog['owesAborted']
   #logStartOffset: number
   #highWatermark: number

@@ -250,8 +250,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       }
       await this.#lowerRecoveryPoint(offset)
       await this.#lowerCleaned(offset)
-      // Nothing remains at the log start, either. It may lie within a batch: then a segment that
-      // begins below it would restore a wrong end after a crash.
+      // No records remain, so the log restarts at `offset`. That may lie within a batch: then a
+      // segment that begins below it would restore a wrong end after a crash.
       if (offset <= logStartOffset) return this.#restart(offset)
       await truncateLog(this.#state, this.#environment, offset)
       // The recovery point may be at the end: if the next append rolls, a restart trusts this file.

@@ -117,7 +117,7 @@ export class LogWriter {
     return cycle.write
   }
 
-  /** Has the batch that was just added written in slices, unless others are written with it. */
+  /** Marks the batch just added to be written in slices, unless it shares its write with others. */
   sliceLast(): void {
     const cycle = this.#queue.at(-1)
     if (cycle !== undefined) cycle.isSliced = true

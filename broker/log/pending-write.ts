@@ -3,7 +3,6 @@
 // waits first, so that the high watermark is current when the others run. Promises are created only
 // on request.
 
-/** What waits for a write. */
 export interface WriteWaiter {
   /** `failure`: null if the bytes are written, and flushed if the topic requires it. */
   onWriteEnd(failure: Error | null): void

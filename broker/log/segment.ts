@@ -124,7 +124,8 @@ export class Segment {
     const has = (suffix: FileSuffix) => folder?.names.has(nameOf(suffix)) ?? true
     const contentOf = (suffix: FileSuffix) => folder?.contents.get(nameOf(suffix))
     const { offsetIndex, timeIndex } = fileSuffix
-    // A start reads the file next, so opening it here saves a call. The cleaner may not keep it.
+    // A start reads the file next, so opening it here saves a call. The cleaner may discard the
+    // segment, so it does not open the file.
     this.sizeBytes = await (folder === undefined
       ? this.file.sizeBytes()
       : this.file.use((file) => file.sizeBytes()))
@@ -342,7 +343,8 @@ export class Segment {
    */
   async truncate(offset: number, position: number, now: number): Promise<void> {
     this.content = {}
-    // Together with `content`, or a move would copy the bytes that are being removed as its own.
+    // Set together with `content`, or a move to another directory would copy the bytes being
+    // removed and take them for the new content.
     this.writtenBytes = position
     await this.offsetIndex.truncateTo(offset)
     await this.timeIndex.truncateTo(offset)
@@ -391,7 +393,7 @@ export class Segment {
     this.syncedBytes = position
   }
 
-  /** Puts a file in the place of an empty one that another process may have open. */
+  /** Replaces an empty file, which another process may have open, by a new one. */
   async makeAnew(): Promise<void> {
     await this.file.close()
     await this.#files.disk.remove(this.file.path)

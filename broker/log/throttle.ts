@@ -1,5 +1,5 @@
-// Limits background work to a rate in bytes per second, by pausing after the work. Small debts
-// accumulate until they are worth a timer.
+// Limits background work to a rate in bytes per second, by pausing after the work. Short pauses are
+// added up until they are long enough for a timer.
 
 export interface ThrottledWork {
   /** Whether the work should end; read repeatedly. */
@@ -18,7 +18,7 @@ export class Throttle {
   readonly #bytesPerSecond: () => number
   #paidUpToMs: number
 
-  /** The rate is read at each payment. */
+  /** The rate is read at each call of `pay`. */
   constructor(work: ThrottledWork, bytesPerSecond: () => number) {
     this.#work = work
     this.#bytesPerSecond = bytesPerSecond

@@ -73,7 +73,8 @@ export interface ConnectionOptions {
 }
 
 /**
- * Received bytes below this need no reset in the next event-loop iteration: far below the limit.
+ * Below this, the count of received bytes is far from the limit and not worth a reset in the next
+ * event-loop iteration.
  */
 const bytesCountedMin = bytesPerIterationMax / 16
 
@@ -215,7 +216,7 @@ export class Connection {
     this.#reserveFrame()
     this.#takenBytes += count
     if (this.#takenBytes >= bytesCountedMin) this.#resumeNextIteration()
-    // The next read is likely to bring as much.
+    // Pause if another read of the same size would exceed the limit.
     this.#hasReadEnough = this.#takenBytes + count > bytesPerIterationMax
     this.#paused = this.#mustPause()
     return !this.#paused

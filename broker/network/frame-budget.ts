@@ -132,7 +132,7 @@ export class FrameBudget {
         evictions < evictionsPerIterationMax ? 0 : 1,
       )
       againMs = Math.min(againMs, leftMs > 0 ? leftMs : againMs)
-      // Muted until later, so not slow. Connections after it may be.
+      // Still muted, so it does not count as slow; later connections in the list may.
       if (heldMs < 0) continue
       if (leftMs > 0) break
       evictions++

@@ -47,7 +47,7 @@ export class FrameReader {
   /** Size of a partly received frame that does not fit the first chunk; 0 without one. */
   get largeFrameBytes(): number {
     const size = this.#pendingFrameBytes()
-    // Not refused yet if delivery stopped just before it.
+    // An oversized frame has not been refused yet if delivery stopped just before it.
     if (size - sizeBytes > this.frameBytesMax) return 0
     return size > receiveBytesMin && size > this.#end - this.#start ? size : 0
   }

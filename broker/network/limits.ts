@@ -40,15 +40,15 @@ export const ordinaryFrameBytesMax = 256 * KiB
  */
 export const frameBudgetHeldMaxMs = 1_000
 /**
- * Connections closed for that in one event-loop iteration: each frees its memory, 0.2 ms per
- * megabyte. Beside 500 half-received frames other clients had a p99 of 4.5 ms with one, 7 ms with
- * four.
+ * Connections closed per event-loop iteration for holding memory too long: each frees its memory,
+ * 0.2 ms per megabyte. Beside 500 half-received frames other clients had a p99 of 4.5 ms with one,
+ * 7 ms with four.
  */
 export const evictionsPerIterationMax = 1
 
 /**
- * How long a client may leave a response unread while memory is short. By Kafka's
- * request.timeout.ms it has given up itself.
+ * How long a client may leave a response unread while memory is short. This is Kafka's default
+ * request.timeout.ms, after which the client has given up anyway.
  */
 export const answerTakenMaxMs = 30_000
 
@@ -87,7 +87,7 @@ export const idleCheckMaxMs = 10_000
  * that is not read for that long.
  */
 export const muteMaxMs = 600_000
-/** Longest wait of requests received before the mute, each: they hold memory. */
+/** Longest delay by a mute of each request that was already received, since it holds memory. */
 export const receivedHeldMaxMs = 5_000
 
 /** New connections above the rate limit: how long each may be delayed, and how many at once. */

@@ -12,7 +12,7 @@ export interface BatchPlace {
   readonly partition: number
 }
 
-/** The oldest entries are dropped beyond this; their producers get Kafka's answer. */
+/** The oldest entries are dropped beyond this; their producers get OUT_OF_ORDER_SEQUENCE_NUMBER. */
 const entriesMax = 10_000
 
 export class RefusedBatches {
@@ -30,7 +30,10 @@ export class RefusedBatches {
     this.#sequences.delete(oldest)
   }
 
-  /** Whether an earlier batch was refused since this one last came. */
+  /**
+   * Whether the gap before this batch is expected: the producer's last refused batch has a lower
+   * sequence. If so, this batch becomes the last refused one.
+   */
   excuses(place: BatchPlace, batch: Buffer): boolean {
     const refused = this.#sequences.get(keyOf(place, batch))
     if (refused === undefined || refused >= baseSequence(batch, 0)) return false

@@ -8,7 +8,7 @@ import type { MatchAnswer, MatchRequest } from './matcher.ts'
 
 const entry = threadEntry(import.meta.url, 'pattern-thread')
 
-/** Copied to the thread in 0.1 ms; then other patterns are processed. */
+/** Texts per message to the thread: copied in 0.1 ms. Other patterns can run between messages. */
 const textsAtOnce = 500
 
 export interface Matches {

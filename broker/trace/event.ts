@@ -37,7 +37,10 @@ export interface TraceEvent {
   readonly time?: string
   /** ISO 8601: when a held record is due. */
   readonly until?: string
-  /** TOPIC:PARTITION:OFFSET of the delivered record or question, or of the one that cancelled. */
+  /**
+   * TOPIC:PARTITION:OFFSET of the delivered record, of the request for a half message's decision,
+   * or of the record that cancelled this one.
+   */
   readonly record?: string
   readonly group?: string
   readonly member?: string

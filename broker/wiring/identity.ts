@@ -1,6 +1,6 @@
 // Reads this node's identity from its disks: the cluster id, the id of the metadata log directory,
 // and the broker epoch of the last clean shutdown. Creates the directory id before the first start,
-// because a controller is a voter by it.
+// because it is part of a controller's voter id.
 
 import { join } from 'node:path'
 import type { BrokerConfig } from '../config/broker-config.ts'

@@ -38,7 +38,8 @@ export async function openListenerTls({
     const options = { listener, config, disk: nodeDisk, timers: systemTimers, events }
     const tls = await import('../security/tls/listener-tls.ts')
     // A dynamic config can only be corrected on a running node, so it must not prevent the start.
-    // The file's keys never replace a dynamic choice of the clients that are let in.
+    // The fallback uses the config file's keys, but keeps the dynamic trust store and client
+    // authentication, which decide which clients may connect.
     const opening = tls.ListenerTls.open(options).catch((error: unknown) => {
       const { trusted, clientAuth } = config()
       if (clientAuth !== 'none' && first.key.format === 'pkcs12') throw error

@@ -123,7 +123,7 @@ export class RaftNode {
     throw new StorageDamagedError(`the only voter cannot heal by itself: ${damage}`)
   }
 
-  /** Resolves when the listener has been told everything that has happened so far. */
+  /** Resolves once the listener has been called for all events so far. */
   delivered(): Promise<void> {
     return new Promise((resolve) => this.#deliver(resolve))
   }

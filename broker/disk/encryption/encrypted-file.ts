@@ -108,8 +108,8 @@ export class EncryptedFile implements DiskFile {
   }
 
   /**
-   * An empty file does not name its key, so nothing tells the operator to keep the key that was the
-   * newest when the file was opened.
+   * Switches to the newest key before the first write. An empty file does not name its key, so the
+   * operator may have removed the key that was the newest when the file was opened.
    */
   async #renewKey(): Promise<void> {
     const fileKey = await this.#newKey()

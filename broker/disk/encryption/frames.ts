@@ -16,9 +16,9 @@ export const blockBytes = 64 * 1024
 /*
  * position 6 | size 2 | nonce 12 | CRC-32 of these 4 | encrypted bytes | tag 16
  *
- * A frame says which bytes of the plain file it holds. One without bytes says where the file was
- * cut: what lies behind that in the frame before it is gone. The checksum tells frames from what a
- * crash leaves; the tag vouches for the bytes and for their position.
+ * Position and size give the frame's range in the plain file. An empty frame (a cut) records a
+ * truncation: the previous frame's bytes from that position on are void. The checksum distinguishes
+ * frames from the leftovers of a crash; the tag authenticates the bytes and their position.
  */
 const algorithm = 'aes-256-gcm'
 const sizeAt = 6

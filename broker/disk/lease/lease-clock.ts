@@ -13,7 +13,7 @@ export class HolderClock {
   /** System clock minus monotonic clock, at the start or the last jump. */
   #aheadMs: number
 
-  /** Shows the monotonic time until the machine sleeps. */
+  /** The clock equals the monotonic time until the machine is first suspended. */
   constructor(monotonicMs = () => performance.now(), systemMs = () => Date.now()) {
     this.#monotonicMs = monotonicMs
     this.#systemMs = systemMs

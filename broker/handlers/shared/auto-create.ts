@@ -65,8 +65,8 @@ function newTopic(name: string, config: BrokerConfig, image: MetadataImage): New
         replicationFactor: firstCopies(config.shareCoordinator.stateTopicReplicationFactor, image),
         assignments: [],
         configs: entries({
-          // Old records are deleted by the coordinator, once it needs them no more. The brokers'
-          // log.retention.bytes would take states that have not changed for long.
+          // The coordinator deletes old records itself, once it no longer needs them. The brokers'
+          // log.retention.bytes would delete states that have not changed for a long time.
           'cleanup.policy': 'delete',
           'retention.bytes': '-1',
           'retention.ms': '-1',

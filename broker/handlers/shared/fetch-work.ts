@@ -54,7 +54,7 @@ export function fetchWork(
 export interface Look {
   /** The partitions that the response may have to contain. */
   readonly reads: PartitionRead[]
-  /** Called before each partition is checked whose records the fetch may wait for. */
+  /** Called for each partition that the fetch may wait on, before the partition is checked. */
   readonly onServed: (partition: Partition) => void
 }
 

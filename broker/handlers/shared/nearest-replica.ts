@@ -12,7 +12,10 @@ export interface Reader {
   readonly fetchOffset: number
 }
 
-/** Null: the leader. Only in-sync replicas that have the offset, the most advanced first. */
+/**
+ * The most advanced in-sync follower in the client's rack that has the offset; null if the client
+ * should read from the leader.
+ */
 export function nearestReplica(
   leading: Leading,
   { rack, fetchOffset }: Reader,

@@ -93,7 +93,7 @@ export class PartitionRead {
     return this.#divergingEpoch !== undefined || this.#preferredReplica >= 0
   }
 
-  /** Bytes that justify a response. */
+  /** Bytes read; 0 if they are only emptied batches, which do not justify a response. */
   get newBytes(): number {
     return this.isEmptyEnd ? 0 : this.#records.length
   }

@@ -28,8 +28,8 @@ export function principalText({ principalType, principalName }: Principal): stri
 }
 
 /**
- * Why the caller may not ask about tokens; NONE where they may. As in Kafka: only who has shown who
- * they are, and not by a token, which could make its own successor for ever.
+ * The error code if the caller may not make token requests, else NONE. As in Kafka, the caller must
+ * be authenticated, and not by a token: otherwise a token could create its own successor forever.
  */
 export function tokenRequestError(
   services: Services,

@@ -11,7 +11,9 @@ export function formatCheckpoint(lines: readonly string[]): Buffer {
   return Buffer.from(`${[version, lines.length, ...lines].join('\n')}\n`)
 }
 
-/** The fields of each entry. Throws a CheckpointDamagedError for what is not a whole checkpoint. */
+/**
+ * The fields of each entry. Throws a CheckpointDamagedError if the file is incomplete or invalid.
+ */
 export function parseCheckpoint(content: Buffer, path: string, fieldCount: number): string[][] {
   const lines = content.toString('utf8').split('\n')
   const [foundVersion, countText] = lines.splice(0, 2)

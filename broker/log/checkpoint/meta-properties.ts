@@ -69,9 +69,7 @@ export function requireOwner(
   )
 }
 
-/**
- * Reads a directory's properties, or makes them; throws where they are another node's or cluster's.
- */
+/** Reads or creates a directory's properties; throws if they belong to another node or cluster. */
 export async function claimDirectory(
   disk: Disk,
   directory: string,

@@ -46,7 +46,7 @@ export interface CleanRules {
   readonly unpackedBytesMax: number
 }
 
-/** What is decided about a batch as a whole. */
+/** Facts that apply to a batch as a whole. */
 export interface BatchFate {
   /** All of its records are aborted. */
   readonly isAborted: boolean
@@ -101,7 +101,7 @@ export class BatchCleaner {
     return this.#rebuilt(buffer, at, cursor.payload, newHorizonMs)
   }
 
-  /** The delete horizon for what is first kept now; null if it would never be reached. */
+  /** The delete horizon for a batch that gets one now; null if it would never be reached. */
   #newHorizonMs(): number | null {
     const horizonMs = this.#rules.nowMs + this.#rules.deleteRetentionMs
     return horizonMs <= horizonMsMax ? horizonMs : null

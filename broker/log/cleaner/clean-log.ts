@@ -99,7 +99,7 @@ class LogClean {
   async #learnKeys(): Promise<number> {
     const { segments, firstDirtyOffset, aborted } = this.#job
     const dirty = segments.filter((segment) => segment.endOffset > firstDirtyOffset)
-    // Leave out transactions whose markers come before: they would never end.
+    // Leave out transactions with a marker before the first dirty segment: they would never end.
     const start = dirty[0]?.baseOffset ?? firstDirtyOffset
     const later = aborted.filter((txn) => txn.lastOffset >= start)
     const transactions = new CleanedTransactions(later)

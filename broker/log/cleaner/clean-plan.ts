@@ -78,7 +78,7 @@ async function findUncleanable(
   nowMs: number,
 ): Promise<number> {
   const { segments, config, lastStableOffset, recoveryPoint } = state
-  // Only what is on the device: the rest is scanned after a crash and must not have changed.
+  // Only flushed segments: the rest is scanned after a crash and must not have changed.
   const end = Math.min(lastStableOffset, recoveryPoint, segments.active.baseOffset)
   if (config.minCompactionLagMs <= 0) return end
   for (const [index, segment] of segments.all.entries()) {

@@ -32,7 +32,7 @@ export async function swapSegments(
   await fresh.renameAll(cleanedSuffix, swapSuffix)
   await disk.syncDirectory(directory)
   segments.replace(old, fresh)
-  // The log file is renamed last: while it exists, no file of that name is a new one.
+  // An old segment's log file is renamed last: while it exists, its indexes are the old ones, too.
   for (const segment of old.toReversed()) await segment.renameAll('', deletedSuffix)
   await disk.syncDirectory(directory)
   await fresh.renameAll(swapSuffix, '')

@@ -26,7 +26,7 @@ export interface MoveRequestsOptions {
   readonly find: (name: string) => readonly PlacedLog[]
 }
 
-/** As long as the unique part of Kafka's folder names. */
+/** A placeholder with the length of the unique part of Kafka's folder names. */
 const uniqueOfLength = 'x'.repeat(32)
 
 export class MoveRequests {
