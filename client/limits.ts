@@ -46,5 +46,5 @@ export const topicsAgeMaxMs = 60_000
 /** Records that each broker may send ahead of a worker. */
 export const prefetchDefault = 100
 
-/** How long a worker that closes waits until what it has said is stored. */
+/** How long a closing worker waits for brokers to store its acknowledgements. */
 export const closeTimeoutMs = 5_000

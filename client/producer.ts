@@ -139,7 +139,7 @@ export class Producer {
 
   /** Cancels a delayed record: if it is not due when this resolves, it is never delivered. */
   async cancel({ delayId, ...place }: RecordToCancel): Promise<void> {
-    // In any other partition it would cancel nothing, and nobody would be told.
+    // Sent to another partition than the record's, the cancellation would silently do nothing.
     if ((place.key ?? place.partition) === undefined) {
       throw new SamsaError('INVALID_REQUEST', "cancel needs the record's key or partition")
     }

@@ -1,5 +1,5 @@
-// The stream by which a worker gets records from one broker and says what became of them. Ends with
-// the connection, and with it what the worker has: the broker gives that to others.
+// The stream on which a worker receives records from one broker and acknowledges them. When the
+// connection ends, the broker releases the worker's unacknowledged records to other workers.
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
 import { openBidiStream } from '@samsa/proto/grpc/calls'
@@ -23,7 +23,7 @@ export interface WorkLinkOptions {
   readonly memberId: string
   readonly onRecords: (records: readonly SharedRecord[]) => void
   readonly onRefused: (refused: readonly RefusedPartition[]) => void
-  /** Null when it was closed. */
+  /** Called when the stream ends; the error is null after a normal close. */
   readonly onEnd: (error: SamsaError | null) => void
 }
 
@@ -39,10 +39,10 @@ export class WorkLink {
   #partitions = new Set<string>()
   #acknowledgements: AcknowledgementInit[] = []
   #nextId = 1
-  /** Records that were asked for, or have come, and are not yet taken. */
+  /** Number of records requested or received that the application has not taken yet. */
   #ahead = 0
   #isOpen = true
-  /** A write after the stream's end would break it, and lose the results that are on their way. */
+  /** Set by close(): a write after end() would break the stream and lose pending results. */
   #isClosing = false
   readonly #ended = Promise.withResolvers<void>()
 
@@ -60,7 +60,7 @@ export class WorkLink {
     return this.#isOpen
   }
 
-  /** Records come from these, and no others. */
+  /** Replaces the set of partitions that the broker sends records from. */
   work(partitions: readonly SharedPartition[]): void {
     const keys = new Set(partitions.map(keyOf))
     const known = this.#partitions
@@ -70,26 +70,26 @@ export class WorkLink {
     this.#stream.write({ partitions: { partitions } })
   }
 
-  /** Asks for more where fewer than half are there, or on their way. */
+  /** Requests records up to `prefetch` once at most half that many are buffered or requested. */
   fill(prefetch: number): void {
     if (!this.#isOpen || this.#ahead > prefetch / 2 || this.#partitions.size === 0) return
     this.#stream.write({ moreRecords: prefetch - this.#ahead })
     this.#ahead = prefetch
   }
 
-  /** One that has come was taken. */
+  /** Call when the application has taken a received record. */
   taken(): void {
     this.#ahead--
   }
 
-  /** Resolves once the broker has stored it. */
+  /** Resolves once the broker has stored the acknowledgement. */
   acknowledge(acknowledgement: AcknowledgementInit): Promise<void> {
     if (!this.#isOpen || this.#isClosing) {
       const text = 'the connection that it came by has ended: it is delivered again'
       return Promise.reject(new SamsaError('INVALID_RECORD_STATE', text))
     }
     const id = this.#nextId++
-    // Those of one event loop turn go together.
+    // Acknowledgements of the same event loop turn are sent together.
     if (this.#acknowledgements.length === 0) setImmediate(() => this.#send())
     this.#acknowledgements.push({ ...acknowledgement, id })
     return new Promise((resolve, reject) => this.#waiting.set(id, { resolve, reject }))
@@ -128,7 +128,7 @@ export class WorkLink {
     this.#options.onEnd(error)
   }
 
-  /** What was said of records is stored first; the others go to other workers. */
+  /** Sends pending acknowledgements, then ends the stream, which releases all other records. */
   async close(timeoutMs: number): Promise<void> {
     if (!this.#isOpen) return
     this.#isClosing = true
@@ -140,7 +140,7 @@ export class WorkLink {
   }
 }
 
-/** Far below the size of a request that a broker accepts. */
+/** Acknowledgements per message; keeps it far below the broker's request size limit. */
 const acknowledgementsAtOnce = 2_000
 
 function keyOf({ topicId, partition }: Pick<SharedPartition, 'topicId' | 'partition'>): string {

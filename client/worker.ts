@@ -1,6 +1,6 @@
-// Works for a share group (KIP-932): an async iterable of records, each of them this worker's until
-// it says what became of it, or the lock runs out. Any number of workers share the records of the
-// topics. Stays a member of the group, and follows the leaders of its partitions.
+// A member of a share group (KIP-932), as an async iterable of records. Each record is locked for
+// this worker until it is acknowledged, released or rejected, or the lock expires. Any number of
+// workers share the topics' records. Keeps its membership and follows leader changes.
 
 import { addressText } from '@samsa/proto/address'
 import { openServerStream } from '@samsa/proto/grpc/calls'
@@ -29,8 +29,8 @@ export interface WorkerOptions {
   readonly group: string
   readonly topics: readonly string[]
   /**
-   * Records that each broker sends ahead. With 1 none waits for this worker while others are idle.
-   * Default: 100.
+   * Records that each broker sends ahead. With 1, no record waits at this worker while other
+   * workers are idle. Default: 100.
    */
   readonly prefetch?: number
   /** How long to retry after temporary errors. Default: two minutes. */
@@ -43,19 +43,19 @@ export interface WorkerContext {
   readonly topics: Topics
 }
 
-/** A record that is the worker's. Each method resolves once the broker has stored it. */
+/** A record locked for this worker. Each method resolves once the broker has stored its effect. */
 export interface WorkRecord extends ReceivedRecord {
-  /** 1 the first time. */
+  /** 1 for the first delivery. */
   readonly deliveryCount: number
-  /** It is done. */
+  /** Marks the record as processed. */
   acknowledge(): Promise<void>
-  /** It is delivered again, here or elsewhere. */
+  /** Returns the record for redelivery, to this worker or another. */
   release(): Promise<void>
-  /** It is delivered again after this time: at most group.share.max.release.backoff.ms, 60 s. */
+  /** Like release(), after a delay of at most group.share.max.release.backoff.ms (60 s). */
   releaseAfter(delayMs: number): Promise<void>
-  /** It is not delivered again. */
+  /** Marks the record as unprocessable; it is not delivered again. */
   reject(): Promise<void>
-  /** The work takes longer: its lock begins anew. */
+  /** Restarts the record's lock timeout, for work that takes longer. */
   renew(): Promise<void>
 }
 
@@ -115,7 +115,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
     }
   }
 
-  /** Ends the iteration. What was said of records is stored; others get what is left. */
+  /** Ends the iteration, sends pending acknowledgements, and releases all other records. */
   close(): Promise<void> {
     this.#closed ??= this.#close()
     return this.#closed
@@ -175,7 +175,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
     const stream = openServerStream(client, Storage.joinShareGroup, request)
     const cancel = () => stream.cancel()
     signal.addEventListener('abort', cancel, { once: true })
-    // Which may come after the iteration has ended.
+    // An error may be emitted after the loop below has ended, and must not go unhandled.
     stream.on('error', () => undefined)
     try {
       for await (const answer of stream) {
@@ -217,14 +217,14 @@ export class Worker implements AsyncIterable<WorkRecord> {
         if (list === undefined) byLeader.set(address, [one])
         else list.push(one)
       } catch {
-        // It has no leader now.
+        // The partition has no leader at the moment.
         void this.#spreadLater()
       }
     }
     return byLeader
   }
 
-  /** Once, however many partitions there is a reason for. */
+  /** Calls #spread after a backoff; further calls during the backoff are merged into one. */
   async #spreadLater(): Promise<void> {
     if (this.#isPausing) return
     this.#isPausing = true
@@ -292,17 +292,17 @@ export class Worker implements AsyncIterable<WorkRecord> {
 
   #onEnd(address: string, link: WorkLink, error: SamsaError | null): void {
     if (this.#links.get(address) === link) this.#links.delete(address)
-    // The broker has given them to others.
+    // Drop this stream's buffered records: the broker has released them to other workers.
     this.#arrived = this.#arrived.filter((one) => one.link !== link)
     if (this.#closing.signal.aborted) return
-    // Errors that pass end the worker only where it cannot join the group either.
+    // Temporary errors fail the worker only if it cannot join the group either.
     if (error?.retriable === false) return this.#fail(error)
     for (const topic of this.#options.topics) this.#context.topics.forget(topic)
     void this.#spreadLater()
   }
 }
 
-/** An int32 above 0, which would mean the group's backoff. */
+/** The delay as an int32 of at least 1, because 0 would select the group's own backoff. */
 function wireDelayMs(ms: number): number {
   if (ms >= 0 && ms <= 2 ** 31 - 1) return Math.max(1, Math.ceil(ms))
   throw new SamsaError('INVALID_REQUEST', `${ms} ms is not a possible delay`)

@@ -34,13 +34,13 @@ export function auditLine(
     event: 'change',
     user,
     host,
-    // Proxies append, so the end is the part that they have written.
+    // Keep the end: proxies append their entries after the text that the client sent.
     forwardedFor: forwardedFor?.slice(-auditedTextMax),
     action: audited.action,
     details: { ...picked(fields, audited.fields ?? []), ...picked(names, Object.keys(names)) },
     ...outcomeOf(failure),
   })
-  // JSON leaves these as they are, but terminals and readers of logs act on them.
+  // JSON.stringify leaves some of these unescaped, but terminals and log viewers interpret them.
   return `${line.replaceAll(/[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu, escaped)}\n`
 }
 

@@ -7,14 +7,14 @@ export const logInBytesMax = 4_096
 export const headerBytesMax = 16 * 1024
 export const connectionsMax = 200
 export const requestTimeoutMs = 60_000
-/** How long a browser may take nothing of a response before its connection is closed. */
+/** How long a browser may stop reading a response before its connection is closed. */
 export const stalledAnswerMs = 60_000
 
 /** Sessions; each has its own connections. */
 export const peopleMax = 100
 export const idleMs = 30 * 60_000
 export const endIdleMs = 60_000
-/** How often a session in use logs in again, and how long its requests wait for a broker then. */
+/** How often an active session's password is checked again, and the timeout of that check. */
 export const passwordCheckMs = 60_000
 export const passwordCheckTimeoutMs = 3_000
 /** Concurrent requests per user, and how many more may wait. */

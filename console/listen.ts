@@ -27,8 +27,8 @@ export async function listen(
     })
     return opened
   }
-  // Not by import, for which Node evaluates every export of the module: its HTTP client for
-  // WebSocket takes 14 MB and 150 ms (Node 24.21), in the process of the node of `samsa dev`.
+  // Avoids `import`, which evaluates every export of the module: the WebSocket client would add 14
+  // MB and 150 ms (Node 24.21) to the process, which in `samsa dev` is the node's.
   const http = process.getBuiltinModule('node:http')
   const server = http.createServer(
     { maxHeaderSize: headerBytesMax, requestTimeout: requestTimeoutMs },

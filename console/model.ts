@@ -273,7 +273,7 @@ export interface OpenRow {
   readonly partition: number
   readonly producerId: number
   readonly startOffset: number
-  /** Of the last record that it has written; -1 when unknown. */
+  /** Timestamp of the transaction's last record; -1 when unknown. */
   readonly lastMs: number
   readonly transactionalId: string | null
   readonly isHanging: boolean

@@ -151,7 +151,7 @@ export class Console {
   async #api(request: IncomingMessage, response: ServerResponse, url: URL): Promise<void> {
     const found = findRoute(routes, request.method ?? 'GET', url.pathname)
     if (found === undefined) throw new HttpError(404, 'there is no such question')
-    // Taken first: a socket that has closed has no address.
+    // Read before any await: a closed socket has no address.
     const host = request.socket.remoteAddress
     const person = await this.#people.find(this.#secretOf(request), Date.now())
     if (person === null) throw new HttpError(401, 'log in first')

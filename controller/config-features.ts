@@ -6,7 +6,7 @@ import { Refusal } from './decision.ts'
 import { shareVersion } from './features.ts'
 import type { ConfigOverrides, ConfigResource, MetadataImage } from './image.ts'
 
-/** Names, or their beginnings. */
+/** Names or name prefixes of these configs, by resource type. */
 const later: Readonly<Partial<Record<ConfigResource['type'], readonly string[]>>> = {
   topic: ['queue.', 'message.ttl.ms', 'delivery.', 'errors.deadletterqueue.'],
   broker: ['errors.deadletterqueue.', 'group.share.max.release.backoff.ms'],

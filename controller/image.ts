@@ -34,8 +34,8 @@ export interface BrokerImage {
   readonly features: readonly FeatureRange[]
   readonly rack: string | null
   /**
-   * Ids of the log directories that are online, as 22 characters of base64. Those that are offline
-   * have one entry together: see `registeredDirectories`.
+   * Ids of the online log directories, as 22 characters of base64. One placeholder entry stands for
+   * all offline ones: see `registeredDirectories`.
    */
   readonly logDirs: readonly string[]
   readonly fenced: boolean
@@ -217,9 +217,10 @@ export function isReservedDirectory(directoryId: string): boolean {
 }
 
 /**
- * The log directories that a broker registers. An offline one may be unreadable, so the id of the
- * process stands for those: no replica is in it, and controllers of every release count it as
- * another directory, and do not take the last online one for a replacement of all.
+ * The log directories that a broker registers. The ids of offline ones may be unreadable, so the
+ * incarnation id is added as a placeholder for them. It holds no replica, but controllers of every
+ * release count it as a directory, and so do not treat the last online one as a replacement for all
+ * the others.
  */
 export function registeredDirectories(of: {
   readonly onlineIds: readonly string[]

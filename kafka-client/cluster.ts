@@ -185,7 +185,7 @@ export class Cluster {
 
   /**
    * Returns those of these topics (null: all) that exist and that this user may see. They are not
-   * cached, as few of thousands are ever used.
+   * cached: there may be thousands, of which few are used.
    */
   async listTopics(names: readonly string[] | null = null): Promise<Topic[]> {
     const answer = await this.#metadata(names, false)

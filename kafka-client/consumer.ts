@@ -254,7 +254,8 @@ export class Consumer {
     )
     for (const one of started) {
       offsets.set(keyOf(one), one.offset)
-      // As in Kafka's consumer: the next owner would begin at a later end, and skip records.
+      // Commit the start position, as Kafka's consumer does. Otherwise the partition's next owner
+      // could start at a later log end and skip records.
       this.#uncommitted.set(keyOf(one), one)
     }
     const positions = assigned.map((one) => ({ ...one, offset: offsets.get(keyOf(one)) ?? 0 }))

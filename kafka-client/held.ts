@@ -17,7 +17,7 @@ export interface HeldRecord {
   readonly isOnItsWay: boolean
   /** A half message that waits for its commit or rollback. */
   readonly isUndecided: boolean
-  /** Null without a name, and also if the record can be read by its offset: see nameOf. */
+  /** Null if it has none, or if the record is readable by its offset: withName fills it in then. */
   readonly name: string | null
   readonly key: string | null
 }

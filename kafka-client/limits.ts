@@ -67,7 +67,7 @@ export const heartbeatIntervalMs = 1_000
 /** How long a rebalance waits for a member to join again. */
 export const rebalanceTimeoutMs = 30_000
 export const commitIntervalMs = 5_000
-/** Time to the second heartbeat of a share group's member; doubles until it has partitions. */
+/** Delay before a share member's second heartbeat; doubles until partitions are assigned. */
 export const firstHeartbeatMs = 100
 /** Timeout for the last commit of a closing member, and again for leaving. */
 export const closeTimeoutMs = 5_000

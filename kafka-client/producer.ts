@@ -156,12 +156,12 @@ export class Producer {
     return (this.#cluster.knownTopic(this.#options.topic)?.partitions[index]?.leader ?? -1) >= 0
   }
 
-  /** Partitions that the partitioner avoids cause no error that would refresh the metadata. */
+  /** Refreshes metadata for leaderless partitions: nothing is sent to them, so no error would. */
   #checkLeaders(): void {
     if (performance.now() - this.#leadersCheckedMs < leaderlessCheckMs) return
     this.#leadersCheckedMs = performance.now()
     if (this.#queues.every(({ index }) => this.#hasLeader(index))) return
-    // No record waits for this; a failure that matters is met by the next batch.
+    // No record waits for this refresh; a lasting failure shows when the next batch is sent.
     void this.#cluster.refresh([this.#options.topic]).catch(() => undefined)
   }
 

@@ -271,7 +271,8 @@ async function fetchAt(
       })
       throwIfError(response.errorCode, `fetch from broker ${leader}`)
       const answered = response.responses[0]?.partitions[0]
-      // Apache Kafka leaves out all partitions when a quota is exceeded (KIP-219): that is no end.
+      // Apache Kafka omits all partitions when a quota is exceeded (KIP-219); that does not mean
+      // the end of the log.
       if (answered === undefined && response.throttleTimeMs > 0) {
         throw new KafkaError(errorCodes.THROTTLING_QUOTA_EXCEEDED, `fetch from broker ${leader}`)
       }

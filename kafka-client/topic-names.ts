@@ -11,7 +11,7 @@ export function isPattern(name: string): boolean {
 
 /**
  * The names as given, and in place of each pattern the topics that match it, in alphabetical order.
- * Internal topics match only patterns that begin as their names do.
+ * Topics that begin with `__` match only patterns that begin with `__`.
  */
 export async function expandTopics(cluster: Cluster, given: readonly string[]): Promise<string[]> {
   if (!given.some(isPattern)) return [...given]

@@ -100,7 +100,7 @@ export interface OpenTransaction {
 }
 
 export interface OpenInPartition extends OpenTransaction {
-  /** Of the last record that the producer has written; -1 when unknown. */
+  /** Timestamp of the producer's last record; -1 when unknown. */
   readonly lastTimestampMs: number
 }
 

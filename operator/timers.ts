@@ -1,4 +1,4 @@
-// The interface to time. Only main-like files use real clocks; tests use a fake.
+// The operator's clock and timers. Entry points pass in real ones; tests use a fake.
 
 export interface Timers {
   /** Monotonic milliseconds. */

@@ -1,13 +1,13 @@
-// Timers of any length, for every package: Node's own fire at once, and again each millisecond,
-// when they are given more than 24.8 days. They return what Node's do, so that clearTimeout, unref
-// and the rest are Node's. Nothing else in the source uses the globals.
+// Timers of any length, for every package: given more than 24.8 days, Node's own fire at once, and
+// intervals every millisecond. These return Node's timer objects, so clearTimeout and unref work as
+// usual. Nothing else in the source uses the globals.
 
 import { setTimeout as nodeDelay } from 'node:timers/promises'
 
-/** The longest that Node's timers take: 24.8 days. */
+/** The longest delay that Node's timers accept: 24.8 days. */
 const nodeMsMax = 2 ** 31 - 1
 
-/** A time as equal steps that Node's timers take; endlessly many where it never ends. */
+/** Splits a delay into equal steps that Node's timers accept; the count may be Infinity. */
 function stepsOf(totalMs: number): { readonly count: number; readonly eachMs: number } {
   const count = Math.max(1, Math.ceil(totalMs / nodeMsMax))
   return {

@@ -1,5 +1,5 @@
-// `npm run chaos -- --minutes M --seed S`: a real cluster under random faults while producers and
-// consumers write a history, which a checker then judges. Ends with 0 only when it finds nothing.
+// `npm run chaos -- --minutes M --seed S`: runs a real cluster under random faults while producers
+// and consumers record a history, then checks it. Exits with 0 only if no violation is found.
 
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'

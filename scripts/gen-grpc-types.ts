@@ -116,7 +116,7 @@ export const ${name}: Codec<${name}Init, ${name}>
 `
 }
 
-/** One case for each field, and one where there is none. */
+/** The type of a oneof: one case for each field, and one for no field set. */
 function unionType(of: protobuf.OneOf): string {
   const cases = [null, ...of.fieldsArray].map((chosen) => {
     const fields = of.fieldsArray.map(

@@ -38,7 +38,7 @@ async function pack(): Promise<void> {
   })
   writeTypes()
   const code = output.map((file) => (file.type === 'chunk' ? file.code : '')).join('\n')
-  // Some are loaded by name when they are needed, so the text is searched and not the imports.
+  // Search the code, not the imports: some dependencies are loaded by name on demand.
   const used = Object.entries(dependencies).filter(([name]) =>
     new RegExp(`["']${name}["'/]`).test(code),
   )
@@ -49,7 +49,7 @@ function isOf(id: string, name: string): boolean {
   return id === name || id.startsWith(`${name}/`)
 }
 
-/** Declarations of the client and of what it uses of the wire, with paths in place of packages. */
+/** Type declarations of the client and the proto files it uses, with paths for package names. */
 function writeTypes(): void {
   const args = ['--declaration', '--emitDeclarationOnly', '--noEmit', 'false', '--outDir', types]
   const config = ['-p', join(client, 'tsconfig.types.json'), '--rootDir', root]

@@ -36,7 +36,7 @@ for (const [name, runSeed] of Object.entries(simulators)) {
 }
 process.exitCode = broken > 0 ? 1 : 0
 
-/** How many seeds broke something. */
+/** Returns the number of seeds that broke an invariant. */
 async function runSeeds(name: string, runSeed: typeof runRaft | typeof runReplica) {
   const startedMs = performance.now()
   const totals = new Map<string, number>()

@@ -20,7 +20,7 @@ export function readResults(path: string): readonly FileResult[] {
   return report.testResults
 }
 
-/** The failed tests; the file itself where it failed without one: its hooks or imports did. */
+/** The failed tests, or the file's name if only its hooks or imports failed. */
 export function failuresOf({ name, status, assertionResults }: FileResult): string[] {
   const tests = assertionResults.filter((test) => test.status === 'failed')
   if (tests.length > 0) return tests.map(({ fullName }) => `${name}: ${fullName}`)

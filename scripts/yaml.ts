@@ -8,7 +8,7 @@ export function yaml(value: unknown): string {
   return `${block(value, '').replace(/^\n/, '')}\n`
 }
 
-/** What follows a key or a dash: a scalar behind it, or lines below it. */
+/** The text after a key or dash: a scalar on the same line, or indented lines below. */
 function block(value: unknown, indent: string): string {
   if (Array.isArray(value)) {
     if (value.length === 0) return ' []'

@@ -6,11 +6,11 @@ import type { Command } from './command.ts'
 export interface CommandEntry {
   readonly name: string
   readonly summary: string
-  /** A service: it runs until stopped, and its output is not its purpose. */
+  /** Whether it is a service, which runs until stopped and ignores errors on stdout. */
   readonly isService?: boolean
   /**
-   * It prints before it has made all its changes, or reported those that failed. So it goes on when
-   * the reader of its output has left.
+   * Whether it continues after the reader has closed stdout. For commands that print before they
+   * have made all their changes or reported the failed ones.
    */
   readonly outlivesReader?: boolean
   load(): Promise<Command>

@@ -115,7 +115,7 @@ Examples:
     const open = options.share ? shareSource(invocation) : logSource(invocation)
     const topics = await expandTopics(cluster, options.topic)
     const registry = chosenRegistry(options.schemaRegistry, invocation.context, io.env ?? {})
-    // That format keeps bytes as they are.
+    // The length-prefixed format prints raw bytes, so it is never decoded.
     const decoder =
       registry === null || options.format === 'length-prefixed'
         ? undefined

@@ -71,7 +71,7 @@ interface Watched {
   readonly members: boolean
 }
 
-/** A terminal shows the latest state in place; other output gets one after another. */
+/** Prints the groups periodically: redrawn in place on a terminal, otherwise appended. */
 async function watch({ positionals, cluster, io, members }: Watched): Promise<void> {
   const before = io.stdoutIsTerminal === true ? '\x1b[H\x1b[2J' : '\n'
   try {

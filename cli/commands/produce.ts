@@ -274,7 +274,7 @@ async function sendAll(
     }
   }
   try {
-    // All of a chunk is read before its first record is sent.
+    // Parse the whole chunk before queueing its first record.
     for await (const chunk of input) await queue([...reader.push(chunk as Buffer)])
     await queue(reader.end())
     return true

@@ -1,5 +1,5 @@
-// Reads a record as kafka-client/json-record.ts writes it: a JSON object, with bytes that are no
-// text in `keyBase64` and `valueBase64`.
+// Reads a record as kafka-client/json-record.ts writes it: a JSON object, with binary data in
+// `keyBase64` and `valueBase64`.
 
 import type { Header, NewRecord } from '@samsa/kafka-client/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'

@@ -6,7 +6,7 @@ import { type Io, write } from '../command/io.ts'
 import type { Amount } from './progress.ts'
 import type { RecordFormatter } from './record-output.ts'
 
-/** Far smaller than what one fetch may bring. */
+/** Buffered output is written at this size, far below the size of a fetch response. */
 const outputBytes = 256 * 1024
 
 /** Decodes keys and values for display. */

@@ -121,7 +121,7 @@ async function heldPartitions(cluster: Cluster): Promise<PartitionWithLeader[]> 
   return held.slice(0, askedMax)
 }
 
-/** A function of its own, so that the far larger metadata is not kept while the caller waits. */
+/** A separate function, so that the far larger metadata can be freed while the caller waits. */
 async function allPartitions(cluster: Cluster): Promise<PartitionWithLeader[]> {
   return (await cluster.listTopics()).flatMap(({ name, partitions }) =>
     partitions.map(({ index, leader }) => ({ topic: name, partition: index, leader })),

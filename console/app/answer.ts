@@ -1,4 +1,5 @@
-// Reads a response of the console's server, or of a proxy before it. Uses nothing of the browser.
+// Reads a response of the console's server, or of a proxy in front of it. Uses no browser-only
+// APIs.
 
 import type { Failure } from '../model.ts'
 

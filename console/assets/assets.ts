@@ -1,5 +1,5 @@
-// The files of the page: as `npm run build` has made and compressed them, or in a checkout from
-// their source. The only part of the console that reads files.
+// The page's static files: built and compressed by `npm run build` or, in a checkout, served from
+// source. The only part of the console that reads files.
 
 import { readFileSync } from 'node:fs'
 import { type Asset, readSource } from './source.ts'

@@ -27,7 +27,7 @@ import { Timeline } from './timeline.ts'
 /** Topic configs are requested again after this many surveys. */
 const freshConfigsEvery = 60
 
-/** A chart begins with two rates. Until then a slow survey does not lengthen the pause. */
+/** Surveys for a chart's first two rates. Until then a slow survey does not lengthen the pause. */
 const looksForChart = 3
 
 export interface WatchOptions {

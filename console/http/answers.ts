@@ -46,7 +46,7 @@ export async function untilTaken(response: ServerResponse, stalledMs: number): P
   socket.setTimeout(stalledMs)
   const { promise, resolve } = Promise.withResolvers<void>()
   response.once('finish', resolve)
-  // A response that waits behind another one is not told that the connection has closed.
+  // A response queued behind another one (pipelining) gets no event when the connection closes.
   socket.once('close', resolve)
   await promise
   socket.off('close', resolve)

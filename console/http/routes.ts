@@ -104,7 +104,7 @@ function namesIn(pattern: string, path: string): Record<string, string> | undefi
   return names
 }
 
-/** A name of only dots comes with two more, as URLs cannot have the parts '.' and '..'. */
+/** Names of only dots arrive with two extra dots, as URLs cannot have the parts '.' and '..'. */
 function decoded(text: string): string | undefined {
   try {
     return decodeURIComponent(text.replace(/^\.\.(\.+)$/, '$1'))

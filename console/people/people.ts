@@ -32,7 +32,7 @@ export interface Person {
   readonly seen: Seen
   /** Limits this user's concurrent requests, so that one user cannot take all memory and time. */
   readonly requests: LimitedTasks
-  /** Further requests are refused while so many wait. */
+  /** Maximum queued requests; further ones are refused. */
   readonly waitingMax: number
   /** Limits concurrent reads of records: those of all users, and this user's share of them. */
   readonly reading: Pick<LimitedTasks, 'run'>
@@ -205,7 +205,7 @@ export class People {
     this.logOut(secret)
   }
 
-  /** The sessions of a user have one share of the reads. */
+  /** All sessions of a user share one limit of concurrent reads. */
   #readingOf(username: string): Person['reading'] {
     const other = [...this.#sessions.values()].find(({ person }) => person.name === username)
     if (other !== undefined) return other.person.reading

@@ -9,7 +9,7 @@ export interface StaticVoter extends Address {
   readonly nodeId: number
 }
 
-/** Bound for voters that return again and again with new directory ids. */
+/** Limit of remembered addresses, as a voter may keep returning with new directory ids. */
 const heardMax = 100
 
 export class QuorumAddresses implements AddressBook {

@@ -58,7 +58,8 @@ export class AppendGate {
     if (term === null || term.epoch !== epoch || term.isShut) {
       throw new NotLeaderError(`this node cannot append in epoch ${epoch}`)
     }
-    // The quorum would refuse it only in its next step, and accept those that follow in this turn.
+    // Checked here: Raft would refuse the batch only in its next step, and would accept the later
+    // appends of this event loop turn.
     if (bytes > defaultRaftOptions.entryBytesMax) {
       this.#shut(term)
       throw new NotLeaderError(`a batch of ${bytes} bytes is too large for the metadata log`)

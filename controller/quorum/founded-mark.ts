@@ -1,5 +1,6 @@
-// Whether this voter has had others beside it, so that the founding of its quorum is over. The log
-// shows that until a snapshot replaces its configurations; from then on an empty file does.
+// Records whether this voter's quorum has ever had other voters, which means its founding is
+// complete. The log's configuration entries show that until a snapshot replaces them; from then on
+// an empty marker file does.
 
 import type { RaftDirectory } from '@samsa/raft/driver/directory'
 
@@ -27,7 +28,7 @@ export class FoundedMark {
     this.#isSet = true
   }
 
-  /** Must be done before a snapshot is complete. */
+  /** Writes the marker file if the mark is set. Call before completing a snapshot. */
   async save(): Promise<void> {
     if (!this.#isSet || this.#isSaved) return
     await (await this.#directory.create(fileName)).close()

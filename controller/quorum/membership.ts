@@ -128,7 +128,7 @@ export class Membership {
 
   /**
    * Whether the majority without `voter` depends on voters that have not answered this leader yet.
-   * They count as heard for a moment after an election, alive or not.
+   * Right after an election all voters briefly count as connected, even dead ones.
    */
   #awaitsFirstAnswers(voter: VoterId): boolean {
     const { followers, leader } = this.#node.status
@@ -139,8 +139,8 @@ export class Membership {
   }
 
   /**
-   * A configuration applies once it is appended: without a majority in it, nothing could be
-   * committed any more, not even the way back.
+   * Throws unless a majority of the remaining voters is connected. A configuration applies once it
+   * is appended, so without that majority nothing could be committed, not even its reversal.
    */
   #checkMajorityWithout(voter: VoterId): void {
     const remaining = excluding(this.#configuration.voters, [voter])

@@ -490,8 +490,8 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
 }
 
 /**
- * Whether the log has neither metadata nor a quorum. A founder's first entry is a no-op, and the
- * quorum after it can be torn or damaged.
+ * Whether the log has neither metadata nor a quorum configuration. A founder's first entry is a
+ * no-op, and the configuration entry after it can be torn or damaged.
  */
 function isBlank({ state: { snapshot, base, entries } }: OpenedStorage): boolean {
   return snapshot === null && base.index === 0 && entries.every(({ type }) => type === 'noop')

@@ -218,8 +218,8 @@ const cluster = message(
 )
 
 /**
- * Only in snapshots, which lack the registrations of removed brokers that the next epoch follows
- * from.
+ * Only in snapshots: they omit the registrations of removed brokers, so the next broker epoch
+ * cannot be derived from them.
  */
 const nextBrokerEpoch = message(
   { name: 'NextBrokerEpochRecord', versions: '0', flexible: '0+' },

@@ -93,9 +93,9 @@ export function changesOfUncleanStop(
 }
 
 /**
- * The broker now has a single log directory, and `image` includes that registration: replicas in
- * another directory are found in this one, or created there again. If the directory is not new, it
- * replaces no other: those were left out, and may return.
+ * The broker now has a single log directory, and `image` includes that registration: replicas
+ * assigned to another directory are found in this one, or recreated there. If the directory is not
+ * new, it is no replacement disk: the other directories were only omitted, and may return.
  */
 export function changesOfSingleDirectory(
   image: MetadataImage,

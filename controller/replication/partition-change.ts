@@ -77,7 +77,8 @@ export function changePartition(
   after.lastKnownElr = electableLastLeaders(partition, target)
   elect(partition, after, target, surroundings)
   if (after.leader !== noLeader) {
-    // A broker does not create an eligible replica anew, and the ISR may be too small without it.
+    // Drop eligible replicas whose directory is gone: a broker does not recreate a replica while it
+    // is eligible, and the ISR may be too small without it.
     after.elr = after.elr.filter((id) => !surroundings.lacksDirectory(after, id))
   }
   if (after.isr.length === 0 && !surroundings.rules.eligibleLeaders) {
@@ -109,8 +110,8 @@ function completeReassignment(after: Mutable<PartitionImage>): void {
 }
 
 /**
- * min.insync.replicas, limited by the number of replicas. Replicas being added do not count yet,
- * and those being removed no longer: no leader requires fewer than this.
+ * min.insync.replicas, limited by the number of replicas, not counting those that a reassignment
+ * adds or removes (whichever are more). No leader requires fewer than this.
  */
 function minIsrOf(partition: PartitionImage, rules: TopicRules): number {
   const { replicas, addingReplicas, removingReplicas } = partition
@@ -156,8 +157,8 @@ function elect(
     return
   }
   if (after.isr.length === 0) after.isr = [leader]
-  // Remove members that left service while there was no leader: eligible leaders from when that
-  // feature was turned off.
+  // Drop ISR members that became inactive while there was no leader. They were eligible leaders,
+  // moved to the ISR when that feature was turned off.
   else if (before.leader === noLeader) {
     after.isr = after.isr.filter((id) => id === leader || mayStay(after, id))
   }

@@ -57,7 +57,7 @@ interface OpenSession extends BrokerProcess {
   lastAnswer: { readonly fenced: boolean; readonly mayStop: boolean } | null
 }
 
-/** Bound for ids of brokers that try to register without belonging here. */
+/** Limit of remembered refusals, as brokers of other clusters may register with any id. */
 const refusedMax = 1_000
 
 export class BrokerSessions {

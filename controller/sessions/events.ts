@@ -79,8 +79,8 @@ export interface SessionOptions {
   readonly sessionTimeoutMs: number
   /**
    * For this long after all brokers were down, the timeout is at least `warmUpTimeoutMs`. They all
-   * take up their partitions and clients with code that is not compiled yet, and each one that is
-   * fenced adds to the work of the others, until those are fenced too.
+   * load partitions and accept clients before the JIT has warmed up, and each fenced broker adds to
+   * the load of the others, until those are fenced too.
    */
   readonly warmUpMs: number
   readonly warmUpTimeoutMs: number

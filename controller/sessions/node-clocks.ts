@@ -30,8 +30,9 @@ export class NodeClocks {
   }
 
   /**
-   * The median of three or more clocks, otherwise that of another node than the broker's; 0 while
-   * none is known. Reported clocks appear behind by the time that a heartbeat travels.
+   * The time for this broker to compare its clock with: the median of three or more clocks,
+   * otherwise another node's clock; 0 while none is known. Reported clocks lag by the transit time
+   * of a heartbeat.
    */
   referenceMs(brokerId: BrokerId, now: Now): number {
     const others: number[] = []

@@ -195,10 +195,9 @@ export class SessionTracker {
   }
 
   /**
-   * Counts the time that the quorum has not heard the previous leader towards the timeout of the
-   * broker on that node, but at most half of it: the broker may be well and still has to connect
-   * here. Not counted when the quorum had no leader for long, as then that node alone cannot be the
-   * cause.
+   * Counts the previous leader's silence towards the session timeout of the broker on that node, up
+   * to half the timeout: the broker may be healthy and still has to connect here. Not counted when
+   * the quorum had no leader for long, as then that node alone cannot be the cause.
    */
   #countPredecessorSilence(nowMs: number, leader: SilentLeader | null): void {
     const session = leader === null ? undefined : this.#sessions.get(leader.brokerId)

@@ -2,7 +2,7 @@
 
 import type { Item } from './layout.ts'
 
-/** Candidates on each lookup, as the nearest ones may not be movable. */
+/** Candidates returned by each lookup: several, as the nearest ones may not be movable. */
 const nearbyMax = 16
 
 /** Sorted by size, then by name, so that plans are deterministic. */

@@ -42,8 +42,8 @@ export interface KafkaAdminOptions {
 }
 
 /**
- * New authorities are trusted for five minutes before they sign, so connections are reopened in
- * time.
+ * Maximum age of connections. Well below the five minutes between distributing a new authority and
+ * signing with it, so that the connections trust it in time.
  */
 const keptMaxMs = 120_000
 
@@ -320,7 +320,7 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 }
 
-/** Limits of a reassignment are stored as topic configs, but were not requested by a user. */
+/** Reassignment throttles are stored as topic configs, but are not the user's settings. */
 const throttled = /\.replication\.throttled\.replicas$/
 
 function isOwnOfTopic({ name, source }: Config): boolean {

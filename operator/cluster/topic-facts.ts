@@ -6,7 +6,7 @@ import { createTopics, type NewTopic } from '@samsa/kafka-client/topics'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { TopicFacts } from './admin.ts'
 
-/** Limits of a reassignment are stored as topic configs, but were not requested by a user. */
+/** Reassignment throttles are stored as topic configs, but are not the user's settings. */
 const throttled = /\.replication\.throttled\.replicas$/
 /** The protocol's codes. */
 const topicResource = 2

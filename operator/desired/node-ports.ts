@@ -74,7 +74,7 @@ function bootstrapPort({ status }: KafkaCluster, listener: Listener): number | n
   return told === undefined ? null : portIn(told, listener)
 }
 
-/** `--override advertised.listeners=OUT://$(HOST_IP):30001,…` */
+/** The port in the pod's `--override advertised.listeners=OUT://$(HOST_IP):30001,…`. */
 function toldByPod(pod: PodWithArguments | undefined, listener: Listener): number | null {
   const setting = 'advertised.listeners='
   const scheme = `${listener.name.toUpperCase()}://`
@@ -84,7 +84,7 @@ function toldByPod(pod: PodWithArguments | undefined, listener: Listener): numbe
   return address === undefined ? null : portIn(address, listener)
 }
 
-/** The status lists addresses without node ids, so this needs one for each broker. */
+/** The port in the status. Addresses there lack node ids, so each broker must have exactly one. */
 function toldByStatus({ status }: KafkaCluster, listener: Listener, id: number): number | null {
   const told = status?.listeners?.find(({ name }) => name === listener.name)?.addresses ?? []
   const brokers = status?.nodes?.filter(({ roles }) => roles.includes('broker')) ?? []
@@ -93,7 +93,7 @@ function toldByStatus({ status }: KafkaCluster, listener: Listener, id: number):
   return portIn(address, listener)
 }
 
-/** Null for the listener's own port: then the listener had another type before. */
+/** Null for the listener's own port, which is left over from another listener type. */
 function portIn(address: string, listener: Listener): number | null {
   const port = Number(address.slice(address.lastIndexOf(':') + 1))
   return Number.isInteger(port) && port > 0 && port !== listener.port ? port : null

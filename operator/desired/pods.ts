@@ -60,8 +60,8 @@ export interface PodFacts {
 }
 
 /**
- * In a node's Secret: its pool, for when the spec has lost it. Not an annotation, because its
- * template may hold passwords.
+ * Key in a node's Secret for a copy of its pool, used after the pool is removed from the spec. Not
+ * an annotation, because the pool's template may hold passwords.
  */
 export const poolKey = 'pool.json'
 
@@ -99,11 +99,11 @@ export function pod(facts: PodFacts): KubeObject {
   }
   const made = merged(built, node.pool.template?.pod ?? {}) as Made
   const { image } = made.spec.containers.find((one) => one.name === containerName) ?? {}
+  // Only the operator's own image is known to use leases; the spec may name an older version.
   if (image !== facts.image.name) return made
   return merged(made, { metadata: { annotations: { [annotationKeys.leases]: 'true' } } }) as Made
 }
 
-/** Only the operator's own image is known to use leases; the spec may name an older version. */
 interface Made extends KubeObject {
   readonly spec: { readonly containers: readonly { name?: string; image?: string }[] }
 }

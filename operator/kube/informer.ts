@@ -33,14 +33,14 @@ const watchSecondsMax = 360
  * broken.
  */
 const watchOverdueMs = 30_000
-/** Timeout for a watch to be accepted; the API server gives its other requests as long. */
+/** Timeout for a watch to be accepted; equals the API server's timeout for other requests. */
 const acceptMaxMs = 60_000
 /** A watch that lasted this long counts as successful when it ends. */
 const steadyMs = 10_000
 const backoffMinMs = 100
 /** Short, so that changes are seen soon after an outage. A busy server sends its own delay. */
 const backoffMaxMs = 3_000
-/** If everything must be listed again, as in client-go. */
+/** The maximum delay when everything must be listed again, as in client-go. */
 const listBackoffMaxMs = 30_000
 
 interface WatchEvent<T> {
@@ -146,7 +146,7 @@ export class Informer<T extends KubeObject> {
     })
     const hasNews = async () => this.#isBehind(await this.#ask(signal))
     const onDead = (error: Error) => {
-      // A watch from the same version may be as silent, for example after a restore of etcd.
+      // List again: a watch from the same version may stay silent too, as after an etcd restore.
       if (!(error instanceof KubeUnreachableError)) this.#resourceVersion = ''
       ending.abort(error)
     }

@@ -27,9 +27,9 @@ export interface LeaseOptions {
   readonly onTrouble: (error: unknown) => void
 }
 
-/** Requests in progress end before another leader begins. */
+/** Share of the lease duration in which the leader may act; the rest lets its requests end. */
 const renewShare = 2 / 3
-/** Leaves time for a second request if the first hangs. */
+/** Request timeout as a share of the lease duration; leaves time for a second request. */
 const answerShare = 1 / 3
 
 interface Lease extends KubeObject {
@@ -42,7 +42,7 @@ interface Lease extends KubeObject {
   }
 }
 
-/** The last state of another's lease, with the time by our clock. */
+/** The last seen version of another process's lease, and its expiry by our clock. */
 interface Observed {
   readonly resourceVersion: string
   readonly untilMs: number

@@ -28,7 +28,7 @@ export function authorityFacts(
   return { active: one('ca'), next, nextTrustedMs }
 }
 
-/** The certificates above a provided authority, which are trusted, too. */
+/** Key for the parent certificates of a provided authority, which are trusted, too. */
 const above = 'above.crt'
 
 /**

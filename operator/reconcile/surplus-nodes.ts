@@ -39,7 +39,7 @@ async function recordedPool(
   return isPool ? pool : null
 }
 
-/** Null if it is no JSON, because people edit Secrets. */
+/** Null for invalid JSON, which is possible because users can edit Secrets. */
 function parsed(text: string): NodePool | null {
   try {
     return JSON.parse(text) as NodePool | null

@@ -99,7 +99,7 @@ async function keep(
   }
 }
 
-/** The first thing that is wrong with a setting; null if nothing is. */
+/** Sets the configs of the spec's groups. Returns the first error message; null if none. */
 async function keepGroups(
   admin: ClusterAdmin,
   { spec: { groups = [] } }: KafkaTopic,

@@ -1,6 +1,6 @@
 // Applies a KafkaUser to the brokers: SCRAM credentials from the password in its Secret, ACLs and
-// quotas. The status records the name under which brokers know the user, from before they are
-// changed until it is removed from them. Deleting the KafkaUser removes everything; a finalizer
+// quotas. The user name is recorded in the status before the brokers are changed, and stays there
+// until the user is removed from them. Deleting the KafkaUser removes everything; a finalizer
 // ensures that, but never outlives the cluster.
 
 import type { ClusterAdmin } from '../cluster/admin.ts'
@@ -152,7 +152,7 @@ function withoutListener({ spec }: KafkaUser, cluster: KafkaCluster): Finding | 
   return bad('NoListener', message)
 }
 
-/** Recorded before the brokers are changed, so that it is always known what to remove. */
+/** Records the user name before the brokers are changed, so that cleanup can always find it. */
 async function noteAccess(
   { client }: UserReconcilerOptions,
   { user, secretName, signal }: Facts,
@@ -167,7 +167,7 @@ async function noteAccess(
   }
   const known = { username: usernameOf(user), secretName: secretName ?? undefined }
   if (status?.username === known.username && status.secretName === known.secretName) return
-  // Only if unchanged: another version may name a user whom brokers still know.
+  // Conditional on resourceVersion: a newer status may name a user that the brokers still have.
   const where = { name, namespace, resourceVersion }
   const noted = { apiVersion, kind, metadata: where, status: { ...status, ...known } }
   await client.applyStatus(kinds.kafkaUser, noted, signal)
@@ -188,7 +188,8 @@ export async function letGo(
   if (cluster !== undefined && cluster.metadata.deletionTimestamp === undefined) {
     const problem = await dropAccess(options, user, cluster, signal)
     if (problem !== null) {
-      // A deleted namespace also deletes its own cluster, and must not wait for another one.
+      // A cluster in the same namespace is waited for, as deleting the namespace deletes it too. A
+      // cluster elsewhere must not block the namespace's deletion forever.
       if (home.namespace === namespace || !patience.isOver(uid, wallMs())) return problem
       const why = problem.message
       const note = `credentials, rights and quotas of ${name} stay in the cluster: ${why}`
@@ -198,7 +199,7 @@ export async function letGo(
   }
   patience.forget(uid)
   const left = finalizers.filter((one) => one !== userFinalizer)
-  // Only if unchanged: another pass may have recorded more.
+  // Conditional on resourceVersion: another pass may have recorded new access meanwhile.
   const patch = { metadata: { finalizers: left, resourceVersion } }
   try {
     await client.merge(kinds.kafkaUser, user, patch, signal)

@@ -153,7 +153,8 @@ function conflictOf(
     ({ metadata }) => namespaceRefusal(cluster, metadata.namespace) === null,
   )
   const hasName = ({ status }: KafkaUser) => status?.username !== undefined
-  // Brokers must forget a user that may no longer have the name before they learn of another.
+  // A rival that the brokers still know keeps the name until it is removed from them, even if its
+  // namespace is no longer allowed.
   const former = hasName(user) ? undefined : rivals.find(hasName)
   const owner = olderRival(user, allowed) ?? former
   if (owner === undefined) return null

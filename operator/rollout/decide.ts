@@ -19,7 +19,7 @@ export function decideRollout(facts: RolloutFacts): RolloutDecision {
   const { nodes, heldBack } = facts
   const create = nodes.filter(({ state }) => state === 'missing').map(({ id }) => id)
   const due = nodes.filter((node) => node.restartReason !== null && node.state !== 'missing')
-  // The change that replaces a pending pod may correct what it waits for.
+  // Pending pods count as stuck: the new spec may fix whatever they are waiting for.
   const stuck = due.filter(({ state }) => state === 'stuck' || state === 'pending')
   const ordered = inOrder(
     due.filter(({ state }) => state === 'starting' || state === 'ready'),
@@ -73,8 +73,8 @@ const stateText = {
 } as const
 
 /**
- * Brokers before controllers, each not ready before ready, the active controller last. Overdue pods
- * come before all: the others wait until they are ready, which may need their replacement.
+ * Brokers before controllers, unready pods before ready ones, the active controller last. Overdue
+ * pods come first: the others wait for them to be ready, which may require replacing them.
  */
 function inOrder(nodes: readonly RolloutNode[], { live }: RolloutFacts): RolloutNode[] {
   const leaderId = live?.quorum.leaderId ?? -1
@@ -97,7 +97,7 @@ function choose(ordered: readonly RolloutNode[], facts: RolloutFacts): Choice {
   if (first === undefined) return { ids: [], blockedBy: [] }
   if (live === null) return { ids: [], blockedBy: ['the cluster cannot be asked how it is'] }
   const { partitions, quorum } = live
-  // Checks its present vote and replicas. The spec's roles apply to the new pod.
+  // Check the node's current vote and replicas; the spec's roles apply only to the new pod.
   const blockedBy = [
     ...quorumBlockers(first, quorum),
     ...partitionBlockers(new Set([first.id]), partitions),

@@ -48,7 +48,7 @@ const clustersAtOnce = 4
 const topicsAtOnce = 64
 const usersAtOnce = 8
 
-/** Whether it did not answer in its last pass. */
+/** Whether the cluster did not answer in its last pass. */
 function isUnreachable(cluster: KafkaCluster | undefined): boolean {
   const degraded = cluster?.status?.conditions?.find(({ type }) => type === 'Degraded')
   return degraded?.reason === 'ClusterUnreachable'

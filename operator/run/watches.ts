@@ -43,7 +43,7 @@ const ownedKinds: readonly Kind[] = [
   kinds.disruptionBudget,
   kinds.networkPolicy,
 ]
-/** Not waited for: an operator may have the rights of version 0.1.0, which did not need them. */
+/** start() does not wait for these: the RBAC rules of version 0.1.0 do not allow listing them. */
 const furtherKinds: readonly Kind[] = [kinds.deployment]
 
 export class Watches {

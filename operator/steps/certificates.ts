@@ -101,7 +101,7 @@ function policyOf({ cluster }: Pass, role: Role) {
   return { generate, validityDays, renewalDays, secretName }
 }
 
-/** An invalid window never opens; what is missing or urgent does not wait for one. */
+/** An invalid window never opens; missing or urgent certificates do not wait for a window. */
 function isWindowOpen({ cluster, nowMs }: Pass): boolean {
   const windows = cluster.spec.certificates?.windows ?? []
   return (

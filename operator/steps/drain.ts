@@ -26,7 +26,7 @@ export const drain: Step = {
     const { clusterId } = pass.live
     const others = clusterIdsOf(pass.claims.filter((one) => leaving.includes(nodeIdOf(one) ?? -1)))
     if (others.some((id) => id !== clusterId)) {
-      // The volumes belong to another cluster than the one that answers: keep their records.
+      // The volumes belong to another cluster than the one that answers: keep their data.
       const nodes = `nodes ${leaving.join(', ')} are of cluster ${others.join(', ')}`
       const message = `${nodes}, and cluster ${clusterId} answers: they are kept`
       return { finding: bad('AnotherCluster', message), againMs: notEmptyAgainMs }
@@ -86,7 +86,7 @@ async function unthrottled(pass: Pass, reassigning: number): Promise<StepResult 
     await pass.admin.removeThrottles(pass.signal)
     return null
   }
-  // Throttles have no owner: lifting them now would also lift those of another's reassignment.
+  // Throttles have no owner: lifting them now would also unthrottle unrelated reassignments.
   if (pass.cluster.status?.rebalance?.state !== 'Draining') return null
   const message = `${reassigning} other partitions are moving: the throttle is lifted after them`
   return draining(pass, 0, message)

@@ -40,7 +40,7 @@ export async function forceAwayLost(pass: Pass): Promise<void> {
   }
 }
 
-/** A pod that its node rejects ends at once, and so would the next: limits the rate. */
+/** Minimum age before deletion, so that a pod that its node keeps rejecting causes no busy loop. */
 const ageMinMs = 30_000
 
 /**

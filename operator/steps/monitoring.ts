@@ -42,8 +42,8 @@ export const monitoring: Step = {
 }
 
 /**
- * Creates the token once; to replace it, users delete or edit the Secret. Returns a description of
- * the Secret that has its name; null if there is no conflict.
+ * Creates the token once; to replace it, users delete or edit the Secret. Returns a message if a
+ * foreign Secret has the same name; otherwise null.
  */
 async function keepToken({ cluster, client, signal }: Pass): Promise<string | null> {
   if (!needsToken(cluster)) return null

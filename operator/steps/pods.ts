@@ -21,7 +21,7 @@ import { type HeldBack, heldBack } from './update-policy.ts'
 /** Polling interval of a rolling update: no watch reports replicas and voters catching up. */
 const rollingAgainMs = 1_000
 const parallelMax = 3
-/** Free room in a ResourceQuota is not watched. */
+/** Retry interval for a refused pod: no watch reports free capacity in a ResourceQuota. */
 const refusedAgainMs = 5_000
 
 export const pods: Step = {

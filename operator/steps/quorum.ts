@@ -45,7 +45,7 @@ function nextChange({ nodes, live }: Pass): Change | null {
     return { type: 'wait', what: `controllers ${missing.join(', ')} do not follow the quorum yet` }
   }
   const superfluous = voters.filter((id) => !wanted.includes(id))
-  // Those that are behind go first: removing another one could leave them as half of the voters.
+  // Remove lagging voters first: otherwise they could become half of the remaining voters.
   const id = superfluous.find((voter) => !caughtUp.includes(voter)) ?? superfluous[0]
   if (id === undefined) return null
   // The remaining voters must be able to commit without it.

@@ -41,7 +41,7 @@ function demandOf({ cluster, nodes }: Pass) {
   return { brokers, request, added, isWanted }
 }
 
-/** Whether brokers are still to get their share. This step removes all throttles when they have. */
+/** Whether added brokers still await replicas. This step removes all throttles afterwards. */
 export function isRebalancing(pass: Pass): boolean {
   const { added, isWanted } = demandOf(pass)
   return added.length > 0 && isWanted
@@ -100,7 +100,7 @@ async function spread(
   return { finding, againMs: null, status: { rebalance: done } }
 }
 
-/** The value that the controller reads from the nodes' configuration. */
+/** Replication factors of internal topics, as the controller derives them from the config. */
 function internalCopies(config: Pass['cluster']['spec']['config'] = {}): Map<string, number> {
   const number = (name: string) => Number(config[name] ?? brokerDefinition(name)?.default)
   const copies = internalTopicCopies({

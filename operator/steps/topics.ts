@@ -30,7 +30,7 @@ export const topics: Step = {
     if (problems.length > 0) {
       return { finding: bad('TopicProblem', problems.join('; ')), againMs }
     }
-    // The topics work, and clusters of 0.1.0 were Ready with such a difference.
+    // Not a failure: the topics work, and clusters that were Ready under 0.1.0 must stay so.
     if (differences.length > 0) {
       return { finding: good('ReplicasDiffer', differences.join('; ')), againMs: null }
     }

@@ -5,7 +5,7 @@
 import type { Timers } from '../timers.ts'
 
 export interface WorkQueueOptions {
-  /** Number of keys processed at the same time, and as many slow ones beside them. */
+  /** Number of keys processed at the same time; slow keys have a separate limit of this size. */
   readonly concurrency: number
   /** Whether its pass will probably wait for a timeout. Other keys do not queue behind those. */
   readonly isSlow?: (key: string) => boolean
@@ -132,7 +132,7 @@ export class WorkQueue {
       while (!this.#closed && lane.passes.size < concurrency) {
         const item = lane.queue.shift()
         if (item === undefined) break
-        // Asked when its turn comes: it may have become slow while it was queued.
+        // Checked on dequeue, as the key may have become slow while it was queued.
         if (lane === this.#usual && isSlow?.(item.key) === true) this.#slow.queue.push(item)
         else this.#start(item, lane)
       }

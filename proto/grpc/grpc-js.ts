@@ -5,7 +5,7 @@ import { createRequire } from 'node:module'
 import type * as GrpcJs from '@grpc/grpc-js'
 
 const require = createRequire(import.meta.url)
-/** In a build it is a file beside the others. */
+/** In a build, grpc-js is a separate bundle next to this one. */
 const name = import.meta.url.endsWith('.ts') ? '@grpc/grpc-js' : './grpc-js.cjs'
 
 /** Takes some 60 ms the first time. */

@@ -58,8 +58,8 @@ export const consumerGroupMemberMetadataValue = message(
     subscribedTopicRegex: nullable(string),
     rebalanceTimeoutMs: field(int32, { default: -1 }),
     serverAssignor: nullable(string),
-    // Of a member that uses the classic protocol in a group of the consumer protocol; null, and not
-    // absent, for any other.
+    // Set for a member that uses the classic protocol in a consumer-protocol group; for other
+    // members an explicit null, not an absent tag.
     classicMemberMetadata: tagged(
       0,
       nullable(

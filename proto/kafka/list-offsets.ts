@@ -16,7 +16,7 @@ export const listOffsetsRequest = message(
       partitions: array({
         partitionIndex: int32,
         currentLeaderEpoch: field(int32, { since: 4, default: -1, ignorable: true }),
-        // Below 0 an end of the log: -1 latest, -2 earliest, -3 that of the largest timestamp, -4
+        // Negative values are special: -1 latest, -2 earliest, -3 the largest timestamp, -4
         // earliest on local disk, -5 last tiered, -6 earliest not yet tiered.
         timestamp: exactInt64,
       }),

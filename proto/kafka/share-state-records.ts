@@ -18,7 +18,7 @@ const stateBatches = array({
   // 0: available; 2: acknowledged; 3: archiving (KIP-1191); 4: archived.
   deliveryState: int8,
   deliveryCount: int16,
-  // Why archiving records get a dead letter; 0: not known.
+  // For records in the archiving state, the dead-letter reason; 0: unknown.
   samsaReason: tagged(10_000, int8, { default: 0 }),
 })
 

@@ -1,4 +1,4 @@
-// WriteTxnMarkers (key 27): the coordinator has leaders write the end of transactions. KIP-98,
+// WriteTxnMarkers (key 27): the coordinator asks leaders to write commit or abort markers. KIP-98,
 // KIP-1228 transaction version (v2).
 
 import { message } from '../wire/message.ts'

@@ -26,9 +26,7 @@ export interface RecordInput {
   value: Buffer | null
   timestampMs?: Timestamp
   headers?: readonly { key: string; value: Buffer | null }[]
-  /**
-   * The next offset if absent; compaction, which leaves gaps, gives it. Must rise within a batch.
-   */
+  /** Defaults to the next offset; compaction sets it to leave gaps. Must rise within a batch. */
   offset?: number
 }
 
@@ -47,8 +45,8 @@ export interface BatchOptions {
   isTransactional?: boolean
   isControl?: boolean
   /**
-   * The last offset where compaction has removed the last record; otherwise that of the last one
-   * appended.
+   * Set when compaction has removed the batch's last record. Defaults to the offset of the last
+   * record appended.
    */
   lastOffset?: number
 }

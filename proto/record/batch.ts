@@ -46,7 +46,7 @@ export const noLeaderEpoch = -1
 
 const twoPow32 = 0x1_0000_0000
 
-/** A 64-bit integer as a number: an offset or an id, which are exact. */
+/** Reads a 64-bit integer as a number; for offsets and ids, which stay below 2^53. */
 export function readInt64(buffer: Buffer, position: number): number {
   return buffer.readInt32BE(position) * twoPow32 + buffer.readUInt32BE(position + 4)
 }

@@ -7,7 +7,7 @@ interface Native {
   /** See crc32c.ts; absent if the processor has no instruction for it. */
   readonly crc32c?: (buffer: Buffer, start: number, end: number, before: number) => number
   readonly checkRecords?: CheckRecords
-  /** Lets a thread run that waits for this processor: sched_yield. */
+  /** Yields the CPU to a waiting thread (sched_yield). */
   readonly yieldThread?: () => void
   /**
    * CPU time of this thread, plus a million for each time that it blocked. Unlike the clock, it
@@ -25,14 +25,15 @@ interface Native {
     position: number,
   ) => number
   /**
-   * See `Disk.readFolders`. Each path and suffix ends with a zero byte. The result has fields of an
-   * int32 size (-1: no value) and bytes: for each folder its names, which end likewise; if those
-   * have a value, a name and a content for each suffix. Without memory there is no result.
+   * See `Disk.readFolders`. Each path and suffix ends with a zero byte. The result is a series of
+   * fields, each an int32 size (-1: no value) and bytes. Each folder has one field with its
+   * zero-terminated file names and, if it could be listed, two for each suffix: a file's name and
+   * content. Null or undefined when out of memory.
    */
   readonly readFolders?: (paths: Buffer, suffixes: Buffer) => Promise<Buffer | null> | undefined
   /** Whether the page cache has all of these bytes; false for more than 4,096 pages. */
   readonly isCached?: (descriptor: number, position: number, length: number) => boolean
-  /** Sends `head`, then calls sendfile. Returns the bytes sent of both; an error only ends it. */
+  /** Sends `head`, then calls sendfile. Returns the total bytes sent; fewer on an error. */
   readonly sendFile?: (
     descriptor: number,
     position: number,

@@ -1,7 +1,7 @@
-// The errors of this folder: record bytes that break the format. Each names the Kafka error that a
-// producer of such bytes is told, so that the produce path needs no table of its own.
+// Errors for record bytes that break the format. Each names the Kafka error to return to the
+// producer, so that the produce path needs no mapping of its own.
 
-/** The errors of the protocol that damaged or refused records can end in. */
+/** The protocol's errors for damaged or refused records. */
 export type RecordErrorCode =
   | 'CORRUPT_MESSAGE'
   | 'INVALID_RECORD'

@@ -4,7 +4,7 @@
 
 import { EncodeError } from '../wire/errors.ts'
 
-/** Milliseconds since 1970, for nearly all; -1 for none. */
+/** Usually milliseconds since 1970; -1 for none. */
 export type Timestamp = number | bigint
 
 /** `timestamp + delta`, which wraps around at 64 bits, as in Java. */

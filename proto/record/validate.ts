@@ -125,7 +125,7 @@ function checkProducer(records: Buffer, isTransactional: boolean): void {
  */
 function checkNatively(records: Buffer, rules: ProduceRules): boolean {
   const base = baseTimestamp(records, 0)
-  // Sums of times stay exact below this.
+  // Up to 2^52, adding timestamp deltas to the base stays exact.
   if (native.checkRecords === undefined || typeof base === 'bigint' || Math.abs(base) > 2 ** 52) {
     return false
   }

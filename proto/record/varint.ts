@@ -51,7 +51,7 @@ export function writeVarlong(buffer: Buffer, value: Timestamp, position: number)
   return at
 }
 
-/** Not below 0: a bigint where a number would not be exact. */
+/** The unsigned zigzag value; a bigint where a number would not be exact. */
 function zigzag(value: Timestamp): number | bigint {
   if (typeof value === 'number') {
     const raw = value < 0 ? -2 * value - 1 : 2 * value

@@ -119,7 +119,7 @@ function bytesCodec(compact: boolean, allowNull: boolean): Codec<Buffer | null> 
   }
 }
 
-/** Up to this number of elements each is read in steps, because it may be large. */
+/** In arrays up to this length each element is itself processed in steps, as it may be large. */
 const steppedElementsMax = 16
 
 function arrayCodec<Out, In>(

@@ -37,8 +37,8 @@ export function Dialog(props: DialogProps): JSX.Element {
     }
     setBusy(false)
   }
-  // A request cannot be taken back, and a closed dialog could not show that it has failed.
-  // `closedby` holds against a second Escape too; this is for browsers that lack it.
+  // Stay open during a request: it cannot be undone, and a closed dialog could not show a failure.
+  // `closedby` does this even for a second Escape; this handler is for browsers that lack it.
   const onCancel = (event: Event) => {
     if (isBusy) event.preventDefault()
   }

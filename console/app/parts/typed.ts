@@ -3,8 +3,8 @@
 import { useLayoutEffect, useState } from 'preact/hooks'
 
 /**
- * Begins as `submitted`, and returns to it whenever it changes, as by the back button. A `key` on
- * the form would do that too, but the input would lose the focus.
+ * The input's text, reset to `submitted` whenever that changes, for example by the back button. A
+ * `key` on the form would do that too, but the input would lose the focus.
  */
 export function useTyped(submitted: string): [string, (typed: string) => void] {
   const [typed, setTyped] = useState(submitted)

@@ -56,11 +56,11 @@ export function draftOf(
   return { form, key, value, headers }
 }
 
-/** `draft`: what the form began with; null for a new record. */
+/** `draft`: the form's initial contents; null for a new record. */
 export function recordOf(form: RecordForm, draft: RecordDraft | null): SentRecord {
   const { key, value, valueSchema, headers } = form
   const typed = { value, valueSchema: valueSchema === '' || value === null ? null : valueSchema }
-  // Encoding the JSON again could lose what the schema does not know.
+  // Keep the bytes of an unedited value: encoding it again could drop fields unknown to the schema.
   const kept = value === draft?.form.value && valueSchema === draft.form.valueSchema && draft.value
   return {
     key: key === draft?.form.key ? draft.key : key === '' ? null : key,
@@ -70,7 +70,7 @@ export function recordOf(form: RecordForm, draft: RecordDraft | null): SentRecor
   }
 }
 
-/** Parses one name=value per line. A line that shows one of `kept` is that header. */
+/** Parses one name=value per line. An unedited line yields its original header from `kept`. */
 function headersIn(text: string, kept: readonly Header[]): Header[] {
   const byLine = new Map(kept.map((one) => [lineOf(one), one]))
   return text

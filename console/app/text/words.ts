@@ -36,7 +36,7 @@ export function effectOf(moves: readonly OffsetMove[]): string {
   return said.length === 0 ? 'Nothing would change.' : `${said.join(', ')}.`
 }
 
-/** A principal as the server takes it in a question: text before a colon is read as its type. */
+/** Strips 'User:' for the rights check, unless the name has a colon and would be misread. */
 export function userOf(principal: string): string {
   return principal.replace(/^User:(?=[^:]*$)/, '')
 }

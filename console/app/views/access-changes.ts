@@ -192,7 +192,7 @@ const clientQuotas: Readonly<Record<string, string>> = {
   'Percent of a request thread': 'request_percentage',
   'Changes of partitions a second': 'controller_mutation_rate',
 }
-/** The only quota of an address, which no other entity can have (KIP-612). */
+/** The only quota for IP addresses; other entities cannot have it (KIP-612). */
 const ipQuotas: typeof clientQuotas = { 'New connections a second': 'connection_creation_rate' }
 
 export function SetQuota({ onClose, onDone }: Closing): JSX.Element {

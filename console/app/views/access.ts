@@ -90,7 +90,7 @@ function Question({ query, access }: QuestionProps): JSX.Element {
     name: asked.type === 'cluster' ? 'kafka-cluster' : asked.thing,
   })
   const answer = useAnswer<RightsAnswer>(isAsked ? `/api/rights?${parameters.toString()}` : null)
-  // A changed entry may change the answer.
+  // Check again when the ACLs are reloaded, as a change may affect the answer.
   const answered = useRef(access)
   useLayoutEffect(() => {
     if (answered.current !== access) answer.reload()

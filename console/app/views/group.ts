@@ -41,7 +41,7 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
   const history = useAnswer<History>(`/api/history?series=${encodeURIComponent(series)}`, freshMs)
   const { dialog, open } = useDialog()
   const isIdle = data?.members.length === 0
-  // Not by `open`, which keeps the first props: the dialog must see that the members have left.
+  // Not opened with `open`, which keeps the initial props: the dialog must see members leave.
   const [isMoving, setMoving] = useState(false)
   const move = () => setMoving(true)
   const remove = () => open((onClose) => h(DeleteGroup, { name, onClose }))

@@ -19,7 +19,7 @@ export interface HeldProps {
 export function Held({ topic, query, mayChange }: HeldProps): JSX.Element {
   const wanted = query.get('name') ?? ''
   const path = `/api${pathTo('topics', topic)}/held`
-  // Not polled, as the list may take a read of each record.
+  // Not polled, as the server may have to read each listed record from the log.
   const { data, error, reload } = useAnswer<HeldView>(`${path}?name=${encodeURIComponent(wanted)}`)
   const { dialog, open } = useDialog()
   if (data?.count === null) {

@@ -1,4 +1,4 @@
-// Polls for the records that follow a cursor, for live mode. Uses nothing of the browser.
+// Polls for the records that follow a cursor, for live mode. Uses no browser-only APIs.
 
 import type { RecordPage, RecordRow } from '../../model.ts'
 

@@ -11,7 +11,7 @@ export interface Pages {
   readonly scanned: number
   /** Why batches could not be read. */
   readonly damaged: readonly string[]
-  /** No further page has room, and rows at the end may have been dropped. */
+  /** The row limit is reached: no further page fits, and the last rows may have been dropped. */
   readonly isFull: boolean
   /** Live mode could not keep up, and has replaced the list with the newest records. */
   readonly hasSkipped: boolean
@@ -81,7 +81,7 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
     if (!isLive || tail === undefined) return undefined
     const off = new AbortController()
     const { signal } = off
-    // Ends by the signal, and reports its errors itself.
+    // Not awaited: runs until the signal aborts, and reports errors to onError.
     void follow(tail, {
       read: async (cursor) =>
         document.hidden
@@ -90,7 +90,7 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
       startOver: async () => {
         const page = await read<RecordPage>(path, signal)
         signal.throwIfAborted()
-        // Older records that are being loaded belong to the list that is replaced.
+        // Abort the loading of older records: they belong to the list being replaced.
         stop.current.abort()
         stop.current = new AbortController()
         setLoading(false)

@@ -123,7 +123,7 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
   const choose = (event: Event) => {
     const value = (event.target as HTMLSelectElement).value
     setShown(value)
-    // An offset is no time: 37 would be read as the year 2037.
+    // Clear the input, or an offset such as 37 would be read as a time (the year 2037).
     setPlace('')
     if (value === 'newest' || value === 'oldest')
       setQuery({ from: value === 'newest' ? null : value, record: null })

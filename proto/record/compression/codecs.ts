@@ -1,7 +1,6 @@
 // Compression of record batches by the codec id in their attributes. Each codec lives in its own
 // file and its native module is loaded when first used, because most brokers see one codec or none.
-// Input is hostile: decompress never returns, and never sets out to allocate, more than it is
-// allowed.
+// Input is untrusted: decompress neither returns nor tries to allocate more than its limit.
 
 import { MuchInsideError, RecordError, UnpackLimitError } from '../record-error.ts'
 import type { Codec } from './codec.ts'

@@ -1,4 +1,4 @@
-// gzip (codec 1), by node:zlib. zlib itself ends at the output limit.
+// gzip (codec 1), by node:zlib, which enforces the output limit itself.
 
 import type { Codec } from './codec.ts'
 import { outputChunkBytes, zlib } from './zlib-options.ts'

@@ -1,6 +1,5 @@
-// A module that is loaded when first used and kept: two native modules and zlib are 8 ms and 6.5 MB
-// together that a broker of uncompressed topics never needs. Synchronous, which
-// import() is not.
+// Loads a module on first use and caches it: the two native codecs and zlib together cost 8 ms and
+// 6.5 MB, which a broker with uncompressed topics can save. Synchronous, unlike import().
 
 import { createRequire } from 'node:module'
 import type * as Zlib from 'node:zlib'

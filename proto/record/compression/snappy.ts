@@ -12,7 +12,7 @@ const native = lazyModule('snappy')
 
 const streamMagic = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00])
 const streamHeader = Buffer.concat([streamMagic, Buffer.from([0, 0, 0, 1, 0, 0, 0, 1])])
-/** snappy-java's default, which its readers are used to. */
+/** The default block size of snappy-java. */
 const streamBlockBytes = 32 * 1024
 /** At best 3 bytes expand to 64; a block that claims more is invalid. */
 const expansionMax = 22
