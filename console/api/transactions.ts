@@ -3,7 +3,7 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { type PartitionWithLeader, logEnds } from '@samsa/kafka-client/log-ends'
+import { logEnds, type PartitionWithLeader } from '@samsa/kafka-client/log-ends'
 import { latestTimestamp } from '@samsa/kafka-client/offsets'
 import {
   abortAt,
