@@ -4,7 +4,13 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { Account } from './account.ts'
-import { accountIdleMaxMs, accountsMax, fetchedBytesMin, owedSecondsMax } from './limits.ts'
+import {
+  accountIdleMaxMs,
+  accountNamesLengthMax,
+  accountsMax,
+  fetchedBytesMin,
+  owedSecondsMax,
+} from './limits.ts'
 import { type QuotaKey, QuotaTable } from './quota-table.ts'
 import { Share } from './share.ts'
 import type { BucketTerms } from './token-bucket.ts'
@@ -63,6 +69,11 @@ export type QuotaKind = 'Produce' | 'Fetch' | 'Request' | 'ControllerMutation'
 /** A percentage of one processor, in milliseconds per second. */
 const msPerPercent = 10
 
+type AccountOrder = (a: [string, Account], b: [string, Account]) => number
+
+const leastRecentlyUsed: AccountOrder = ([, a], [, b]) => a.usedAtMs - b.usedAtMs
+const longestName: AccountOrder = ([a], [b]) => b.length - a.length
+
 export class ClientQuotas {
   /** Whether there are any quotas; requests check only this if not. */
   enforced = false
@@ -77,6 +88,8 @@ export class ClientQuotas {
   /** Incremented to invalidate the accounts that connections remember. */
   #epoch = 0
   readonly #accounts = new Map<string, Account>()
+  /** Total length of the keys of `#accounts`. */
+  #namesLength = 0
   readonly #byConnection = new WeakMap<object, Shares>()
   #sweptAtMs = 0
 
@@ -94,7 +107,7 @@ export class ClientQuotas {
       // Quotas that all users or client ids share match no name; an empty one is never used.
       const found = this.#table.find(key, user ?? '', clientId ?? '')
       if (found === null || found.user !== user || found.clientId !== clientId) {
-        this.#accounts.delete(name)
+        this.#remove(name)
       } else account.change(this.#termsOf(key, found.value), nowMs)
     }
   }
@@ -242,11 +255,13 @@ export class ClientQuotas {
     const known = this.#accounts.get(name)
     if (known !== undefined) return known
     const terms = this.#termsOf(key, match.value)
-    if (this.#accounts.size >= accountsMax) this.#makeRoom()
+    if (this.#accounts.size >= accountsMax) this.#removeTenth(leastRecentlyUsed)
+    if (this.#namesLength >= accountNamesLengthMax) this.#removeTenth(longestName)
     // New accounts start without savings, except where KIP-599 grants them.
     const savedSeconds = key === 'controller_mutation_rate' ? terms.savedSecondsMax : 0
     const made = new Account(key, match, terms, nowMs, savedSeconds)
     this.#accounts.set(name, made)
+    this.#namesLength += name.length
     return made
   }
 
@@ -268,15 +283,20 @@ export class ClientQuotas {
     this.#sweptAtMs = nowMs
     const before = this.#accounts.size
     for (const [name, { usedAtMs }] of this.#accounts) {
-      if (nowMs - usedAtMs > accountIdleMaxMs) this.#accounts.delete(name)
+      if (nowMs - usedAtMs > accountIdleMaxMs) this.#remove(name)
     }
     if (this.#accounts.size < before) this.#epoch++
   }
 
-  /** Removes the least recently used tenth, so that this is not needed for each new account. */
-  #makeRoom(): void {
-    const oldest = [...this.#accounts].sort(([, a], [, b]) => a.usedAtMs - b.usedAtMs)
-    for (const [name] of oldest.slice(0, Math.ceil(accountsMax / 10))) this.#accounts.delete(name)
+  /** Removes many accounts at once, so that this is not needed for each new one. */
+  #removeTenth(order: AccountOrder): void {
+    const sorted = [...this.#accounts].sort(order)
+    for (const [name] of sorted.slice(0, Math.ceil(sorted.length / 10))) this.#remove(name)
     this.#epoch++
+  }
+
+  #remove(name: string): void {
+    this.#accounts.delete(name)
+    this.#namesLength -= name.length
   }
 }

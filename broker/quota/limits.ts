@@ -4,6 +4,9 @@
 /** Accounts of users and client ids, over all quotas. */
 export const accountsMax = 20_000
 
+/** Characters in the names of all accounts: a client id may have 32,767 bytes. */
+export const accountNamesLengthMax = accountsMax * 250
+
 /** An account unused for this long is removed, as in Kafka. */
 export const accountIdleMaxMs = 3_600_000
 

@@ -1,7 +1,7 @@
 // Enforcement of client quotas, on a fake clock.
 
 import { ClientQuotas } from '@samsa/broker/quota/client-quotas'
-import { accountIdleMaxMs, accountsMax } from '@samsa/broker/quota/limits'
+import { accountIdleMaxMs, accountNamesLengthMax, accountsMax } from '@samsa/broker/quota/limits'
 import { quotaEntityKey } from '@samsa/controller/client-quotas'
 import { describe, expect, it } from 'vitest'
 
@@ -131,6 +131,19 @@ describe('ClientQuotas', () => {
     expect(quotas.accountCount).toBeLessThanOrEqual(accountsMax)
     quotas.spend(client('last'), produce(1), accountsMax + 10 + accountIdleMaxMs)
     expect(quotas.accountCount).toBeLessThanOrEqual(20)
+  })
+
+  it('limits the memory of long client ids, and keeps the accounts of other clients', () => {
+    const quotas = held([{ 'client-id': null }, { producer_byte_rate: 1000 }])
+    quotas.spend(client('ordinary'), produce(1), 0)
+    const [ordinary] = quotas.accounts
+    for (let index = 0; index < 500; index++) {
+      quotas.spend(client(String(index).padEnd(32_000, 'x')), produce(1), 1)
+    }
+    const lengths = [...quotas.accounts].map(({ clientId }) => clientId?.length ?? 0)
+    expect(lengths.reduce((sum, length) => sum + length)).toBeLessThan(accountNamesLengthMax)
+    expect(lengths.length).toBeGreaterThan(100)
+    expect([...quotas.accounts]).toContain(ordinary)
   })
 
   it('counts what it made clients wait for', () => {
