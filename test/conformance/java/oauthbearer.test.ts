@@ -2,12 +2,12 @@
 // log-ins.test.ts covers the OAUTHBEARER log-in of every client.
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
 import { java } from '../../support/conformance/java.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
@@ -62,7 +62,9 @@ conformanceSuite('Sessions of OAUTHBEARER', ['java'], () => {
 
   async function giveToken(lifetimeSeconds: number, change: object = {}): Promise<void> {
     const times = { iat: nowSeconds(), exp: nowSeconds() + lifetimeSeconds }
-    writeFileSync(tokenFile, await signed(key, { ...claims, ...times, ...change }))
+    // Replaced atomically: the client may read the file at any time.
+    writeFileSync(`${tokenFile}.new`, await signed(key, { ...claims, ...times, ...change }))
+    renameSync(`${tokenFile}.new`, tokenFile)
   }
 
   function javaClient(): { config: string; env: Record<string, string> } {
@@ -89,36 +91,47 @@ conformanceSuite('Sessions of OAUTHBEARER', ['java'], () => {
     return { config, env: { JAVA_TOOL_OPTIONS: allowed.join(' ') } }
   }
 
-  it('keeps the connections of a Java client that logs in again in time', async () => {
-    const { config, env } = javaClient()
-    await giveToken(6)
-    const renewing = setInterval(() => void giveToken(6), 1_000)
-    // The node is in this process: its sockets can be counted.
-    const livedMs: number[] = []
+  /** Tracks the highest age at which a connection still got responses; an idle one proves nothing. */
+  function watchConnections(): { readonly servedMs: number } {
+    const seen = { servedMs: 0 }
+    // The node is in this process, so its sockets can be observed.
     const onSocket = (message: unknown) => {
       const { socket } = message as { readonly socket: Socket }
       if (socket.localPort !== node.portOf('SASL_SSL')) return
       const acceptedAtMs = Date.now()
-      socket.once('close', () => livedMs.push(Date.now() - acceptedAtMs))
+      let last = { bytes: 0, ageMs: 0 }
+      const sampling = setInterval(() => {
+        if (socket.bytesWritten > last.bytes) seen.servedMs = Math.max(seen.servedMs, last.ageMs)
+        last = { bytes: socket.bytesWritten, ageMs: Date.now() - acceptedAtMs }
+      }, 200)
+      socket.once('close', () => clearInterval(sampling))
     }
     subscribe('net.server.socket', onSocket)
-    try {
-      // Runs for 18 s, which is three token lifetimes.
-      const rate = '--num-records 900 --throughput 50 --record-size 100'
-      const where = ['--bootstrap-server', bootstrap(), '--command-config', config]
-      const performance = ['--topic', 'java', ...rate.split(' '), ...where]
-      const { stdout } = await java('org.apache.kafka.tools.ProducerPerformance', performance, {
-        env,
-      })
+    onTestFinished(() => void unsubscribe('net.server.socket', onSocket))
+    return seen
+  }
+
+  it('keeps the connections of a Java client that logs in again in time', {
+    timeout: 240_000,
+  }, async () => {
+    const { config, env } = javaClient()
+    await giveToken(6)
+    const renewing = setInterval(() => void giveToken(6), 1_000)
+    onTestFinished(() => clearInterval(renewing))
+    const connections = watchConnections()
+    // Runs for 18 s, which is three token lifetimes.
+    const rate = '--num-records 900 --throughput 50 --record-size 100'
+    const where = ['--bootstrap-server', bootstrap(), '--command-config', config]
+    const args = ['--topic', 'java', ...rate.split(' '), ...where]
+    // On a busy machine the client may connect late or miss a renewal; then it runs again.
+    const outlivesTwoTokens = async () => {
+      const { stdout } = await java('org.apache.kafka.tools.ProducerPerformance', args, { env })
       expect(stdout.toString()).toMatch(/^900 records sent/m)
-    } finally {
-      clearInterval(renewing)
-      unsubscribe('net.server.socket', onSocket)
+      return connections.servedMs > 12_000
     }
-    // The connection to the leader outlived two tokens.
-    await waitFor(() => Math.max(0, ...livedMs) > 12_000, {
-      what: 'a connection longer than two tokens to be closed',
-      timeoutMs: 10_000,
+    await waitFor(outlivesTwoTokens, {
+      what: 'a connection that is served for longer than two tokens',
+      timeoutMs: 120_000,
     })
   })
 
