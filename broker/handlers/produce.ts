@@ -158,11 +158,16 @@ class ProduceWork {
 
   /**
    * The usual case: the transaction is open in the partition, so the coordinator need not be asked.
+   * Returns whether the batch was appended or refused.
    */
   #appendIfOpen(one: TransactionalBatch): boolean {
     const leading = one.partition.leading
-    if (leading === null || guardOf(leading, one.batch) !== null) return false
-    this.#appendGuarded(one, leading, null)
+    try {
+      if (leading === null || guardOf(leading, one.batch) !== null) return false
+      this.#append(leading, one.batch, one.result, { guard: null })
+    } catch (error) {
+      this.#answer.fail(one.result, error)
+    }
     return true
   }
 

@@ -2,11 +2,14 @@
 // durably. KIP-320 leader epochs (v2), KIP-447 fencing by member and generation (v3). KIP-890: the
 // transaction is verified first; from v5 on, the request adds its `__consumer_offsets` partition.
 // Differs from Kafka: a request may have at most 50,000 partitions, and their number times the
-// bytes of the group id may be at most 16 MiB; new groups and offsets beyond half of a node's heap
-// get COORDINATOR_NOT_AVAILABLE.
+// bytes of the group id may be at most 16 MiB; new groups, offsets and producers beyond their share
+// of a node's heap get COORDINATOR_NOT_AVAILABLE.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { BrokerError } from '../errors.ts'
+import type { TransactionGuard } from '../log/producer/transaction-guards.ts'
+import { noRoomError } from '../memory-budget.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { joinError, joinTransaction } from './shared/transactional-appends.ts'
@@ -61,7 +64,13 @@ async function commit(
   }
   const { transactionalId, producerId, producerEpoch } = request
   const producer = { transactionalId, producerId, producerEpoch }
-  const guard = log.guardFor({ producerId, epoch: producerEpoch, sequence: 0 })
+  let guard: TransactionGuard | null
+  try {
+    guard = log.guardFor({ producerId, epoch: producerEpoch, sequence: 0 })
+  } catch (error) {
+    if (error instanceof BrokerError) return failed(request, noRoomError)
+    throw error
+  }
   if (guard !== null) {
     const joins = context.apiVersion >= implicitSince
     const where = [{ topic: offsetsTopic, index }]

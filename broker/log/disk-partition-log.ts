@@ -279,6 +279,7 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   guardFor(batch: GuardedBatch): TransactionGuard | null {
+    this.#appender.requireRoomFor(batch.producerId)
     return this.#state.producers.guardFor(batch, this.#environment.clock.nowMs())
   }
 

@@ -68,8 +68,10 @@ export class LogAppender implements WriteHost {
     const state = this.#state
     const nowMs = this.#appendMs()
     const batch = checked(given, { origin, config: state.config, nowMs }, options.check)
-    // The cluster's own producers are few, and must go on.
-    if (origin === 'client' && options.isBackground !== true) this.#requireRoomFor(batch)
+    // The cluster's own producers are exempt from the memory limit: they are few and must not
+    // stall.
+    if (origin === 'client' && options.isBackground !== true)
+      this.requireRoomFor(producerId(batch, 0))
     const offset = state.nextOffset
     const duplicate = state.producers.check(batch, origin, offset, options)
     if (duplicate !== undefined) return this.#duplicate(duplicate)
@@ -170,9 +172,9 @@ export class LogAppender implements WriteHost {
     }
   }
 
-  #requireRoomFor(batch: Buffer): void {
-    const id = producerId(batch, 0)
-    if (id === noProducerId || this.#state.producers.get(id) !== undefined) return
+  /** Throws a BrokerError if the producer is new in this log and the node has no memory for it. */
+  requireRoomFor(id: number): void {
+    if (id === noProducerId || this.#state.producers.isCounted(id)) return
     if (this.#environment.admitProducer()) return
     this.#state.producers.onRefusedUnchecked(id)
     // All clients retry this error, and in order.

@@ -281,7 +281,7 @@ export interface PartitionLog {
   /**
    * Returns a guard that must still be valid when the transactional batch is appended. Create it
    * before the coordinator is asked about the transaction. Null if the transaction is open here
-   * already.
+   * already. Throws a BrokerError if there is no memory for a new producer.
    */
   guardFor(batch: GuardedBatch): TransactionGuard | null
   /** Resolves once everything appended so far is on the disk. */

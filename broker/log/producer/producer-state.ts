@@ -59,8 +59,13 @@ export class ProducerState {
   /** One past the last offset that was applied. */
   endOffset = 0
 
+  /** Each guard counts as a producer: it outlasts a failed verification. */
   get producerCount(): number {
-    return this.#producers.size
+    return this.#producers.size + this.#guards.size
+  }
+
+  isCounted(id: number): boolean {
+    return this.#producers.has(id) || this.#guards.has(id)
   }
 
   entries(): Iterable<ProducerEntry> {
@@ -277,9 +282,10 @@ export class ProducerState {
   /**
    * Removes idle producers whose records are older than `expirationMs`, which is Kafka's rule. A
    * replica that copies or replays a log counts all its producers as written just now, so it can
-   * have many times those of its leader.
+   * have many times those of its leader. Also removes idle guards.
    */
   expireByTimestamps(nowMs: number, expirationMs: number): void {
+    this.#guards.expire(nowMs, producerKeptMsMin)
     for (const [id, entry] of this.#producers) {
       const isOld = entry.lastTimestamp >= 0 && entry.lastTimestamp <= nowMs - expirationMs
       if (isOld && isExpired(entry, nowMs, producerKeptMsMin)) this.#producers.delete(id)

@@ -11,7 +11,8 @@ export interface TransactionGuard {
 
 interface Verification {
   readonly guard: TransactionGuard
-  readonly sinceMs: number
+  /** When the producer last asked for the guard. */
+  takenAtMs: number
   epoch: number
   /** Later batches wait for the first one: a retry may bring it after them. */
   lowestSequence: number
@@ -29,13 +30,22 @@ export interface GuardedBatch {
 export class TransactionGuards {
   readonly #byProducer = new Map<number, Verification>()
 
+  get size(): number {
+    return this.#byProducer.size
+  }
+
+  has(producerId: number): boolean {
+    return this.#byProducer.has(producerId)
+  }
+
   take({ producerId, epoch, sequence }: GuardedBatch, nowMs: number): TransactionGuard {
     const known = this.#byProducer.get(producerId)
     if (known === undefined) {
       const guard: TransactionGuard = {}
-      this.#byProducer.set(producerId, { guard, sinceMs: nowMs, epoch, lowestSequence: sequence })
+      this.#byProducer.set(producerId, { guard, takenAtMs: nowMs, epoch, lowestSequence: sequence })
       return guard
     }
+    known.takenAtMs = nowMs
     if (epoch > known.epoch || (epoch === known.epoch && sequence < known.lowestSequence)) {
       known.epoch = epoch
       known.lowestSequence = sequence
@@ -73,8 +83,8 @@ export class TransactionGuards {
 
   /** Removes guards that were never used, because their clients have gone. */
   expire(nowMs: number, expirationMs: number): void {
-    for (const [producerId, { sinceMs }] of this.#byProducer) {
-      if (nowMs - sinceMs >= expirationMs) this.#byProducer.delete(producerId)
+    for (const [producerId, { takenAtMs }] of this.#byProducer) {
+      if (nowMs - takenAtMs >= expirationMs) this.#byProducer.delete(producerId)
     }
   }
 

@@ -127,6 +127,45 @@ it('refuses producers before a small heap is full', { timeout: 180_000 }, async 
   expect(await produce(again, producers + 1)).toBe('NOT_ENOUGH_REPLICAS')
 })
 
+it('counts producers whose transactions are refused', { timeout: 180_000 }, async () => {
+  const { client } = await start(newFolder(), await freePort([httpOffset]))
+  const transactionalId = 'unknown'
+  const produce = async (producerId: number) => {
+    const records = sequencedBatch({ producerId, sequence: 0, isTransactional: true })
+    const topicData = [
+      { name: topic, partitionData: partitions.map((index) => ({ index, records })) },
+    ]
+    const request = { transactionalId, acks: -1, timeoutMs: 30_000, topicData }
+    const [answered] = (await client.send('produce', 9, request)).responses
+    const names = answered?.partitionResponses.map(({ errorCode }) => errorByCode(errorCode).name)
+    return [...new Set(names)].join()
+  }
+  const unverified = 'INVALID_PRODUCER_ID_MAPPING'
+  await client.send('findCoordinator', 4, { keyType: 1, coordinatorKeys: [transactionalId] })
+  await expect.poll(() => produce(0), patience).toBe(unverified)
+  let producers = 1
+  while (producers < 2_000 && (await produce(producers)) === unverified) producers++
+  expect(producers).toBe(1_035)
+  expect([await produce(2_000), await produce(0)]).toEqual(['NOT_ENOUGH_REPLICAS', unverified])
+
+  const { topics } = await client.send('txnOffsetCommit', 2, {
+    transactionalId,
+    groupId: 'steady',
+    producerId: 2_000,
+    producerEpoch: 0,
+    topics: [
+      {
+        name: topic,
+        partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }],
+      },
+    ],
+  })
+  expect(topics[0]?.partitions.map(({ errorCode }) => errorByCode(errorCode).name)).toEqual([
+    refused,
+  ])
+  expect(await commit(client, 'steady', '')).toEqual(['NONE'])
+})
+
 it('refuses offsets and members before a small heap is full', { timeout: 180_000 }, async () => {
   const folder = newFolder()
   const port = await freePort([httpOffset])

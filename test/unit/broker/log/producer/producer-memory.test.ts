@@ -70,6 +70,34 @@ it('counts producers that it did not admit, such as those of a follower', async 
   expect(() => write(one, 100)).toThrow(refusal)
 })
 
+it('counts producers whose transaction is being verified, once', async () => {
+  const time = new FakeTime()
+  const { one } = await open(2, { time })
+  const guardOf = (producerId: number) => one.guardFor({ producerId, epoch: 0, sequence: 0 })
+  const guard = guardOf(1)
+  guardOf(2)
+  time.advance(1_000)
+  expect(() => guardOf(3)).toThrow(refusal)
+  expect(() => write(one, 3)).toThrow(refusal)
+  expect(guardOf(1)).toBe(guard)
+  const first = sequencedBatch({ producerId: 1, sequence: 0, isTransactional: true })
+  expect(one.append(first, { ...asClient, guard }).baseOffset).toBe(0)
+})
+
+it('at the limit, forgets the verifications that no client retries', async () => {
+  const time = new FakeTime()
+  const { one } = await open(2, { time })
+  const guardOf = (producerId: number) => one.guardFor({ producerId, epoch: 0, sequence: 0 })
+  const retried = guardOf(1)
+  guardOf(2)
+  time.advance(producerKeptMsMin)
+  guardOf(1)
+  expect(() => guardOf(3)).toThrow(refusal)
+  time.advance(1_000)
+  expect(guardOf(3)).not.toBeNull()
+  expect(guardOf(1)).toBe(retried)
+})
+
 it('loads more producers than it has room for', async () => {
   const disk = new MemoryDisk()
   const before = await open(3, {}, disk)
