@@ -1,4 +1,4 @@
-# Made by npm run gen:manifests from charts/samsa: the resources, who may use them.
+# Made by npm run gen:manifests from charts/samsa: resource definitions and user roles.
 #   kubectl apply --server-side -f manifests/definitions.yaml
 ---
 # Source: samsa/templates/crds/kafkaclusters.yaml

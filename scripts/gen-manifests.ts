@@ -26,7 +26,7 @@ metadata:
 `
 
 const definitionsHead = `\
-# Made by npm run gen:manifests from charts/samsa: the resources, who may use them.
+# Made by npm run gen:manifests from charts/samsa: resource definitions and user roles.
 #   kubectl apply --server-side -f manifests/definitions.yaml
 `
 

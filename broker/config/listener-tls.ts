@@ -53,8 +53,8 @@ export function readTlsConfig(
   if (clientAuth !== 'none' && key.format === 'pkcs12') {
     const type = values.keyOf('ssl.keystore.type')
     throw new ConfigError(
-      `${type}=PKCS12 cannot be used where clients show certificates: whoever the authorities in ` +
-        `that file signed would be let in. Export it (openssl pkcs12 -nodes -in ${key.path} ` +
+      `${type}=PKCS12 cannot be used with client certificates: every certificate authority in ` +
+        `that file would be trusted. Export it (openssl pkcs12 -nodes -in ${key.path} ` +
         `-out keys.pem) and set ${type}=PEM`,
     )
   }

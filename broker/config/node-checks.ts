@@ -81,9 +81,9 @@ function checkPlaintext(config: BrokerConfig, listener: string, what: string, ho
   const prefix = `listener.name.${listener.toLowerCase()}.ssl.`
   demand(
     isLoopback(host) || config.nodesWithoutTls,
-    `${what} is at ${host === '' ? 'all addresses' : host}, where whoever reaches it could be a ` +
+    `${what} is at ${host === '' ? 'all addresses' : host}, where any client could pose as a ` +
       `node: set listener.security.protocol.map=...,${listener}:SSL with ` +
       `${prefix}keystore.location and ${prefix}truststore.location (samsa certs makes them), ` +
-      `or ${plaintextFlag}=true in a network that nobody else is in`,
+      `or ${plaintextFlag}=true if only nodes can reach that network`,
   )
 }

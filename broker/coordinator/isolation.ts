@@ -43,10 +43,10 @@ export class Isolation {
     this.#ofUnreadable = new Set(found.map(({ id }) => id))
     const [first] = found
     if (first === undefined) return null
-    const names = [...this.#ofUnreadable].map((id) => id ?? '(nobody known)')
+    const names = [...this.#ofUnreadable].map((id) => id ?? '(unknown)')
     const more = names.length > namedMax ? ` and ${names.length - namedMax} others` : ''
     const whose = names.slice(0, namedMax).join(', ') + more
-    const text = `${found.length} records cannot be read; only whom they are about is refused: `
+    const text = `${found.length} records cannot be read; requests are refused only for: `
     return new Error(text + whose, { cause: first.error })
   }
 

@@ -33,7 +33,7 @@ export const largeBytesMax = 192 * MiB
  */
 export const ordinaryFrameBudgetBytesMax = 32 * MiB
 export const largeFrameBudgetBytesMax = 96 * MiB
-/** The largest request of a Java producer with default settings: 16 KiB for each partition. */
+/** Covers a Java producer with default settings that writes to about 16 partitions of a node. */
 export const ordinaryFrameBytesMax = 256 * KiB
 /**
  * How long a frame may hold memory that others wait for. A megabyte arrives within milliseconds.

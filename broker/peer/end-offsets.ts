@@ -37,7 +37,7 @@ async function endOffsets(
   const byLeader = Map.groupBy(partitions, (index) => topic.partitions[index]?.leader ?? -1)
   const asked = Array.from(byLeader, async ([leader, indexes]) => {
     try {
-      if (leader === -1) throw new BrokerError('LEADER_NOT_AVAILABLE', 'nobody leads it')
+      if (leader === -1) throw new BrokerError('LEADER_NOT_AVAILABLE', 'it has no leader')
       const ends =
         leader === nodeId
           ? await Promise.all(indexes.map((index) => orError(here(topic, index))))

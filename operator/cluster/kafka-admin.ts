@@ -30,7 +30,7 @@ import {
 import { Batch } from './batch.ts'
 import { quorumFacts } from './quorum-facts.ts'
 import { TopicConfigs } from './topic-configs.ts'
-import { makeTopics, topicFacts } from './topic-facts.ts'
+import { makeTopics, throttled, topicFacts } from './topic-facts.ts'
 
 export interface KafkaAdminOptions {
   /** host:port, separated by commas. */
@@ -319,9 +319,6 @@ export class KafkaAdmin implements ClusterAdmin {
     this.#cluster = null
   }
 }
-
-/** Reassignment throttles are stored as topic configs, but are not the user's settings. */
-const throttled = /\.replication\.throttled\.replicas$/
 
 function isOwnOfTopic({ name, source }: Config): boolean {
   return source === 'topic' && !throttled.test(name)

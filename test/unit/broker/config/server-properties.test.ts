@@ -195,8 +195,11 @@ describe('settings that concern each other', () => {
     ['broker.session.timeout.ms=400', 'more than twice broker.heartbeat.interval.ms'],
     ['process.roles=broker', 'needs controller.quorum.voters'],
     ['samsa.grpc.listener=:2', 'samsa.nodes.without.tls.enable=true in a network'],
-    ['samsa.grpc.listener=node-1.example.org:2', 'whoever reaches it could be a node'],
-    [controllerAt('10.0.0.1', 'PLAINTEXT'), 'CONTROLLER is at 10.0.0.1, where whoever reaches it'],
+    ['samsa.grpc.listener=node-1.example.org:2', 'any client could pose as a node'],
+    [
+      controllerAt('10.0.0.1', 'PLAINTEXT'),
+      'CONTROLLER is at 10.0.0.1, where any client could pose',
+    ],
     [controllerAt('127.0.0.1', 'SASL_SSL'), 'do not log in: use SSL'],
     [controllerAt('', 'SSL'), 'set listener.name.controller.ssl.keystore.location'],
     [
