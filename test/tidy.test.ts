@@ -1,5 +1,5 @@
-// The style is a test: what docs/STYLE.md says of files, lines, headers and imports is checked
-// here, for every file. What may pass nevertheless is in support/tidy/exceptions.ts.
+// Checks every file against the rules of docs/STYLE.md for files, lines, headers and imports.
+// Exceptions are listed in support/tidy/exceptions.ts.
 
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -23,7 +23,7 @@ const fileLinesMax = 500
 const functionLinesMax = 70
 const lineColumnsMax = 100
 const headerLinesMax = 6
-/** A handler's header also tells how it differs from Kafka: COMPATIBILITY.md is made of it. */
+/** A handler's header also lists its differences from Kafka, the source of COMPATIBILITY.md. */
 const handlerHeaderLinesMax = 10
 
 const files = readSourceFiles()
@@ -56,7 +56,7 @@ function readText(path: string): string {
   return readFileSync(join(repositoryDir, path), 'utf8')
 }
 
-/** Fails with every finding by name, so that nobody has to search for them. */
+/** Fails with a message that lists every finding. */
 function expectNone(found: readonly unknown[]): void {
   expect(found, `\n${found.map(String).join('\n')}\n`).toHaveLength(0)
 }
@@ -240,7 +240,7 @@ describe('workspaces', () => {
 })
 
 describe('exceptions', () => {
-  // Runs last: by now every rule has said which of them it needed.
+  // Must run last, after every rule has recorded the exceptions that it used.
   it('are all needed', () => {
     const idle = exceptions.filter((exception) => !used.has(exception))
     expectNone(idle.map(({ rule, path }) => `${rule}: ${path}`))
@@ -258,7 +258,7 @@ function dependencies(): Record<string, string> {
   return found
 }
 
-/** Lines of comment at the top, up to a blank one: a drawing or a table may follow below that. */
+/** Counts the header's lines up to the first blank one; a drawing or table may follow it. */
 function headerLines(lines: readonly string[]): number {
   const start = lines[0]?.startsWith('#!') === true ? 1 : 0
   let end = start
@@ -266,7 +266,7 @@ function headerLines(lines: readonly string[]): number {
   return end - start
 }
 
-/** oxlint counts them: a parser finds their ends where a pattern would guess. */
+/** Uses oxlint, because finding the end of a function reliably needs a parser. */
 function longFunctions(): string[] {
   const config = 'test/support/tidy/oxlint.json'
   const args = [

@@ -1,9 +1,9 @@
-// AddRaftVoter (key 80), versions 0-1: makes a running controller, which follows already, a voter
-// of the quorum (KIP-853). A voter is identified by its node id and the id of its metadata
-// directory, so a wiped disk is another voter.
+// AddRaftVoter (key 80), versions 0-1: makes a running controller, which is already an observer, a
+// voter of the quorum (KIP-853). A voter is identified by its node id and the id of its metadata
+// directory, so a node with a wiped disk is a different voter.
 // Differs from Kafka: the listeners are the controller's gRPC addresses, because the quorum does
-// not use Kafka's protocol; the response always waits for the commit, even if version 1 requests
-// less.
+// not use Kafka's protocol; the response always waits for the commit, even if a version 1 request
+// asks not to.
 
 import type { Endpoint } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'

@@ -1,6 +1,7 @@
-// AlterShareGroupOffsets (key 91), version 0: where a share group without members begins to read
-// (KIP-932). Makes a group that is not there. Differs from Kafka: an offset that could not be
-// stored is not left as one that is being initialized.
+// AlterShareGroupOffsets (key 91), version 0: sets the start offsets of a share group without
+// members (KIP-932). Creates the group if it does not exist.
+// Differs from Kafka: a partition whose offset could not be stored is not left marked as
+// initializing.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { alterOffsetsError } from '../coordinator/group/share/state-done.ts'

@@ -1,5 +1,6 @@
-// DeleteShareGroupOffsets (key 92), version 0: a share group without members forgets where it was
-// in whole topics (KIP-932). Differs from Kafka: nothing known.
+// DeleteShareGroupOffsets (key 92), version 0: deletes the offsets of a share group without
+// members, for whole topics (KIP-932).
+// Differs from Kafka: nothing known.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { deleteOffsetsError } from '../coordinator/group/share/state-done.ts'

@@ -1,6 +1,7 @@
 // DescribeProducers (key 61), version 0: the idempotent producers known to a partition's leader
 // (KIP-664), and the records that a topic with delivery.target has yet to deliver.
-// Differs from Kafka: also tells what is held back, to who asks in a tagged field of Samsa's.
+// Differs from Kafka: also returns the partition's held (not yet delivered) records, if the request
+// asks for them in Samsa's tagged field `samsaHeld`.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { BrokerError, errorCodeOf } from '../errors.ts'

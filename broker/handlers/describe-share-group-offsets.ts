@@ -1,6 +1,7 @@
-// DescribeShareGroupOffsets (key 90), versions 0-1: where share groups are in their topics, by the
-// store of share partitions' state (KIP-932), and how many records they have before them (v1,
-// KIP-1226). What has no state yet is at -1. Differs from Kafka: nothing known.
+// DescribeShareGroupOffsets (key 90), versions 0-1: the start offsets of share groups, from the
+// stored share partition state (KIP-932), and their lag (KIP-1226, v1). A partition without state
+// has offset -1.
+// Differs from Kafka: nothing known.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'

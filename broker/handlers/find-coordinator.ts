@@ -1,8 +1,7 @@
-// FindCoordinator (key 10), versions 0-6: which broker keeps a group, a transactional id (key type
-// 1) or, from v6 on, the state of a share partition (key type 2, KIP-932). Several keys at once
-// from v4 on, each with its own error (KIP-699). The first request makes the topic that the
-// coordinator keeps its state in.
-// Differs from Kafka: the request that makes the topic is answered once it is there, not with
+// FindCoordinator (key 10), versions 0-6: the coordinator of a group, a transactional id (key type
+// 1) or, from v6 on, a share partition (key type 2, KIP-932). Several keys at once from v4 on, each
+// with its own error (KIP-699). The first request creates the coordinator's internal topic.
+// Differs from Kafka: the request that creates the internal topic waits for it, where Kafka returns
 // COORDINATOR_NOT_AVAILABLE.
 
 import type { MetadataImage } from '@samsa/controller/image'

@@ -1,7 +1,8 @@
-// ShareAcknowledge (key 79), versions 1-2: a member of a share group says what became of the
-// records that it has acquired (KIP-932), or needs them for longer (KIP-1222, v2). Answered once
-// that is stored. Served while the feature share.version is finalized at 1. Differs from Kafka: a
-// partition that moved is answered with NOT_LEADER_OR_FOLLOWER, and where to.
+// ShareAcknowledge (key 79), versions 1-2: a share group member accepts, releases or rejects
+// acquired records (KIP-932), or renews their locks (KIP-1222, v2). Returns when the
+// acknowledgements are stored. Enabled by the feature share.version 1.
+// Differs from Kafka: a partition whose leader has changed gets NOT_LEADER_OR_FOLLOWER and the
+// current leader.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { lastEpoch } from '../share-partition/share-sessions.ts'

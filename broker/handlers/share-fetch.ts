@@ -1,9 +1,10 @@
-// ShareFetch (key 78), versions 1-2: acquires records for a member of a share group, and takes what
-// it says of earlier ones (KIP-932); acquire modes (KIP-1206, v2), longer locks (KIP-1222, v2).
-// Served while the feature share.version is finalized at 1. Differs from Kafka: a request that
-// acknowledges records is answered as soon as that is stored, whatever else it would wait for.
-// Markers, aborted records and gaps are never acquired. A stuck record holds up 50,000 offsets
-// behind it, not share.partition.max.record.locks.
+// ShareFetch (key 78), versions 1-2: acquires records for a share group member, and applies its
+// acknowledgements of earlier ones (KIP-932); acquire modes (KIP-1206, v2), lock renewal (KIP-1222,
+// v2). Enabled by the feature share.version 1.
+// Differs from Kafka: a request with acknowledgements returns as soon as they are stored, without
+// waiting for records. Transaction markers, aborted records and offset gaps are never acquired. An
+// unfinished record stops delivery only after 50,000 further offsets, not after
+// share.partition.max.record.locks.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Services } from '../services.ts'

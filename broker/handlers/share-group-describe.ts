@@ -1,5 +1,6 @@
 // ShareGroupDescribe (key 77), version 1: state, epochs, members and assignments of share groups
-// (KIP-932). Differs from Kafka: nothing known.
+// (KIP-932).
+// Differs from Kafka: nothing known.
 
 import { describeShareError } from '../coordinator/group/share/describe.ts'
 import type { Handler } from './handler.ts'

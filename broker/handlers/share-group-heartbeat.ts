@@ -1,7 +1,7 @@
-// ShareGroupHeartbeat (key 76), version 1: a member joins, keeps up with and leaves a share group
-// (KIP-932), where share.version is finalized at 1. Differs from Kafka: a member that is about to
-// get partitions is asked back after half a second, not after share.heartbeat.interval.ms; a group
-// that is being deleted takes no members until that has ended.
+// ShareGroupHeartbeat (key 76), version 1: joins, keeps alive and removes members of share groups
+// (KIP-932). Enabled by the feature share.version 1.
+// Differs from Kafka: a member that is about to get partitions gets a heartbeat interval of 500 ms
+// instead of share.heartbeat.interval.ms; a group accepts no members while it is being deleted.
 
 import { errorByName } from '@samsa/proto/kafka/errors'
 import { shareHeartbeatError } from '../coordinator/group/share/request-check.ts'

@@ -1,4 +1,4 @@
-// A violated guarantee always fails an input; its cost does only where figures are judged.
+// A violated guarantee always fails an input; its cost does only with SAMSA_TEST_FIGURES=check.
 
 import { afterEach, expect, it, vi } from 'vitest'
 import { judge } from './engine/measure.ts'

@@ -34,7 +34,7 @@ export class TestMember {
   /** 'topicId-partition' of the partitions that the member believes to own. */
   owned = new Set<string>()
   lastError = 0
-  /** Replaced when it has closed. */
+  /** Identifies the member's connection; a test replaces it to simulate a reconnect. */
   connection: object = {}
   readonly #driver: GroupDriver
   #topics: readonly string[] | null

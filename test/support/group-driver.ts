@@ -58,7 +58,7 @@ export class GroupDriver {
   holdWrites = false
   /** Requested pattern matches without a response yet. */
   readonly resolving: (Effect & { type: 'resolveRegexes' })[] = []
-  /** Requests to the store of share partitions' state without a response yet. */
+  /** Pending requests to the share partition state store. */
   readonly stateJobs: StateJob[] = []
   readonly responses = new Map<number, unknown>()
   /** Producer ids of records that belong to a transaction. */
@@ -126,7 +126,7 @@ export class GroupDriver {
     this.#memberIds.delete(who)
   }
 
-  /** Completes the oldest request to the store of share partitions' state. */
+  /** Completes the oldest request to the share partition state store. */
   endStateJob(failures: StateFailures = new Map()): StateJob {
     const job = this.stateJobs.shift()
     if (job === undefined) throw new Error('nothing is asked of the store')

@@ -97,7 +97,7 @@ export class TransactionalClient {
     this.#sequences.clear()
   }
 
-  /** With the second protocol this also adds the partition to the transaction. */
+  /** With transaction protocol 2 (KIP-890) this also adds the partition to the transaction. */
   produce(topic: string, index: number, ...values: string[]): Promise<KafkaErrorName> {
     return this.produceKeyed(
       topic,

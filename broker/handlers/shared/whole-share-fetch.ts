@@ -1,5 +1,5 @@
-// Completes a ShareFetch with all topics of its session, for its guard: the request names only
-// changes, but every topic is authorized on each request.
+// Completes a ShareFetch with all topics of its session before authorization: the request names
+// only changes, but every topic is authorized on each request.
 
 import type { Completion, RequestOf } from '../handler.ts'
 

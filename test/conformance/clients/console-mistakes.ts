@@ -1,5 +1,5 @@
-// Late answers, hasty clicks and left-over input must not make the console change what the user
-// has not read, hide a failure, or show a secret.
+// Late responses, hasty clicks and left-over input must not make the console apply a change that
+// the user has not reviewed, hide a failure, or show a secret.
 
 import { listAcls } from '@samsa/kafka-client/acls'
 import { fetchOffsets } from '@samsa/kafka-client/groups'

@@ -18,7 +18,7 @@ import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { nodeCount } from '../../support/conformance/target.ts'
 
 const partitions = 12
-/** lz4 gets the whole index. For the other codecs, these records fill many batches a partition. */
+/** lz4 gets the whole index; the other codecs get this sample, still many batches per partition. */
 const sampleRecords = 10_000
 /** More nodes change where requests go, not how batches are compressed. */
 const compressions: Compression[] =

@@ -22,7 +22,7 @@ const topic = 'mirrored-orders'
 const mirrored = `east.${topic}`
 const partitions = 3
 const recordsPerPartition = 100
-/** Each look starts a JVM, which takes the processor from MirrorMaker. */
+/** Polls rarely: each poll starts a JVM, which takes CPU time from MirrorMaker. */
 const patience = { timeoutMs: 180_000, everyMs: 2_000 }
 
 conformanceSuite('MirrorMaker 2', ['java'], () => {

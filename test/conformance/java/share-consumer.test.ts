@@ -204,7 +204,7 @@ conformanceSuite('share groups', ['java'], () => {
     })
 
     it('gives what a consumer had that was killed to another, before its locks run out', async () => {
-      // Both outlast the test, so only the closed connection can release the records.
+      // Both timeouts outlast the test, so only the closed connection can release the records.
       const anHour = ['share.record.lock.duration.ms=3600000', 'share.session.timeout.ms=3600000']
       const { topic, group } = await fresh(1, anHour)
       await consumers.tell('produce', topic, 5, 'k')

@@ -37,7 +37,7 @@ it('brokers serve without the API server, and a change is seen within 5 s after 
   } finally {
     await apiServer('start')
   }
-  // Change it at once: only this test knows yet that the API server is back.
+  // Change the spec at once, before the operator has noticed that the API server is back.
   await cluster.change({ config: { 'log.retention.ms': 3_600_000 } })
   const startMs = performance.now()
   const [first] = cluster.addresses

@@ -1,5 +1,5 @@
-// From nothing to a cluster that serves: the chart, the example of three brokers, clients in a pod
-// and outside, and the topics that are edited as resources.
+// A first installation: the chart, the three-broker example, clients in a pod and outside
+// Kubernetes, and topics managed as KafkaTopic resources.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { expectFigure } from '../../support/conformance/figures.ts'

@@ -1,4 +1,4 @@
-// Kubernetes nodes that die: for a while, or for good.
+// Kubernetes nodes that fail, temporarily or permanently.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { expectFigure } from '../../support/conformance/figures.ts'

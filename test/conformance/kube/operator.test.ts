@@ -1,5 +1,4 @@
-// The operator that leads goes away in the middle of a roll, in several ways, and another takes
-// over.
+// The leading operator is lost in the middle of a roll, in several ways, and another takes over.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { expectFigure } from '../../support/conformance/figures.ts'

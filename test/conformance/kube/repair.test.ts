@@ -49,7 +49,7 @@ describe('a spec that no pod can run by, and then a good one', () => {
       async (one) => stuck(one) && (await cluster.pods()).some((pod) => !isPodReady(pod)),
       'a pod to be stuck',
     )
-    // The others are left alone: only one of three is out.
+    // The other pods are not touched: only one of three is down.
     await waitFor(async () => (await cluster.pods()).filter(isPodReady).length === 2, {
       what: 'two pods to be ready',
       timeoutMs: 30_000,

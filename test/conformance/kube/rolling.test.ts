@@ -1,5 +1,5 @@
-// Changes of a cluster under load: what restarts pods, what does not, and what has to wait. Each
-// with producers of acks=all and a consumer outside.
+// Which changes of a KafkaCluster restart pods, and in which order. The first roll runs under load
+// from an acks=all producer and a consumer outside Kubernetes.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { expectFigure } from '../../support/conformance/figures.ts'

@@ -1,4 +1,4 @@
-// Controllers and brokers that come and go under load, by editing the resource.
+// Controllers and brokers are added and removed under load, by editing the resource.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { expectFigure } from '../../support/conformance/figures.ts'

@@ -1,8 +1,8 @@
 // An ordinary month of a cluster, in minutes: it is upgraded from the released version, grows from
 // one node to three and to five, shrinks, and is restarted node by node, while its topics are
-// compacted, expanded, moved and recreated. Clients of four languages write and read all the while
-// and never restart. Nothing may be lost, doubled or out of order, and no log may warn of what is
-// ordinary.
+// compacted, expanded, moved and recreated. Clients in four languages write and read throughout and
+// never restart. No record may be lost, duplicated or reordered, and these routine operations must
+// not log warnings.
 
 import { afterAll, beforeAll, expect } from 'vitest'
 import { conformanceSuite } from '../../support/conformance/suite.ts'

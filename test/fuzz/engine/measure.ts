@@ -1,6 +1,6 @@
 // Measures the cost of one input: this thread's CPU time, and memory, both as bytes allocated and
-// as the process's high-water mark, which garbage collection cannot hide. Costs are figures: they
-// are reported, and fail an input only with SAMSA_TEST_FIGURES=check.
+// as the process's high-water mark, which garbage collection cannot hide. Costs are always
+// reported, but fail an input only with SAMSA_TEST_FIGURES=check.
 
 import { getHeapStatistics } from 'node:v8'
 import { figuresAreJudged } from '../../support/conformance/target.ts'
@@ -15,8 +15,8 @@ export interface Cost {
 }
 
 /**
- * Runs one input and returns its cost. Throws if it violates a guarantee or, where figures are
- * judged, exceeds the limits on every try.
+ * Runs one input and returns its cost. Throws if it violates a guarantee or, with
+ * SAMSA_TEST_FIGURES=check, exceeds the limits on every try.
  */
 export async function judge(target: OpenTarget, input: Buffer, limits: Limits): Promise<Cost> {
   let cost = await costOf(target, input)

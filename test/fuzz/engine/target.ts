@@ -19,7 +19,7 @@ export interface OpenTarget {
   close(): Promise<void>
 }
 
-/** Judged only with SAMSA_TEST_FIGURES=check. */
+/** Enforced only with SAMSA_TEST_FIGURES=check. */
 export interface Limits {
   /** Thread CPU time per input. */
   readonly cpuMsMax: number

@@ -1,6 +1,6 @@
-// Requests to a real node, over a socket, by the path that all requests take: every API that is
-// served, in every version. Each is answered by something that decodes, or its connection closes;
-// nothing is logged as unexpected, and the node lives on.
+// Requests to a real node over a socket, for every served API in every version. Each gets a
+// response that decodes, or its connection closes; no unexpected error is logged, and the node
+// keeps running.
 
 import { connect, type Socket } from 'node:net'
 import { handlers } from '@samsa/broker/handlers/registry'

@@ -1,5 +1,5 @@
 // Topics with delivery.target on a real node: records reach the target when they are due, never
-// earlier, each once, also when the node was away meanwhile.
+// earlier, and exactly once, even if the node was down meanwhile.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { isControl } from '@samsa/proto/record/batch'

@@ -55,7 +55,7 @@ function fetch(client: KafkaClient) {
   })
 }
 
-/** The throttle time plus the request's duration, in which quota accrued that shortened it. */
+/** The throttle time plus the request's duration: quota that accrues meanwhile shortens it. */
 async function owedMs(send: () => Promise<{ readonly throttleTimeMs: number }>): Promise<number> {
   const startedAtMs = performance.now()
   const { throttleTimeMs } = await send()

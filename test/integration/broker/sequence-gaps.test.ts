@@ -1,4 +1,4 @@
-// Batches that are in flight behind one that was refused before it got to a log.
+// Sequence gaps: the errors for batches in flight behind one that was refused before its append.
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, beforeAll, expect, it } from 'vitest'

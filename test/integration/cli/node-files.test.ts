@@ -1,5 +1,5 @@
-// `samsa node` with files of its configuration that are missing or wrong: it does not start, and
-// says in one line which key it is and what to do.
+// `samsa node` with a configuration that names missing or invalid files: it does not start, and
+// prints one line with the config key and the remedy.
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -47,7 +47,7 @@ async function read<T>(path: string, { port } = running): Promise<T> {
   return (await (await fetch(`http://${host}:${port}/api${path}`)).json()) as T
 }
 
-/** Returns the status. */
+/** Posts with the session's token and returns the HTTP status. */
 async function post(path: string, body: object, to = running): Promise<number> {
   const { token } = await read<Session>('/session', to)
   const response = await fetch(`http://${host}:${to.port}/api${path}`, {

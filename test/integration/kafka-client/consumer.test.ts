@@ -1,5 +1,5 @@
-// The consumer against a broker that answers as the test tells it to: where it starts and stops,
-// what it does when leaders move and records are gone.
+// The consumer against a scripted broker: where it starts and stops, and what it does when leaders
+// move or records were deleted.
 
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { Consumer, type ConsumerOptions } from '@samsa/kafka-client/consumer'

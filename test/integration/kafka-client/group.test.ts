@@ -1,5 +1,5 @@
-// A consumer as a member of a group: what it does when the coordinator moves, and when it ends
-// while the group keeps it waiting.
+// A consumer in a group: what it does when the coordinator moves, when its last commit fails, and
+// when it ends while waiting for a rebalance.
 
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { Consumer } from '@samsa/kafka-client/consumer'

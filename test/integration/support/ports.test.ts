@@ -1,4 +1,4 @@
-// The ports that tests ask for before anything listens on them.
+// freePort returns distinct ports even before anything listens on them.
 
 import { expect, it } from 'vitest'
 import { freePort } from '../../support/conformance/ports.ts'

@@ -23,7 +23,7 @@ export type Flaw =
   | 'acks early'
   /** A leader tells each follower that its log is a prefix. */
   | 'logs always agree'
-  /** As before KIP-101. */
+  /** A follower truncates to its high watermark, as Kafka did before KIP-101. */
   | 'cuts to the high watermark'
   /** A truncated log keeps the producer state of the removed batches. */
   | 'keeps producers of what is cut'

@@ -15,7 +15,7 @@ const catchUpMs = 3_000
 /** A killed broker is fenced after 9 s, and the quorum may first need a new leader. */
 const fencedMs = 15_000
 
-// Nobody writes to it: min.insync.replicas only decides which replicas are eligible leaders.
+// No records are produced, so min.insync.replicas only affects the eligible leader replicas.
 const cluster = await startCluster({
   kind: 'kafka',
   nodes: 3,

@@ -24,7 +24,8 @@ export interface ClusterOptions {
   /** Additional listeners by name, with their protocol: SSL or SASL_SSL. Also for CONTROLLER. */
   listeners?: Record<string, string>
   /**
-   * Clients use an address for each node that also exists while the node is down: see FrontDoor.
+   * Gives each node a client address that accepts connections even while the node is down: see
+   * FrontDoor.
    */
   frontDoors?: boolean
   /**

@@ -14,7 +14,7 @@ const given = Number(process.env['SAMSA_TEST_PORTS_FROM'] ?? 0)
 const firstPort = given > 0 ? given : portsFrom + half * 2 * clusterPorts
 const lastPort = firstPort + clusterPorts - 1
 const attemptsMax = 200
-/** The latest results, on which their callers may not be listening yet. */
+/** Recently returned ports: they may look free because their callers are not listening yet. */
 const recent: number[] = []
 const recentMax = 16
 

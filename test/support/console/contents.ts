@@ -172,7 +172,7 @@ async function addRecords(client: Cluster): Promise<void> {
   ])
 }
 
-/** topic-0, topic-1... and group-0, group-1..., each of which has read the topic of its number. */
+/** Adds topic-0, topic-1... and group-0, group-1...; group-n has a committed offset in topic-n. */
 async function addMany(client: Cluster): Promise<void> {
   const atOnce = 100
   // One replica each: three would triple the start-up time and test nothing new.

@@ -1,4 +1,4 @@
-// The store of share partitions' state, kept in memory, for tests that have no share coordinator.
+// An in-memory store of share partition state, for tests that have no share coordinator.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type {

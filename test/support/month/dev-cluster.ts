@@ -76,7 +76,8 @@ export class DevCluster {
     await Promise.all(nodes.map((node) => node.stop()))
     const dev = this.#dev
     this.#dev = null
-    // `samsa dev` exits by itself once all its nodes were restarted; in 269dc6f with an error.
+    // `samsa dev` exits by itself once all its nodes were restarted. Its exit code is then ignored,
+    // because the released version (program.ts) exits with an error.
     if (dev === null || dev.hasEnded) return
     const code = await dev.stop()
     if (code !== 0) throw new Error(`samsa dev stopped with ${code}`)

@@ -52,7 +52,7 @@ export function imageWith(
   }
 }
 
-/** Lets all work end that waits neither for a timer nor for a held disk. */
+/** Runs all pending work that does not wait for a timer or a blocked disk operation. */
 export async function quiet(): Promise<void> {
   for (let turn = 0; turn < 100; turn++) await new Promise(setImmediate)
 }
@@ -72,7 +72,7 @@ export class LoneBroker {
   readonly replicas: ReplicaManager
   readonly isrChanges: AlterPartition[] = []
   readonly leaderships: ('elected' | 'resigned')[] = []
-  /** What the followed partitions have asked of their leaders, and told them. */
+  /** The follow requests, and below the progress reports, that this broker sent to leaders. */
   readonly follows: { subscriber: LinkSubscriber; follow: number; logEndOffset: number }[] = []
   readonly progress: number[] = []
   isRegistered = true

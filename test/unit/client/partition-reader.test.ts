@@ -1,4 +1,4 @@
-// How long the reader of a partition bears with errors that may pass.
+// How long a partition reader retries after transient errors.
 
 import { Readable } from 'node:stream'
 import { SamsaError } from '@samsa/client/errors'

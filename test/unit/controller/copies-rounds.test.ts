@@ -31,7 +31,7 @@ it('they grow until nothing is left to copy, and again for each broker that join
   expect(await begunAfter(brokers(1, 2), 1)).toBe(3)
   // Replicas that are later moved off a broker stay off it.
   expect(await begunAfter(brokers(1, 2), 1)).toBe(3)
-  // A broker that returns is not new, unless it was given up in between.
+  // A returning broker counts as new only if it was unregistered in between.
   expect(await begunAfter(brokers(1), 1)).toBe(3)
   expect(await begunAfter(brokers(1, 2), 1)).toBe(4)
 })

@@ -1,4 +1,4 @@
-// The controller around its decisions: commits, leadership, snapshots, full disks.
+// The controller apart from its decision logic: commits, leadership, snapshots, full disks.
 
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import { configOverrides } from '@samsa/controller/image'

@@ -114,7 +114,7 @@ describe('a client that acts as a node without ClusterAction (CVE-2018-1288)', (
     const names = Array.from({ length: 20_000 }, (_, index) => `t${index}`)
     const marker = { producerId: 1, producerEpoch: 0, transactionResult: true, coordinatorEpoch: 0 }
     const marked = names.map((name) => ({ name, partitionIndexes: [0] }))
-    // The response has no throttle time, so the charge is read where it is made.
+    // The response has no throttle time, so spy on the call that charges the quota.
     const spend = vi.spyOn(ClientQuotas.prototype, 'spend')
     onTestFinished(() => spend.mockRestore())
     const sentMs = performance.now()

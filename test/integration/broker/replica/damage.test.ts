@@ -151,7 +151,7 @@ it('a last batch that reads cannot find is damage, and is not taken for a gap', 
 })
 
 describe('a batch in mid-log whose base offset has a bit flipped downwards', () => {
-  /** The third broker is away while offsets 5 to 9 are written, and 5 then reads as 1. */
+  /** Writes offsets 5 to 9 while broker 3 is down; `flip` turns the base offset 5 into 1. */
   async function damagedWhileAway() {
     const first = await startWith(5)
     await cluster.broker(3).crash()

@@ -1,5 +1,5 @@
 // A node with two disks starts without one of them: a partition whose only replica is there waits
-// for the disk, until an operator gives its records up.
+// for the disk, until an operator accepts the loss of its records.
 
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -181,7 +181,7 @@ describe('a partition of three replicas', () => {
     const { topicId, log } = first.leading
     const change = { type: 'partitionChange', topicId, partitionId: 0 } as const
     cluster.controller.apply([{ ...change, leader: -1, isr: [1] }])
-    // So large that each read has one batch, and begins in a gap.
+    // Batches this large are read one at a time, so each read begins in an offset gap.
     const records = [{ key: null, value: Buffer.alloc(600_000) }]
     for (const baseOffset of [3, 9, 20]) {
       await log.appendAsFollower(encodeBatch(records, { baseOffset, leaderEpoch: 0 })).written

@@ -347,7 +347,7 @@ describe('read', () => {
     )
     for (const stream of streams) stream.on('error', () => undefined)
     await Promise.all(streams.map((s) => new Promise((resolve) => s.once('readable', resolve))))
-    // A reader that keeps up gets everything meanwhile; so would the others, if nothing held them.
+    // A fast reader gets all records meanwhile; without backpressure, so would the slow ones.
     const all = await storage.read({ topic, form: Form.FORM_BATCHES, endOffset: 250 }).all()
     const topicBytes = all.reduce((sum, { batches }) => sum + batches.length, 0)
     expect(topicBytes).toBeGreaterThan(250 * value.length)

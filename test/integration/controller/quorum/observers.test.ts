@@ -164,7 +164,7 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
     const { askedCount } = removed
     await quorum.start(founder)
     await until('the founder has asked who it is', () => removed.askedCount > askedCount)
-    // Time for a change of voters, which takes two commits.
+    // Leaves time for an unwanted change of voters, which would take two commits.
     for (let count = 0; count < 20; count++) {
       await quorum.append(`${count}`)
       await until('it follows', () => follows(removed, `${count}`))

@@ -132,7 +132,7 @@ describe('a quorum under load', () => {
     for (const member of quorum.members) {
       member.onLead = ({ texts }) => {
         termsLed++
-        // A new leader has been given all earlier records before it is told to lead (KAFKA-17333).
+        // A new leader gets all earlier records before it is notified that it leads (KAFKA-17333).
         expect(includesInOrder(texts, load.acknowledged)).toBe(true)
       }
     }
@@ -205,7 +205,7 @@ class Load {
         await this.#quorum.append(text)
         this.acknowledged.push(text)
       } catch {
-        // Not acknowledged: it may be there or not.
+        // Not acknowledged: the text may or may not be in the log.
         await setTimeout(5)
       }
     }

@@ -1,5 +1,5 @@
-// A search that begins at marks finds the same due records as one through the whole index, whatever
-// has begun to wait and whichever partitions were busy.
+// A search for due records that starts at the saved marks (held/due-marks.ts) finds the same
+// records as a full index scan, for any added records and any busy target partitions.
 
 import { type HeldEntry, HoldIndex } from '@samsa/broker/held/hold-index'
 import * as fc from 'fast-check'

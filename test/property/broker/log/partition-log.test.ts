@@ -161,7 +161,7 @@ class Subject {
     const offset = Math.max(this.#start, this.#batches[kept]?.baseOffset ?? this.#end)
     await this.log.truncateTo(offset)
     this.#batches = this.#batches.slice(0, kept)
-    // Where the log start lies within a batch, that batch is gone whole and the log begins there.
+    // If the log start is inside a batch, that whole batch is removed and the log begins there.
     if (this.#batches.length === 0) this.#start = offset
   }
 

@@ -51,7 +51,7 @@ describe('FrameReader', () => {
           return true
         })
         const stream = framed(sent)
-        // Bytes one by one are slow in large streams and prove nothing that small ones do not.
+        // Tiny chunks make large streams slow, and small streams already cover them.
         feed(reader, stream, stream.length > 100_000 ? cut.map((size) => size + 4_000) : cut)
         reader.close()
         expect(Buffer.concat(received).equals(Buffer.concat(sent))).toBe(true)

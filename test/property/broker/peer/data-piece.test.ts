@@ -1,4 +1,5 @@
-// Pieces have a custom encoder: the generated decoder must read them, however they are joined.
+// The data pieces of replication streams have a custom encoder: the generated decoder must read
+// them, however they are joined.
 
 import {
   allocateWithHeadroom,

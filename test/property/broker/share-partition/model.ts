@@ -304,7 +304,7 @@ export function entriesOf(runs: readonly Readonly<Run>[]): Partial<Entry>[] {
   )
 }
 
-/** How often a finished record was delivered is not kept exactly. */
+/** The fields to compare: only the state for a finished record, whose delivery count is inexact. */
 export function comparable(entry: Omit<Entry, 'write' | 'isTold'>): Partial<Entry> {
   const { state, deliveries, owner, next } = entry
   return isFinal(entry as Entry) ? { state } : { state, deliveries, owner, next }

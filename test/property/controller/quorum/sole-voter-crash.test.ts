@@ -24,7 +24,7 @@ class Life {
     this.#random = new Random(seed)
   }
 
-  /** Starts, appends alone and together, takes snapshots, until done or crashed. */
+  /** Starts the log, appends single and several records, and takes snapshots, unless it crashes. */
   async live(name: string): Promise<void> {
     const recorder = new Recorder()
     const log = soleVoterLog(this.directory)

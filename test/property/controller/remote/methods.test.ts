@@ -340,7 +340,7 @@ const cases: {
 
 const names = Object.keys(cases).filter(isRemoteMethod)
 
-/** fast-check makes objects without a prototype now and then; clones of buffers lose theirs. */
+/** Normalizes prototypes: fast-check omits some, and cloning turns a Buffer into a Uint8Array. */
 function plain(value: unknown): unknown {
   return withBytes(structuredClone(value))
 }

@@ -11,7 +11,7 @@ interface Scene {
   readonly partitions: readonly PlanPartition[]
 }
 
-/** Brokers in `racks` racks (1: in none), and topics whose replicas are anywhere on them. */
+/** Brokers in up to `racksMax` racks (1 means no racks), and topics with random placements. */
 function scenes({ racksMax = 1, partitionsMax = 40 } = {}): fc.Arbitrary<Scene> {
   return fc
     .record({

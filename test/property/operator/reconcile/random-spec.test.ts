@@ -32,7 +32,7 @@ const base: Choice = {
   hasListener: false,
 }
 
-/** So little that no container starts. */
+/** A memory size with which no container starts. */
 const tooLittle = '1'
 
 const choices = fc.record({

@@ -1,5 +1,5 @@
-// Every outcome in the tables below is what Apache Kafka 4.3.1 answered to the same change, unless
-// a line says that it is ours.
+// Every outcome in the tables below is Apache Kafka 4.3.1's response to the same change, unless it
+// is marked as ours.
 
 import { applyChanges, replaceOverrides } from '@samsa/broker/config/alter'
 import { resolveBrokerConfig } from '@samsa/broker/config/broker-config'

@@ -81,8 +81,8 @@ function ours(rows: readonly ConfigRow[]): OracleRow[] {
   return byName(shared.map(asOracle))
 }
 
-// Kafka answers 168, its default, once log.retention.ms is set on the running broker; the file says
-// 100.
+// Once log.retention.ms is set on the running broker, Kafka reports the default of 168 hours; we
+// report the 100 of the properties file.
 function asTheFileSays(row: OracleRow): OracleRow {
   return row.name === 'log.retention.hours' ? { ...row, value: '100' } : row
 }

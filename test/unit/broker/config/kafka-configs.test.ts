@@ -97,7 +97,7 @@ function expected(row: Row): object {
   )
 }
 
-// An empty entry names no replica, whatever Kafka's regular expression lets through.
+// Kafka's regular expression accepts empty entries; we refuse them, as they name no replica.
 const refusedHereOnly: Readonly<Record<string, readonly string[]>> = {
   'topic leader.replication.throttled.replicas': [','],
   'topic follower.replication.throttled.replicas': [','],

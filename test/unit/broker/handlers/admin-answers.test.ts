@@ -1,6 +1,5 @@
-// Our handlers against what Apache Kafka 4.3.1 answered to the same requests: error codes,
-// messages, defaults, paging, config sources. The vectors were recorded by playing the scenario
-// against it (test/conformance/admin).
+// Compares our handlers with Apache Kafka 4.3.1's responses to the same requests: error codes,
+// messages, defaults, paging, config sources. test/support/admin/record.ts records the vectors.
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'

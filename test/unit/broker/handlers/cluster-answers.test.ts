@@ -1,6 +1,6 @@
-// Our handlers against what three nodes of Apache Kafka 4.3.1 answered to the same requests:
-// elections, reassignments, features, the quorum, a broker that is gone. The vectors were recorded
-// by playing the scenario against them (test/support/admin/record-cluster.ts).
+// Compares our handlers with the responses of a three-node Apache Kafka 4.3.1 to the same requests:
+// elections, reassignments, features, the quorum, a failed broker.
+// test/support/admin/record-cluster.ts records the vectors.
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'

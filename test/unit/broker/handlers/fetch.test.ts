@@ -1,4 +1,5 @@
-// How long a fetch waits, what it holds meanwhile, and what happens when its session moves on.
+// How long a fetch waits, how much memory it holds meanwhile, and what happens when the next fetch
+// of its session starts.
 
 import { FetchSession } from '@samsa/broker/fetch-sessions/fetch-session'
 import { FetchSessions } from '@samsa/broker/fetch-sessions/fetch-sessions'
@@ -181,7 +182,7 @@ describe('a fetch that waits', () => {
 })
 
 describe('a fetch of a session', () => {
-  // The guard was asked about the topics of its own request, not about those of the next one.
+  // A fetch was authorized for its own topics, not for those that the next fetch adds.
   it('is refused once the next one has begun, also when the session was given up', async () => {
     const fetchSessions = new FetchSessions({ slots: () => 10, random: () => 0.5 })
     const time = new FakeTime()

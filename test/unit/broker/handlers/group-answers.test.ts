@@ -1,5 +1,5 @@
-// Our handlers and coordinator against what Apache Kafka 4.3.1 answered to the same requests. The
-// vectors were recorded by playing the scenario against it (test/support/groups/record.ts).
+// Compares our handlers and coordinator with Apache Kafka 4.3.1's responses to the same requests.
+// test/support/groups/record.ts records the vectors.
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-// AlterShareGroupOffsets and DeleteShareGroupOffsets at a broker that another one has named as the
-// coordinator before it is ready.
+// AlterShareGroupOffsets and DeleteShareGroupOffsets at a coordinator that is not ready yet,
+// although another broker already directs clients to it.
 
 import { alterShareGroupOffsets } from '@samsa/broker/handlers/alter-share-group-offsets'
 import { deleteShareGroupOffsets } from '@samsa/broker/handlers/delete-share-group-offsets'

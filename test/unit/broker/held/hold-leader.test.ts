@@ -1,5 +1,5 @@
-// A leader of a hold log reads what it delivers piece by piece, and another leadership of the same
-// node may begin meanwhile.
+// The leader of a hold log reads the records to deliver in several steps; meanwhile the same node
+// may become leader again.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -15,7 +15,7 @@ import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { expect, it, onTestFinished, vi } from 'vitest'
 
-/** Too far from each other for one read. */
+/** Too far apart to be fetched in one read. */
 const offsets = [0, 1_000]
 const underWay = {
   topicId: 'orders',

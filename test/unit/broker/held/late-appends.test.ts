@@ -1,4 +1,4 @@
-// Appends that take effect after their sender has gone on: a delivery that was given up, and the
+// Appends that take effect after their sender has stopped waiting: an abandoned delivery, and the
 // journal entry of a replaced HoldLeader. Runs on a real log and index.
 
 import { BrokerError } from '@samsa/broker/errors'

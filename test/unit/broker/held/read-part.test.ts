@@ -32,7 +32,7 @@ async function holdLog(sizes: readonly (readonly [count: number, compression: 'n
   const { records: batches } = await log.read(all)
   const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
   indexes.answer({ type: 'fold', path, batches, passed: null, ...how })
-  // As in the thread, the bytes of a request are gone once it is answered.
+  // Wipes the request's buffers after the response: the real thread does not keep them either.
   const ask = async (request: IndexRequest) => {
     const answer = indexes.answer(request)
     for (const bytes of bytesOf(request)) bytes.fill(0)

@@ -112,7 +112,7 @@ describe('an append', () => {
     const [reached, held] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     let syncs = 0
     disk.onOperation = ({ kind }) => {
-      // The first one is that of the leader epochs' file.
+      // Blocks the second directory sync; the first is for the leader epoch file.
       if (kind !== 'syncDirectory' || ++syncs !== 2) return undefined
       reached.resolve()
       return { kind: 'wait', until: held.promise }

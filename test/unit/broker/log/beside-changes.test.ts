@@ -29,7 +29,7 @@ function duringNext(disk: MemoryDisk, kind: 'read' | 'status', change: () => Pro
   return () => isDone
 }
 
-/** As the manager does for each of its logs. */
+/** Applies retention, as the log manager does for each of its logs. */
 function applyRetention(log: PartitionLog): Promise<number> {
   if (!(log instanceof DiskPartitionLog)) throw new TypeError('this log is not on a disk')
   return log.applyRetention()

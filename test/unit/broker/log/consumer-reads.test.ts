@@ -206,7 +206,7 @@ describe('a consumer', () => {
     }
     expect(perRequest.length).toBeGreaterThan(1)
     expect(Math.max(...perRequest)).toBeLessThan(1100)
-    // The second read uses what the first ones learned.
+    // A repeated read skips the empty batches that the earlier reads found.
     reads = 0
     await read(log, 0)
     expect(reads).toBeLessThan(4)
@@ -341,7 +341,7 @@ describe('all consumers', () => {
   }, 60_000)
 })
 
-/** The six bytes of a marker's value as text. */
+/** Whether the text is the six-byte value of a transaction marker. */
 function isMarker(value: string): boolean {
   return value.startsWith('\0')
 }

@@ -1,6 +1,6 @@
-// Faults at every operation, not crashes: the disk refuses once, with EIO or for want of room. What
-// was acknowledged stays readable or is there after a restart; a producer that resends as clients
-// do has every record in once, in order.
+// Disk errors, rather than crashes, at every operation: the disk fails once, with EIO or because it
+// is full. Acknowledged records stay readable or are there after a restart; a producer that resends
+// as clients do gets each record written once, in order.
 
 import { BrokerError } from '@samsa/broker/errors'
 import type { LogManager } from '@samsa/broker/log/log-manager'

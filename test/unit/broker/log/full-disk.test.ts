@@ -1,4 +1,4 @@
-// A disk without a free byte: what readers see while a write is undone, and how room comes back.
+// A full disk: what readers see while a write is rolled back, and how space is freed again.
 
 import { OffsetCheckpoint } from '@samsa/broker/log/checkpoint/offset-checkpoint'
 import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'

@@ -1,4 +1,4 @@
-// A log that was taken from a process which may wake up and finish a write.
+// A log taken over from a frozen process, which may resume and finish a write.
 
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import { setBaseOffset } from '@samsa/proto/record/batch'
@@ -18,7 +18,7 @@ async function valuesOf(log: PartitionLog): Promise<string[]> {
   return (await readAll(log)).map(([, value]) => value)
 }
 
-/** The former process's file, and the disk as the next one finds it. */
+/** The disk as the next process finds it, and a function for the former process's late write. */
 async function takenOver(values: readonly string[]) {
   const before = new MemoryDisk()
   const log = await openLog(await openManager(before))

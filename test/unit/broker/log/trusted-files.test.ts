@@ -1,4 +1,5 @@
-// A start scans only a part of a log. What it trusts must be complete, whatever came before.
+// Start-up scans only part of a log. The index files that it trusts must be complete, whatever
+// happened to their segment before.
 
 import { OffsetCheckpoint } from '@samsa/broker/log/checkpoint/offset-checkpoint'
 import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'

@@ -1,5 +1,5 @@
-// Logs that a start could not load, for want of a key or because of damage: the node runs and stops
-// without them, and a later start must find them as they were left.
+// Logs that could not be loaded at start-up, because of a missing key or damage: the node runs and
+// stops without them, and a later start must find them unchanged.
 
 import { EncryptedDisk } from '@samsa/broker/disk/encryption/encrypted-disk'
 import { describe, expect, it } from 'vitest'

@@ -253,7 +253,7 @@ describe('NetworkServer', () => {
     const [whole, ordinary] = [open(port), open(port)]
     const text = `p${'x'.repeat(300_000)}`
     whole.send(text)
-    // Ordinary frames do not wait for that.
+    // Ordinary frames do not wait for the memory for large frames.
     ordinary.send(`p${'y'.repeat(100_000)}`)
     await eventually(() => expect(service.held.map((held) => held.text[1])).toEqual(['y']))
     await eventually(() => expect(service.held.map((held) => held.text[1])).toEqual(['y', 'x']))
@@ -362,7 +362,7 @@ describe('NetworkServer', () => {
     })
     const clients = [open(port), open(port), open(port)]
     await eventually(() => expect(refused).toEqual(['max.connections.per.ip']))
-    // The client hears of it a little later than the server.
+    // The client sees the close a little after the server has reported it.
     await eventually(() => expect(clients.filter((one) => one.isClosed())).toHaveLength(1))
     expect(server.connectionCount).toBe(2)
   })

@@ -1,4 +1,5 @@
-// A broker that stops while its controller goes on, or does not know it any more.
+// Controlled shutdown of a broker, when the controller approves it and when a new controller
+// rejects the broker.
 
 import { EventEmitter } from 'node:events'
 import { BrokerSession, type BrokerSessionOptions } from '@samsa/broker/peer/broker-session'

@@ -1,4 +1,4 @@
-// A followed partition on a real log: what it takes from the leader after an append has failed.
+// A followed partition on a real log: which batches it accepts after an append has failed.
 
 import { setBaseOffset, setLeaderEpoch } from '@samsa/proto/record/batch'
 import { expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// The changes of a replica's role, as the coordinators hear of them.
+// How coordinators are notified of changes of a replica's role.
 
 import { expect, it } from 'vitest'
 import { imageWith, LoneBroker, quiet } from '../../../support/replica/lone-broker.ts'

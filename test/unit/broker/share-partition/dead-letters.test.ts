@@ -140,7 +140,7 @@ describe('a dead letter that the topic refuses as invalid', () => {
   it('gets a key and loses its delay headers', async () => {
     const { partition, shared, deadLetters } = await open({ copiesRecords: true })
     const append = deadLetters.append.bind(deadLetters)
-    // As a compacted topic with queue.enable does.
+    // Refuses the records that a compacted topic with queue.enable would refuse.
     deadLetters.append = async (request) => {
       for (const { key, headers } of decodeRecords(request.records)) {
         const isInvalid = key === null || headers.some((one) => one.key === 'x-delay-ms')

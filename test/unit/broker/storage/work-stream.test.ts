@@ -1,4 +1,4 @@
-// The stream of a worker against a call that is a model of grpc-js's, and a real share partition.
+// A worker's stream, with a model of a grpc-js call and a real share partition.
 
 import { EventEmitter } from 'node:events'
 import { StorageError } from '@samsa/broker/storage/failure'
@@ -20,7 +20,7 @@ class FakeCall extends EventEmitter {
   resume() {}
 }
 
-/** Each attempt to find records reads the metadata. */
+/** Limit on metadata reads, to detect an endless loop: each attempt to find records makes one. */
 const looksMax = 100
 
 async function open() {

@@ -1,5 +1,5 @@
-// `samsa partition reassign` beside the moves of others: what it cancels, which rate limits it
-// removes, and what it reports.
+// `samsa partition reassign` while other reassignments run: which moves it cancels, which rate
+// limits it removes, and what it reports.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -17,7 +17,7 @@ let replicas: Map<string, readonly number[]>
 let moving: Set<string>
 /** Topics and brokers that have a rate limit. */
 let limited: Set<string>
-/** Whether a new move ends on its target, or is cancelled by somebody else. */
+/** Whether a new move completes; if false, another admin cancels it. */
 let isCarriedOut: boolean
 
 function clusterHandlers(): FakeHandlers {

@@ -53,7 +53,7 @@ it('keeps a record that arrives while the time is looked up', async () => {
       listOffsets: ({ topics }: ListOffsets) => {
         const timestamp = topics[0]?.partitions[0]?.timestamp ?? 0
         const offset = timestamp === latestTimestamp ? end : timestamp < 0 ? 10 : -1
-        // All records were older than the time, and a new one follows that answer.
+        // No record is as new as the timestamp, but one is appended right after this lookup.
         if (timestamp >= 0) end++
         const found = { partitionIndex: 0, errorCode: 0, offset }
         return { topics: [{ name: 'orders', partitions: [found] }] }

@@ -1,4 +1,4 @@
-// What the page makes of a response, also of one that a proxy has written.
+// How the page parses a response, including one written by a proxy.
 
 import { answerIn } from '@samsa/console/app/answer'
 import { expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-// What a session may take from the others, and what is left of it after its end.
+// Console sessions: eviction at the session limit, password checks, and the effect of a log-out.
 
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'

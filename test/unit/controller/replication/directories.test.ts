@@ -1,4 +1,4 @@
-// A broker with several log directories tells where its replicas are.
+// A broker with several log directories reports the directory of each replica.
 
 import { assignDirectories } from '@samsa/controller/replication/directories'
 import type { DirectoryAssignment } from '@samsa/controller/requests'

@@ -1,4 +1,4 @@
-// The time that the active controller, node 1, tells the brokers.
+// The cluster time that the active controller, node 1, reports to the brokers.
 
 import { NodeClocks } from '@samsa/controller/sessions/node-clocks'
 import { expect, it } from 'vitest'

@@ -1,4 +1,5 @@
-// Records by the schemas of a registry, and registries that fail or lie.
+// Encoding and decoding records with a registry's schemas, and registries that fail or send invalid
+// responses.
 
 import { framed } from '@samsa/kafka-client/schema-registry/framed'
 import { Schemas } from '@samsa/kafka-client/schema-registry/schemas'

@@ -140,7 +140,7 @@ describe('an informer', () => {
   })
 
   describe('whose watch says nothing', () => {
-    /** Timers of a minute and more, which the test ends. */
+    /** Timers of 10 s or more, which the test fires itself. */
     let long: { readonly delayMs: number; readonly action: () => void; isOver: boolean }[]
     let quiet: Informer<KubeObject>
 

@@ -1,4 +1,4 @@
-// The authorities and certificates of a cluster, through the years.
+// The CAs and certificates of a cluster: creation, renewal and expiry.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { decoded } from '../../../../operator/pki/authority.ts'

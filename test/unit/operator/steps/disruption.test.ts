@@ -1,5 +1,5 @@
-// The disruption budget through the life of a cluster: closed before a pod is there that is not in
-// sync yet.
+// The disruption budget through the life of a cluster: it forbids evictions from before a pod is
+// recreated until that pod is in sync.
 
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { ApiError } from '../../../support/kube-api/store.ts'

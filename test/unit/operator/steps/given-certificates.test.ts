@@ -107,7 +107,7 @@ it('a replaced authority is trusted for five minutes before nodes show its certi
   stage.nowMs += dayMs
   const next = await nextAuthority()
   give('ours', next)
-  // A node without a certificate cannot wait.
+  // A node without a certificate gets one from the new CA at once; the others wait.
   stage.server.store.delete(place('c-nodes-1-tls'))
   for (const minutes of [0, 4]) {
     stage.nowMs += minutes * minuteMs

@@ -359,7 +359,8 @@ describe('a pod that has ended', () => {
     await stage.settle()
     const before = stage.podUids()
     evict(1)
-    // The pod is not replaced at once: a node that refused it would refuse the next one too.
+    // The pod is not replaced at once: the Kubernetes node that evicted it would refuse the next
+    // one too.
     await stage.pass()
     expect(stage.podUids()).toEqual(before)
     stage.nowMs += 60_000

@@ -15,9 +15,7 @@ import { loadVectors } from '../../../support/vectors.ts'
 
 const { facts } = loadVectors()
 
-/**
- * Served by Kafka's brokers to each other only: the share coordinator keeps its state our own way.
- */
+/** Kafka's inter-broker APIs for share group state; Samsa has its own protocol for that. */
 const notServedKeys = [83, 84, 85, 86, 87]
 
 describe('the registry of APIs', () => {

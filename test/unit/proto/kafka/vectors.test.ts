@@ -1,7 +1,7 @@
-// Every message in every version against bytes that Kafka's own classes wrote (npm run
-// gen:vectors). The JSON beside the bytes is what those classes read back from them, with the
-// fields that the version lacks, so this holds field names, order, defaults, nulls, tags and
-// version ranges equal to Kafka's.
+// Compares every message in every version with bytes that Kafka's own classes wrote (npm run
+// gen:vectors). The JSON beside the bytes is what those classes decode from them, including fields
+// that the version lacks. This checks that field names, order, defaults, nulls, tags and version
+// ranges equal Kafka's.
 
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
@@ -9,7 +9,7 @@ import { Writer } from '@samsa/proto/wire/writer'
 import { describe, expect, it } from 'vitest'
 import { allMessages, loadVectors } from '../../../support/vectors.ts'
 
-/** Share coordinator state travels between brokers only, and ours do it their own way. */
+/** Only brokers exchange share coordinator state, and Samsa has its own protocol for that. */
 const notServed = /^(Initialize|Read|Write|Delete)ShareGroupState(Summary)?(Request|Response)$/
 
 const { vectors } = loadVectors()
@@ -17,8 +17,8 @@ const served = vectors.filter(({ message }) => !notServed.test(message))
 const messages = allMessages()
 
 /**
- * A decoded value in the form of the JSON: bytes as base64, integers past 2^53 as text. Tagged
- * fields of our own are not there.
+ * Converts a decoded value to the vectors' JSON form: bytes as base64, integers past 2^53 as text.
+ * Omits Samsa's own tagged fields.
  */
 function plain(value: unknown): unknown {
   if (Buffer.isBuffer(value)) return value.toString('base64')

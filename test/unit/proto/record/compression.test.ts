@@ -155,7 +155,8 @@ describe('lz4', () => {
   })
 
   it('counts the sequences where the block sizes alone would refuse a frame', () => {
-    // 60 blocks of a few bytes of noise each: 255 times their size is far above what they hold.
+    // 60 blocks with little noise each: the bound of 255 times their size far exceeds their
+    // content.
     const noise = Buffer.concat(
       Array.from({ length: 60 }, () => Buffer.concat([randomBytes(600), Buffer.alloc(65_000)])),
     )

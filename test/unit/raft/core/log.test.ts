@@ -1,4 +1,4 @@
-// The log that a voter keeps in memory: appends, conflicts, compaction, quorums along it.
+// The log that a voter keeps in memory: appends, conflicts, compaction and membership changes.
 
 import { RaftLog } from '@samsa/raft/core/log'
 import type { Entry, RestoredState, SnapshotDescriptor, VoterId } from '@samsa/raft/core/types'

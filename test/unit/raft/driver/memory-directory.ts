@@ -87,7 +87,7 @@ export class MemoryDirectory implements RaftDirectory {
   failsSync = false
   /** Syncs wait for it, as on a disk that hangs or is busy. */
   busy: Promise<void> | null = null
-  /** Bytes that still fit; a write past them is cut where they end, and fails. */
+  /** Free space; a larger write stores the bytes that fit and then fails. */
   roomBytes = Number.POSITIVE_INFINITY
   #durableNames = new Map<string, Inode>()
   #names = new Map<string, Inode>()

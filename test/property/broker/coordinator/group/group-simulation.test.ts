@@ -73,7 +73,7 @@ class Simulation {
   /** Commits and removals that wait for their answer. */
   readonly #commits = new Map<number, Commit>()
   readonly #removals = new Set<number>()
-  /** Commits that were refused and may be in the log all the same. */
+  /** Commits that were refused but may still be in the log. */
   #doubtful: Commit[] = []
   /** Whether log and shard may differ until the next crash, because a write was refused. */
   #isInDoubt = false

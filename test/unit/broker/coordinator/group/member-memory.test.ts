@@ -1,4 +1,4 @@
-// The limit on what all members of a coordinator's groups keep in its memory.
+// The limit on the memory used by the members of all groups of a coordinator.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { expect, it } from 'vitest'
@@ -76,7 +76,7 @@ it('refuses a streams member beyond the limit, and keeps the members that it has
 })
 
 it('counts the topology of a streams group, and keeps nothing of a refused group', () => {
-  // Room for the member alone.
+  // Enough for the member, but not for its topology.
   const driver = limited(1_200)
   const a = new StreamsTestMember(driver, 'a')
   a.beat()

@@ -11,7 +11,7 @@ const [maxBytes, partitionMaxBytes] = [50 * megabyte, megabyte]
 
 interface Setting {
   readonly partitions: number
-  /** What each partition has for the client, at the end of a large log. */
+  /** Bytes that the client has not read yet in each partition, at the end of a large log. */
   readonly unreadBytes: number
   readonly allocatable?: (readCount: number) => number | null
 }

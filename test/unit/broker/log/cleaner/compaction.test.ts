@@ -213,7 +213,7 @@ describe('compaction', () => {
     expect(withoutFiller(await textOf(log))).toEqual(['0 a=1', '4 b=committed'])
     const markers = async () => (await batchesOf(log)).filter((batch) => batch.isControl).length
     expect(await markers()).toBe(2)
-    // The empty batch of the aborted transaction is one of the producer's last, and stays with it.
+    // The aborted transaction's empty batch is kept, as it is among its producer's last batches.
     const read = await log.read({
       offset: 0,
       maxBytes: 1 << 20,

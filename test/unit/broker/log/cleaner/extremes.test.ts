@@ -1,4 +1,4 @@
-// Compaction at the ends of what topics may be like.
+// Compaction with extreme topic configs and contents.
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'

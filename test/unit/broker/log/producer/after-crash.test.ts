@@ -1,4 +1,4 @@
-// The producers that a start finds after segments were removed: none forgotten, none outdated.
+// Producer state recovered at start-up after segments were removed: complete and not outdated.
 
 import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import { expect, it } from 'vitest'
@@ -42,7 +42,7 @@ it('has no transaction of the records that a follower was dropping', async () =>
     await log.truncateFullyAndStartAt(100).catch(() => undefined)
     isCrashed = disk.crashed
     const again = await afterKill(disk)
-    // Otherwise the follower drops its records once more.
+    // If the truncation did not take effect, the follower would repeat it.
     if (again.logStartOffset !== 100) continue
     await appendAll(again, [batchOf(['new'])])
     expect(again.lastStableOffset, `crash at operation ${at}`).toBe(101)

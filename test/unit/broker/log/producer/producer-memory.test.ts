@@ -17,7 +17,7 @@ import { MemoryDisk } from '../../../../support/disk/memory-disk.ts'
 const asClient = { leaderEpoch: 0, origin: 'client' } as const
 const refusal = expect.objectContaining({ kafkaError: 'NOT_ENOUGH_REPLICAS' })
 
-/** Two logs, on a node with room for so many producers. */
+/** Opens two logs on a node with memory for `producersMax` producers. */
 async function open(producersMax: number, options: OpenOptions = {}, disk = new MemoryDisk()) {
   const heapBytesMax = (producersMax * producerBytes) / producersHeapShare
   const manager = await openManager(disk, { ...options, heapBytesMax })
@@ -113,7 +113,7 @@ it('lets no batch overtake one that was refused, when room comes and goes', asyn
   const { one, other } = await open(100, { time })
   for (let id = 0; id < 99; id++) write(other, id)
   time.advance(1_000)
-  // Refused once as a first batch with a gap; its room is given back at the next count.
+  // Refused once as a first batch with a sequence gap; the next recount frees its memory.
   expect(() => write(one, 1, 1)).toThrow(refusal)
   expect(() => write(one, 1, 0)).toThrow(refusal)
   time.advance(1_000)

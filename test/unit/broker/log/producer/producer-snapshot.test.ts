@@ -43,8 +43,8 @@ describe('a producer snapshot', () => {
     expect(decodeSnapshot(encodeSnapshot([]))).toEqual([])
   })
 
-  // What Kafka 4.3.1 writes for one producer: no older batches follow. Its DumpLogSegments reads
-  // ours in turn.
+  // The bytes that Kafka 4.3.1 writes for one producer, without our extension for older batches.
+  // Conversely, Kafka's DumpLogSegments reads our snapshots.
   it('is read as Kafka writes it', () => {
     const kafka = Buffer.from(
       '0001' +

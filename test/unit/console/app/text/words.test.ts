@@ -1,4 +1,4 @@
-// What the page says of retention, of moved offsets, and of a principal.
+// The page's texts for retention, offset changes and principals.
 
 import { effectOf, keptFor, userOf } from '@samsa/console/app/text/words'
 import { expect, it } from 'vitest'

@@ -59,7 +59,7 @@ it('takes back an error when a later poll is answered, and reports damaged batch
   expect(onDamaged.mock.calls).toEqual([[['a bad checksum']]])
 })
 
-/** What happens while polls find that they are so far behind. */
+/** The steps that live mode takes when successive polls report these `behind` values. */
 async function stepsOf(...behind: number[]): Promise<string[]> {
   const off = new AbortController()
   const steps: string[] = []

@@ -67,7 +67,8 @@ it('gives back all the memory that groups and offsets took', () => {
       for (const { play, ...place } of played) {
         play(driver, place)
         checkSums(driver)
-        // Replacements that are being written count, but are never refused.
+        // Pending writes that replace an offset are counted but never refused, so they may exceed
+        // the limit.
         if (driver.held.length > 0) continue
         expect(driver.offsetMemory.count()).toBeLessThanOrEqual(1.25 * bytesMax)
       }

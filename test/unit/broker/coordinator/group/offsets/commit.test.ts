@@ -166,7 +166,7 @@ it.each([2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])('offset %s is committed as it
   const [record] = driver.log
   const decoded = record === undefined ? null : readGroupRecord(record)
   expect(decoded).toMatchObject({ value: { offset } })
-  // Nodes that ignore the exact offset cannot load a partition with an unsafe integer here.
+  // Nodes that do not know the `exactOffset` field can only load a safe integer as `offset`.
   const stored = record?.value?.readBigInt64BE(2) ?? offset
   expect(Number.isSafeInteger(Number(stored))).toBe(true)
 })

@@ -1,4 +1,5 @@
-// The limit on what groups and their committed and pending offsets keep in a coordinator's memory.
+// The limit on the memory that a coordinator uses for groups and their committed and pending
+// offsets.
 
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
 import { beforeEach, expect, it } from 'vitest'
