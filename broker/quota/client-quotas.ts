@@ -69,11 +69,6 @@ export type QuotaKind = 'Produce' | 'Fetch' | 'Request' | 'ControllerMutation'
 /** A percentage of one processor, in milliseconds per second. */
 const msPerPercent = 10
 
-type AccountOrder = (a: [string, Account], b: [string, Account]) => number
-
-const leastRecentlyUsed: AccountOrder = ([, a], [, b]) => a.usedAtMs - b.usedAtMs
-const longestName: AccountOrder = ([a], [b]) => b.length - a.length
-
 export class ClientQuotas {
   /** Whether there are any quotas; requests check only this if not. */
   enforced = false
@@ -255,8 +250,8 @@ export class ClientQuotas {
     const known = this.#accounts.get(name)
     if (known !== undefined) return known
     const terms = this.#termsOf(key, match.value)
-    if (this.#accounts.size >= accountsMax) this.#removeTenth(leastRecentlyUsed)
-    if (this.#namesLength >= accountNamesLengthMax) this.#removeTenth(longestName)
+    if (this.#accounts.size >= accountsMax) this.#removeOldest()
+    if (this.#namesLength >= accountNamesLengthMax) this.#removeLongest()
     // New accounts start without savings, except where KIP-599 grants them.
     const savedSeconds = key === 'controller_mutation_rate' ? terms.savedSecondsMax : 0
     const made = new Account(key, match, terms, nowMs, savedSeconds)
@@ -288,10 +283,19 @@ export class ClientQuotas {
     if (this.#accounts.size < before) this.#epoch++
   }
 
-  /** Removes many accounts at once, so that this is not needed for each new one. */
-  #removeTenth(order: AccountOrder): void {
-    const sorted = [...this.#accounts].sort(order)
-    for (const [name] of sorted.slice(0, Math.ceil(sorted.length / 10))) this.#remove(name)
+  /** Removes the least recently used tenth, so that this is not needed for each new account. */
+  #removeOldest(): void {
+    const oldest = [...this.#accounts].sort(([, a], [, b]) => a.usedAtMs - b.usedAtMs)
+    for (const [name] of oldest.slice(0, Math.ceil(accountsMax / 10))) this.#remove(name)
+    this.#epoch++
+  }
+
+  /** Frees a tenth of the room for names; the longest go first, to spare ordinary clients. */
+  #removeLongest(): void {
+    for (const name of [...this.#accounts.keys()].sort((a, b) => b.length - a.length)) {
+      if (this.#namesLength <= accountNamesLengthMax * 0.9) break
+      this.#remove(name)
+    }
     this.#epoch++
   }
 

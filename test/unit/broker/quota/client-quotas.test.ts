@@ -135,15 +135,14 @@ describe('ClientQuotas', () => {
 
   it('limits the memory of long client ids, and keeps the accounts of other clients', () => {
     const quotas = held([{ 'client-id': null }, { producer_byte_rate: 1000 }])
-    quotas.spend(client('ordinary'), produce(1), 0)
-    const [ordinary] = quotas.accounts
+    for (let index = 0; index < 5_000; index++) quotas.spend(client(`c${index}`), produce(1), 0)
     for (let index = 0; index < 500; index++) {
       quotas.spend(client(String(index).padEnd(32_000, 'x')), produce(1), 1)
     }
     const lengths = [...quotas.accounts].map(({ clientId }) => clientId?.length ?? 0)
     expect(lengths.reduce((sum, length) => sum + length)).toBeLessThan(accountNamesLengthMax)
-    expect(lengths.length).toBeGreaterThan(100)
-    expect([...quotas.accounts]).toContain(ordinary)
+    expect(lengths.filter((length) => length < 10)).toHaveLength(5_000)
+    expect(lengths.length).toBeGreaterThan(5_100)
   })
 
   it('counts what it made clients wait for', () => {
