@@ -84,6 +84,6 @@ function checkPlaintext(config: BrokerConfig, listener: string, what: string, ho
     `${what} is at ${host === '' ? 'all addresses' : host}, where any client could pose as a ` +
       `node: set listener.security.protocol.map=...,${listener}:SSL with ` +
       `${prefix}keystore.location and ${prefix}truststore.location (samsa certs makes them), ` +
-      `or ${plaintextFlag}=true if only nodes can reach that network`,
+      `or ${plaintextFlag}=true in a network that only nodes can reach`,
   )
 }
