@@ -166,7 +166,7 @@ class ProduceWork {
       if (leading === null || guardOf(leading, one.batch) !== null) return false
       this.#append(leading, one.batch, one.result, { guard: null })
     } catch (error) {
-      this.#answer.fail(one.result, error)
+      this.#refuse(one, error)
     }
     return true
   }
@@ -178,7 +178,7 @@ class ProduceWork {
         const leading = await one.partition.lead()
         begun.push([one, leading, guardOf(leading, one.batch)])
       } catch (error) {
-        this.#answer.fail(one.result, error)
+        this.#refuse(one, error)
       }
     }
     const [first] = begun
@@ -195,11 +195,18 @@ class ProduceWork {
       const error = guard === null ? 'NONE' : this.#joinError(errorOf(topic, index))
       if (error === 'NONE') this.#appendGuarded(one, leading, guard)
       else
-        this.#answer.fail(
-          one.result,
+        this.#refuse(
+          one,
           new BrokerError(error, 'the partition is not known to be in a transaction'),
         )
     }
+  }
+
+  /** After a retriable error, the producer's batches in flight get one, too. */
+  #refuse({ partition, batch, result }: TransactionalBatch, error: unknown): void {
+    const place = { topicId: partition.topicId, partition: partition.index }
+    this.#services.appends.onRefused(place, batch, error)
+    this.#answer.fail(result, error)
   }
 
   #joinError(found: KafkaErrorName): KafkaErrorName {
