@@ -139,7 +139,7 @@ class CompactionBench {
     return result.baseOffset
   }
 
-  /** Keys in a fixed order that looks random; each tenth key is deleted in the last rounds. */
+  /** Keys in a fixed order that looks random; the last record of each tenth key is a tombstone. */
   async #fill(): Promise<void> {
     const startedMs = performance.now()
     const padding = 'x'.repeat(60)

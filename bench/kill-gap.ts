@@ -12,7 +12,7 @@ import { createTopic } from './topics.ts'
 
 const partitions = [0, 1, 2, 3, 4, 5]
 const gapTopic = 'gap'
-// With default session timeouts the slower system needs ten seconds, and more on few cores.
+// With its default session timeouts Kafka needs ten seconds, and more on few cores.
 const recoveryMsMax = 60_000
 const afterRecoveryMs = 2_000
 const beforeKillMs = 3_000

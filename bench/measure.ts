@@ -1,5 +1,5 @@
-// Measures rows on all systems, which run side by side while only one has load: warm-ups first,
-// then alternating runs, so that changes on the machine affect all of them.
+// Measures the workloads ("rows", see rows.ts) on all systems, which run side by side while only
+// one has load: warm-ups first, then alternating runs, so that changes on the machine affect all.
 
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

@@ -12,7 +12,7 @@ export interface BenchOptions {
   rounds: number
   /** Share of the full number of records. */
   scale: number
-  /** Whether each run is done once more beside a bystander. */
+  /** Whether each run is repeated beside a producer that measures latency (bystander.ts). */
   hasBystander: boolean
   /** Size of the file that is written and deleted before each measured run. */
   pageCacheBytes: number

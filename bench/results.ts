@@ -26,14 +26,14 @@ export interface Figures {
   residentIdleMb?: number
   residentAfterMb?: number
   residentPeakMb?: number
-  /** The longest silence of a producer on any partition after a kill -9 of the active controller. */
+  /** A producer's longest silence on any partition after a kill -9 of the active controller. */
   killGapMs?: number
 }
 
 export interface Run {
   system: SystemName
   round: number
-  /** `node` and `cluster` for the memory of the node, or of the largest of three, after all rows. */
+  /** `node` and `cluster`: the memory of the node, or of the largest of three, after all rows. */
   workload: RowName | 'node' | 'cluster'
   figures: Figures
 }

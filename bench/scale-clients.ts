@@ -1,5 +1,5 @@
-// The clients of scale.ts, light enough to run thousands in one process. Each throws at an error
-// code, so that refusals are never measured in place of work.
+// The clients of scale.ts, light enough to run thousands in one process. Each throws at an
+// unexpected error code, so that refusals are never measured in place of work.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'

@@ -148,7 +148,7 @@ const measureUrgent: Measure = async (client) => {
     await Promise.all(Array.from({ length }, () => producer.send({ topic, value })))
   }
   show(`first urgent record behind ${backlog}`, await sendUrgent(idle))
-  // A new group, like a new leader, has yet to look through the log.
+  // A new group, like a new leader, has yet to search the log for urgent records.
   const late = await work(client, 'late', topic, 1)
   await (await next(late)).acknowledge()
   show('for a group that has just begun', await sendUrgent(late))

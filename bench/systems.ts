@@ -34,7 +34,9 @@ const nodeFlags = ['--expose-gc', '--initial-old-space-size=64']
 const clusterId = 'c2Ftc2EtYmVuY2gtMDAwMA'
 const host = '127.0.0.1'
 
-/** Deletes the files of deleted topics at once; a later deletion would disturb another run. */
+/**
+ * Deletes the files of deleted topics after a second; a later deletion would disturb another run.
+ */
 const sharedSettings = ['log.segment.delete.delay.ms=1000']
 
 /** A node's other ports, spaced so that those of a bench's nodes do not collide. */

@@ -1,4 +1,5 @@
-// IP addresses as text, in one notation: IPv6 has many, and Kafka's tools use another than Node.
+// IP addresses as text, in one notation: an IPv6 address has many spellings, and Kafka's tools and
+// Node use different ones.
 
 import { isIPv6, SocketAddress } from 'node:net'
 

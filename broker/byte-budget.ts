@@ -38,7 +38,7 @@ export class ByteBudget {
     for (const retry of waiting) retry()
   }
 
-  /** Calls `retry` once there is room. */
+  /** Calls `retry` once, after the next `give` that leaves the used bytes below the limit. */
   wait(retry: () => void): void {
     this.#waiting.push(retry)
   }

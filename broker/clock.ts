@@ -1,4 +1,4 @@
-// Time as the broker sees it. Only main wires the real one; tests wire a fake.
+// Time as the broker sees it. The real clock and timers are in system-time.ts; tests pass fakes.
 
 export interface Clock {
   /**
@@ -8,8 +8,8 @@ export interface Clock {
   /** Monotonic milliseconds: for timeouts and durations; a clock jump does not move it. */
   readonly monotonicMs: () => number
   /**
-   * Upper bound of all the wall clocks by which delays are measured; defaults to nowMs. See
-   * peer/cluster-time.ts.
+   * An upper bound of this node's wall clock and the active controller's, from which the delays of
+   * records count; defaults to nowMs. See peer/cluster-time.ts.
    */
   readonly latestMs?: () => number
 }

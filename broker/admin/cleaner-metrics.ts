@@ -3,7 +3,7 @@
 import type { CleanerView } from '../log/cleaner/log-cleaner.ts'
 import { Counter, Gauge, type MetricsRegistry } from './prometheus.ts'
 
-/** Each line: our name, Kafka's, the description, and the value. */
+/** A help text begins with Kafka's name of the metric, if there is one. */
 export function registerCleanerMetrics(registry: MetricsRegistry, cleaner: CleanerView): void {
   const { stats } = cleaner
   const registers = [registry]

@@ -1,5 +1,6 @@
-// Metrics of undelivered records in topics with delivery.target, for the partitions that this
-// broker leads. Stateless; read when they are scraped.
+// Metrics of held records: those that wait for delivery in topics with delivery.target or
+// queue.enable (docs/DELAYS.md), for the partitions that this broker leads. Stateless; read when
+// they are scraped.
 
 import type { HeldTopics } from '../held/held-topics.ts'
 import type { HoldReplica } from '../held/hold-replica.ts'

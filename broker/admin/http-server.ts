@@ -106,7 +106,7 @@ function makeServer(tls: HttpTls | undefined): Server {
   return server
 }
 
-/** Closes the oldest connection for a new one, so that idle connections cannot block probes. */
+/** At the limit, a new connection closes the oldest, so that idle ones cannot block probes. */
 function boundConnections(server: Server): void {
   const sockets = new Set<Socket>()
   server.on('connection', (socket) => {

@@ -35,8 +35,8 @@ export interface KeptHistogram {
 }
 
 /**
- * Registers a histogram that is maintained elsewhere. The library's own looks up its series by a
- * new string for each observation, and accepts only single values.
+ * Registers a histogram whose counts the caller maintains. The library's Histogram builds a string
+ * to look up its series for each observation, and accepts only single values.
  */
 export function registerHistogram(registry: MetricsRegistry, options: KeptHistogram): void {
   const { name, help, labelName, bounds, read } = options

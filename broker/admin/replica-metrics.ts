@@ -30,7 +30,7 @@ function count(partitions: Iterable<Partition>): Counts {
   return counts
 }
 
-/** Each line: our name, Kafka's, the description, and the value. */
+/** A help text begins with Kafka's name of the metric, if there is one. */
 export function registerReplicaMetrics(registry: MetricsRegistry, replicas: ReplicaManager): void {
   const gauge = (name: string, help: string, read: (counts: Counts) => number) => {
     const made: InstanceType<typeof Gauge> = new Gauge({

@@ -6,9 +6,9 @@ import type { AuditKind } from './event.ts'
 export const repeatMs = 60_000
 
 /**
- * Different events of a kind that are counted separately. A flood of refusals logs at most 800
- * lines a minute, of some 300 bytes. Making a change costs more than its line; failed changes have
- * a limit of their own.
+ * Most different events of a kind that are counted separately. A flood of refusals logs at most 800
+ * lines a minute on average, of some 300 bytes each. The limit for changes is high, because making
+ * a change costs more than logging it; failed changes have a limit of their own.
  */
 export const distinctMax: Readonly<Record<AuditKind, number>> = {
   'log-in': 1_000,
@@ -20,7 +20,7 @@ export const distinctMax: Readonly<Record<AuditKind, number>> = {
 
 export const failedChangesMax = 200
 
-/** Beyond these, events are grouped by principal and host; this limits the groups. */
+/** Events beyond the limits above are grouped by principal and host; this limits the groups. */
 export const roughMax = 200
 
 /** Longest field: a client can choose names of 32 KiB. */

@@ -43,7 +43,7 @@ export class TopicQueue {
   }
 
   async #writeAll(): Promise<void> {
-    // Collects the lines of this event-loop iteration.
+    // Waits one microtask, so that lines pushed in the same synchronous run share a batch.
     await Promise.resolve()
     while (this.#waiting.length > 0) {
       const records = this.#waiting.slice(0, batchRecordsMax)
@@ -70,7 +70,7 @@ export class TopicQueue {
     })
   }
 
-  /** Tries once more to write the queue. */
+  /** Finishes writing the queue, unless the last write failed; the remaining lines are dropped. */
   async close(): Promise<void> {
     this.#closed = true
     this.#retry?.cancel()

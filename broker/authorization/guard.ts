@@ -31,8 +31,8 @@ export type Guard<N extends ApiName> = (
 ) => Guarded<N>
 
 /**
- * Thrown for a refused request without a response; closes the connection, so that the client
- * notices.
+ * Thrown to refuse a request that gets no response (Produce with acks=0); closes the connection, so
+ * that the client notices.
  */
 export class UnansweredRefusal extends Error {
   override readonly name = 'UnansweredRefusal'

@@ -1,5 +1,6 @@
-// The guard of each API, ordered by key. `open` is for APIs that reveal nothing and change nothing.
-// A served API without an entry fails a test, and is refused where an authorizer is configured.
+// The guard of each API, ordered by key. `open` is for APIs that need no ACL, or whose handlers
+// check access themselves. A served API without an entry fails a test, and is refused where an
+// authorizer is configured.
 
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import type { Guard } from './guard.ts'

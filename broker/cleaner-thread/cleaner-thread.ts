@@ -1,4 +1,4 @@
-// Starts the thread that compacts logs for the first job, and ends it when idle, to free its
+// Runs log compaction in a thread, which starts with the first job and ends when idle, to free its
 // memory. If the thread fails, so does its job; the next job uses a new thread.
 
 import { Worker } from 'node:worker_threads'

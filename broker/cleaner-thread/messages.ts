@@ -1,5 +1,5 @@
-// Messages between the main thread and the cleaner's thread: a job, the finished groups, and the
-// result, as plain data.
+// Messages between the main thread and the cleaner's thread, as plain data: a job, each cleaned
+// group of segments (`swap` asks the main thread to put it in their place), and the result.
 
 import type { KnownKeys } from '../disk/encryption/master-keys.ts'
 import type { CleanedGroup, CleanJob, CleanResult } from '../log/cleaner/clean-job.ts'

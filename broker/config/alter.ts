@@ -283,8 +283,8 @@ function validateBrokerOverrides(broker: BrokerConfig, name: string, overrides: 
 }
 
 /**
- * Refuses keys of listeners that a node takes only from its file, even at a restart. Stored ones
- * are not checked, so that they block no other change.
+ * Refuses listener keys that a node reads only from its file, even at a restart. Only the request's
+ * keys are checked, so that one that is already stored blocks no other change.
  */
 function checkFollowed(
   broker: BrokerConfig,

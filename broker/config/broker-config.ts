@@ -1,5 +1,6 @@
 // The typed configuration of a broker, with synonyms resolved. Immutable: a dynamic change creates
-// a new one. Every key that is `effective` in the tables is used here or in topic-configs.ts.
+// a new one. Every broker key that is `effective` in tables/ is read here, by the files that this
+// one calls, or in topic-configs.ts.
 
 import type { Endpoint } from '@samsa/controller/image'
 import { plainAddress } from '../address.ts'
@@ -42,7 +43,8 @@ export function withDynamicConfigs(
   const all = resolved(broker.usable)
   if (!(all instanceof ConfigError)) return { config: all, warnings }
   // Each dynamic config is valid alone, but the file has changed since they were set. The node must
-  // start nevertheless, so the conflicting ones are dropped.
+  // start nevertheless: one config of this broker is dropped if that is enough, otherwise all
+  // dynamic configs are.
   for (const name of broker.usable.keys()) {
     const others = resolved(new Map([...broker.usable].filter(([other]) => other !== name)))
     if (others instanceof ConfigError) continue
@@ -110,7 +112,7 @@ function networkFields(values: BrokerValues) {
     maxConnectionsPerIpOverrides: connectionOverrides(values),
     maxConnectionCreationRate: values.number('max.connection.creation.rate'),
     connectionsMaxIdleMs: values.number('connections.max.idle.ms'),
-    /** For -1, see client-server.ts. */
+    /** -1: 64 MiB, see wiring/client-server.ts. */
     queuedMaxRequestBytes: values.number('queued.max.request.bytes'),
     maxRequestPartitionSizeLimit: values.number('max.request.partition.size.limit'),
     fetchMaxBytes: values.number('fetch.max.bytes'),
@@ -378,7 +380,8 @@ function transactionFields(values: BrokerValues) {
 }
 
 function clusterFields(values: BrokerValues) {
-  // Null if not set. Kafka's defaults are longer, because it detects a failure only by timeout.
+  // Null if not set: the tables have Kafka's defaults, and shorter ones apply below. Kafka's are
+  // longer because it detects a failure only by timeout.
   const ifSet = (name: string) => {
     const value = values.number(name)
     return values.isSet(name) ? value : null

@@ -56,8 +56,7 @@ export class CurrentConfig {
   }
 
   /**
-   * Applies the image's broker configs. True if they changed, which may affect the configs of every
-   * topic.
+   * Applies the image's broker configs. If they `changed`, the configs of any topic may have, too.
    */
   refresh(): { changed: boolean; warnings: readonly string[] } {
     const image = this.#image()

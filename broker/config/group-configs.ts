@@ -160,7 +160,9 @@ const selectors: readonly string[] = [
   'client_source_port',
 ]
 
-/** Throws a ConfigError; `kafkaError` tells which of Kafka's errors it is. */
+/**
+ * Throws a ConfigError; an InvalidClientMetrics for an unknown name or an interval out of range.
+ */
 export function validateClientMetrics(overrides: Overrides): void {
   for (const [name, text] of overrides) {
     const definition = clientMetricsConfigs.get(name)

@@ -1,4 +1,4 @@
-// The HTTP port: its address, TLS, and the access to cluster data. It is named SAMSA_HTTP in
+// The HTTP port: its address, TLS, and who may read /metrics. It is named SAMSA_HTTP in
 // listener.security.protocol.map and in config keys. Pure.
 
 import { type HostPort, isLoopback, parseHostPort } from './checks.ts'

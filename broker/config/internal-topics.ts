@@ -1,4 +1,5 @@
-// The replication factor of each internal topic: as configured, and as possible at its creation.
+// The replication factor of each internal topic: the configured one, and the one that it is created
+// with, which is lower if there are too few brokers.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { InternalTopicCopies } from '@samsa/controller/replication/internal-copies'

@@ -1,5 +1,6 @@
 // Reads a node's configuration: Kafka's server.properties, and `key=value` overrides from the
-// command line. An unknown key stops the start; a key without effect here gets a warning.
+// command line. An unknown key stops the start, unless it belongs to a plug-in of Kafka. A key
+// without effect here gets a warning, or stops the start if ignoring its value would be unsafe.
 
 import { type BrokerConfig, resolveBrokerConfig } from './broker-config.ts'
 import {

@@ -137,7 +137,7 @@ export function shareGroupFields(values: BrokerValues) {
   const maxSize = values.number('group.share.max.size')
   return {
     maxSize,
-    /** Per broker. Kafka refuses to start if this is below the maximum group size. */
+    /** Per broker; raised to the maximum group size, where Kafka would refuse to start. */
     maxShareSessions: Math.max(values.number('group.share.max.share.sessions'), maxSize),
     initializeRetryIntervalMs: values.number('group.share.initialize.retry.interval.ms'),
     sessionTimeoutMs: bounds('session.timeout.ms'),

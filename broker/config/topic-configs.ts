@@ -48,7 +48,10 @@ export type CompressionType = 'uncompressed' | 'zstd' | 'lz4' | 'snappy' | 'gzip
 export type TimestampType = 'CreateTime' | 'LogAppendTime'
 
 export interface QueueConfig {
-  /** queue.enable: without it record headers are ignored, and batches are not decoded. */
+  /**
+   * queue.enable: whether headers can delay records and, for share groups, expire, prioritize and
+   * filter them.
+   */
   readonly isEnabled: boolean
   /** message.ttl.ms; infinite if there is none. */
   readonly ttlMs: number
@@ -56,7 +59,11 @@ export interface QueueConfig {
   readonly traceShare: number
 }
 
-/** How producers are asked to commit or roll back their half messages. */
+/**
+ * delivery.questions.*. A half message is stored, but not delivered until its producer commits it.
+ * While it is undecided, the broker asks for the outcome by writing a copy, a "question", to
+ * `topic`. See docs/DELAYS.md.
+ */
 export interface DeliveryQuestions {
   readonly firstMs: number
   readonly intervalMs: number
@@ -83,8 +90,8 @@ export interface TopicConfig {
   /** `partition:broker` or `*`. */
   readonly followerThrottledReplicas: readonly string[]
   /**
-   * Whether records may wait in the topic for their delivery. Also true if queue.enable is set to
-   * false: records that are already waiting must still be delivered.
+   * Whether records may wait in the topic for their delivery: it has a delivery.target, or
+   * queue.enable is set, even to false, since records that are already waiting must be delivered.
    */
   readonly holdsRecords: boolean
   readonly indexIntervalBytes: number
@@ -98,7 +105,7 @@ export interface TopicConfig {
   readonly minCompactionLagMs: number
   readonly minInsyncReplicas: number
   readonly preallocate: boolean
-  /** The topic's settings for share groups. */
+  /** queue.* and message.ttl.ms; see docs/QUEUES.md. */
   readonly queue: QueueConfig
   /** -1: no limit. */
   readonly retentionBytes: number
@@ -125,7 +132,8 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
   // Delays count from the append, so the log must store the append time.
   const timestampType = deliveryTarget === '' ? value('message.timestamp.type') : 'LogAppendTime'
   const holdsRecords = deliveryTarget !== '' || overrides.has('queue.enable')
-  // The broker's default policy can change after validateTopicOverrides has accepted the topic.
+  // Compaction would remove waiting records. validateTopicOverrides refuses the combination, but
+  // the broker's default policy can change afterwards, so an inherited `compact` is ignored.
   const compact = policy.includes('compact') && (!holdsRecords || overrides.has('cleanup.policy'))
   return {
     cleanupPolicy: { compact, delete: policy.includes('delete') },

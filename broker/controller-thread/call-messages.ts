@@ -1,5 +1,6 @@
 // The controller's service between the two threads of a process: the same encoded messages as with
-// gRPC, numbered by call. Unacknowledged bytes to a follower are limited.
+// gRPC, numbered by call. The broker acknowledges the bytes of its metadata stream (`follow`) with
+// `taken`; unacknowledged bytes are limited.
 
 import { status } from '@samsa/proto/grpc/status-codes'
 

@@ -66,7 +66,10 @@ const handOverMs = 1_000
 const closeGraceMs = 200
 /** Interval of heartbeats to the brokers that follow the metadata. */
 const feedTickMs = 250
-/** A standalone node has no failover to be quick about, and each wake-up costs 0.15 ms of CPU. */
+/**
+ * A standalone node (no other can join it) has no failover to be quick about, and each wake-up
+ * costs 0.15 ms of CPU.
+ */
 const standaloneFeedTickMs = 500
 const standaloneTicks = { restMs: 1_000, stallMs: 1_250 }
 /** Delay before the garbage of the start is collected. */

@@ -1,5 +1,5 @@
-// The directory of the metadata log, changed only while its lease is ours: two processes on one log
-// would be one voter with two votes.
+// The directory of the metadata log, changed only while this process holds its lease (see
+// disk/lease/directory-lease.ts): two processes on one log would be one voter with two votes.
 
 import type { RaftDirectory, RaftFile } from '@samsa/raft/driver/directory'
 

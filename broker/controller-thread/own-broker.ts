@@ -17,7 +17,8 @@ import {
 } from './call-messages.ts'
 
 /**
- * Limit of unacknowledged bytes to a follower; as much again may briefly be in the port's queue.
+ * Limit of unacknowledged bytes in the broker's metadata stream (`follow`); as much again may
+ * briefly be in the port's queue.
  */
 const underWayBytesMax = 1024 * 1024
 

@@ -32,8 +32,8 @@ import {
 } from './call-messages.ts'
 
 /**
- * Received bytes are acknowledged in steps of this size: small compared with the limit, and fewer
- * messages.
+ * Received metadata is acknowledged in steps of this size, to save messages. Small compared with
+ * the limit of unacknowledged bytes in own-broker.ts.
  */
 const toldBytesMin = 64 * 1024
 

@@ -1,5 +1,5 @@
-// Creates the node's metadata log, a voter of the Raft quorum, with the node's configuration, disk,
-// clocks and log.
+// Creates the node's metadata log, a member of the Raft quorum, with the node's configuration,
+// disk, clocks and logger.
 
 import { join } from 'node:path'
 import type { MetadataImage } from '@samsa/controller/image'

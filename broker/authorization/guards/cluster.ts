@@ -1,4 +1,5 @@
 // Guards of APIs for the whole cluster: a single right decides about the complete request.
+// DescribeCluster needs none, except for its authorized operations.
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
 import type { Guard } from '../guard.ts'

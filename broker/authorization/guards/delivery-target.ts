@@ -1,4 +1,6 @@
-// Configuring a topic to deliver records to another topic requires WRITE on that other topic.
+// Two topic configs make the brokers write to another topic: delivery.target and
+// delivery.questions.topic (docs/DELAYS.md). Setting one to a new value requires WRITE on the topic
+// that it names.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Rights } from '../authorizer.ts'

@@ -43,7 +43,7 @@ export const produce: Guard<'produce'> = (request, rights, context) => {
 
 /** Checks all topics that the client fetches, including those of its fetch session (KIP-227). */
 export const fetch: Guard<'fetch'> = (request, rights, context) => {
-  // Only nodes may fetch as a replica (CVE-2018-1288).
+  // Fetching as a replica requires CLUSTER_ACTION (CVE-2018-1288).
   const isReplica = request.replicaId >= 0 || request.replicaState.replicaId >= 0
   const mayReplicate = isReplica && rights.canOnCluster('CLUSTER_ACTION')
   const [, refusedTopics] = split(request.topics, (topic) => {

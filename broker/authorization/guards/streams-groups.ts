@@ -46,7 +46,7 @@ export const streamsGroupHeartbeat: Guard<'streamsGroupHeartbeat'> = (request, r
   return mayUse ? { request } : refuse('TOPIC_AUTHORIZATION_FAILED')
 }
 
-/** Hides topics that the caller may not describe, and the groups that read them. */
+/** A group is hidden from callers who may not describe all its source and changelog topics. */
 export const streamsGroupDescribe: Guard<'streamsGroupDescribe'> = (request, rights) => {
   const [groupIds, hidden] = split(request.groupIds, (groupId) =>
     rights.can('DESCRIBE', 'GROUP', groupId),

@@ -82,7 +82,10 @@ function withOperations<
   return { ...topic, topicAuthorizedOperations: rights.bits(wanted, 'TOPIC', name) }
 }
 
-/** Empty if the caller may not describe the cluster. */
+/**
+ * The response's field of authorized cluster operations, if it was requested: 0 for a caller who
+ * may not describe the cluster.
+ */
 export function clusterOperations(wanted: number | undefined, rights: Rights) {
   if (wanted === undefined || wanted === operationsNotAsked) return {}
   const maySee = rights.canOnCluster('DESCRIBE')

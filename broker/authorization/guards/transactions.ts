@@ -92,9 +92,7 @@ export const txnOffsetCommit: Guard<'txnOffsetCommit'> = (request, rights) => {
   }
 }
 
-/**
- * Markers end other clients' transactions: only for nodes and callers with ALTER on the cluster.
- */
+/** Markers end other clients' transactions: they require CLUSTER_ACTION or ALTER on the cluster. */
 export const writeTxnMarkers: Guard<'writeTxnMarkers'> = (request, rights) => {
   if (rights.quietly.canOnCluster('CLUSTER_ACTION') || rights.canOnCluster('ALTER'))
     return { request }

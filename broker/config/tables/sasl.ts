@@ -1,4 +1,5 @@
-// Broker configs: SASL. Configs without effect here belong to Java or Kerberos.
+// Broker configs: SASL, the authorizer and delegation tokens. Configs without effect here belong to
+// Java, to Kerberos, or to a broker's own log-in: there is no SASL between nodes.
 
 import { atLeast, listOf, nonNullString } from '../checks.ts'
 import {

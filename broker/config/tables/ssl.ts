@@ -1,4 +1,4 @@
-// Broker configs: TLS. Configs without effect here belong to Java.
+// Broker configs: TLS. Most configs without effect here belong to Java.
 
 import { listOf, oneOf } from '../checks.ts'
 import { type ConfigDefinition, className, flag, list, password, string } from '../definition.ts'

@@ -1,5 +1,5 @@
-// Checks for members that join or stay in a group of the newer protocols: limits of groups and
-// members, and the member epoch.
+// Checks for members that join or stay in a consumer (KIP-848), share or streams group: limits of
+// groups and members, and the member epoch.
 
 import { BrokerError } from '../../errors.ts'
 import { restoreGroup } from './apply-record.ts'

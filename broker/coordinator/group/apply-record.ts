@@ -1,5 +1,6 @@
-// Applies records to groups of the newer protocols, of any kind. The first record creates the group
-// and the last removal deletes it. Every change can be undone, in case its write fails.
+// Applies records to consumer (KIP-848), share and streams groups. The first record creates the
+// group, and the tombstone of its epoch record deletes it. Every change can be undone, in case its
+// write fails.
 
 import type { ShardState } from './shard-state.ts'
 

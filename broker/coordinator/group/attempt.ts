@@ -7,8 +7,8 @@ import { commitChanges } from './commit-changes.ts'
 import type { Step } from './step.ts'
 
 /**
- * Runs `act`, and answers with the error if it refuses the request. If it returns null, the
- * response follows from the changes.
+ * Runs `act`. If it throws a BrokerError, its changes are undone and the error is the response. If
+ * it returns null, it has left the response to an effect (`Changes.whenWritten`).
  */
 export function attempt<Response>(
   step: Step,

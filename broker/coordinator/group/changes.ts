@@ -1,6 +1,6 @@
-// Collects the records of one write. Groups of the newer protocols change at once, before the write
-// is durable, so that the next request sees the new state; all changes are undone if the write
-// fails. Responses wait for the write.
+// Collects the records of one write. Consumer (KIP-848), share and streams groups change at once,
+// before the write is durable, so that the next request sees the new state; all changes are undone
+// if the write fails. Responses wait for the write.
 
 import type { KeyValueRecord } from '../partition-writer.ts'
 import type { FollowUp, Refusal } from './after-write.ts'

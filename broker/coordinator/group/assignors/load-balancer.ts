@@ -1,6 +1,6 @@
 // Returns the members with the fewest and with the most partitions among the subscribers of a
-// topic, one after another, while partitions move between them. Keeps the members sorted in two
-// ranges instead of sorting again after each move, as Kafka does.
+// topic, one after another, while partitions move between them. Like Kafka, it sorts the members
+// once and tracks a range at each end, instead of sorting again after each move.
 
 export class LoadBalancer {
   readonly #sizes: readonly number[]

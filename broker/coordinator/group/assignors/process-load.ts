@@ -21,10 +21,7 @@ export class ProcessLoad {
   readonly #members = new Map<string, MemberTasks>()
   readonly #tasks = new Map<string, Set<number>>()
   #taskCount = 0
-  /**
-   * Created when a task goes to the least loaded member; outdated when one is given to a specific
-   * member.
-   */
+  /** The members by number of tasks. Built by `addToLeastLoaded`; `add` discards it. */
   #byLoad: JavaPriorityQueue<MemberLoad> | null = null
 
   constructor(processId: string) {

@@ -42,7 +42,8 @@ interface Holder {
 }
 
 /**
- * The result has an entry for every member. Standbys are left out if no process has room for them.
+ * The result has an entry for every member. A standby is left out if every process already has its
+ * task.
  */
 export function assignTasks(spec: TaskAssignmentSpec): Map<string, AssignedTasks> {
   return new TaskAssignment(spec).run()
@@ -186,7 +187,10 @@ class TaskAssignment {
   }
 }
 
-/** The minimum number of tasks per member; members that have reached it no longer count. */
+/**
+ * A member's share of the tasks, rounded up. It is computed again for the remaining members and
+ * tasks whenever a member reaches it.
+ */
 class Quota {
   #tasks: number
   #members: number
@@ -210,7 +214,10 @@ function perMember(tasks: number, members: number): number {
   return members === 0 ? 0 : Math.ceil(tasks / members)
 }
 
-/** If `task` is not null, processes that already have it are skipped. */
+/**
+ * If `task` is not null, processes that already have it are skipped, except the first holder's: if
+ * that has it, the result is undefined.
+ */
 function leastLoaded(holders: readonly Holder[] | undefined, task: Task | null) {
   const [first, ...others] = holders ?? []
   if (first === undefined) return undefined

@@ -1,7 +1,7 @@
-// The `uniform` assignor for members with different subscriptions. Starts with the topics that have
-// the most partitions per subscriber, and gives each partition to the subscriber with the fewest.
-// Then moves partitions from members with many to members with few, topic by topic, until nothing
-// can be improved.
+// The `uniform` assignor for members with different subscriptions. Keeps the previous assignment,
+// and gives each free partition to the subscriber with the fewest, starting with the topics that
+// have the most partitions per subscriber. Then moves partitions from members with many to members
+// with few, topic by topic, until nothing moves or the rounds are used up.
 
 import type { AssignmentSpec } from './assignor.ts'
 import { compareUuids } from './java-order.ts'

@@ -1,6 +1,6 @@
-// Kafka's server-side `uniform` assignor: the numbers of partitions per member differ by one at
-// most, and members keep as many of their partitions as this allows. This file handles equal
-// subscriptions; uniform-heterogeneous.ts handles different ones.
+// Kafka's server-side `uniform` assignor. With equal subscriptions, the numbers of partitions per
+// member differ by one at most, and members keep as many of their partitions as this allows.
+// uniform-heterogeneous.ts handles different subscriptions.
 
 import { assert } from '../../../assert.ts'
 import type { AssignmentMember, AssignmentSpec, Assignor } from './assignor.ts'

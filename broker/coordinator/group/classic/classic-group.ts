@@ -41,8 +41,9 @@ export class ClassicGroup {
   protocolName: string | null = null
   leaderId: string | null = null
   /**
-   * The group is stable, but its members lack their assignments until it rebalances. Its record has
-   * no field for the state, so this is stored as members without a leader.
+   * The group was converted from a consumer group (consumer/downgrade.ts) and is stable, but its
+   * members lack their assignments until it rebalances. Its record has no field for the state, so
+   * this is stored as members without a leader.
    */
   owesRebalance = false
   readonly members = new Map<string, ClassicMember>()
@@ -101,8 +102,8 @@ export class ClassicGroup {
   }
 
   /**
-   * A group with unknown subscriptions counts as subscribed to all topics, so that no offsets are
-   * removed.
+   * A group of protocol type `consumer` with unknown subscriptions counts as subscribed to all
+   * topics, so that no offsets are removed. A group of another type is subscribed to none.
    */
   isSubscribedTo(topic: string): boolean {
     return this.subscribedTopics?.has(topic) ?? this.usesConsumerProtocol

@@ -1,5 +1,5 @@
 // A member of a classic group: its metadata, its assignment, and its waiting requests. Only
-// ClassicGroup may change the fields that the group counts.
+// ClassicGroup may change `protocols` and `awaitingJoin`, because it keeps counts of them.
 
 import { protocolOverheadBytes } from '../limits.ts'
 import type { JoinGroupResponse, SyncGroupResponse } from '../messages.ts'

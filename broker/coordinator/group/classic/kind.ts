@@ -14,7 +14,7 @@ export const classicKind: GroupKind<ClassicGroup> = {
   listed: listedGroup,
   onLoaded: onGroupLoaded,
   onRestored(step, group) {
-    // Its timer may have fired meanwhile without an effect.
+    // The group is back after a failed write; its timer may have fired while it was gone.
     group.timerAtMs = step.now.monotonicMs
     step.schedule(group.groupId, step.now.monotonicMs)
   },

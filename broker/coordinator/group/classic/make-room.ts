@@ -1,5 +1,5 @@
-// Replaces an empty group of a newer protocol by a classic one when a member sends JoinGroup. The
-// committed offsets are kept.
+// Replaces an empty consumer (KIP-848) or streams group by a classic one when a member sends
+// JoinGroup. The committed offsets are kept.
 
 import { removeGroup } from '../apply-record.ts'
 import { Changes } from '../changes.ts'

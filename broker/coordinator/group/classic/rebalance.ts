@@ -1,6 +1,7 @@
 // Moves a classic group from one generation to the next. PreparingRebalance collects the members'
-// JoinGroups; then all are answered, and CompletingRebalance waits for SyncGroup. Entering
-// PreparingRebalance sets a deadline, so it always ends.
+// JoinGroups; then all are answered, and CompletingRebalance waits for SyncGroup.
+// PreparingRebalance ends at a deadline, unless only static members remain and none has rejoined:
+// then it waits again.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assert } from '../../../assert.ts'
@@ -65,7 +66,8 @@ export function dropAssignments(step: Step, group: ClassicGroup, error: KafkaErr
 }
 
 /**
- * Ends the join phase when all members have joined. The first rebalance always waits for its delay.
+ * Ends the join phase when all members have joined. The rebalance of a group that was empty always
+ * waits for its initial delay.
  */
 export function completeJoinIfReady(step: Step, group: ClassicGroup): void {
   if (group.state !== 'PreparingRebalance') return

@@ -1,6 +1,6 @@
 // Handles a static member that rejoins with a new member id (KIP-345). In a stable group this needs
-// no rebalance if its subscription is unchanged: the new id is stored, and the member keeps its
-// assignment (KIP-814, v9).
+// no rebalance if its topics and the selected protocol are unchanged: the new id is stored, and the
+// member keeps its assignment (KIP-814, v9).
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assert } from '../../../assert.ts'
