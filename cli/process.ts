@@ -1,5 +1,4 @@
-// Connects the commands to the real process: streams, signals and exit code. The only file of the
-// CLI that uses `process`.
+// Connects the commands to the real process: streams, signals and exit code.
 
 import type { Writable } from 'node:stream'
 import { runCli } from './cli.ts'

@@ -138,7 +138,7 @@ export class SamsaClient {
     return Promise.all(asked)
   }
 
-  /** The committed offsets of a consumer group: all, or those of one topic's partitions. */
+  /** The committed offsets of a consumer group: all, or those of the given partitions. */
   async committedOffsets(
     groupId: string,
     partitions: readonly { readonly topic: string; readonly partition: number }[] = [],
@@ -154,7 +154,7 @@ export class SamsaClient {
     return answer.offsets
   }
 
-  /** Waits until producers have delivered their records, then closes readers and connections. */
+  /** Closes readers and workers, flushes and closes producers, then closes the connections. */
   close(): Promise<void> {
     this.#closed ??= this.#close()
     return this.#closed

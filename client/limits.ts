@@ -28,7 +28,7 @@ export const batchBytesMax = mebibyte - 1024
 /** Unacknowledged bytes that a producer buffers; beyond that, `send` waits. */
 export const bufferBytesDefault = 32 * mebibyte
 
-/** Appends sent together in one message of a stream. */
+/** Bytes of the batches sent together in one message of a stream; a larger one goes alone. */
 export const messageBytesMax = 2 * mebibyte
 
 /** Bytes that each broker may send ahead of a reader. */

@@ -165,7 +165,8 @@ export class PartitionQueue {
         const error = errorOfCall(cause)
         const isLate = performance.now() >= sealed.endMs
         if (lostIdentity.has(error.code) && !isAmbiguous && !isLate) {
-          // The broker no longer knows this producer id, so none of these records was appended.
+          // The broker refuses this producer id or sequence, and no earlier attempt can have been
+          // appended, so the records can be sent under a new id.
           this.#forgetIdentity()
           batch = null
         } else {

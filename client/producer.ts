@@ -77,7 +77,7 @@ interface Pending {
   readonly reject: (error: Error) => void
 }
 
-/** A topic's records that wait for buffer space, in the order of the calls. */
+/** A topic's records that wait for its partition count or for buffer space, in call order. */
 interface TopicState {
   readonly topic: string
   readonly pending: Pending[]
@@ -162,7 +162,7 @@ export class Producer {
     this.#flushes--
   }
 
-  /** Waits until all records are delivered, then closes the producer. */
+  /** Waits until all records are acknowledged or have failed, then closes the producer. */
   close(): Promise<void> {
     this.#closed ??= this.#close()
     return this.#closed

@@ -101,7 +101,7 @@ export function skip(reader: Reader, tag: number): void {
   reader.skipType(tag & 7, 0, tag)
 }
 
-/** The end of the following message; throws if it exceeds the enclosing one. */
+/** Reads the length of an embedded message and returns its end; throws if past the buffer's. */
 export function endOf(reader: Reader): number {
   const size = reader.uint32()
   const end = reader.pos + size

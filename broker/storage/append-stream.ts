@@ -97,7 +97,7 @@ export class AppendStream {
     return this.#bytes <= streamAppendBytesMax && !this.#budget.isSpent
   }
 
-  /** Called when some of the budget was freed. */
+  /** Resumes a paused call if there is room; while the shared budget is spent, waits for it. */
   #resumeIfRoom(): void {
     if (!this.#isPaused || this.#isClosed) return
     if (this.#hasRoom()) {

@@ -1,5 +1,6 @@
-// Appends the records of a request to its partition. Offsets are assigned before `append` first
-// awaits, so that appends keep the order of the calls.
+// Appends the records of a request to its partition. Appends keep the order of the calls: offsets
+// are assigned before `append` first awaits, unless the leadership has yet to start or a large
+// batch is being checked (partition-io/client-appends.ts keeps the order then).
 
 import { isInternalTopic } from '@samsa/controller/topic-names'
 import { Acks, type AppendResponseInit, type CancelRequest } from '@samsa/proto/grpc/gen/storage'
@@ -54,7 +55,7 @@ export class Appender {
     return { baseOffset, logAppendTimeMs, logStartOffset }
   }
 
-  /** Appends the record that cancels a delayed one. */
+  /** Appends the record that cancels a delayed one by its delay id (docs/DELAYS.md). */
   async cancel(request: CancelRequest): Promise<void> {
     const { topicId, partition, delayId, timeoutMs } = request
     const { topic } = ledPartition(this.#services, request)

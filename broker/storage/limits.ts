@@ -1,4 +1,4 @@
-// Limits of the storage API.
+// Limits of the storage API, Samsa's own gRPC API (proto/grpc/storage.proto).
 
 const kibibyte = 1024
 const mebibyte = 1024 * kibibyte
@@ -9,7 +9,7 @@ export const plainRequestBytesMax = 256 * kibibyte
 /** Partitions, topics or appends in a request. */
 export const itemsMax = 10_000
 
-/** Headers of a record, as in a batch. */
+/** Headers of a record: the same limit as for the records of a batch. */
 export const headersMax = 100_000
 
 /** Records in protobuf form take up to this multiple of the size of a batch. */
@@ -18,7 +18,10 @@ export const recordsFormFactor = 4
 /** Bytes of pending appends on one stream; beyond this it is not read. */
 export const streamAppendBytesMax = 4 * mebibyte
 
-/** Bytes of pending appends on all streams. A larger request is admitted alone. */
+/**
+ * Bytes of pending appends on all streams; beyond this they pause. Also the log bytes not yet
+ * written beyond which an append with acks 0 is answered only once it is written.
+ */
 export const appendBytesMax = 64 * mebibyte
 
 /** Simultaneous readers; others are refused with a retriable error. */
@@ -29,7 +32,7 @@ export const readersMax = 4096
  */
 export const workersMax = 4096
 
-/** Records that a worker may request in advance. */
+/** Records that a worker (the caller of a Work stream) may request in advance. */
 export const wantedRecordsMax = 10_000
 
 /** Pending acknowledgements of a worker; beyond this its stream is not read. */
@@ -46,7 +49,7 @@ export const responseBytesMax = 16 * mebibyte
 export const responsesBytesMax = 64 * mebibyte
 export const responseBytesMin = 16 * kibibyte
 
-/** Topics in one page of DescribeTopics. */
+/** Topics in one page of DescribeTopics: by default, and at most. */
 export const pageSizeDefault = 1000
 
 /** How long an append waits for replicas: by default, and at most. */

@@ -1,6 +1,7 @@
 // A Read call: returns records from a position on, then follows the high watermark (or last stable
-// offset) until the caller cancels. Reads one response ahead: the next is read while the previous
-// is being sent, and then waits. Never returns records beyond the visible end.
+// offset) until `end_offset` or until the caller cancels. Reads one response ahead: the next is
+// read while the previous is being sent, and then waits. Never returns records beyond the high
+// watermark (or last stable offset).
 
 import { Form, Position, type ReadRequest } from '@samsa/proto/grpc/gen/storage'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -139,7 +140,10 @@ export class Reader {
     )
   }
 
-  /** The leader epoch of the last record that the caller has read (KIP-320); -1 if it sent none. */
+  /**
+   * The leader epoch of the last record that the caller read before this call (KIP-320); -1 if it
+   * sent none, or once the read is past its first offset.
+   */
   #lastEpoch(log: PartitionLog, offset: number): number {
     const { lastLeaderEpoch, offset: first } = this.#request
     if (lastLeaderEpoch === null || offset !== first) return -1

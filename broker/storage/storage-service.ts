@@ -1,5 +1,6 @@
-// The storage API as a gRPC service: decodes requests, runs them and returns errors. The methods
-// are in the other files of this folder. Owns the open calls, to end them when the broker stops.
+// The storage API (proto/grpc/storage.proto) as a gRPC service: decodes requests, runs them and
+// returns errors. The methods are in the other files of this folder. Owns the open calls, to end
+// them when the broker stops.
 
 import type {
   ServerUnaryCall,

@@ -28,7 +28,7 @@ export type WorkCall = ServerDuplexStream<WorkRequest | Malformed, WorkResponseI
 
 export interface WorkStreamOptions {
   readonly services: Services
-  /** Aborts when the caller disconnects. */
+  /** Aborts when the caller disconnects; the stream also aborts it when it ends the call. */
   readonly left: AbortController
   /** Largest response size for the current number of workers. */
   readonly shareBytes: () => number

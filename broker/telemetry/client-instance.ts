@@ -20,7 +20,7 @@ export interface ClientSubscription {
   readonly pushIntervalMs: number
 }
 
-/** The error of the previous request: after some errors the next request may come at once. */
+/** The previous request's error; after 'asked-anew' the subscription may be requested at once. */
 export type LastError = 'none' | 'asked-anew' | 'other'
 
 export class ClientInstance {
@@ -42,7 +42,7 @@ export class ClientInstance {
     this.version = version
   }
 
-  /** Whether it may request its subscription now; if so, records the request. */
+  /** Whether it may request its subscription now; records the time, unless it is an early retry. */
   mayGet(nowMs: number): boolean {
     const lastMs = Math.max(this.#lastGetMs, this.#lastPushMs)
     if (nowMs - lastMs < this.subscription.pushIntervalMs) return this.lastError === 'asked-anew'

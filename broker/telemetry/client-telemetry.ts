@@ -1,6 +1,6 @@
 // Client telemetry (KIP-714): tells clients which metrics to push and how often, and stores the
-// pushed metrics. Owns the state of the client instances; knows nothing of requests and
-// connections.
+// pushed metrics. Owns the state of the client instances; knows a connection only by the signal
+// that aborts when it closes.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { compressionIds, compressionType, decompress } from '@samsa/proto/record/compression/codecs'
@@ -22,7 +22,7 @@ const acceptedCompressionTypes: readonly number[] = [
 ]
 
 const zeroId = 'AAAAAAAAAAAAAAAAAAAAAA'
-/** Reserved ids, which no client may use. */
+/** Reserved ids; a push with one of them is refused. */
 const reservedIds: readonly string[] = [zeroId, 'AAAAAAAAAAAAAAAAAAAAAQ']
 /**
  * A push is decompressed up to this multiple of the limit, to distinguish one that is too large

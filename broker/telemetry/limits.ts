@@ -2,7 +2,7 @@
 
 /** Tracked client instances, as in Kafka; beyond this, the least recently active is removed. */
 export const instancesMax = 16_384
-/** An instance is removed after this time, or three push intervals, without a request. */
+/** An instance without requests is removed after this time, or three push intervals if longer. */
 export const instanceSilenceMsMin = 60_000
 /** Interval at which expired instances and series are removed. */
 export const sweepIntervalMs = 10_000

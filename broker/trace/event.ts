@@ -1,16 +1,18 @@
 // Trace events of sampled records, and the sampling rule. Pure. Each record of the topic
 // __message_trace has an event as JSON; its key is the traced record's topic, partition and offset.
+// A held record is one that the broker delivers later: a delayed record, or a half message, which
+// waits for its producer to commit or roll it back (docs/DELAYS.md).
 
 export type TraceStage =
   /** The record waits for its time or, as a half message, for a decision. */
   | 'held'
-  /** A later record of the same name has cancelled, replaced or rolled back the held one. */
+  /** A later record with the same delay or half id has cancelled, replaced or rolled it back. */
   | 'cancelled'
   | 'replaced'
   | 'rolled-back'
   /** The producer of a half message was asked for its decision. */
   | 'asked'
-  /** The held record was appended to its target. */
+  /** The held record was appended to its target topic. */
   | 'due'
   | 'delivered'
   /** Acknowledgements are traced when they arrive, before they are stored. */

@@ -61,7 +61,7 @@ export class Coordinators {
     ])
   }
 
-  /** `image` has the partitions of the internal topics. */
+  /** Sets the group coordinator's view of the topics; `onMetadata` keeps it up to date. */
   start(image: MetadataImage): void {
     this.#groupTopics = new GroupTopics(image)
   }

@@ -1,5 +1,5 @@
-// The SCRAM credentials of the first users, written by the founder of a cluster. Computed
-// synchronously: it happens once, before anything is served.
+// The SCRAM credentials of the users that a new cluster starts with (config/first-users.ts).
+// Computed synchronously: it happens once, before anything is served.
 
 import { pbkdf2Sync, randomBytes } from 'node:crypto'
 import type { ScramCredential } from '@samsa/controller/image'

@@ -1,5 +1,6 @@
-// The topics as needed by the group coordinator: a view that changes only when topics are created,
-// deleted or get partitions, so that groups check their subscriptions no more often than necessary.
+// The topics as needed by the group coordinator: a view whose version changes only when topics are
+// created, deleted or get partitions, so that groups check their subscriptions no more often than
+// necessary.
 
 import type { MetadataDelta, MetadataImage, TopicImage } from '@samsa/controller/image'
 import type { TopicsView, TopicView } from '../coordinator/group/topics-view.ts'

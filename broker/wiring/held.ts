@@ -1,5 +1,6 @@
-// Wires the topics with delivery.target to the replicas of a broker, the partitions that their
-// records go to, and the other brokers.
+// Wires the topics that hold records for later delivery (those with delivery.target or
+// queue.enable; docs/DELAYS.md) to the replicas of a broker, the partitions that their records go
+// to, and the other brokers.
 
 import type { Logger } from '@samsa/proto/logger'
 import { registerHeldMetrics } from '../admin/held-metrics.ts'

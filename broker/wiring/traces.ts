@@ -88,7 +88,8 @@ class TraceWriter {
       throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `${traceTopic} is not known here yet`)
     }
     this.#producerId ??= await this.#options.nextProducerId()
-    // If a response was lost, its events may be written twice.
+    // After a lost response, the first attempt only learns this producer's last offset (see
+    // partition-io/append-once.ts). The second one may then write the same events twice.
     if (await this.#append(topicId, records, this.#producerId)) return
     await this.#append(topicId, records, this.#producerId)
   }

@@ -1,5 +1,5 @@
 // Connects the transaction coordinator to its partitions and to other brokers: markers are sent to
-// leaders, and questions about partitions to coordinators; this broker calls itself directly.
+// leaders, and AddPartitionsToTxn to coordinators; this broker calls itself directly.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { transactionTopic } from '@samsa/controller/topic-names'

@@ -60,10 +60,7 @@ const escapes: Readonly<Record<string, string>> = {
   '\\': '\\',
 }
 
-/**
- * Parses a separator;
- *  \r \t \0 \\ and \xNN are escapes as in C.
- */
+/** Parses a separator; \n \r \t \0 \\ and \xNN are escapes as in C. */
 export function parseSeparator(option: string, given: string): Buffer {
   const parts: Buffer[] = []
   const pattern = /\\x([0-9a-fA-F]{2})|\\(.)|([^\\]+)|\\$/gsu

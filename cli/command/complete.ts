@@ -96,7 +96,7 @@ function valuesOf(key: string, placeholder: string): readonly Candidate[] | Want
   return /file|directory/i.test(placeholder) ? 'files' : []
 }
 
-/** Empty if the cluster does not answer in time: completion cannot display errors. */
+/** Empty on any error, such as a cluster that does not answer: completion cannot display errors. */
 async function lookUp(wanted: Wanted, words: readonly string[], io: Io): Promise<Candidate[]> {
   const { env = {} } = io
   try {

@@ -10,7 +10,7 @@ export type Environment = Readonly<Record<string, string | undefined>>
 
 export interface Context {
   readonly bootstrapServer: string
-  /** Absolute path of a file for --command-config. */
+  /** Path of a file for --command-config; absolute in a saved context. */
   readonly commandConfig?: string | undefined
   readonly schemaRegistry?: string | undefined
 }
@@ -64,7 +64,7 @@ function contextOf(env: Environment, name: string, from: string): Context {
   throw new UsageError(`${from}: there is no context '${name}'; ${hint}`)
 }
 
-/** Undefined if the environment has no home directory. */
+/** Undefined if the environment has neither XDG_CONFIG_HOME nor a home directory. */
 function contextsPath(env: Environment): string | undefined {
   const home = env['HOME'] ?? env['USERPROFILE'] ?? ''
   const folder = env['XDG_CONFIG_HOME'] || (home === '' ? '' : join(home, '.config'))

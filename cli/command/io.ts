@@ -1,5 +1,5 @@
 // The process resources that a command uses: its three streams and a stop signal. Tests provide
-// their own; only main.ts uses the real ones.
+// their own; cli/process.ts passes the real ones.
 
 import { type Readable, Writable } from 'node:stream'
 import { CommandError, OutputClosedError } from '../errors.ts'

@@ -30,7 +30,7 @@ export function chosenRegistry(
   const own = userIn(url)
   url.username = ''
   url.password = ''
-  // A password is only sent to the registry that it was configured for.
+  // If the file names a registry, its password and trusted certificates apply only to that one.
   const isOfFile = file.url === undefined || registryUrl(file.url).origin === url.origin
   return { url, user: own ?? (isOfFile ? file.user : null), tls: isOfFile ? file.tls : {} }
 }
@@ -59,7 +59,10 @@ function userIn({ username, password }: URL): RegistryOptions['user'] {
 
 const toldMax = 20
 
-/** Decodes keys and values to JSON; `tell` is called once per reason for leaving one undecoded. */
+/**
+ * Decodes keys and values to JSON. `tell` is called once per reason for leaving one undecoded, for
+ * the first `toldMax` reasons.
+ */
 export class RecordDecoder {
   readonly #schemas: Schemas
   readonly #tell: (line: string) => void

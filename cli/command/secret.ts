@@ -8,7 +8,7 @@ import { type Io, write } from './io.ts'
 /** A longer first line is probably not a password. */
 const secretBytesMax = 4096
 
-/** Whether Kafka treats this config as a password. */
+/** Whether this config holds a secret, judged by its name. */
 export function isSecretConfig(name: string): boolean {
   return /password$|jaas\.config$|secret\.key$|keystore\.key$|\.scram$/i.test(name)
 }

@@ -1,5 +1,5 @@
 // All commands of `samsa`, in the order of the help. A command's module is loaded only when it
-// runs.
+// is run, or its help or completions are requested.
 
 import type { Command } from './command.ts'
 

@@ -87,7 +87,7 @@ async function minInsyncReplicas(
 }
 
 export interface FewCopies {
-  /** default.replication.factor, limited by the number of brokers. */
+  /** default.replication.factor, limited by the number of unfenced brokers. */
   readonly replicationFactor: number
   readonly topics: readonly string[]
 }

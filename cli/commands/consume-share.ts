@@ -32,7 +32,7 @@ const answers: Readonly<Record<string, Exclude<Ack, 'ask'>>> = {
   x: 'reject',
   reject: 'reject',
 }
-/** How often locks are checked for renewal; the shortest lock that brokers allow is 15 s. */
+/** How often locks are renewed; by default, the shortest lock that brokers allow is 15 s. */
 const renewEveryMs = 5_000
 
 export class ShareSource implements Source {

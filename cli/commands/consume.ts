@@ -1,4 +1,4 @@
-// `samsa consume`: prints records of topics, alone or as a member of a group, which may share them.
+// `samsa consume`: prints records of topics, alone or as a member of a consumer or share group.
 // Reads no faster than its output is consumed.
 
 import { Consumer } from '@samsa/kafka-client/consumer'
@@ -136,7 +136,7 @@ Examples:
 })
 
 type Consume = ClientInvocation<typeof consumeOptions>
-/** Opens the source once the topics are known; `say` reports delays to the user. */
+/** Opens the source once the topics are known; `say` tells the user why a request is retried. */
 type OpenSource = (topics: readonly string[], say: (line: string) => void) => Source
 
 /** Options refused with --share: the group decides its start position and what it reads. */

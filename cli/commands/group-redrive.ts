@@ -1,5 +1,5 @@
-// `samsa group redrive`: sends the dead letters of a share group back to the topics that they come
-// from. Shows what it would send first; can be stopped and started again.
+// `samsa group redrive`: sends the records in a share group's dead-letter topic (KIP-1191) back to
+// the topics that they come from. Shows what it would send first; can be stopped and started again.
 
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'

@@ -1,5 +1,6 @@
-// `samsa message trace`: shows a record's history: when it was written, held, cancelled or
-// delivered, and how share groups processed it, as far as its topic is traced.
+// `samsa message trace`: shows a record's history: when it was written, held for later delivery
+// (docs/DELAYS.md), cancelled or delivered, and how share groups processed it, as far as its topic
+// is traced (queue.trace.sample).
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
@@ -25,7 +26,10 @@ export interface TracedEvent {
   readonly deliveries?: number
   /** When a held record is due. */
   readonly until?: string
-  /** The delivered copy of the record, or the record that cancelled it. */
+  /**
+   * The delivered copy of the record, the copy that asks its producer to commit or roll it back, or
+   * the record that cancelled, replaced or rolled it back.
+   */
   readonly record?: string
 }
 

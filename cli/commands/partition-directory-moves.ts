@@ -93,7 +93,7 @@ async function limit(
   }
 }
 
-/** Waits for the moves, and returns those that ended in another directory. */
+/** Waits for the moves, and returns those whose replica did not end up in the wanted directory. */
 async function waitFor(cluster: Cluster, io: Io, moves: readonly Move[]): Promise<Move[]> {
   const line = new StatusLine(io)
   const brokers = [...new Set(moves.map(({ replica }) => replica.broker))]

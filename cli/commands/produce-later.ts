@@ -1,5 +1,6 @@
-// The options of `samsa produce` for delayed delivery and expiry, sent as record headers. Only some
-// topics honour these headers; for other topics the command fails.
+// The options of `samsa produce` for delayed delivery, expiry, priority and the filters of share
+// groups, sent as record headers. Only topics with queue.enable or delivery.target honour these
+// headers; for other topics the command fails.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { describeConfigs } from '@samsa/kafka-client/configs'
@@ -69,7 +70,7 @@ function timeMs(given: string): number {
   throw new UsageError(`--deliver-at '${given}' is no time: write 2026-01-31T18:00:00Z`)
 }
 
-/** Throws if the topic would ignore the headers. */
+/** Throws if the topic would ignore the headers; passes if the user may not read its configs. */
 export async function checkTopic(
   cluster: Cluster,
   topic: string,
@@ -105,7 +106,7 @@ async function configOf(
   }
 }
 
-/** Records with the same delay id go to the same partition; undefined if the key decides. */
+/** The partition that the delay id hashes to; undefined without a delay id, or with a key. */
 export function partitionOfName(
   { delayId }: LaterValues,
   key: Buffer | null,
@@ -115,7 +116,7 @@ export function partitionOfName(
   return partitionOfKey(Buffer.from(delayId), partitionCount)
 }
 
-/** Sends the cancellations to every partition, so the user need not know where a record is held. */
+/** Sends the cancellations to every partition, so the user need not know a record's partition. */
 export function addCancels(producer: Producer, names: readonly string[]): void {
   for (const name of names) {
     const headers = [

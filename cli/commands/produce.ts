@@ -138,8 +138,8 @@ Examples:
       // Also when stopped: records already read are sent before the command ends.
       await producer.flush()
     } catch (error) {
-      // If a record could not be read, the ones before it are still sent; if the producer failed,
-      // flush() rejects at once.
+      // If a record could not be read, those of earlier chunks are still sent; if the producer
+      // failed, flush() rejects at once.
       await producer.flush().catch(() => undefined)
       throw withSent(error, producer)
     } finally {

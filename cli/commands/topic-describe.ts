@@ -98,7 +98,7 @@ async function viewOf(
   }
 }
 
-/** By partition, as 'orders-3'; empty for a user who may not ask for sizes. */
+/** By partition, as 'orders-3'; empty if a broker refuses, as for a user without permission. */
 async function leaderSizes(
   cluster: Cluster,
   topics: readonly Topic[],

@@ -1,4 +1,5 @@
-// Formats records in the formats that record-input.ts reads. The caller writes them.
+// Formats records in the formats that record-input.ts reads, or with chosen fields or a template.
+// The caller writes them.
 
 import { writeJsonRecord } from '@samsa/kafka-client/json-record'
 import type { ReadRecord } from '@samsa/kafka-client/records'

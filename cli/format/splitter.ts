@@ -4,7 +4,8 @@
 import { CommandError } from '../errors.ts'
 
 /**
- * No broker accepts records near this size, so a longer piece means that the delimiter is wrong.
+ * Far above the default of message.max.bytes (about 1 MiB), so a longer piece most likely means
+ * that the delimiter is wrong.
  */
 export const recordBytesMax = 256 * 1024 * 1024
 

@@ -9,7 +9,7 @@ import { runInNewContext } from 'node:vm'
 /** Garbage worth a collection, which stops the process for some 50 ms. */
 const garbageBytes = 8 * 1024 * 1024
 
-/** Returns a function that stops it. */
+/** Returns a function that stops the extra garbage collections. */
 export function keepSmall(): () => void {
   // Otherwise V8's young generation grows to 48 MB.
   setFlagsFromString('--semi-space-growth-factor=1')

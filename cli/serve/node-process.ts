@@ -72,8 +72,8 @@ export class NodeProcess {
   }
 
   /**
-   * The last line that the node printed, without the program's name: the reason when it did not
-   * start.
+   * The last line that the node printed on stderr, without the program's name: the reason when it
+   * did not start.
    */
   get lastLine(): string {
     return this.#lastLine.replace(/^samsa: /, '')

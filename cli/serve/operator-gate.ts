@@ -1,5 +1,5 @@
-// Access control for the operator's metrics: requires a token from the file or, without a file, a
-// connection from this machine.
+// Access control for the operator's metrics: requires a token from the file. Without a file they
+// are open if the port listens on a loopback address, and otherwise closed to everyone.
 
 import { readFile } from 'node:fs/promises'
 import { isLoopback } from '@samsa/broker/config/checks'

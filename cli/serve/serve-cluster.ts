@@ -31,7 +31,8 @@ export interface ServeClusterOptions {
 }
 
 /**
- * Resolves when all nodes were stopped cleanly; throws when one does not start or all have failed.
+ * Resolves when all nodes have ended; throws when one does not start, all have failed, or one had
+ * to be killed because it did not stop.
  */
 export async function serveCluster(
   nodes: readonly ClusterNode[],

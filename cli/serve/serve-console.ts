@@ -1,4 +1,5 @@
-// Opens the console's port and prints its URL. The console itself is loaded at the first request.
+// Opens the console's port and prints its URL. The console itself is loaded at the first request,
+// or at once with `isWatching`.
 
 import { listen } from '@samsa/console/listen'
 import type { RegistryOptions } from '@samsa/kafka-client/schema-registry/registry'
@@ -16,7 +17,7 @@ export interface ConsoleSettings {
   readonly mechanism: PasswordLogIn['mechanism'] | null
   readonly isReadOnly: boolean
   readonly registry: RegistryOptions | null
-  /** Whether to survey the cluster from the start, instead of from the first visit. */
+  /** Whether to collect data for the charts from the start, instead of from the first visit. */
   readonly isWatching: boolean
   /** The address that browsers use, if its name or port differs. */
   readonly url: URL | null
