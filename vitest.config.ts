@@ -24,7 +24,7 @@ export default defineConfig({
         },
       },
       {
-        // Suites that find the same on encrypted segments as on plain ones.
+        // Runs suites again with encrypted segments; they must pass unchanged.
         test: {
           name: 'encryption',
           execArgv,

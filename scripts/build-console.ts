@@ -1,5 +1,5 @@
-// Builds the console's page: its modules as one small file, plus styles and fonts, each
-// precompressed once, with Brotli at its best compression.
+// Builds the console's page: its modules as one small file, plus styles and fonts. The script and
+// the styles are precompressed once, with Brotli at its best compression.
 
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -1,5 +1,5 @@
-// `npm run gen`: writes all generated pages and modules. They are committed; the tidy test checks
-// that they are up to date.
+// `npm run gen`: writes the generated pages, gRPC modules, resource definitions and dashboard. They
+// are committed; tests check that they are up to date.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'

@@ -49,7 +49,10 @@ function isOf(id: string, name: string): boolean {
   return id === name || id.startsWith(`${name}/`)
 }
 
-/** Type declarations of the client and the proto files it uses, with paths for package names. */
+/**
+ * Writes type declarations of the client and the proto files it uses, with imports of @samsa/proto
+ * turned into relative paths.
+ */
 function writeTypes(): void {
   const args = ['--declaration', '--emitDeclarationOnly', '--noEmit', 'false', '--outDir', types]
   const config = ['-p', join(client, 'tsconfig.types.json'), '--rootDir', root]

@@ -17,7 +17,9 @@ const folder = 'test/conformance/kube'
 const [command = '', ...args] = process.argv.slice(2)
 const named = args.slice(args.indexOf(folder) + 1).filter((name) => /^[a-z-]+$/.test(name))
 
-/** Run only with SAMSA_KUBE_SCENARIOS=all; without them a run takes twenty minutes. */
+/**
+ * Run only when named or with SAMSA_KUBE_SCENARIOS=all; without them a run takes twenty minutes.
+ */
 const furtherSuites = [
   'chart',
   'given-certificates',

@@ -101,7 +101,7 @@ export class Watches {
     return this.#isSynced
   }
 
-  /** Resolves when all objects have been listed once. */
+  /** Resolves when all objects but those of `furtherKinds` have been listed once. */
   async start(): Promise<void> {
     const all = [...this.#clusters, ...this.#topics, ...this.#users, ...this.#owned]
     for (const one of [...all, ...this.#further]) one.start()
@@ -182,7 +182,8 @@ function first<T extends KubeObject>(informers: readonly Informer<T>[], key: str
 }
 
 /**
- * Whether anything but the status has changed: the operator's own status updates need no new pass.
+ * Whether the resource was created, replaced or deleted, or its spec or annotations have changed.
+ * The operator's own status updates need no new pass.
  */
 export function isOtherSpec(
   now: KafkaCluster | KafkaTopic | KafkaUser | null,

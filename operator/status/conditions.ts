@@ -1,6 +1,6 @@
 // The conditions in a resource's status. Pure. A condition has the time of its last change and the
-// generation it was observed for. All types are always present, so that `kubectl wait` works at any
-// time.
+// generation it was observed for. A complete pass writes all types, whatever their status, so that
+// `kubectl wait` works for each.
 
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 

@@ -89,7 +89,7 @@ async function applyServices(pass: Pass, taken: string[]): Promise<AppliedServic
   return { made, withoutPort, refused }
 }
 
-/** Skips the ownership check for Services that this pass has read already. */
+/** Like `applyOwn`, but does not read a Service again that this pass knows to be the cluster's. */
 async function applyService(
   pass: Pass,
   service: KubeObject,

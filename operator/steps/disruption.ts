@@ -1,5 +1,6 @@
 // Maintains the PodDisruptionBudget of a cluster. It allows no eviction from before a pod is
-// created or replaced until all replicas and voters have caught up (rollout/disruption.ts).
+// created or replaced until all replicas and voters have caught up; rollout/disruption.ts has the
+// exceptions (stuck pods, a single pod, samsa.io/allow-drain).
 
 import { annotationKeys } from '../desired/names.ts'
 import { disruptionBudget } from '../desired/network.ts'

@@ -1,6 +1,6 @@
-// Step: removes nodes that the spec no longer has. Moves the replicas of a broker to others,
-// deletes its pod, then unregisters it; waits until a controller is no longer a voter. Keeps or
-// deletes the volumes by the cluster's deletion policy.
+// Step: removes nodes that the spec no longer has. Moves a broker's replicas to others and waits
+// until a controller is no longer a voter; then deletes the pod and unregisters the broker. Keeps
+// or deletes the volumes by the cluster's deletion policy.
 
 import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
 import { isNotFound } from '../kube/errors.ts'
@@ -43,7 +43,7 @@ export const drain: Step = {
   },
 }
 
-/** Moves replicas off the brokers; null once they have none. */
+/** Moves replicas off the brokers; null once they have none and no throttle is to be waited for. */
 async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResult | null> {
   const { live, cluster, admin, signal } = pass
   if (live === null) return null

@@ -6,7 +6,7 @@ import { kinds } from '../kube/objects.ts'
 import { hasEnded } from '../observe/pods.ts'
 import type { Pass } from './step.ts'
 
-/** The leases on the volumes of a frozen node expire within this time. */
+/** A frozen node's leases on its volumes (broker/disk/lease) expire within this time. */
 const leaseMs = 15_000
 
 /**

@@ -1,6 +1,7 @@
-// Step: adds and removes voters of the controller quorum, one at a time, additions first, and only
-// while all voters have caught up. A controller becomes a voter once it has caught up; the pod of a
-// removed one stays until it is no longer a voter.
+// Step: adds and removes voters of the controller quorum, one at a time, additions first. A
+// controller is added once it follows the quorum, and gets its vote when it has caught up. A voter
+// is removed only while a majority of the remaining ones has caught up; its pod stays until it is
+// no longer a voter.
 
 import { hasRole, hostOf, ports } from '../desired/names.ts'
 import { bad, good } from '../status/conditions.ts'

@@ -1,6 +1,7 @@
 // Step: moves replicas and leaders to added brokers, throttled as in the spec. The status records
-// the brokers that were rebalanced. Without it the step plans again, and the plan for a balanced
-// cluster is empty.
+// the brokers that were rebalanced; while it has no such list, as in a new cluster, none counts as
+// added. Until the list is updated the step plans again, and the plan for a balanced cluster is
+// empty.
 
 import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { internalTopicCopies } from '@samsa/broker/config/internal-topics'

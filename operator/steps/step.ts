@@ -15,7 +15,7 @@ import type { VolumeClaim } from '../observe/volumes.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { Finding } from '../status/conditions.ts'
 
-/** The state of a cluster, read once at the start of a pass, for all steps. */
+/** The state of a cluster, read once at the start of a pass (one run of all steps). */
 export interface Pass {
   readonly cluster: KafkaCluster
   readonly nodes: readonly ClusterNode[]
@@ -44,7 +44,7 @@ export interface Pass {
 
 export interface StepResult {
   readonly finding: Finding
-  /** When to run again; null: after a change that is watched. */
+  /** When to run again; null: after a watched change, or at the periodic resync. */
   readonly againMs: number | null
   /** The step's fields of the status. */
   readonly status?: Partial<NonNullable<KafkaCluster['status']>>

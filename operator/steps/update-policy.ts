@@ -7,7 +7,10 @@ import type { Pass } from './step.ts'
 
 export interface HeldBack {
   readonly why: string
-  /** Time until a window opens; null: waits for a change of the resource, which is watched. */
+  /**
+   * Time until a window opens; null if none opens within a day, or if the resource has to change
+   * first, which is watched.
+   */
   readonly forMs: number | null
 }
 

@@ -17,8 +17,8 @@ export interface WorkQueueOptions {
   readonly timers: Timers
   readonly random: () => number
   /**
-   * Runs one pass. Resolves with the delay until the next one (null: only after a change). Must
-   * stop soon after `signal` aborts.
+   * Runs one pass. Resolves with the delay until the next one (null: after a change or `resyncMs`).
+   * Must stop soon after `signal` aborts.
    */
   readonly work: (key: string, signal: AbortSignal) => Promise<number | null>
   readonly onFailure: (key: string, error: unknown, attempts: number) => void
@@ -95,7 +95,7 @@ export class WorkQueue {
     }
   }
 
-  /** Aborts the running passes and resolves when they have stopped. */
+  /** Aborts the running passes; does not wait for their `work` to return. */
   async close(): Promise<void> {
     this.#closed = true
     this.#usual.queue.length = 0
@@ -194,7 +194,7 @@ export class WorkQueue {
   }
 }
 
-/** If a pass ignores its signal, the queue continues without waiting for it. */
+/** Rejects as soon as the signal aborts, so that the queue continues even if `work` ignores it. */
 function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = () => reject(signal.reason as Error)

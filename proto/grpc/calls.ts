@@ -37,7 +37,10 @@ export function callUnary<RequestInit, Request, ResponseInit, Response>(
   })
 }
 
-/** The stream ends with an 'error' or 'end' event; 'status' comes before either. */
+/**
+ * When the call ends, the stream emits 'error' (unless the status is OK), 'status', and 'end' once
+ * all data has been read.
+ */
 export function openBidiStream<RequestInit, Request, ResponseInit, Response>(
   client: Client,
   method: Method<RequestInit, Request, ResponseInit, Response>,

@@ -3,7 +3,7 @@
 import type { ChannelCredentials } from '@grpc/grpc-js'
 import { grpcJs } from './grpc-js.ts'
 
-/** Returns the credentials for calling that node; null if its id is not known yet. */
+/** Returns the credentials for calling that node. `nodeId` is null if it is not known yet. */
 export type NodeCredentials = (nodeId: number | null) => ChannelCredentials
 
 /** Plaintext without a certificate. */

@@ -1,5 +1,5 @@
 // Loads grpc-js on first use: with HTTP/2 it costs 9 MB in each thread, and a single node may never
-// need it. Other files import only its types.
+// need it. A node's other files import only its types; client/ imports it directly.
 
 import { createRequire } from 'node:module'
 import type * as GrpcJs from '@grpc/grpc-js'

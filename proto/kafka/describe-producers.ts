@@ -1,6 +1,7 @@
-// DescribeProducers (key 61): the producers that a partition's leader remembers. KIP-664.
-// Samsa's own tagged fields, which other implementations skip, also list the partition's held
-// records: this is the request by which clients ask a leader about its partition.
+// DescribeProducers (key 61): the producers that a partition's leader remembers. KIP-664. Samsa's
+// own tagged fields, which other implementations skip, also list the partition's held records:
+// those stored but not yet delivered, such as delayed ones (docs/DELAYS.md). They are here because
+// this is the request by which clients ask a leader about its partition.
 
 import { message } from '../wire/message.ts'
 import {
@@ -33,9 +34,9 @@ export const describeProducersRequest = message(
       heldTag,
       nullable(
         taggedStruct({
-          /** Only those with this x-delay-id. */
+          /** Lists only held records with this x-delay-id header; null lists all. */
           name: nullable(string),
-          /** Limit per partition; the records due first are listed. */
+          /** Limit per partition; records being delivered come first, then by due time. */
           recordsMax: int32,
         }),
       ),
@@ -62,13 +63,13 @@ export const describeProducersResponse = message(
           coordinatorEpoch: int32,
           currentTxnStartOffset: field(int64, { default: -1 }),
         }),
-        // Null if not requested, or if the topic has no delivery target.
+        // Null if not requested, or if the topic sets neither delivery.target nor queue.enable.
         samsaHeld: tagged(
           heldTag,
           nullable(
             taggedStruct({
               count: int64,
-              /** The current time on the leader's delivery clock. */
+              /** The time that the leader compares due times with. */
               nowMs: int64,
               records: array({
                 offset: int64,
@@ -76,9 +77,16 @@ export const describeProducersResponse = message(
                 dueMs: int64,
                 /** Delivery has begun, so it can no longer be cancelled. */
                 isOnItsWay: boolean,
-                /** A half message: the due time is that of the next question to its producer. */
+                /**
+                 * A half message: held until its producer commits or rolls it back. `dueMs` and
+                 * `isOnItsWay` then refer to the broker's next request for that decision.
+                 */
                 isUndecided: boolean,
-                /** Set for a record that consumers cannot read while it is held. */
+                /**
+                 * The record's x-delay-id or x-half-id header. Like `key`, set only if the topic
+                 * delivers to itself, where consumers cannot read held records, and only for the
+                 * first 100 listed (broker/held/shown-records.ts).
+                 */
                 name: nullable(bytes),
                 key: nullable(bytes),
               }),

@@ -23,7 +23,7 @@ export const offsetCommitRequest = message(
     generationIdOrMemberEpoch: field(int32, { default: -1 }),
     memberId: string,
     groupInstanceId: field(nullable(string), { since: 7, default: null }),
-    // Ignored: the broker decides how long offsets are kept (KIP-211).
+    // -1: the broker decides how long the offsets are kept, as it always does from v5 (KIP-211).
     retentionTimeMs: field(int64, { until: 4, default: -1, ignorable: true }),
     topics: array({
       name: field(string, { until: 9, ignorable: true }),

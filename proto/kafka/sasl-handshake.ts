@@ -1,5 +1,5 @@
 // SaslHandshake (key 17): names the SASL mechanism that authentication will use. KIP-43; KIP-152:
-// after v1 the tokens travel in SaslAuthenticate. Never flexible.
+// after a v1 handshake the tokens travel in SaslAuthenticate. Never flexible.
 
 import { message } from '../wire/message.ts'
 import { array, int16, string } from '../wire/types.ts'

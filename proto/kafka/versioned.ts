@@ -22,7 +22,8 @@ export interface DecodeVersionedOptions {
 }
 
 /**
- * Decodes the version and the message. Throws DecodeError, also for a version that is not known.
+ * Decodes the version and the message. Throws DecodeError, also for an unknown version unless
+ * `newer` allows it.
  */
 export function decodeVersioned<Out>(
   message: Message<Out, never>,

@@ -1,6 +1,5 @@
 // Builds a record batch: for coordinators, markers, compaction, tools and tests. Owns one growing
-// buffer that becomes the batch itself, so that an uncompressed batch is written once and never
-// copied.
+// buffer that becomes the batch itself, so that an uncompressed batch needs no final copy.
 
 import {
   batchAttribute,

@@ -34,7 +34,10 @@ export const batchAttribute = {
   transactional: 0x10,
   control: 0x20,
   deleteHorizon: 0x40,
-  /** Samsa's own: some records wait for their delivery. Only in stored batches. */
+  /**
+   * Samsa's own: the batch has delayed records or half messages, which are hidden from consumers
+   * (delay.ts). Only in stored batches.
+   */
   holding: 0x2000,
 } as const
 
@@ -126,7 +129,7 @@ export function hasDeleteHorizon(buffer: Buffer, position: number): boolean {
   return (attributes(buffer, position) & batchAttribute.deleteHorizon) !== 0
 }
 
-/** Whether it has records that are yet to be delivered, which consumers must not see. */
+/** Whether the batch has records that are hidden from consumers (`isHeldBack` in delay.ts). */
 export function isHolding(buffer: Buffer, position: number): boolean {
   return (attributes(buffer, position) & batchAttribute.holding) !== 0
 }

@@ -42,8 +42,8 @@ export function encodeEndTransactionMarker(
 }
 
 /**
- * The marker of the control batch at `position`; undefined when the batch is of another kind (the
- * Raft log has some) or is empty, as compaction may leave it.
+ * The marker of the control batch at `position`; undefined when the batch is of another kind (such
+ * as those of Kafka's Raft log) or is empty, as compaction may leave it.
  */
 export function decodeEndTransactionMarker(
   buffer: Buffer,

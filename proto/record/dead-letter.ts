@@ -1,5 +1,6 @@
-// The headers of dead letters (KIP-1191), and of the notes that say which of them were sent back.
-// Values are UTF-8 text. Of several headers of one name the last counts.
+// The headers of dead letters (KIP-1191), and of the records that note which dead letters were
+// redriven: sent back to their source topics (kafka-client/redrive.ts). Values are UTF-8 text. Of
+// several headers of one name the last counts.
 
 /** `.reason` and `.hops` are Samsa's own. */
 export const deadLetterHeaders = {

@@ -1,6 +1,7 @@
 // The headers of delayed records: the delivery time, the id by which a record can be replaced or
-// cancelled until then, and the commit or rollback of half messages. Values are UTF-8 text. Of
-// several headers with one name the last counts, as with Kafka's lastHeader.
+// cancelled until then, and the commit or rollback of half messages, which are held (stored but not
+// delivered) until their producer decides. See docs/DELAYS.md. Values are UTF-8 text. Of several
+// headers with one name the last counts, as with Kafka's lastHeader.
 
 import { RecordError } from './record-error.ts'
 
@@ -85,7 +86,7 @@ function halfOf(kind: HalfMessage['kind'], key: string, value: Buffer | null): H
   throw new RecordError('INVALID_RECORD', `${key} has no value`)
 }
 
-/** When to deliver it, given the time of its append; 0: at once. */
+/** When to deliver a record, given the time of its append; 0: at once. */
 export function dueMs({ delayMs, deliverAtMs }: Delay, appendedMs: number): number {
   if (delayMs !== null) return appendedMs + delayMs
   return deliverAtMs ?? 0

@@ -27,7 +27,7 @@ export interface BadRecord {
 }
 
 export class BadRecordsError extends RecordError {
-  /** The first few invalid records. */
+  /** The first invalid records, at most `badRecordsMax` (limits.ts). */
   readonly records: readonly BadRecord[]
 
   constructor(kafkaError: RecordErrorCode, message: string, records: readonly BadRecord[]) {

@@ -1,7 +1,6 @@
 // The records of a batch, decompressed if necessary: as a cursor without an object per record, or
-// as plain objects. For code that needs single records (compaction, timestamp look-up,
-// coordinators, tools); bytes that only pass through the broker never come here. Keys, values and
-// headers are views: a caller that keeps one must copy it.
+// as plain objects. For code that needs single records (validation, compaction, timestamp look-up,
+// coordinators, tools). Keys, values and headers are views: a caller that keeps one must copy it.
 
 import {
   baseOffset,
@@ -52,7 +51,8 @@ export function recordTimestamp(cursor: RecordCursor, buffer: Buffer, position =
 /**
  * The largest timestamp of a stored batch's records. The header has it, unless the batch was
  * appended without a check of its records: then it has the producer's value, and some producers
- * write none, or the last record's.
+ * write none, or the last record's. The records are read only if the batch is compressed and its
+ * header's value is missing or below the base timestamp.
  */
 export function latestTimestamp(buffer: Buffer, position = 0): Timestamp {
   const found = latestTimestampWithin(buffer, position, decompressedBytesMaxDefault)

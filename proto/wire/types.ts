@@ -173,7 +173,7 @@ export const string = withNull<string, string>('', ({ flexible }, allowNull) =>
   stringCodec(flexible, allowNull),
 )
 /**
- * Text for people, in responses only: cut to the longest length of the version, since it may quote
+ * Text for people, in responses only: cut to `textBytesMax` in every version, since it may quote
  * long names.
  */
 export const errorText = withNull<string, string>('', ({ flexible }, allowNull) => {

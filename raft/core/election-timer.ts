@@ -34,8 +34,8 @@ export class ElectionTimer {
   }
 
   /**
-   * Sets a longer timeout while an election is under way: votes count only once durable, and disks
-   * can be slow.
+   * Sets the full election timeout, even if the leader is known to be down: votes count only once
+   * durable, and disks can be slow.
    */
   restartForElection(nowMs: number): void {
     const { electionTimeoutMinMs, electionTimeoutMaxMs } = this.#options

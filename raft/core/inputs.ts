@@ -36,7 +36,7 @@ export type Input =
    * timeout. A false alarm costs one election at most.
    */
   | { readonly type: 'peerDown'; readonly peer: VoterId }
-  /** Start an election now, with a pre-vote first. */
+  /** Start an election now, with a pre-vote first. Ignored unless this voter is a follower. */
   | { readonly type: 'campaign' }
   /** The application has a durable snapshot of the state at that index. */
   | { readonly type: 'snapshotTaken'; readonly snapshot: SnapshotDescriptor }

@@ -1,6 +1,6 @@
 // What a leader does in one term: replicates the log, commits what a quorum has, checks that a
 // quorum still answers, changes the quorum and transfers leadership. Created on winning an election
-// and dropped when the voter leaves the term.
+// and dropped when the voter steps down.
 
 import { assert, known } from './assert.ts'
 import { change, isJoint, leaveJoint, membersOf } from './configuration.ts'

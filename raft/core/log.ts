@@ -90,7 +90,7 @@ export class RaftLog {
 
   /**
    * The latest configuration in the log. It applies as soon as it is appended, committed or not
-   * (section 6).
+   * (Raft, section 6).
    */
   get configuration(): Configuration {
     return known(this.#configurations.at(-1), 'a configuration').configuration

@@ -1,5 +1,5 @@
-// The messages between voters. Each carries its sender's term; a receiver in a later term answers
-// LaterTerm.
+// The messages between voters. Each carries its sender's term, except pre-vote requests and grants.
+// An append, heartbeat or snapshot chunk of an earlier term is answered with LaterTerm.
 
 import type { Entry, LogIndex, SnapshotDescriptor, Term } from './types.ts'
 

@@ -7,8 +7,9 @@ export interface RaftOptions {
   readonly heartbeatMs: number
   /**
    * A voter that hears no leader for a random time between these two starts an election. The lower
-   * one is also the lease: for that long after hearing from a leader a voter grants no vote, and a
-   * leader that hears no quorum for that long steps down.
+   * one is also the lease: for that long after hearing from a leader a voter grants no vote, except
+   * in a leadership transfer. Timeouts and lease grow up to twofold after late heartbeats
+   * (patience.ts). A leader that hears no quorum for `electionTimeoutMinMs` steps down.
    */
   readonly electionTimeoutMinMs: number
   readonly electionTimeoutMaxMs: number

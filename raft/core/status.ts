@@ -30,8 +30,8 @@ export interface VoterStatus {
   readonly damagedInTerm: Term | null
   readonly leader: VoterId | null
   /**
-   * The last leader that this voter followed and when it was last heard; null if this voter has led
-   * since.
+   * The last leader that this voter followed and when it was last heard. Kept while this voter
+   * leads; null if there was none, or none since this voter stepped down.
    */
   readonly followed: { readonly leader: VoterId; readonly heardMs: number } | null
   readonly firstIndex: LogIndex

@@ -77,7 +77,10 @@ export interface HardState {
   readonly damagedInTerm: Term | null
 }
 
-/** Identifies a snapshot by all of these fields. The storage decides on the format of its bytes. */
+/**
+ * Describes a snapshot; `sameSnapshot` compares two. The storage decides on the format of its
+ * bytes.
+ */
 export interface SnapshotDescriptor extends LogPosition {
   /** The configuration that applies at `index`. */
   readonly configuration: Configuration

@@ -3,7 +3,8 @@
 import type { VoterId } from '../core/types.ts'
 
 /**
- * Nothing was changed and nothing will be: this voter does not lead, or is transferring leadership.
+ * Nothing was changed and nothing will be: this voter does not lead, or another leader has replaced
+ * the proposed entries.
  */
 export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError'
@@ -16,7 +17,10 @@ export class NotLeaderError extends Error {
   }
 }
 
-/** The leader refused the request in its current state; nothing was changed. */
+/**
+ * The voter refused the request in its current state, for example during a leadership transfer;
+ * nothing was changed.
+ */
 export class RefusedError extends Error {
   override readonly name = 'RefusedError'
   readonly reason: string

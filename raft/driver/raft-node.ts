@@ -1,7 +1,8 @@
 // Runs one voter: passes inputs to the core and carries out its effects on a storage and a
 // transport. Writes run one after another, several to a sync; messages wait for the writes they
-// depend on; committed entries reach the listener in order. The first error of the disk, the
-// listener or the core stops the voter for good, as its state could not be trusted afterwards.
+// depend on; committed entries reach the listener in order. Writes to a full disk are retried. Any
+// other error of these writes, the listener or the core stops the voter for good, as its state
+// could not be trusted afterwards.
 
 import { known } from '../core/assert.ts'
 import { votersOf } from '../core/configuration.ts'
@@ -27,7 +28,10 @@ import type { OpenedStorage, RaftStorage } from './storage.ts'
 import type { RaftTransport } from './transport.ts'
 import { WaitingSends } from './waiting-sends.ts'
 
-/** Called in log order, one call at a time. An exception stops the voter. */
+/**
+ * Called in log order, one call at a time, except `onDamage`, `onDiskFull` and `onFault`, which are
+ * called at once. An exception from one of the ordered calls stops the voter.
+ */
 export interface RaftListener {
   onApply(entries: readonly Entry[]): void
   /** Replaces the state built from everything applied so far. */
@@ -39,7 +43,10 @@ export interface RaftListener {
    * from now on.
    */
   onLeaderReady(term: Term): void
-  /** Files were damaged; the voter recovers from its peers and grants no votes until then. */
+  /**
+   * Files were damaged. If entries were lost, the voter recovers them from its peers and grants no
+   * votes until then.
+   */
   onDamage(what: string): void
   /** The disk became full, and writes wait for space; or there is space again. */
   onDiskFull(isFull: boolean): void
@@ -123,7 +130,10 @@ export class RaftNode {
     throw new StorageDamagedError(`the only voter cannot heal by itself: ${damage}`)
   }
 
-  /** Resolves once the listener has been called for all events so far. */
+  /**
+   * Resolves once the listener has been called for all events so far. Never settles if the voter
+   * stops before that.
+   */
   delivered(): Promise<void> {
     return new Promise((resolve) => this.#deliver(resolve))
   }
@@ -151,7 +161,10 @@ export class RaftNode {
     )
   }
 
-  /** Resolves when this voter no longer leads. */
+  /**
+   * Resolves when this voter has stepped down. Rejects if it does not lead, or if the transfer is
+   * refused or times out.
+   */
   transferLeadership(to?: VoterId): Promise<void> {
     return this.#requests.transfer(() =>
       this.#ask({ type: 'transferLeadership', ...(to !== undefined && { to }) }),
@@ -160,7 +173,8 @@ export class RaftNode {
 
   /**
    * Stores a snapshot of the applied state at `index` and frees the log that it replaces. Returns
-   * false when a later snapshot exists.
+   * false if the voter is not running, `index` is not applied yet, a snapshot at or after `index`
+   * exists, or no voters are known at `index`.
    */
   async takeSnapshot(
     index: LogIndex,
@@ -316,8 +330,8 @@ export class RaftNode {
   }
 
   /**
-   * Nothing that waits here was acknowledged, so it can be retried later; another voter can lead
-   * meanwhile.
+   * The queued persists can be retried later: this voter acknowledges entries and votes only once
+   * they are durable. A leader tries to transfer its leadership meanwhile.
    */
   async #waitForRoom(): Promise<void> {
     if (!this.#isDiskFull) {
@@ -426,7 +440,7 @@ export class RaftNode {
     this.#stop()
     await this.#writing
     await transport.close()
-    // After a disk error the storage is not used again.
+    // After a fault of any kind the storage is not used again: the disk may have caused it.
     if (!wasFaulty) await storage.close()
   }
 }

@@ -1,6 +1,7 @@
-// The storage of a voter's driver. Whatever a method changed is durable when it returns, and calls
-// that change the log never overlap. After an error the disk's contents are unknown, so the voter
-// must stop.
+// The storage of a voter's driver. Persists and complete snapshots are durable when their method
+// returns; deletions and the work of `idle` need not be. Calls that change the log never overlap.
+// After an error other than a full disk (`isDiskFull`) the disk's contents are unknown, so the
+// voter must stop.
 
 import type { Persist } from '../core/effects.ts'
 import type { RestoredState, SnapshotDescriptor } from '../core/types.ts'

@@ -190,7 +190,8 @@ export class FileLog {
     const name = segmentName(sequence)
     const chunks = [encodeHeader(header)]
     for (const entry of entries) chunks.push(...encodeEntry(entry, this.#commit, headerBytes))
-    // Sync the last mark: a torn end counts as a crash, not as damage, only in the newest segment.
+    // Sync the previous segment, as `mark` does not: a torn end counts as a crash, not as damage,
+    // only in the newest segment.
     await this.#sync()
     await createAtomically(this.#directory, name, (file) => file.write(chunks, 0))
     const before = this.#file

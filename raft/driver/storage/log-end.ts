@@ -29,7 +29,7 @@ export async function readLogEnd(
   return isIntact ? { index: Number(index), term: Number(term) } : null
 }
 
-/** Must be removed before the log is written to again. */
+/** Removes the file; required before the log is written to again. */
 export async function removeLogEnd(
   directory: RaftDirectory,
   names: readonly string[],

@@ -1,5 +1,5 @@
-// Snapshots on disk: a header with the description, then the application's bytes. Both written and
-// received snapshots get their final name only when complete, and are checked again at start.
+// Snapshots on disk: a header with the description, then the application's bytes. Written and
+// received snapshots get their final name only when complete; the newest is checked at start.
 //
 //   magic "SAMSARSN" | version u16 | 0 u16 | index i64 | term i64 | sizeBytes i64 | checksum u32
 //   | length u32 | configuration (JSON) | crc u32 | bytes
