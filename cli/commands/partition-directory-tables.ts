@@ -14,7 +14,7 @@ import { formatSize } from '../units.ts'
 
 type Move = DirectoryMove<PlacedReplica>
 
-/** Further rows are only counted, unless the user selected them by name. */
+/** Further rows are only counted, except in a list of replicas that the user selected by name. */
 const shownMax = 40
 
 export function directoriesJson(moves: readonly Move[]): object {
