@@ -1,6 +1,6 @@
 // Decides which of a log's oldest segments to delete: by retention.ms, retention.bytes or the log
-// start offset. Never a segment with an offset at or above the high watermark, or with a record
-// that waits for its delivery.
+// start offset. Never a segment with an offset at or above the high watermark, or with a delayed
+// record that is not delivered yet (broker/held).
 
 import type { LogState } from './log-state.ts'
 
@@ -24,7 +24,7 @@ export async function decideRetention(
   const byTime = await countOlder(state, nowMs, isWanted)
   const bySize = countOversize(state)
   const count = Math.max(byStart, byTime, bySize)
-  // The active segment is deleted only by time; the log rolls first.
+  // The count may include the active segment, by time or size; the caller then rolls the log.
   const reason =
     count === byTime && byTime > 0
       ? `older than retention.ms ${config.retentionMs}`

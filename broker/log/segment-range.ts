@@ -1,6 +1,7 @@
 // Finds a range of batches that can be sent straight from the segment file, using the index and two
-// batch headers. Applies to consumers that are more than one read behind, and to plain batches in
-// the page cache; segment-reader.ts handles all other reads.
+// batch headers. Applies to consumers that are more than one read behind, and to batches in the
+// page cache that have a visible record at every offset (`Segment.plainFrom`); segment-reader.ts
+// handles all other reads.
 
 import {
   baseOffset,

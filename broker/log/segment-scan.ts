@@ -1,5 +1,5 @@
-// Reads a segment's batches in order, in large pieces, for recovery, producer replay and time
-// look-ups. Stops at the first invalid batch and reports why. Changes nothing.
+// Reads a segment's batches in order, in large pieces, for recovery, producer replay, and look-ups
+// by offset or time. Stops at the first invalid batch and reports why. Changes nothing.
 
 import {
   baseOffset,

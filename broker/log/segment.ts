@@ -46,14 +46,14 @@ export interface BatchFacts {
 
 interface KnownFiles {
   readonly names: ReadonlySet<string>
-  /** See `Folder.contents`. */
+  /** Files that were read ahead, by name: see `Folder.contents` in disk/disk.ts. */
   readonly contents: ReadonlyMap<string, Buffer>
 }
 
 export class Segment {
   readonly baseOffset: number
   /**
-   * Replaced whenever bytes are removed, so that earlier copies of the segment can be recognised as
+   * Replaced at each `truncate`, so that earlier copies of the segment can be recognised as
    * outdated.
    */
   content: object = {}
@@ -124,8 +124,8 @@ export class Segment {
     const has = (suffix: FileSuffix) => folder?.names.has(nameOf(suffix)) ?? true
     const contentOf = (suffix: FileSuffix) => folder?.contents.get(nameOf(suffix))
     const { offsetIndex, timeIndex } = fileSuffix
-    // A start reads the file next, so opening it here saves a call. The cleaner may discard the
-    // segment, so it does not open the file.
+    // With `folder`, the log is being loaded and reads the file next, so opening it here saves a
+    // call. The cleaner passes no folder: it may discard the segment, so the file is not opened.
     this.sizeBytes = await (folder === undefined
       ? this.file.sizeBytes()
       : this.file.use((file) => file.sizeBytes()))
@@ -233,7 +233,10 @@ export class Segment {
     return this.#addedUpTo < 0 ? (this.#keptUpTo ?? nextOffset) : nextOffset
   }
 
-  /** Timestamps ahead of the clock, such as nanoseconds, are ignored. */
+  /**
+   * The segment's age, to compare with segment.ms. Timestamps ahead of the clock, such as those in
+   * nanoseconds, are ignored.
+   */
   #waitedMs(batchMaxTimestamp: Timestamp, now: number): number {
     const first = this.#firstTimestamp ?? -1
     if (first < 0 || first > now) return now - this.#createdMs

@@ -1,6 +1,7 @@
 // Limits the rate of new connections: per node, per listener and per address (KIP-612). Connections
-// above the node's or a listener's rate are delayed; those above an address's rate are refused.
-// Pure: the time is passed in. Owns the token buckets.
+// above the node's or a listener's rate are delayed, or refused if the delay would reach
+// `heldConnectionMaxMs`; those above an address's rate are refused. Pure: the time is passed in.
+// Owns the token buckets.
 
 import { TokenBucket } from '../quota/token-bucket.ts'
 import { heldConnectionMaxMs, ratedAddressesMax } from './limits.ts'

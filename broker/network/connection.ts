@@ -199,7 +199,7 @@ export class Connection {
     return this.#isSendingFiles || this.#socket.writableLength > unsentBytesMax
   }
 
-  /** Whether the client has not read its responses for longer than `answerTakenMaxMs`. */
+  /** Whether the socket has had unsent responses for longer than `answerTakenMaxMs`. */
   isStuck(nowMs: number): boolean {
     return this.#socket.writableLength > 0 && nowMs - this.#sendingSinceMs > answerTakenMaxMs
   }
@@ -318,7 +318,7 @@ export class Connection {
     if (monotonicMs() - startedAtMs > iterationMaxMs)
       this.#requestsStarted = requestsPerIterationMax
     if (this.#requestsStarted >= requestsPerIterationMax) this.#resumeNextIteration()
-    // Only after `serve`: freed memory may start this connection's next request.
+    // Freed only after `serve`: freed memory may start this connection's next request.
     if (overlaps) this.#freeFrame(frameBudgetBytes)
     // The response may take long (waiting for records or group members), so the budget is freed
     // now.

@@ -1,6 +1,7 @@
 // Limits the memory for frames that do not fit a connection's first chunk, over all connections.
 // When it is full, further connections are not read and wait in order. The connection that has held
-// memory the longest is then closed: a frame arrives within moments unless its client stalls.
+// memory the longest is then closed, once that exceeds `frameBudgetHeldMaxMs`: a frame arrives
+// within moments unless its client stalls.
 
 import { setTimeout } from '@samsa/proto/timers'
 import {

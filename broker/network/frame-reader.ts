@@ -139,9 +139,7 @@ export class FrameReader {
     this.#preferredBytes = Math.min(receiveBytesMax, this.#preferredBytes * 2)
   }
 
-  /**
-   * Delivers complete frames until the listener returns false. True if all of them were delivered.
-   */
+  /** Delivers complete frames until the listener returns false; returns false in that case. */
   deliver(): boolean {
     for (;;) {
       const { buffer } = this.#chunk

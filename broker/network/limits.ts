@@ -28,8 +28,8 @@ export const largeBytesAmple = 64 * MiB
 export const largeBytesMax = 192 * MiB
 
 /**
- * Memory for frames that do not fit a first chunk, from when their size is known until work on them
- * begins.
+ * Memory for frames that do not fit a first chunk, from when their size is known until a Produce
+ * request has started, or another request has its response.
  */
 export const ordinaryFrameBudgetBytesMax = 32 * MiB
 export const largeFrameBudgetBytesMax = 96 * MiB
@@ -48,7 +48,8 @@ export const evictionsPerIterationMax = 1
 
 /**
  * How long a client may leave a response unread while memory is short. This is Kafka's default
- * request.timeout.ms, after which the client has given up anyway.
+ * request.timeout.ms, after which the client has given up anyway. Also limits how long the Produce
+ * requests of a disconnected client may wait to start.
  */
 export const answerTakenMaxMs = 30_000
 
@@ -72,7 +73,10 @@ export const bytesPerIterationMax = MiB
 /** A connection with more unsent response bytes than this is not read. */
 export const unsentBytesMax = 2 * MiB
 
-/** Bytes of a file that are copied when the socket has no room for more, in order to wait for it. */
+/**
+ * Bytes of a file that are copied and written the ordinary way when none can be sent directly: that
+ * write waits for room in the socket.
+ */
 export const filePieceBytes = 16 * KiB
 
 /** Bytes of files sent to one connection per event-loop iteration: some 0.5 ms. */

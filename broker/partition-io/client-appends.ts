@@ -49,7 +49,10 @@ export class ClientAppends {
     }
   }
 
-  /** Call when a batch is refused before it gets to `append`, as this node does not lead. */
+  /**
+   * Remembers a batch that was refused with a retriable error (refused-batches.ts). Call it for
+   * batches that are refused before they get to `append`, as when this node does not lead.
+   */
   onRefused(place: BatchPlace, batch: Buffer | null, error: unknown): void {
     if (batch === null || batch.length < batchHeaderBytes) return
     if (isRetriable(error)) this.#refused.add(place, batch)

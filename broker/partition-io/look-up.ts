@@ -17,7 +17,7 @@ import { visibleEnd } from './read.ts'
  */
 export type Sought = 'earliest' | 'latest' | 'largest-timestamp' | 'tiered' | Timestamp
 
-/** Overrides of the topic's config that make the check only decompress a stored batch. */
+/** Overrides of the topic's config with which `LargeBatches.check` only decompresses a batch. */
 const unpacking = {
   compressionType: 'uncompressed',
   messageTimestampType: 'CreateTime',

@@ -33,7 +33,8 @@ export function visibleEnd(log: PartitionLog, committed: boolean): number {
 
 /**
  * Checks a read position. Returns an error, or the point at which the log diverges from the
- * reader's (KIP-320), or null if the position is valid.
+ * reader's (KIP-320), or null if the position is valid. `inContact` is false if this broker has
+ * lost the controller, so that the partition may have a new leader.
  */
 export function obstacleAt(
   { log, isLeader }: { readonly log: PartitionLog } & Pick<Partition, 'isLeader'>,
@@ -54,7 +55,7 @@ export function obstacleAt(
   return inContact ? 'OFFSET_OUT_OF_RANGE' : notLeader
 }
 
-/** Reads whole batches up to the visible end, skipping those that compaction has emptied. */
+/** Reads whole batches up to the visible end, skipping those without visible records. */
 export function readForConsumer(log: PartitionLog, read: ConsumerRead): Promise<LogRead> {
   const { offset, maxBytes, minOneBatch, committed, allocate } = read
   return log.read({
@@ -68,7 +69,7 @@ export function readForConsumer(log: PartitionLog, read: ConsumerRead): Promise<
   })
 }
 
-/** The same batches, left in their file; null where they have to be read. */
+/** Like `readForConsumer`, but leaves the batches in their file; null if they must be read. */
 export function findForConsumer(
   log: PartitionLog,
   { offset, maxBytes, committed }: Pick<ConsumerRead, 'offset' | 'maxBytes' | 'committed'>,

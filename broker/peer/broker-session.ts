@@ -81,7 +81,7 @@ export class BrokerSession {
     ]
   }
 
-  /** The epoch of the registration; -1 before it. */
+  /** The epoch of the registration; -1 before it, and after the controller has refused it. */
   get epoch(): number {
     return this.#state?.epoch ?? -1
   }
@@ -92,8 +92,8 @@ export class BrokerSession {
   }
 
   /**
-   * Whether the controller has fenced this broker, or may have done so by now: its partitions may
-   * have new leaders.
+   * Whether this broker is not registered, is fenced, or may have been fenced by now: its
+   * partitions may have new leaders.
    */
   isFencedFromCluster(): boolean {
     const { clock, sessionTimeoutMs } = this.#options

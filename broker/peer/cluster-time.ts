@@ -1,7 +1,7 @@
-// The time by which delays are measured. So that one node's wrong clock cannot shorten a delay, it
-// combines this node's clock with the time that the active controller reports
-// (controller/sessions/node-clocks.ts). Each response gives a lower and an upper bound of that
-// time. Pure.
+// The time by which the delays of records are measured (broker/held). So that one node's wrong
+// clock cannot shorten a delay, it combines this node's clock with the time that the active
+// controller reports (controller/sessions/node-clocks.ts). Each response gives a lower and an upper
+// bound of that time. Pure.
 
 import type { Clock } from '../clock.ts'
 

@@ -22,9 +22,7 @@ import {
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { channelOptions } from '@samsa/proto/grpc/options'
 
-/**
- * The receiving side of a stream. Ends with 'end' or 'error'; after `cancel` there are no events.
- */
+/** The receiving side of a stream. Ends with 'end' or 'error'; events may still follow `cancel`. */
 export interface Incoming<Message> {
   on(event: 'data', listener: (message: Message) => void): unknown
   on(event: 'error', listener: (error: Error) => void): unknown
@@ -43,7 +41,10 @@ export type SessionStream = Conversation<BrokerMessageInit, BrokerAnswer>
 export type MetadataStream = Incoming<MetadataUpdate>
 
 export interface ControllerCaller {
-  /** Rejects if no connection is established in time; then no later request was sent. */
+  /**
+   * Waits for a connection; rejects after the timeout. Called before `ask`, so that a failure to
+   * connect is known to have sent no request.
+   */
   ready(timeoutMs: number): Promise<void>
   /** Rejects with an error whose `code` is a gRPC status. */
   ask(request: AskRequestInit, options: UnaryOptions): Promise<AskAnswer>

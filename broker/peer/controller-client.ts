@@ -1,6 +1,7 @@
 // The broker's client of the controller: the followed metadata, and requests to the active
 // controller. A request is repeated only if it was certainly not carried out, or is safe to repeat.
-// Before a response is returned, image() contains the request's changes.
+// Before a response is returned, image() contains the request's changes, unless the request's
+// timeout passes first.
 
 import type { Controller, MetadataListener } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'

@@ -2,7 +2,7 @@
 // headroom are sent from there without a copy. Encoded messages may be concatenated: protobuf
 // merges their repeated events into one message.
 
-/** Most bytes of a header: five tags, three lengths, three numbers. */
+/** Most bytes of a header: six tags, three lengths, three numbers. */
 export const headroomBytes = 64
 
 export interface DataFields {

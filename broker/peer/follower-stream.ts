@@ -1,5 +1,6 @@
 // The leader's side of the replication stream of one follower's broker: its subscriptions, and the
-// limit on unacknowledged bytes.
+// limit on unacknowledged bytes. A subscription is a `Feed` of a partition's channel
+// (partition-channel.ts); its slot is the number that the follower chose for it.
 
 import type { ServerDuplexStream } from '@grpc/grpc-js'
 import type { BrokerId } from '@samsa/controller/image'

@@ -1,7 +1,7 @@
 // This node's gRPC server, for other nodes and for clients of the storage API. Owns the listening
 // socket, and knows which nodes each connection's certificate names. The node's wiring adds the
-// services before the start. gRPC is loaded with the first connection, because a single node does
-// not need it.
+// services before the start. gRPC is loaded only with the first connection or by `prepare`, because
+// a single node does not need it.
 
 import { createServer, type Server as NetServer, type Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
@@ -57,7 +57,7 @@ export class GrpcServer {
   #closed = false
 
   constructor() {
-    // Must happen synchronously, before anything is read from the socket.
+    // The socket must be handed over synchronously, before anything is read from it.
     this.#listener = createServer({ noDelay: true }, (socket) => {
       if (this.#closed) socket.destroy()
       else if (this.#secured !== null) this.#handshake(socket, this.#secured)
@@ -71,7 +71,7 @@ export class GrpcServer {
     this.#services.push([methods, Object.fromEntries(guarded) as UntypedServiceImplementation])
   }
 
-  /** Adds a service for all clients with a trusted certificate. */
+  /** Adds a service for all clients; with TLS, they need a trusted certificate. */
   addPublic(methods: ServiceDefinition, handlers: UntypedServiceImplementation): void {
     this.#isPublic = true
     this.#services.push([methods, handlers])

@@ -1,5 +1,6 @@
 // The follower's side of the replication stream to one leader's broker: opens and reopens it, and
-// passes received data to the partitions. Owns the slot numbers of the subscriptions.
+// passes received data to the partitions. Owns the slots: the numbers by which both sides name a
+// subscription, new for each follow request.
 
 import type { Client, ClientDuplexStream } from '@grpc/grpc-js'
 import { type BrokerId, grpcListenerName, type MetadataImage } from '@samsa/controller/image'
@@ -61,7 +62,7 @@ interface Subscription {
   readonly subscriber: LinkSubscriber
   slot: number
   follow: number
-  /** The leader's number for the subscription; 0 until accepted. */
+  /** The leader's number for the partition, which its data carries; 0 until accepted. */
   channel: number
   /** The log end that is still to be sent to the leader. */
   progress: number | null

@@ -35,7 +35,7 @@ export interface MetadataFollowerOptions {
   readonly clock: Clock
   readonly timers: Timers
   readonly events: Logger
-  /** The metadata cannot be decoded, so the node must stop. */
+  /** The metadata cannot be decoded or has a gap, so the node must stop. */
   readonly onFault: (error: Error) => void
 }
 
@@ -48,17 +48,17 @@ const backoffMaxMs = 500
 const cutOffMs = 1_000
 /**
  * Controllers send an update four times a second; after this long without one, the controller has
- * stalled. The limit is shorter for another node's controller, so that this broker switches before
- * the next active controller could consider it lost.
+ * stalled. The limit is shorter for all but the first address (this node's own controller, if it
+ * has one), so that this broker switches before the next active controller could consider it lost.
  */
 const silenceMaxMs = 1_250
 const silenceOfOtherMaxMs = 700
 /** Delay between checks of a silent controller while there is no other. */
 const recheckMs = 100
 /**
- * After this long with another node's controller, this node's own is tried again. At a start many
- * controllers are briefly unavailable, and following one that stalls delays news of the next
- * leader.
+ * After this long with another address, the first (this node's own controller, if it has one) is
+ * tried again. At a start many controllers are briefly unavailable, and following one that stalls
+ * delays news of the next leader.
  */
 const returnMs = 2_000
 
@@ -74,7 +74,7 @@ export class MetadataFollower {
   /** Records of a snapshot that is partly received. */
   #parts: Buffer[] = []
   #committedOffset = Number.POSITIVE_INFINITY
-  /** Index of the controller address in use; 0 is this node's own controller. */
+  /** Index of the controller address in use; 0 is this node's own controller, if it has one. */
   #addressIndex = 0
   #failures = 0
   #retry: { cancel(): void } | null = null
@@ -170,7 +170,7 @@ export class MetadataFollower {
     if (this.#closed) return
     const { addresses, nodeId } = this.#options
     const all = addresses.all(this.#image)
-    // After a success index 0 (own controller) first, then the others in order.
+    // Each failure moves on to the next address; applied metadata resets the count to 0.
     this.#addressIndex = this.#failures % Math.max(1, all.length)
     const address = all[this.#addressIndex]
     if (address === undefined) return this.#reconnect('no controller is known')

@@ -1,5 +1,6 @@
 // Mutual TLS credentials for grpc-js calls to other nodes. Each new connection uses the node's
-// current keys, and requires the server's certificate to name the called node.
+// current keys, and requires the server's certificate to name the called node, or any node if no id
+// is given, as for controllers.
 
 import { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'

@@ -1,6 +1,6 @@
 // The outgoing messages of a replication stream. The fixed cost of a message, on both ends, exceeds
-// that of 100 KiB of content. So all waiting pieces are joined into one message, and only one
-// message is written at a time.
+// that of 100 KiB of content. So waiting pieces (encoded events) are joined into one message, up to
+// `joinedBytesMax`, and only one message is written at a time.
 
 import type { Timers } from '../clock.ts'
 

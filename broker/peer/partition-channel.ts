@@ -1,6 +1,6 @@
 // Sends the records of one led partition to its followers: one read, and one encoded message,
-// serves all followers at the same offset. Checksums are verified, so that a damaged batch is never
-// sent. Exists as long as the leadership.
+// serves all followers at the same offset. The checksums of batches read from the log are verified,
+// so that damaged ones are not sent. Exists while the leadership has followers.
 
 import type { BrokerId } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'

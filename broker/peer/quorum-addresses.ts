@@ -21,8 +21,8 @@ export function bootstrapServers(config: BrokerConfig): Address[] {
 }
 
 /**
- * Whether this node is the only one configured: connections to others can wait until there are
- * some.
+ * Whether this node is a controller and no other is configured. Then gRPC need not be loaded until
+ * another node connects.
  */
 export function isAlone(config: BrokerConfig): boolean {
   const isOnlyVoter = staticVoters(config).size <= 1 && bootstrapServers(config).length === 0

@@ -1,5 +1,6 @@
-// Asks the leaders of a share group's partitions, locally or by gRPC, to process the expired
-// records at their start offsets before the group's lag is reported. Client and server side.
+// Asks the leaders of a share group's partitions, locally or by gRPC, to finish the expired records
+// (share-partition/select/expiry.ts) at their start offsets before the group's lag is reported.
+// Client and server side.
 
 import type { BrokerId, TopicImage } from '@samsa/controller/image'
 import { callUnary } from '@samsa/proto/grpc/calls'
@@ -21,7 +22,7 @@ export type SettleShares = (
   partitions: readonly number[],
 ) => Promise<void>
 
-/** Longer than a leader may take: see settleMsMax. */
+/** Longer than a leader may take: see `settleMsMax` in share-partition/limits.ts. */
 const timeoutMs = 5_000
 
 export interface SettleOptions {

@@ -76,7 +76,7 @@ function questionInit(question: StateQuestion): QuestionInit {
   }
 }
 
-/** Null for a question that this version does not know. */
+/** Null for a type of request that this version does not know. */
 function questionOf(question: Question): StateQuestion | null {
   const { groupId, topicId, partition } = question
   const key = { groupId, topicId, partition }

@@ -70,7 +70,7 @@ export type QuotaKind = 'Produce' | 'Fetch' | 'Request' | 'ControllerMutation'
 const msPerPercent = 10
 
 export class ClientQuotas {
-  /** Whether there are any quotas; requests check only this if not. */
+  /** Whether there are quotas for users or client ids; if not, requests check only this. */
   enforced = false
   readonly totals: Readonly<Record<QuotaKind, QuotaTotals>> = {
     Produce: { throttled: 0, throttleMs: 0 },
@@ -99,7 +99,8 @@ export class ClientQuotas {
     this.#epoch++
     for (const [name, account] of this.#accounts) {
       const { key, user, clientId } = account
-      // Quotas that all users or client ids share match no name; an empty one is never used.
+      // An account that all users or all client ids share has null for that part, and is looked up
+      // by the empty name.
       const found = this.#table.find(key, user ?? '', clientId ?? '')
       if (found === null || found.user !== user || found.clientId !== clientId) {
         this.#remove(name)
@@ -162,8 +163,8 @@ export class ClientQuotas {
   }
 
   /**
-   * Largest response size that keeps the client's delay short: what the connection may use in a
-   * second, as one of those that share the quota.
+   * Largest response size that keeps the client's delay short: the connection's share of what the
+   * quota allows in quota.window.size.seconds. See also `fetchedBytesMin`.
    */
   fetchBytesMax(client: QuotaClient, nowMs: number): number {
     if (!this.enforced) return Number.POSITIVE_INFINITY

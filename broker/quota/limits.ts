@@ -26,7 +26,7 @@ export const owedSecondsMax = 600
 export const entryWaitMaxMs = 5_000
 
 /**
- * A response may have at least this size, however many connections share a quota: each request has
- * a cost of its own.
+ * A response may have at least this size, however many connections share a quota, unless the whole
+ * quota allows less in one window: each request has a cost of its own.
  */
 export const fetchedBytesMin = 64 * 1024

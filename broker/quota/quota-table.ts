@@ -51,7 +51,7 @@ export class QuotaTable {
     this.#byEntity.set(entityText(part('user'), part('client-id')), values)
   }
 
-  /** Whether there are no quotas. */
+  /** Whether there are no quotas for users or client ids; those of addresses do not count. */
   get isEmpty(): boolean {
     return this.#byEntity.size === 0
   }

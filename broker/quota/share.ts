@@ -13,7 +13,7 @@ export class Share {
   #dueMs = 0
   #hasJoined = false
   #hasLeft = false
-  /** Charged for the first request before it was processed; refunded if the connection closes. */
+  /** Charged by `enter`, in addition to what `spend` charges later; refunded by `leave`. */
   #deposit = 0
 
   constructor(account: Account) {
@@ -21,8 +21,8 @@ export class Share {
   }
 
   /**
-   * The delay of a received request. A connection's first request waits for the debt of the others
-   * and is charged at once, so that requests that arrive together go one after the other.
+   * The delay of a received request. If the quota has a debt, a connection's first request waits
+   * for it and is charged at once, so that requests that arrive together go one after the other.
    */
   enter(amount: number, nowMs: number): number {
     if (!this.#join()) return 0

@@ -3,7 +3,7 @@
 // milliseconds of one clock.
 
 export interface BucketTerms {
-  /** Units per second; 0 or less allows only what cannot be delayed. */
+  /** Units per second; with 0 or less a debt is never paid, and each wait is the longest. */
   readonly rate: number
   /** Largest saved balance, in seconds of the rate. */
   readonly savedSecondsMax: number

@@ -73,7 +73,7 @@ export class CommitWaits {
   /** Calls the waiter once `lastOffset` is committed, or with an error if that cannot be known. */
   add(lastOffset: number, timeoutMs: number, waiter: CommitWaiter): void {
     const wait = { lastOffset, deadlineMs: this.#timeouts.deadline(timeoutMs), waiter }
-    // Only a duplicate batch has an offset below that of an earlier wait.
+    // Waits come in offset order, except those for an earlier batch, such as a duplicate.
     let at = this.#waits.length
     while (at > 0 && (this.#waits[at - 1]?.lastOffset ?? -1) > lastOffset) at--
     if (at === this.#waits.length) this.#waits.push(wait)

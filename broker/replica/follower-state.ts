@@ -1,7 +1,8 @@
 // The state of a followed partition in one leader epoch, as a pure state machine: inputs in,
 // effects out. It follows the leader, truncates its log where it diverges, appends records and
-// reports progress. No log, clock, promise or network inside. Each `follow` has a number, and
-// inputs for an earlier one are ignored, so that late answers do no harm.
+// reports progress. No log, clock, promise or network inside. Each `follow`, a request to the
+// leader to send records from an offset on, has a number, and inputs for an earlier one are
+// ignored, so that late answers do no harm.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { baseOffset, batchHeaderBytes } from '@samsa/proto/record/batch'

@@ -1,5 +1,6 @@
-// A partition that this node follows, in one leader epoch: connects the pure state machine with the
-// log and the link to the leader's broker. Not reused after the leadership changes.
+// A partition that this node follows, in one leader epoch: connects the pure state machine
+// (follower-state.ts) with the log and the link to the leader's broker. Not reused after the
+// leadership changes.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assertNever } from '../assert.ts'
@@ -32,7 +33,7 @@ export class Following implements LinkSubscriber {
   readonly #options: FollowingOptions
   readonly #state: FollowerState
   #lastWrite: PendingWrite | null = null
-  /** The latest follow of which an append failed. */
+  /** Number of the latest follow request of which an append failed. */
   #failedFollow = -1
   #retry: { cancel(): void } | null = null
   #isConnected = false
@@ -182,7 +183,7 @@ export class Following implements LinkSubscriber {
     }
   }
 
-  /** After earlier appends are written or undone. */
+  /** Reports a failed append to the state, once earlier appends are written or undone. */
   #notWritten(follow: number): void {
     this.#failedFollow = follow
     this.#whenSettled(() => this.#step({ type: 'notWritten', follow }))

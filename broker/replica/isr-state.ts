@@ -106,7 +106,8 @@ export class IsrState {
     switch (error) {
       case 'OPERATION_NOT_ATTEMPTED':
       case 'INELIGIBLE_REPLICA':
-        // The change was certainly not made, and cannot be later: its partition epoch is outdated.
+        // The change was not made, nor by an earlier attempt: that would have raised the partition
+        // epoch, which the controller checks first.
         this.#settle(this.#committed)
         this.#backoffUntilMs = nowMs + refusedBackoffMs
         break

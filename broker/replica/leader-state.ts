@@ -58,8 +58,9 @@ export interface FollowerProgress {
 }
 
 /**
- * Commits wait for a replica outside the ISR that is at most this far behind, so that it can join.
- * Longer than a round trip between regions, and far shorter than the timeouts of producers.
+ * A replica outside the ISR that reaches its `goalOffset` within this time counts as caught up:
+ * commits then wait for it, so that it can join. Longer than a round trip between regions, and far
+ * shorter than the timeouts of producers.
  */
 const joiningLagMsMax = 1000
 
@@ -215,7 +216,10 @@ export class LeaderState {
     follower.goalMs = nowMs
   }
 
-  /** The follower's stream broke, or it stopped following. It stays in the ISR for the lag time. */
+  /**
+   * The follower's stream broke, or it stopped following. It stays in the ISR until it has lagged
+   * for replica.lag.time.max.ms.
+   */
   unfollowed(brokerId: BrokerId): void {
     const follower = this.#followers.get(brokerId)
     if (follower !== undefined) follower.isFollowing = false
@@ -269,7 +273,10 @@ export class LeaderState {
     return nowMs - caughtUpMs <= this.#options.lagTimeMaxMs()
   }
 
-  /** The controller refuses other replicas (KIP-841, KIP-903). */
+  /**
+   * Whether the replica follows, and its broker is active in the epoch in which it followed. The
+   * controller lets no fenced, stopping or restarted broker join the ISR (KIP-841, KIP-903).
+   */
   #mayJoin({ id, brokerEpoch, isFollowing }: Follower): boolean {
     const { brokers } = this.#options
     return isFollowing && brokers.isActive(id) && brokers.epochOf(id) === brokerEpoch

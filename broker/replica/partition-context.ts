@@ -29,8 +29,8 @@ export interface PartitionContext {
   readonly links: PeerLinks
   readonly metrics: ReplicaMetrics
   /**
-   * Whether the metadata contains this process. Before that, its leaderships are those of the
-   * process before the restart.
+   * Whether the metadata contains this process's registration. Before that, its leaderships are
+   * those of the process before the restart.
    */
   isRegistered(): boolean
   lagTimeMaxMs(): number

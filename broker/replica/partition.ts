@@ -96,7 +96,10 @@ export class Partition implements PartitionIdentity {
     return this.#opened
   }
 
-  /** Resolves once the role of the current image has started; never rejects. */
+  /**
+   * Resolves once the role of the current image has started, or was found unable to start, as
+   * without a log or a registration; never rejects.
+   */
   get ready(): Promise<void> {
     return this.#roleBegun
   }
@@ -122,7 +125,7 @@ export class Partition implements PartitionIdentity {
     return this.#leading
   }
 
-  /** Whether the role of the current image has yet to start. */
+  /** Whether a role change still waits for the log to open, or for its pending changes. */
   get isBeginning(): boolean {
     return this.#isBeginning
   }
@@ -180,12 +183,12 @@ export class Partition implements PartitionIdentity {
     else this.#changeRole()
   }
 
-  /** The metadata now contains this process, so its role may start. */
+  /** The metadata now contains this process's registration, so the role may start. */
   begin(): void {
     if (this.#leading === null && this.#following === null) this.#changeRole()
   }
 
-  /** The partition was deleted, or its replica here was removed. */
+  /** The partition was deleted, its replica here was removed, or the node stops. */
   drop(): void {
     this.#isGone = true
     this.#changeRole()
@@ -292,7 +295,8 @@ export class Partition implements PartitionIdentity {
     // Records of a finished transaction become readable later than they were written.
     const hasEnded = this.#heldBackAt >= 0 && lastStableOffset > this.#heldBackAt
     this.#heldBackAt = lastStableOffset < highWatermark ? lastStableOffset : -1
-    // If retention shrank the log meanwhile, the number is unknown: wake all listeners.
+    // If the log has not grown since the last call, as after retention or when a follower catches
+    // up, the number is unknown: wake all listeners.
     const bytes = grown > 0 && !hasEnded ? grown : Number.MAX_SAFE_INTEGER
     for (const listener of this.#listeners) listener.onAdvance(bytes)
   }

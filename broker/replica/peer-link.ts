@@ -6,7 +6,10 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { TopicId } from '../log/partition-log.ts'
 import type { FollowPosition } from './follow-check.ts'
 
-/** A followed partition, as its link calls it. The partition chooses the `follow` numbers. */
+/**
+ * A followed partition, as its link calls it. `follow` is the number that the partition gave its
+ * request for records (follower-state.ts).
+ */
 export interface LinkSubscriber {
   readonly topic: string
   readonly topicId: TopicId

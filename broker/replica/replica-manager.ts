@@ -64,7 +64,10 @@ function isCountedOn({ isr, elr, lastKnownElr }: PartitionImage, nodeId: BrokerI
   return isr.includes(nodeId) || elr.includes(nodeId) || lastKnownElr.includes(nodeId)
 }
 
-/** How long a follower may take to acknowledge and still count as following: one session. */
+/**
+ * How long a follower may take to acknowledge and still count as following: the default
+ * broker.session.timeout.ms of a cluster.
+ */
 const followerPatienceMs = 1000
 
 /** How often ISRs are checked for lagging members, and refused changes are repeated. */
@@ -89,7 +92,10 @@ export class ReplicaManager {
   readonly #notCreated = new Set<Partition>()
   #tick: { cancel(): void } | null = null
   #isClosed = false
-  /** Whether the metadata contains this process. Before that, no replica is deleted. */
+  /**
+   * Whether the metadata contains this process's registration. Before that, only replicas of
+   * deleted topics are deleted.
+   */
   #mayBegin = false
   #logChangeCount = 0
 
@@ -183,7 +189,10 @@ export class ReplicaManager {
     return false
   }
 
-  /** Rises when a log was opened or found damaged, and with each tick while one is damaged. */
+  /**
+   * Rises when a log was opened or found damaged, with each tick while one is damaged, and when a
+   * repair ends.
+   */
   get logChangeCount(): number {
     return this.#logChangeCount
   }
@@ -196,7 +205,7 @@ export class ReplicaManager {
 
   /**
    * Opens the logs of the first image. Resolves once each is open or has failed to open. The roles
-   * start when the metadata contains this process.
+   * start when the metadata contains this process's registration.
    */
   async start(image: MetadataImage): Promise<void> {
     this.#mayBegin = this.#options.isRegistered()

@@ -3,7 +3,7 @@
 export class ReplicaMetrics {
   isrShrinks = 0
   isrExpands = 0
-  /** AlterPartition requests that failed or were refused. */
+  /** ISR changes of single partitions that failed or were refused. */
   failedIsrUpdates = 0
   /** Record bytes sent to followers, and received from leaders. */
   replicationBytesOut = 0
@@ -11,12 +11,13 @@ export class ReplicaMetrics {
   /** Stored bytes that the scrubber checked. */
   scrubbedBytes = 0
   /**
-   * Damaged batches: received from a leader; and found in a log, by the scrubber or before sending.
+   * Appends from a leader that had a damaged batch; and logs found damaged, by the scrubber or
+   * before sending.
    */
   corruptReplicated = 0
   corruptAtRest = 0
   /** Damaged logs that were deleted and fetched again from their leader. */
   healedLogs = 0
-  /** Logs truncated because they diverged from the leader's. */
+  /** Logs truncated or restarted because they did not match the leader's. */
   truncations = 0
 }

@@ -47,7 +47,10 @@ const fetchApis: ReadonlySet<number> = new Set([apis.fetch.key, apis.shareFetch.
 /** The throttle time has 32 bits on the wire. */
 const throttleTimeMaxMs = 2 ** 31 - 1
 
-/** Requests of at least this size are decoded in steps that yield to the event loop. */
+/**
+ * Requests of at least this size, except Produce, are decoded in steps that yield to the event
+ * loop.
+ */
 const largeRequestBytes = 64 * 1024
 /**
  * Most topics and partitions in a Produce request: it is processed without yielding, so that its

@@ -43,7 +43,7 @@ function begin(correlationId: number): Writer {
 }
 
 function framed(writer: Writer): ResponsePart[] {
-  // The only external bytes that handlers return are ranges of files.
+  // The cast is safe: the only parts other than buffers that handlers return are file ranges.
   const chunks = writer.finishParts() as ResponsePart[]
   Writer.patchInt32(chunks, 0, writer.size - frameSizeBytes)
   return chunks

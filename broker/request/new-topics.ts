@@ -1,6 +1,6 @@
 // A client may learn of a new topic from another broker some milliseconds before this broker's
-// metadata has it. A request that names only unknown topics waits that long before it is refused.
-// Owns nothing.
+// metadata has it. A Produce, Fetch, ListOffsets or Metadata request that names only unknown topics
+// waits up to `waitMaxMs` for one of them before it is handled. Owns nothing.
 
 import { apis } from '@samsa/proto/kafka/apis'
 import { zeroUuid } from '@samsa/proto/wire/types'

@@ -65,7 +65,10 @@ function typeOf(number: number | undefined): AckType {
   return type
 }
 
-/** Returns the error that refuses the step, or null. Ignores offsets before the window. */
+/**
+ * Returns the error that refuses the step, or null. Ignores offsets before the window (window.ts),
+ * which are finished.
+ */
 export function refusalOf(
   window: Window,
   owner: number,
@@ -121,7 +124,10 @@ export function freed(deliveries: number, settings: DeliverySettings): Outcome {
   return mayCome ? available : givenUp('delivery_limit', settings)
 }
 
-/** Outcome for a given-up record: archiving if it gets a dead letter, otherwise archived. */
+/**
+ * Outcome for a record that is rejected, expired or at its delivery limit: archiving if it gets a
+ * dead letter, otherwise archived.
+ */
 export function givenUp(
   reason: DeadLetterReason,
   { deadLetters = null }: DeliverySettings,

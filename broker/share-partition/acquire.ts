@@ -1,8 +1,9 @@
 // Acquires records for a member from the result of a log read: new and redeliverable ones, in
-// offset order. Pure; changes the window.
+// offset order. Pure; changes the window of records in flight (window.ts).
 //
 // Records that failed often are delivered separately, in halves, quarters and so on, and alone on
-// their last delivery, so that a record that crashes its consumers gets no others archived.
+// their last delivery (if the limit is at least 3), so that a record that crashes its consumers
+// gets no others archived.
 
 import { giveUp } from './give-up.ts'
 import { runsMax, windowOffsetsMax } from './limits.ts'
@@ -14,7 +15,10 @@ export interface AcquireRequest {
   readonly nowMs: number
   /** May be exceeded up to the end of a batch, unless `isRecordLimited`. */
   readonly recordsMax: number
-  /** Acquired ranges are split at the first batch boundary after this many records. */
+  /**
+   * Acquired ranges are split at the first batch boundary after this many records, unless
+   * `isRecordLimited`.
+   */
   readonly batchSize: number
   /** share.acquire.mode=record_limit (KIP-1206) */
   readonly isRecordLimited: boolean

@@ -1,8 +1,8 @@
 // The pure core of a share partition (KIP-932): which records of a group are available, acquired or
 // finished, and what must be stored. Events in, results and writes out; time is passed in. Owns the
-// window. An acknowledgement takes effect once it is stored, and is undone if that fails; expired
-// locks and ended sessions change the state at once. A record that gets a dead letter (KIP-1191) is
-// first stored as archiving, and is finished once the letter is written.
+// window (window.ts). An acknowledgement takes effect once it is stored, and is undone if that
+// fails; expired locks and ended sessions change the state at once. A record that gets a dead
+// letter (KIP-1191) is first stored as archiving, and is finished once the letter is written.
 
 import type { SharePartitionState, StateBatch, StateWrite } from '../coordinator/share/persister.ts'
 import {
@@ -41,7 +41,7 @@ export class Deliveries {
   #isWriteDue = false
   /** The last write failed, so the next one contains the whole state. */
   #isStoreStale = false
-  /** No lock expires before this time. */
+  /** No lock expires, and no delay of a released record ends, before this time. */
   #nextLockEndMs = never
   /** The log start offset. The window may start earlier, while dead letters are pending. */
   #logStart = 0
@@ -126,7 +126,10 @@ export class Deliveries {
     return hasRoom(this.#window, settings) ? this.#window.end : null
   }
 
-  /** Whether an urgent record can be delivered now, ahead of older records. */
+  /**
+   * Whether a record with a priority (select/urgent-records.ts) can be delivered now, ahead of
+   * older records.
+   */
   standingOf(offset: number, settings: DeliverySettings): Standing {
     const window = this.#window
     if (offset < window.start) return 'done'

@@ -41,7 +41,8 @@ export async function fetchRecords(
     isDue = true
     entry.wake()
   }
-  // A busy consumer's fetches carry acknowledgements, and so do not wait.
+  // No timer in the common case: a busy consumer's fetches carry acknowledgements, and the handler
+  // gives those no wait time.
   const timer = waitMaxMs > 0 ? timers.schedule(waitMaxMs, finish) : null
   if (timer !== null) signal.addEventListener('abort', finish, { once: true })
   try {

@@ -1,5 +1,5 @@
 // Finishes records without an acknowledgement: those that have expired, and those that the group's
-// filter rejects. Pure; changes the window.
+// filter rejects. Pure; changes the window of records in flight (window.ts).
 
 import { givenUp, type Outcome } from './acknowledgements.ts'
 import type { DeliverySettings, GiveUpReason, OffsetRange } from './terms.ts'

@@ -1,8 +1,9 @@
 // Limits of share partitions.
 
 /**
- * Locked or acknowledged offsets in the window of a share partition. An unfinished record stops the
- * delivery of new ones only at this limit.
+ * Locked or acknowledged offsets in the window of a share partition (window.ts). New records are
+ * delivered past an unfinished one until this limit, `runsMax` or the group's lock limit is
+ * reached.
  */
 export const windowOffsetsMax = 50_000
 
@@ -24,13 +25,16 @@ export const retryMs = 1_000
 /** Minimum read size, however few records a member asks for: each read has a fixed cost. */
 export const readBytesMin = 16 * 1024
 
-/** Maximum read size on a queue topic, where the group may get only a few of the records. */
+/**
+ * Maximum read size on a topic with queue.enable, where the group may get only a few of the
+ * records.
+ */
 export const selectedBytesMax = 1024 * 1024
 
 /** A group's filter sees only this many bytes of a header's value. */
 export const filteredBytesMax = 1024
 
-/** Urgent records that are tracked ahead of a group, about 8 bytes each. */
+/** Urgent records (x-priority above 0) that are tracked ahead of a group, about 8 bytes each. */
 export const urgentRecordsMax = 10_000
 
 /** Consecutive reads in which urgent records may overtake the oldest ones. */
@@ -39,7 +43,10 @@ export const urgentInRowMax = 15
 /** Reads of the log that collect the urgent records for one response. */
 export const urgentReadsMax = 64
 
-/** The scan ahead before each response: about 2 ms for uncompressed batches. */
+/**
+ * Size and number of the reads that look ahead for urgent records before each response: about 2 ms
+ * for uncompressed batches.
+ */
 export const aheadReadBytes = 256 * 1024
 export const aheadReadsMax = 8
 
@@ -49,7 +56,10 @@ export const backlogRecordsMin = 500
 /** Trace events for one state change of a run. */
 export const tracedAtOnceMax = 500
 
-/** Time limit for finishing expired records when a group's lag is requested. */
+/**
+ * When a group's lag is requested: the time limit for loading the state, and again for finishing
+ * expired records.
+ */
 export const settleMsMax = 1_000
 
 /** Batches within these sizes are decompressed on the event loop: see log/limits.ts. */

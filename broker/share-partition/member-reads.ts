@@ -165,7 +165,10 @@ export class MemberReads implements Backlog {
     }
   }
 
-  /** Starts a background scan of a large backlog. A group that keeps up reads records once. */
+  /**
+   * Starts a background scan for urgent records (select/urgent-records.ts) if the backlog is large.
+   * For a group that keeps up, it would only read the records a second time.
+   */
   scanBacklog(): void {
     const deliveries = this.#host.deliveries
     if (deliveries === null || !this.#hasPriorities) return
@@ -249,7 +252,9 @@ export class MemberReads implements Backlog {
     return { ranges, records, batches: isQueue ? packed(read, ranges) : sliceOf(read, ranges) }
   }
 
-  /** Reads without acquiring, which finishes the expired records at the start offset. */
+  /**
+   * Reads without acquiring, which finishes the expired records before the next deliverable one.
+   */
   async finishExpired(): Promise<void> {
     const { clock } = this.#options
     const endMs = clock.monotonicMs() + settleMsMax

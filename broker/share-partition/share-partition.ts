@@ -1,7 +1,8 @@
 // A share partition on the leader of its partition, for one leader epoch: the shell around
 // deliveries.ts. Loads the state from the store, stores changes with one write at a time, and keeps
-// a timer for the next lock to expire; member-reads.ts reads the log. Ends with the leadership, or
-// when the store refuses it, and is never reused.
+// a timer for the next lock to expire; member-reads.ts reads the log. Ends with the leadership,
+// when the store refuses it or has another state, or when it is no longer used, and is never
+// reused.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Persister, SharePartitionKey } from '../coordinator/share/persister.ts'

@@ -1,6 +1,7 @@
 // The share partitions that this broker leads, and the share sessions that fetch from them. A share
-// partition exists from its group's first fetch until the leadership or the group's last session
-// here ends. Owns both tables; what a share partition does is in share-partition.ts.
+// partition exists from its group's first fetch or `settle` until the leadership ends, or until the
+// group has no session here and no dead letters to write. Owns both tables; what a share partition
+// does is in share-partition.ts.
 
 import type { TopicImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'

@@ -1,6 +1,6 @@
 // The share sessions of a broker (KIP-932): the partitions that each group member fetches here, and
-// the epoch that its next request must have. Pure. A session lives as long as its connection; the
-// caller that closes one must release its acquired records.
+// the epoch that its next request must have. Pure. A session lives at most as long as its
+// connection; the caller that closes one must release its acquired records.
 
 export interface ShareSession {
   readonly groupId: string

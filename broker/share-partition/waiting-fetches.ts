@@ -2,7 +2,10 @@
 // reads for one fetch at a time, so only one is woken; it wakes the next when it is done.
 
 export interface WaitingFetch {
-  /** Called once per wait; the fetch resumes asynchronously, after the caller has returned. */
+  /**
+   * May be called again by the fetch's other partitions. The fetch resumes asynchronously, after
+   * the caller has returned.
+   */
   wake(): void
 }
 

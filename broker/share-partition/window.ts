@@ -1,6 +1,7 @@
 // The window of a share partition: all offsets before its start are finished, and none from its end
 // on was delivered yet. Stored as runs of offsets with the same state, in one sorted array without
-// gaps. Owns the runs and their counts; the state transitions are in deliveries.ts.
+// gaps. Owns the runs and their counts; the state transitions are in deliveries.ts, acquire.ts and
+// give-up.ts.
 
 import { assert } from '../assert.ts'
 import type { GiveUpReason } from './terms.ts'
@@ -105,7 +106,7 @@ export class Window {
     return this.#archiving
   }
 
-  /** The count that `windowOffsetsMax` limits; archived and undelivered offsets are free. */
+  /** The count that `windowOffsetsMax` limits; archived and undelivered offsets do not count. */
   get delivered(): number {
     return this.#locks + this.#acknowledged
   }

@@ -11,7 +11,10 @@ export interface AcquiredRecord {
   readonly deliveryCount: number
 }
 
-/** Yields in offset order. `onGap` is called for offsets removed by compaction. */
+/**
+ * Yields in offset order. `onGap` is called for acquired offsets without a record, as after
+ * compaction.
+ */
 export function* acquiredRecords(
   batches: Buffer,
   ranges: readonly AcquiredRange[],

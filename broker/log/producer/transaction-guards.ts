@@ -14,7 +14,10 @@ interface Verification {
   /** When the producer last asked for the guard. */
   takenAtMs: number
   epoch: number
-  /** Later batches wait for the first one: a retry may bring it after them. */
+  /**
+   * The lowest first sequence seen in this epoch. Batches with a higher one are refused until that
+   * batch is written: a retry may bring it after them.
+   */
   lowestSequence: number
 }
 
@@ -81,7 +84,7 @@ export class TransactionGuards {
     }
   }
 
-  /** Removes guards that were never used, because their clients have gone. */
+  /** Removes guards that were not asked for within `expirationMs`: their clients have gone. */
   expire(nowMs: number, expirationMs: number): void {
     for (const [producerId, { takenAtMs }] of this.#byProducer) {
       if (nowMs - takenAtMs >= expirationMs) this.#byProducer.delete(producerId)

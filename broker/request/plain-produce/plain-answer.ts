@@ -1,5 +1,5 @@
-// Encodes the response to a plain Produce request without errors, versions 9 to 13, without the
-// schema of proto/kafka/produce.ts. A property test compares the two.
+// Encodes the response to a Produce request of the fast path (plain-request.ts) without errors,
+// versions 9 to 13, without the schema of proto/kafka/produce.ts. A property test compares the two.
 
 import { Writer } from '@samsa/proto/wire/writer'
 import type { Append } from '../../log/partition-log.ts'

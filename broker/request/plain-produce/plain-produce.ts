@@ -1,6 +1,6 @@
-// The fast path for plain Produce requests: from the frame to the encoded response without a
-// schema, and with a single promise. Appends through the same `ClientAppends` as
-// handlers/produce.ts, and encodes errors with the same code. Owns nothing.
+// The fast path for plain Produce requests, as defined in plain-request.ts: from the frame to the
+// encoded response without a schema, and with a single promise. Appends through the same
+// `ClientAppends` as handlers/produce.ts, and encodes errors with the same code. Owns nothing.
 
 import { apis } from '@samsa/proto/kafka/apis'
 import type { ResponsePart } from '../../file-range.ts'

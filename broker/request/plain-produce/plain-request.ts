@@ -1,7 +1,8 @@
-// Decodes Produce requests for the fast path. A request is plain if it has a version from 9 to 13,
-// acks 1 or all, no transaction or tagged fields, and only partitions of ordinary topics that this
-// node leads, and if no quotas or authorizer apply. `readPlain` returns null for any other request,
-// before anything was done with it; also for an invalid frame, which the general path reports.
+// Decodes Produce requests for the fast path. A request is plain only if it has a version from 9 to
+// 13, acks 1 or all, no transaction or tagged fields, and only partitions of ordinary topics that
+// this node leads, and if no quotas or authorizer apply. `readPlain` returns null for any other
+// request, before anything was done with it; also for an invalid frame, which the general path
+// reports.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { isInternalTopic, nameCharsMax } from '@samsa/controller/topic-names'

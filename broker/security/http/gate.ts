@@ -15,7 +15,9 @@ export interface GateOptions {
   readonly openedBy: string
   /** Whether an authenticated user (`User:alice`) may access the data. */
   readonly isAllowed: (principal: string, host: string) => boolean
-  /** Called for failed attempts; the response waits for it, to slow down guessing. */
+  /**
+   * Called when a token or password is refused; the response waits for it, to slow down guessing.
+   */
   readonly onRefused: (attempt: RefusedAttempt) => Promise<void>
 }
 

@@ -173,7 +173,7 @@ export class ScramExchange implements SaslExchange {
   }
 }
 
-/** `=2C` is a comma and `=3D` an equals sign; any other use of one is an error. */
+/** `=2C` is a comma and `=3D` an equals sign; null for any other `=`, or an empty name. */
 function unescaped(saslName: string): string | null {
   if (saslName === '' || /=(?!2C|3D)/.test(saslName)) return null
   return saslName.replace(/=2C/g, ',').replace(/=3D/g, '=')

@@ -18,7 +18,7 @@ export type StepResult =
   | { readonly type: 'continues'; readonly reply: Buffer }
   /** The log-in failed; the client gets a final message before the exchange ends. */
   | { readonly type: 'refused'; readonly reply: Buffer; readonly reason: string }
-  /** `lifetimeMs` 0: the client need not log in again. */
+  /** `lifetimeMs` is 0 if the session does not expire, and also if it has expired already. */
   | {
       readonly type: 'done'
       readonly reply: Buffer

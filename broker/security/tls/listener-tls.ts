@@ -37,7 +37,10 @@ export class ListenerTls {
     this.#rules = rules
   }
 
-  /** The user named by the connection's certificate. Throws if no mapping rule matches. */
+  /**
+   * The user named by the connection's certificate; User:ANONYMOUS without one. Throws if no
+   * mapping rule matches.
+   */
   principalOf(socket: Socket): string {
     return principalOf(socket, this.#rules)
   }

@@ -78,7 +78,9 @@ export class NodeKeys {
     this.#context = context
   }
 
-  /** Logs a connection that failed because of a certificate, at most once per interval. */
+  /**
+   * Logs a connection that was refused or failed in its TLS handshake, at most once per interval.
+   */
   refused(remoteHost: string, error: Error): void {
     const { clock, events, listener } = this.#options
     const nowMs = clock.monotonicMs()
@@ -98,7 +100,10 @@ export class NodeKeys {
   }
 }
 
-/** Other nodes would refuse a certificate for another node, so this is checked at start. */
+/**
+ * Other nodes would refuse a certificate for another node, so this is checked at start and when the
+ * keys change.
+ */
 function assertNames({ cert }: SecureContextOptions, { nodeId }: NodeKeysOptions): void {
   const certificate = new X509Certificate(String(cert))
   if (nodeIdsOf(certificate).has(nodeId)) return

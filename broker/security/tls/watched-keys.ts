@@ -33,7 +33,7 @@ export class WatchedKeys {
   #timer: { cancel(): void } | null = null
   #closed = false
 
-  /** Rejects if the keys are unusable, with the reason. */
+  /** Rejects if a file cannot be read, or a PEM source lacks its key or certificate. */
   static async open(options: WatchedKeysOptions, first = options.config()): Promise<WatchedKeys> {
     return new WatchedKeys(options, await readKeyMaterial(first, options.disk), first.clientAuth)
   }

@@ -61,8 +61,9 @@ export function deadLetter(
 }
 
 /**
- * The letter in a form that every topic accepts. Compacted topics need a key, and queue topics
- * refuse invalid delay headers, which the original's topic may never have checked.
+ * The letter in a form that compacted topics and queue topics (queue.enable) accept. Compacted
+ * topics need a key, and queue topics refuse invalid delay headers, which the original's topic may
+ * never have checked.
  */
 export function acceptable(letter: RecordInput, origin: Origin, offset: number): RecordInput {
   const key = letter.key ?? Buffer.from(`${origin.topic}:${origin.partition}:${offset}`)

@@ -1,7 +1,7 @@
 // Writes the dead letters of one share partition (KIP-1191), a batch at a time, and retries until
-// each is committed. The producer id is the same on every leader, so a new leader learns from the
-// dead-letter topic which letters its predecessor wrote last. Owns that producer; the share
-// partition archives the records afterwards.
+// each is committed, or a few times if the group allows losing them. The producer id is the same on
+// every leader, so a new leader learns from the dead-letter topic which letters its predecessor
+// wrote last. Owns that producer; the share partition archives the records afterwards.
 
 import { createHash } from 'node:crypto'
 import { batchHeaderBytes } from '@samsa/proto/record/batch'

@@ -1,5 +1,6 @@
-// Scans the backlogs of queue topics for urgent records in the background. The share partitions of
-// a broker take turns, one read at a time, so that they can share one buffer.
+// Scans the backlogs of topics with queue.enable for urgent records (urgent-records.ts) in the
+// background. The share partitions of a broker take turns, one read at a time, so that they can
+// share one buffer.
 
 import { aheadReadBytes } from '../limits.ts'
 

@@ -1,5 +1,6 @@
-// Decides for each record of a queue topic whether the group gets it or gives it up. Pure; works in
-// steps, so that a large batch does not block the event loop.
+// Decides for each record of a topic with queue.enable whether the group gets it, or gives it up
+// because it has expired or the group's filter rejects it. Pure; works in steps, so that a large
+// batch does not block the event loop.
 
 import { baseOffset, maxTimestamp, recordCount } from '@samsa/proto/record/batch'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
@@ -38,7 +39,10 @@ export class Judge implements BatchReader {
     this.#headers = new RecordHeaders([ttlHeader, ...(rules.filter?.headers ?? [])])
   }
 
-  /** Returns true, and adds the batch as expired, if its timestamps show that all records are. */
+  /**
+   * Returns true, and adds the batch as expired, if its timestamps show that all records are, it
+   * has no offset gaps, and the group has no filter.
+   */
   isKnown(batch: FoundBatch): boolean {
     const { ttlMs, nowMs, filter } = this.#rules
     const { at } = batch

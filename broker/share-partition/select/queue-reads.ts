@@ -1,6 +1,7 @@
-// Reads a queue topic for one group; only on such topics do record headers affect delivery. Marks
-// expired and filtered-out records with a fate, and scans ahead for urgent records, so that they
-// are delivered before older ones. Owns the results of the scan; never changes the window.
+// Reads a topic with queue.enable for one group; only on such topics do record headers affect
+// delivery. Marks expired and filtered-out records with a `fate` (../terms.ts), and scans ahead for
+// urgent records (urgent-records.ts), so that they are delivered before older ones. Owns the
+// results of the scan; never changes the window.
 
 import type { Clock } from '../../clock.ts'
 import type { ShareGroupSettings } from '../../config/share-groups.ts'
@@ -74,7 +75,10 @@ export class QueueReads {
     return select(found, records, rules, lookUps.unpackerOf(log))
   }
 
-  /** Returns null if the oldest records are next: none is urgent, or it is their turn. */
+  /**
+   * Returns null if the oldest records are next: priorities are off or do not matter, no urgent
+   * record can be delivered, or it is the turn of the oldest.
+   */
   async readUrgent(log: PartitionLog, read: UrgentRead): Promise<ReadRecords | null> {
     const end = visibleEnd(log, read.committed)
     // Priorities do not matter if the whole backlog fits into one response.

@@ -1,5 +1,6 @@
-// The offsets of a group's unfinished urgent records, by priority, as far as the log was scanned.
-// Pure. At `urgentRecordsMax` the scan pauses until some of them are finished.
+// The offsets of a group's unfinished urgent records (those with a priority above 0), by priority,
+// as far as the log was scanned. Pure. At `urgentRecordsMax` the scan pauses until some of them are
+// finished.
 
 import { urgentRecordsMax } from '../limits.ts'
 

@@ -44,7 +44,8 @@ export class Jwks {
     const { refreshMs, retryBackoffMaxMs } = this.#options.config
     if (this.#ageMs() >= refreshMs) {
       const renewal = this.#renew(this.#pauseMs())
-      // If the issuer hangs, only one log-in waits for it: later ones use the cached keys.
+      // If the issuer hangs, log-ins wait for it only until a fetch has failed: later ones use the
+      // cached keys while those are usable.
       if (this.#failures === 0 || !this.#areUsable()) await renewal
     }
     try {
@@ -80,7 +81,10 @@ export class Jwks {
     return Math.min(retryBackoffMaxMs, retryBackoffMs * 2 ** Math.min(30, this.#failures - 1))
   }
 
-  /** Whether the keys were fetched now; false if the last attempt was less than `pauseMs` ago. */
+  /**
+   * Whether the keys were fetched now; false if that failed, or if the last attempt was less than
+   * `pauseMs` ago.
+   */
   async #renew(pauseMs: number): Promise<boolean> {
     const before = this.#fetchedAtMs
     if (this.#fetching === null) {
