@@ -15,7 +15,7 @@ export async function pause(durationMs: number, signal: AbortSignal): Promise<vo
   await delay(durationMs, signal).catch(() => undefined)
 }
 
-/** Runs `action` until it succeeds, fails permanently, or the time is up. */
+/** Runs `action` until it succeeds, fails permanently, the time is up, or the signal aborts. */
 export async function withRetries<T>(
   options: { readonly timeoutMs: number; readonly signal: AbortSignal },
   action: (attempt: number) => Promise<T>,

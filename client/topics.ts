@@ -99,7 +99,10 @@ export class Topics {
     }
   }
 
-  /** Stores the leader that an error named; returns false if it is older than the known one. */
+  /**
+   * Stores the leader that an error named. Returns false, and stores nothing, if the partition is
+   * not cached, or if that leader has no address, is known already, or has an older epoch.
+   */
   learn(topic: string, partition: number, leader: Leader): boolean {
     const known = this.#topics.get(topic)?.leaders[partition]
     if (known === undefined || leader.port === 0) return false
@@ -131,7 +134,7 @@ export class Topics {
     }
   }
 
-  /** Returns 'host:port' of a broker, a different one each time. */
+  /** Returns 'host:port' of the next broker in turn. */
   anyBroker(): string {
     const all = [...new Set([...this.#addresses.values(), ...this.#options.bootstrap])]
     return all[this.#next++ % all.length] ?? ''

@@ -29,8 +29,9 @@ export interface WorkerOptions {
   readonly group: string
   readonly topics: readonly string[]
   /**
-   * Records that each broker sends ahead. With 1, no record waits at this worker while other
-   * workers are idle. Default: 100.
+   * Records that each broker sends ahead. With 1, a record is requested only when the iteration
+   * asks for the next one, so that at most one per broker waits here while other workers are idle.
+   * Default: 100.
    */
   readonly prefetch?: number
   /** How long to retry after temporary errors. Default: two minutes. */
@@ -51,7 +52,7 @@ export interface WorkRecord extends ReceivedRecord {
   acknowledge(): Promise<void>
   /** Returns the record for redelivery, to this worker or another. */
   release(): Promise<void>
-  /** Like release(), after a delay of at most group.share.max.release.backoff.ms (60 s). */
+  /** Like release(), after a delay: at most group.share.max.release.backoff.ms (default 60 s). */
   releaseAfter(delayMs: number): Promise<void>
   /** Marks the record as unprocessable; it is not delivered again. */
   reject(): Promise<void>
@@ -94,7 +95,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
     const close = () => void this.close()
     signal?.addEventListener('abort', close, { once: true })
     if (signal?.aborted === true) close()
-    // Errors are kept for the iteration.
+    // An error of the membership is stored, and thrown by the loop below.
     this.#member ??= this.#stayMember().catch((error: unknown) => this.#fail(errorOfCall(error)))
     try {
       for (;;) {

@@ -1,4 +1,4 @@
-// Limits and timeouts of the console. They bound all input from browsers and clusters.
+// Limits and timeouts of the console. Some routes in api/ have further ones of their own.
 
 /** Size of a request body; the largest is a record to send, in base64. */
 export const bodyBytesMax = 8 * 1024 * 1024
@@ -17,7 +17,7 @@ export const endIdleMs = 60_000
 /** How often an active session's password is checked again, and the timeout of that check. */
 export const passwordCheckMs = 60_000
 export const passwordCheckTimeoutMs = 3_000
-/** Concurrent requests per user, and how many more may wait. */
+/** Concurrent requests per session, and how many more may wait. */
 export const questionsAtOnce = 4
 export const questionsWaitingMax = 30
 /** How long the topics and groups that a user may see are cached. */
@@ -50,25 +50,28 @@ export const listedBySchemaBytesMax = 64 * 1024
 /** Schema look-ups per page: bytes that only resemble the schema format yield many ids. */
 export const schemasAskedMax = 10
 
-/** Held messages in a list: each may take a read of its batch. */
+/** Undelivered records in a list (api/held.ts): each may take a read of its batch. */
 export const heldListedMax = 50
 
 /** Items per list, and characters per string, in a line of the audit log. */
 export const auditedItemsMax = 100
 export const auditedTextMax = 256
 
-/** Survey intervals: while the console has visitors, and otherwise. */
+/**
+ * Pauses between surveys of the cluster (history/watch.ts): the usual one, that before the second
+ * survey, and that after `quietAfterMs` without visitors.
+ */
 export const surveyMs = 10_000
 export const secondLookMs = 2_000
 export const quietSurveyMs = 60_000
 export const quietAfterMs = 5 * 60_000
-/** Surveys take at most this share of the time, even on a large cluster. */
+/** Periodic surveys after the first three take at most this share of the time, on any cluster. */
 export const surveyShare = 0.05
 
 /** Points per chart, and how far back they reach. */
 export const pointsMax = 360
 export const historyMs = 8 * 3_600_000
-/** Topics and groups with a chart: 360 points of 5,000 are 7 MB. */
+/** Topics and groups with a chart; with 360 points each they take 8.6 MB. */
 export const seriesMax = 6_000
 /** The window over which the growth rate of a lag is computed. */
 export const paceMs = 5 * 60_000

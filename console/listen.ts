@@ -13,7 +13,7 @@ export interface RunningConsole {
   close(): Promise<void>
 }
 
-/** `open` is called at the first request. */
+/** `open` is called at the first request, or earlier through the result's open(). */
 export async function listen(
   { host, port }: { readonly host: string; readonly port: number },
   open: () => Promise<Console>,

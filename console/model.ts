@@ -3,7 +3,10 @@
 import type { Health, NodeView, Problem } from '@samsa/kafka-client/health'
 
 export interface Session {
-  /** Null without a log-in, and for a client certificate. */
+  /**
+   * The logged-in user; null before the log-in. On a console without log-in, the SASL user name of
+   * --command-config, or null if it has none.
+   */
   readonly user: string | null
   readonly isLoggedIn: boolean
   readonly needsLogIn: boolean
@@ -56,7 +59,7 @@ export interface Overview {
   readonly reassigning: number
   readonly disks: readonly DiskUse[]
   readonly groups: number
-  /** Null until the second survey. */
+  /** Null until the second survey of the cluster, and if the console cannot survey it. */
   readonly rates: Rates | null
   /** The busiest topics, and the groups that are furthest behind. */
   readonly busiest: readonly { readonly name: string; readonly recordsIn: number }[]
@@ -160,7 +163,7 @@ export interface RecordPage {
 export interface Part {
   readonly base64: string
   readonly bytes: number
-  /** Null if the bytes have no schema id, or there is no registry. */
+  /** Null for a header, and if there is no schema id or registry, or the schema is not loaded. */
   readonly bySchema: BySchema | null
 }
 
@@ -185,14 +188,14 @@ export type Story =
     }
   | { readonly kind: 'due'; readonly atMs: number }
 
-/** A record that waits for its delivery. */
+/** A record that a topic with delivery.target or queue.enable has yet to deliver. */
 export interface HeldRow {
   readonly partition: number
   readonly offset: number
   /** 0: at once. */
   readonly dueMs: number
   readonly isOnItsWay: boolean
-  /** A half message that waits for its commit or rollback. */
+  /** The record has the header x-half-id, and waits for another to commit it or roll it back. */
   readonly isUndecided: boolean
   readonly name: string | null
   /** The beginning of the key. */
@@ -200,7 +203,7 @@ export interface HeldRow {
 }
 
 export interface HeldView {
-  /** Null for a topic that does not hold records. */
+  /** Undelivered records; null for a topic with neither delivery.target nor queue.enable. */
   readonly count: number | null
   /** The next ones to be delivered. */
   readonly records: readonly HeldRow[]

@@ -1,5 +1,5 @@
-// Handles browser requests: guards, sessions, routes and files, in this order. Its only state is
-// the sessions and the chart data; everything else is requested from the brokers.
+// Handles browser requests: guards, sessions, routes and files, in this order. Keeps the sessions,
+// the results of surveys (history/) and cached schemas; other data is requested from the brokers.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Cluster } from '@samsa/kafka-client/cluster'
@@ -31,9 +31,9 @@ export interface ConsoleOptions extends PeopleOptions {
   readonly isSecure: boolean
   /** The schema registry; null if there is none. */
   readonly registry: RegistryOptions | null
-  /** Called for internal errors, which keep their stack. */
+  /** Called for internal errors, and when surveys start to fail although the cluster answers. */
   readonly onError: (error: unknown) => void
-  /** Gets a line of JSON for each requested change, whether or not it succeeded. */
+  /** Gets a line of JSON for each change requested in a session, whether or not it succeeded. */
   readonly onAudit: (line: string) => void
 }
 

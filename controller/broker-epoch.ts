@@ -1,5 +1,5 @@
-// Checks broker epochs. Each registration gets a new one, so requests of an earlier process of the
-// same broker are refused.
+// Checks broker epochs. Each process gets a new one when it first registers, so requests of an
+// earlier process of the same broker are refused.
 
 import { ControllerError } from './errors.ts'
 import type { BrokerId, BrokerImage, MetadataImage } from './image.ts'

@@ -189,8 +189,8 @@ function recordsOfUnfencing(
 }
 
 /**
- * The broker repeats the request until no leaders remain: some partitions can move only once
- * another replica has caught up.
+ * Repeated at the broker's heartbeats until `remainingLeaders` is 0: some partitions can move only
+ * once another replica has caught up.
  */
 export function beginControlledShutdown(
   image: MetadataImage,
@@ -198,7 +198,7 @@ export function beginControlledShutdown(
   { topicDefaults }: DecideContext,
 ): Decision<ControlledShutdown> {
   const broker = checkedEpoch(image, brokerId, epoch)
-  // A fenced broker leads no partition and is in no ISR.
+  // A fenced broker leads no partition, so there is nothing to move.
   if (broker.fenced) return { records: [], response: { remainingLeaders: 0 } }
   const { records, remainingLeaders } = changesOfShutdown(image, brokerId, topicDefaults)
   if (!broker.inControlledShutdown) {

@@ -1,6 +1,6 @@
-// Configs of topics and groups that nodes of earlier versions do not know. As the active
-// controller, such a node would refuse every further change of a topic or group that has one. So
-// they can be set only while share.version is finalized, which no such node supports.
+// Configs of topics, groups and brokers that nodes of earlier versions do not know. As the active
+// controller, such a node would refuse every further change of a resource that has one. So they can
+// be added only while share.version is finalized, which no such node supports.
 
 import { Refusal } from './decision.ts'
 import { shareVersion } from './features.ts'
@@ -39,7 +39,7 @@ export function checkConfigFeatures(
   }
 }
 
-/** A topic or group with a config that needs the feature, as text; null if there is none. */
+/** A topic, group or broker with a config that needs the feature, as text; null if none has. */
 export function holderOfFeature(image: MetadataImage, feature: string): string | null {
   for (const [key, overrides] of image.configs) {
     const type = key.slice(0, key.indexOf(':'))

@@ -47,14 +47,15 @@ import type {
 } from './requests.ts'
 
 /**
- * Called in log order after each committed batch, when image() already includes it. Must not throw.
+ * Called in log order after each committed batch, loaded snapshot and change of the quorum's
+ * leader, when image() already includes it. Must not throw.
  */
 export type MetadataListener = (image: MetadataImage, delta: MetadataDelta) => void
 
 export interface Controller {
   /**
-   * Reads the metadata log; resolves once this node has applied everything committed and accepts
-   * requests.
+   * Reads the metadata log. In a quorum of several voters this may resolve before a leader is
+   * elected, and before this node has applied everything committed.
    */
   start(): Promise<void>
   close(): Promise<void>
@@ -80,12 +81,15 @@ export interface Controller {
    * Unfences a broker, so that it can lead partitions again. `epoch` is that of its registration.
    */
   unfenceBroker(brokerId: BrokerId, epoch: number): Promise<void>
-  /** Fences a broker: it leaves every ISR that has another member, and leads no partition. */
+  /**
+   * Fences a broker: it leads no partition, and leaves every ISR. Only without eligible leader
+   * replicas (KIP-966) does it stay in an ISR whose last member it is.
+   */
   fenceBroker(brokerId: BrokerId, epoch: number): Promise<void>
 
   /**
-   * Moves leaderships away from a broker that wants to stop; repeated until none remain. From the
-   * first call on it gets no new replicas or leaderships.
+   * Moves leaderships away from a broker that wants to stop; repeated until `remainingLeaders` is
+   * 0. From the first call on it is not elected, and new replicas are placed as if it were fenced.
    */
   beginControlledShutdown(brokerId: BrokerId, epoch: number): Promise<ControlledShutdown>
   assignDirectories(request: AssignDirectories): Promise<AssignDirectoriesResult[]>

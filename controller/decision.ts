@@ -47,7 +47,7 @@ export interface DecideContext {
 export interface TopicDefaults {
   /**
    * Becomes the cluster's value when this node founds the cluster, or when eligible leader replicas
-   * are turned on.
+   * are turned on and the cluster has no value.
    */
   readonly minInsyncReplicas: number
   /** Applies where neither the topic nor the cluster's dynamic configs set it. */

@@ -1,5 +1,6 @@
 // Validates delivery.target, which delivers a topic's records to another topic, and
-// delivery.questions.topic: the other topic must exist, and deliveries must not form a cycle.
+// delivery.questions.topic, in which producers are asked to commit or roll back their undecided
+// records (header x-half-id): the other topic must exist, and deliveries must not form a cycle.
 
 import { Refusal } from './decision.ts'
 import { type ConfigOverrides, configOverrides, type MetadataImage } from './image.ts'

@@ -119,7 +119,7 @@ export function checkBrokerFeatures(
   }
 }
 
-/** The record of a finalized feature level, for snapshots. */
+/** The record of a finalized feature level, for UpdateFeatures and snapshots. */
 export function featureRecord(name: string, featureLevel: number): NewRecord {
   const softwareVersion = name === metadataLevelFeature ? metadataLevelRelease : ''
   return { type: 'featureLevel', name, featureLevel, softwareVersion }

@@ -13,7 +13,7 @@ export interface Endpoint {
   readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 }
 
-/** The listener for gRPC between nodes; not shown to clients. */
+/** The listener for gRPC, used by other nodes and by clients of the storage API. */
 export const grpcListenerName = 'SAMSA_GRPC'
 
 /** Minimum and maximum level of a feature, both included. */
@@ -181,7 +181,7 @@ export interface MetadataDelta {
   readonly controllersChanged: boolean
   readonly featuresChanged: boolean
   readonly quotasChanged: boolean
-  /** Access control entries or credentials changed. */
+  /** Access control entries, SCRAM credentials or delegation tokens changed. */
   readonly securityChanged: boolean
 }
 

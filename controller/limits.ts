@@ -1,6 +1,6 @@
 // Limits of the controller: sizes of requests and the amount of work in progress.
 
-/** Maximum records from one request, as in Kafka: about the number of partitions. */
+/** Records from one CreateTopics or CreatePartitions, as in Kafka: about one per partition. */
 export const recordsPerRequestMax = 10_000
 
 /**

@@ -16,7 +16,7 @@ export interface MetadataSnapshot {
   /** Offset of the last record included in the snapshot. */
   readonly offset: number
   readonly epoch: number
-  /** Generated on demand, so that a large snapshot is never in memory as a whole. */
+  /** Generated on demand when writing, so that a large snapshot is not in memory as a whole. */
   readonly records: Iterable<Buffer>
 }
 
@@ -40,7 +40,8 @@ export interface MetadataLogListener {
   onSnapshot(snapshot: MetadataSnapshot): void
   onCommit(batch: CommittedBatch): void
   /**
-   * The leader or its epoch changed. If this node is the leader it may make decisions from now on:
+   * The leader or its epoch changed, or this node as leader accepts appends again after refusing
+   * one (quorum/append-gate.ts). If this node is the leader it may make decisions from now on:
    * everything committed before its epoch has been delivered. Otherwise its uncommitted appends of
    * earlier epochs are lost or will be delivered as commits.
    */

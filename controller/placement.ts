@@ -86,9 +86,9 @@ function shuffle(items: unknown[], random: (bound: number) => number): void {
 }
 
 /**
- * Takes one broker from each rack in turn, starting at the stripe's own rack with the leader. The
- * starting broker shifts by one for each further rack, so every broker leads and follows equally
- * often, and no two always share their partitions.
+ * Takes one broker from each rack in turn, starting with the leader at the rack that `stripe`
+ * selects. The starting broker shifts by one for each further rack, to vary which brokers share
+ * partitions. With racks of equal size, every broker leads and follows equally often.
  */
 function placeOne(racks: readonly Rack[], stripe: number, replicationFactor: number): BrokerId[] {
   const round = Math.floor(stripe / racks.length)

@@ -460,7 +460,7 @@ export class QuorumController implements Controller, MetadataLogListener {
   #publish(image: MetadataImage, deltaOf: () => MetadataDelta): void {
     this.#checkCluster(image)
     this.#image = image
-    // Decided records were replayed before and after their commit: keep only one of the two images.
+    // With nothing uncommitted, #decided would only be a second copy of #image: share one.
     if (this.#uncommittedRecords === 0) this.#decided = image
     // While the first snapshot is loaded there are no listeners, and a delta is not needed.
     if (this.#listeners.size === 0) return

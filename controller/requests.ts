@@ -34,9 +34,9 @@ export interface ConfigEntry {
 
 export interface NewTopic {
   readonly name: string
-  /** -1: the broker's num.partitions, or the number of `assignments`. */
+  /** -1: the active controller's num.partitions, or the number of `assignments`. */
   readonly numPartitions: number
-  /** -1: the broker's default.replication.factor, or that of `assignments`. */
+  /** -1: the active controller's default.replication.factor, or that of `assignments`. */
   readonly replicationFactor: number
   /** Empty: the controller places the replicas. */
   readonly assignments: readonly ReplicaAssignment[]
@@ -50,7 +50,7 @@ export interface CreateTopics {
 
 export interface CreateTopicResult extends Outcome {
   readonly name: string
-  /** The zero UUID unless the topic was created. */
+  /** The zero UUID on an error; with `validateOnly`, an id that no topic gets. */
   readonly topicId: TopicId
   /** -1 on an error. */
   readonly numPartitions: number
@@ -68,7 +68,7 @@ export interface DeleteTopics {
 }
 
 export interface DeleteTopicResult extends Outcome {
-  /** null when the topic was requested by an unknown id. */
+  /** null when the topic was requested by an id that is unknown or repeated. */
   readonly name: string | null
   readonly topicId: TopicId
 }
@@ -179,7 +179,7 @@ export interface ElectLeaders {
   readonly partitions: readonly PartitionReference[] | null
 }
 
-/** One for each requested partition; with `partitions: null` only for those that changed. */
+/** One for each requested partition; with `partitions: null`, none where no election was needed. */
 export interface ElectLeadersResult extends Outcome, PartitionReference {}
 
 export interface PartitionReassignment extends PartitionReference {
@@ -324,7 +324,10 @@ export interface ControllerRegistration {
 }
 
 export interface ControlledShutdown {
-  /** Partitions that the broker still leads; it may stop when there are none. */
+  /**
+   * Partitions that the broker still leads and that have another replica on an active broker; it
+   * may stop when there are none.
+   */
   readonly remainingLeaders: number
 }
 

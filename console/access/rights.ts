@@ -55,7 +55,7 @@ export function answerOf(acls: readonly Acl[], question: Question): RightsAnswer
 const told = ['Read', 'Write', 'Describe', 'Delete', 'Alter', 'AlterConfigs'] as const
 const principalsMax = 500
 
-/** The rights on a topic of each user named in its ACLs. */
+/** The rights on a topic of the first `principalsMax` users in its ACLs, if they have any. */
 export function rightsOn(acls: readonly Acl[], topic: string): TopicRights[] {
   const resource = { resourceType: 'topic', resourceName: topic } as const
   const about = acls.filter((acl) => isAbout(acl, resource))

@@ -1,5 +1,6 @@
-// Routes for the records that a topic with delivery.target or queue.enable has yet to deliver: the
-// next ones, and cancelling those of a name. Only Samsa has such topics.
+// Routes for held records: those that a topic with delivery.target or queue.enable has yet to
+// deliver. They list the next ones, and cancel those with a given name (the header x-delay-id).
+// Only Samsa has such topics.
 
 import { cancelNamed, heldRecords, withName } from '@samsa/kafka-client/held'
 import { HttpError, TooLateError } from '../http/errors.ts'

@@ -122,7 +122,7 @@ async function readOne<T>(
   })
 }
 
-/** Downloads the records of the pages in full, as lines for `samsa produce --format json`. */
+/** Downloads the records that the query selects, whole, for `samsa produce --format json`. */
 async function lines(call: Call): Promise<Download> {
   const { names, query } = call
   const limit = Math.min(fileRecordsMax, Math.max(1, Number(query.get('limit')) || fileRecordsMax))
@@ -181,7 +181,7 @@ async function rangesOf(
   return led.flatMap(({ partition }) => {
     const start = starts.offsets.get(`${topic}-${partition}`)
     const end = ends.offsets.get(`${topic}-${partition}`)
-    // Skip a partition without a leader, so that the others can still be read.
+    // Skip a partition whose offsets no leader returned, so that the others can still be read.
     return start === undefined || end === undefined ? [] : [{ partition, start, end, at: start }]
   })
 }

@@ -1,5 +1,6 @@
-// Access to the latest survey, and filters for the names in it. The console's own user may see more
-// or less than a logged-in user, who is shown only the topics and groups that they may see.
+// Access to the latest survey (history/survey.ts), and filters for the names in it. The console's
+// own user, that of --command-config, may see more or less than a logged-in user, who is shown only
+// the topics and groups that they may see.
 
 import { AuthenticationError, KafkaError } from '@samsa/kafka-client/errors'
 import type { Survey } from '../history/survey.ts'
@@ -21,8 +22,9 @@ export async function sightOf({ seen, isOther }: Call): Promise<Sight> {
 }
 
 /**
- * The latest survey of the cluster. Undefined if the console has no user of its own, or the brokers
- * refuse that user: logged-in users then see everything except rates.
+ * The latest survey of the cluster. Undefined if the console has no user of its own, or if it has a
+ * log-in and the brokers refuse the survey. Views then lack what only surveys provide, such as
+ * rates, events, topic sizes and the lag in lists.
  */
 export async function lastLook({ watch, isOther }: Call): Promise<Survey | undefined> {
   try {

@@ -42,7 +42,8 @@ type Open = Omit<OpenRow, 'transactionalId' | 'isHanging'>
 /**
  * Aborting a transaction that its coordinator may still commit would lose part of it. So this asks
  * the partitions, then the coordinators, then the partitions again: a transaction hangs if it was
- * open both times and its coordinator does not have it open.
+ * open both times and its coordinator does not have it open. If no coordinator lists its producer,
+ * its last record must also be `oldMs` old.
  */
 async function view({ cluster, seen }: Call): Promise<TransactionsView> {
   const held = await seen.listings.run(async () => await heldPartitions(cluster))
@@ -105,7 +106,7 @@ async function known(
   })
 }
 
-/** Partitions whose last stable offset is below their end offset. */
+/** The first `askedMax` partitions whose last stable offset is below their end offset. */
 async function heldPartitions(cluster: Cluster): Promise<PartitionWithLeader[]> {
   const all = await allPartitions(cluster)
   const held: PartitionWithLeader[] = []

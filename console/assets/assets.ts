@@ -1,5 +1,5 @@
 // The page's static files: built and compressed by `npm run build` or, in a checkout, served from
-// source. The only part of the console that reads files.
+// source. Only this folder of the console reads files.
 
 import { readFileSync } from 'node:fs'
 import { type Asset, readSource } from './source.ts'

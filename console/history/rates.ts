@@ -1,5 +1,5 @@
-// Computes rates, lag and changes from two surveys of a cluster. Pure. Records are counted by log
-// end offsets, bytes by the growth of the leaders' logs.
+// Computes rates, lag and changes from two surveys of a cluster (survey.ts). Pure. Records are
+// counted by log end offsets, bytes by the growth of the leaders' logs.
 
 import { counted } from '@samsa/kafka-client/counted'
 import type { Event, Rates } from '../model.ts'

@@ -1,6 +1,6 @@
 // Time series of the last hours in bounded memory, with one time axis for all series. When it is
-// full, pairs of points are merged, so that recent data stays fine-grained and older data gets
-// coarser. Pure: the time is passed in.
+// full, points older than `keepMs` are dropped; if there are none, all points are merged in pairs,
+// so that older data gets coarser than what is added afterwards. Pure: the time is passed in.
 
 export interface TimelineOptions {
   readonly pointsMax: number

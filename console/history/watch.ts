@@ -27,7 +27,7 @@ import { Timeline } from './timeline.ts'
 /** Topic configs are requested again after this many surveys. */
 const freshConfigsEvery = 60
 
-/** Surveys for a chart's first two rates. Until then a slow survey does not lengthen the pause. */
+/** A chart needs two rates, and so three surveys. Until then `surveyShare` does not apply. */
 const looksForChart = 3
 
 export interface WatchOptions {
@@ -84,7 +84,10 @@ export class Watch {
     return this.#problems
   }
 
-  /** The latest survey; waits for the first one. Throws while the cluster is unreachable. */
+  /**
+   * The latest survey. Waits for a new one if there is none yet, if the last one failed, after
+   * changed(), and after `quietAfterMs` without visitors. Throws if that survey fails.
+   */
   async latest(): Promise<Survey> {
     const wasQuiet = this.#isQuiet()
     this.#lastAskedMs = Date.now()

@@ -30,7 +30,7 @@ export interface Person {
   readonly name: string | null
   readonly cluster: Cluster
   readonly seen: Seen
-  /** Limits this user's concurrent requests, so that one user cannot take all memory and time. */
+  /** Limits this session's concurrent requests, so that it cannot take all memory and time. */
   readonly requests: LimitedTasks
   /** Maximum queued requests; further ones are refused. */
   readonly waitingMax: number
@@ -105,7 +105,7 @@ export class People {
     const entry = secret === undefined ? undefined : this.#sessions.get(secret)
     if (secret === undefined || entry === undefined) return null
     entry.lastSeenMs = nowMs
-    // Also after the clock was set back.
+    // Math.abs makes the check run after the clock was set back, too.
     if (Math.abs(nowMs - entry.checkedMs) >= passwordCheckMs) {
       entry.checkedMs = nowMs
       entry.check = this.#checkPassword(secret, entry)
@@ -193,7 +193,8 @@ export class People {
 
   /**
    * If all sessions are taken, the user with the most gives up the least recently used one, so that
-   * one user cannot lock out the others.
+   * one user cannot lock out the others. Refuses the log-in unless that user has at least two more
+   * sessions than `username`.
    */
   #makeRoom(username: string): void {
     if (this.#sessions.size < peopleMax) return

@@ -8,7 +8,7 @@ import { seenKeptMs } from '../limits.ts'
 import { Listings } from './listings.ts'
 
 export class Seen {
-  /** Shared by all users; also for other requests about all topics. */
+  /** The queue for requests about all topics; shared by all users, and used by routes, too. */
   readonly listings: Listings
   readonly #topics: Kept<ReadonlySet<string>>
   readonly #groups: Kept<readonly ListedGroup[]>

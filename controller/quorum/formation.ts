@@ -59,7 +59,10 @@ export class Formation {
     return this.isFounder && this.#others.length === 0
   }
 
-  /** Whether this node founds the quorum; resolves once every other voter has answered. */
+  /**
+   * Whether this node founds the quorum. The voter with the lowest id waits until all others have
+   * answered, or one of them has a log.
+   */
   async mayFound(): Promise<boolean> {
     if (!this.isFounder) return false
     const answers = await this.#answersOfOthers((answer) => !answer.blank)

@@ -1,6 +1,6 @@
 // Changes of the quorum, made by its leader. A new voter first receives the log as a learner and
-// gets its vote when it has caught up; a removed one stays as an observer, which is a Raft learner.
-// Changes run one at a time, each with a deadline.
+// gets its vote when it has caught up; a removed one that is connected stays as an observer, which
+// is a Raft learner. Changes run one at a time, each with a deadline.
 
 import { nodeIdOf, type VoterId } from '@samsa/raft/core/types'
 import type { RaftClock } from '@samsa/raft/driver/clock'

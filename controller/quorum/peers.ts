@@ -1,5 +1,6 @@
-// Requests to other controllers: who they are, and to the leader, to be added. Uses a short-lived
-// connection for each, as this happens only when a quorum is founded or joined.
+// Asks other controllers to describe themselves and their quorum, and the leader to add this node.
+// Uses a short-lived connection for each request, as they are needed only to found or join a
+// quorum, and to learn the addresses of its members.
 
 import type { Address } from '@samsa/proto/address'
 import { callUnary } from '@samsa/proto/grpc/calls'

@@ -115,8 +115,9 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
   }
 
   /**
-   * Resolves when the data on this node's disk was delivered and the node takes part in the quorum;
-   * a sole voter is leader by then. A node without a log may wait for other nodes much longer.
+   * Resolves when the data on this node's disk was delivered; a sole voter is leader by then. A
+   * node without a log founds or joins a quorum of several in the background, which may take much
+   * longer.
    */
   async start(listener: MetadataLogListener): Promise<void> {
     assert(this.#listener === null, 'a metadata log starts once')
@@ -356,7 +357,8 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
 
   /**
    * The founder starts as the only voter and adds the other configured ones together, once all have
-   * answered. Voters that were removed are observers, too, and must stay so.
+   * answered. An observer counts as one of them only while the quorum has never had other voters:
+   * after that it may be a voter that was removed, and must not be added again.
    */
   #completeFounding(): void {
     if (!this.#isSoleVoter || !this.#formation.isFounder || this.#formation.isAlone) return

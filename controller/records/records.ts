@@ -211,7 +211,7 @@ const registerController = message(
 
 const noOp = message({ name: 'NoOpRecord', versions: '0', flexible: '0+' }, {})
 
-/** The cluster id; the first record of a log. */
+/** The cluster id; written in the first batch of a log. */
 const cluster = message(
   { name: 'ClusterRecord', versions: '0', flexible: '0+' },
   { clusterId: string },

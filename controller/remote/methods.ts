@@ -24,7 +24,7 @@ interface BytesCodec<T> {
 interface MethodCodec<Arguments, Result> {
   readonly arguments: BytesCodec<Arguments>
   readonly result: BytesCodec<Result>
-  /** Safe to repeat: a second call has no effect and gets the same answer. */
+  /** Safe to repeat when it is unknown whether the first call was carried out. */
   readonly isRepeatable: boolean
 }
 

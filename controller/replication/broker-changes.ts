@@ -54,8 +54,10 @@ function without(members: readonly BrokerId[], brokerId: BrokerId): readonly Bro
 }
 
 /**
- * The broker is fenced: it leads no partition, and leaves every ISR. It stays an eligible leader,
- * unless it has registered again without the replica's directory.
+ * The broker is fenced, unregistered, or restarted after a clean stop: it leads no partition, and
+ * leaves every ISR. With eligible leader replicas (KIP-966) it stays eligible where the ISR is
+ * below min.insync.replicas, unless it has registered again without the replica's directory.
+ * Without that feature it stays in an ISR whose last member it is.
  */
 export function changesOfFencing(
   image: MetadataImage,
@@ -72,8 +74,8 @@ export function changesOfFencing(
 }
 
 /**
- * The broker was removed, or restarted after an unclean stop: it may have lost acknowledged
- * records, so it leaves every ISR and is no eligible leader.
+ * The broker registers after an unclean stop, or after it was unregistered: it may have lost
+ * acknowledged records, so it leaves the ISRs as when fenced, and is no eligible leader.
  */
 export function changesOfUncleanStop(
   image: MetadataImage,
@@ -112,7 +114,7 @@ export function changesOfSingleDirectory(
     // up. A sole replica on a replaced disk has nothing to wait for.
     const isAwaited = partition.leader === noLeader && mayBeLastComplete(partition, brokerId)
     if (isAwaited && (partition.replicas.length > 1 || !isNew)) return null
-    // Another replica leads, so this one starts again empty, however the broker had stopped.
+    // The partition does not wait for this replica: it starts empty, even after a clean stop.
     const isr = without(partition.isr, brokerId)
     const replaced = { directories, isr, emptyReplica: brokerId, uncleanReplica: brokerId }
     return changePartition(partition, replaced, surroundings)
@@ -139,7 +141,10 @@ export function changesOfUnfencing(
 
 export interface ShutdownChanges {
   readonly records: NewRecord[]
-  /** Partitions that the broker must lead until another live replica is in sync. */
+  /**
+   * Partitions that the broker must lead until another replica is in sync; those without another
+   * replica on an active broker are not counted.
+   */
   readonly remainingLeaders: number
 }
 

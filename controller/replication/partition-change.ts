@@ -1,5 +1,5 @@
 // Computes the record that changes one partition to a wanted state. Pure. Enforces the rules for
-// every kind of change: a reassignment completes once the ISR contains all its targets; replicas
+// every kind of change: a reassignment completes once the ISR contains its new replicas; replicas
 // that leave an ISR below min.insync.replicas stay eligible leaders (KIP-966); a leader comes from
 // the ISR, then from the eligible replicas, and only as a last resort from the others, in which
 // case it must recover.
@@ -31,7 +31,7 @@ export interface Target {
   readonly recovering?: boolean
   /** A replica that may have lost acknowledged records, and is no longer eligible. */
   readonly uncleanReplica?: BrokerId
-  /** A replica on a replaced disk: it is empty and cannot be elected as a last resort. */
+  /** An empty replica on a replaced disk: no last known leader, unless it is the only replica. */
   readonly emptyReplica?: BrokerId
   /** New log directories by broker. */
   readonly directories?: ReadonlyMap<BrokerId, string>

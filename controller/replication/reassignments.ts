@@ -1,7 +1,7 @@
 // Decides AlterPartitionReassignments (KIP-455), which changes the replicas of a partition while it
-// is in use. New replicas are added first; the old ones leave once all wanted ones are in the ISR
-// (see partition-change.ts). Cancelling restores the original replicas; a new request replaces the
-// one in progress.
+// is in use. New replicas are added first; the old ones leave once the new ones are in the ISR (see
+// completeReassignment in partition-change.ts). Cancelling restores the original replicas; a new
+// request replaces the one in progress.
 
 import { type DecideContext, type Decision, outcomeOf, Refusal } from '../decision.ts'
 import type { BrokerId, MetadataImage, PartitionImage } from '../image.ts'

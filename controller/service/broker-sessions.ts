@@ -36,7 +36,7 @@ export interface BrokerStream {
 export interface SessionsClock {
   /** Monotonic. */
   nowMs(): number
-  /** Wall time, which the brokers measure delays by. */
+  /** Wall-clock time, for checking the brokers' clocks (sessions/node-clocks.ts). */
   wallMs(): number
   after(delayMs: number, call: () => void): () => void
 }
@@ -69,8 +69,8 @@ export class BrokerSessions {
   /** Epochs of brokers whose fencing was logged; it is retried until it succeeds. */
   readonly #fencing = new Map<BrokerId, number>()
   /**
-   * Brokers that have not yet connected since the whole cluster started: the last ones to stop
-   * could not be fenced.
+   * Brokers that have not yet connected since the whole cluster started. The last ones to stop
+   * could not be fenced then, so fencing them now is logged without a warning.
    */
   #awaitedAtStart = new Set<BrokerId>()
   /** This controller's epoch while it is active; otherwise null. */

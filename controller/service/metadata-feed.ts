@@ -1,6 +1,6 @@
 // Sends committed metadata to the brokers that follow it. Keeps a bounded buffer of the latest
 // batches, each encoded once for all followers. A follower that falls behind the buffer starts
-// again from a snapshot, so slow followers cost the controller no memory.
+// again from a snapshot, so no batches pile up for slow followers.
 
 import { MetadataUpdate, type QuorumLeaderInit } from '@samsa/proto/grpc/gen/controller'
 import { encodedSnapshot } from '../image/snapshot.ts'
@@ -148,7 +148,7 @@ export class MetadataFeed {
     return nextPart(follower, follower.snapshot)
   }
 
-  /** The batch that starts at that offset; undefined when it is no longer buffered. */
+  /** The batch that contains that offset; null when it is not buffered. */
   #batchFrom(nextOffset: number): EncodedBatch | null {
     // Search from the end, as it is almost always the last one.
     for (let index = this.#recent.length - 1; index >= 0; index--) {

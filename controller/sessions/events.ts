@@ -52,7 +52,7 @@ export type SessionInput =
     } & BrokerProcess)
   /** A requested change failed. */
   | ({ readonly type: 'failed'; readonly asked: AskedOfController } & BrokerProcess)
-  /** Sent at least every `tickMs`, or every `restMs` while the tracker is at rest. */
+  /** Sent at least every `tickMs`, or every `restMs` while no tick could fence a broker. */
   | { readonly type: 'tick' }
 
 /** Why a broker is fenced, for the log and the metrics. */
@@ -75,7 +75,7 @@ export type SessionEffect =
   | ({ readonly type: 'shutDown' } & BrokerProcess)
 
 export interface SessionOptions {
-  /** A broker without a heartbeat for this long is fenced. */
+  /** A broker without a heartbeat for this long is fenced; SessionTracker has the exceptions. */
   readonly sessionTimeoutMs: number
   /**
    * For this long after all brokers were down, the timeout is at least `warmUpTimeoutMs`. They all
@@ -100,7 +100,7 @@ export interface SessionOptions {
 
 /**
  * The session lasts five heartbeats. A process that ended is detected by refused connections, so
- * only failed hosts take the whole timeout.
+ * only stalled processes and unreachable hosts take the whole timeout.
  */
 export const defaultSessionOptions: SessionOptions = {
   sessionTimeoutMs: 1_000,

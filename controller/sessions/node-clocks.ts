@@ -31,8 +31,8 @@ export class NodeClocks {
 
   /**
    * The time for this broker to compare its clock with: the median of three or more clocks,
-   * otherwise another node's clock; 0 while none is known. Reported clocks lag by the transit time
-   * of a heartbeat.
+   * otherwise another node's clock. If none is known: 0 for the first `rememberedMs` as the active
+   * controller, then this node's own. Reported clocks lag by the transit time of a heartbeat.
    */
   referenceMs(brokerId: BrokerId, now: Now): number {
     const others: number[] = []

@@ -47,7 +47,10 @@ interface Session {
 export interface SessionState {
   readonly epoch: number
   readonly fenced: boolean
-  /** The broker leads no partition any more, and the other brokers know it. */
+  /**
+   * The broker wants to stop, and is fenced or has handed over all the partitions that it can,
+   * which the other connected brokers know.
+   */
   readonly mayStop: boolean
 }
 

@@ -1,5 +1,5 @@
-// A table that sorts by a click on a column header. It renders only the visible rows, so that five
-// thousand topics cost as much as fifty.
+// A table that sorts by a click on a column header. A long one renders only the rows in and near
+// the viewport, so that five thousand topics cost about as much as a hundred.
 
 import { type ComponentChildren, h, type JSX } from 'preact'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'

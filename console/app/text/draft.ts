@@ -32,7 +32,10 @@ export interface SentRecord {
   readonly headers: readonly Header[]
 }
 
-/** Null if the record is binary, truncated, or has a header with a line break. */
+/**
+ * Null if the form cannot show the record: a part is truncated, or is binary (except a value that
+ * its schema decodes), or a header has a line break.
+ */
 export function draftOf(
   record: Pick<WholeRecord, 'key' | 'value' | 'headers'>,
 ): RecordDraft | null {

@@ -67,7 +67,7 @@ const daySeconds = 86_400
 
 const two = (value: number) => String(value).padStart(2, '0')
 
-/** Formats in local time: '14:05:09', with the date if it is not today. */
+/** Formats in local time: '14:05:09', with the date if it is not that of `nowMs`. */
 export function time(ms: number, nowMs: number, isExact = false): string {
   if (ms < 0) return 'no time'
   const at = new Date(ms)

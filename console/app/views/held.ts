@@ -1,4 +1,5 @@
-// The messages that a topic has yet to deliver, and the dialog that cancels them by name.
+// The messages that a topic with delivery.target or queue.enable has yet to deliver, and the dialog
+// that cancels them by name (the header x-delay-id).
 
 import { h, type JSX } from 'preact'
 import type { HeldRow, HeldView } from '../../model.ts'

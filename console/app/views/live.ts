@@ -1,4 +1,5 @@
-// Polls for the records that follow a cursor, for live mode. Uses no browser-only APIs.
+// Polls for the records that follow a cursor, for live mode, in which the list of records shows new
+// ones as they arrive. Uses no browser-only APIs.
 
 import type { RecordPage, RecordRow } from '../../model.ts'
 

@@ -1,4 +1,5 @@
-// The page of one topic, with tabs for its records, partitions, readers, settings and access.
+// The page of one topic, with tabs for its records, partitions, readers, settings and access, and
+// for undelivered records if it has delivery.target or queue.enable.
 
 import { h, type JSX } from 'preact'
 import type { History, PartitionRow, TopicView } from '../../model.ts'
