@@ -13,7 +13,7 @@ import {
 } from '@samsa/proto/grpc/gen/storage'
 import { setInterval } from '@samsa/proto/timers'
 import type { Connections } from './connections.ts'
-import { errorOfCall, errorOfFailure, SamsaError } from './errors.ts'
+import { ambiguous, errorOfCall, errorOfFailure, SamsaError } from './errors.ts'
 import { messageBytesMax } from './limits.ts'
 
 type Stream = ClientDuplexStream<AppendStreamRequestInit, AppendStreamResponse>
@@ -105,7 +105,8 @@ export class AppendLink {
       this.#isBlocked = false
       this.#flushSoon()
     })
-    stream.on('error', (error) => this.#broken(stream, errorOfCall(error)))
+    // Whatever ends the stream, the appends without a result may be in the log.
+    stream.on('error', (error) => this.#broken(stream, ambiguous(errorOfCall(error))))
     stream.on('end', () => {
       const text = `${this.#address} has ended the stream`
       const error = { retriable: true, isAmbiguous: true }

@@ -71,6 +71,13 @@ export function errorOfCall(error: unknown): SamsaError {
   return new SamsaError(name, text, { retriable, isAmbiguous: true, cause: error })
 }
 
+/** The same error, for a request that may have taken effect. */
+export function ambiguous(error: SamsaError): SamsaError {
+  const { code, message, retriable, leader, cause } = error
+  const text = message.slice(`${code}: `.length)
+  return new SamsaError(code, text, { retriable, leader, isAmbiguous: true, cause })
+}
+
 function failureIn(metadata: Metadata): Failure | null {
   const [encoded] = metadata.get('grpc-status-details-bin')
   if (!Buffer.isBuffer(encoded)) return null

@@ -2,6 +2,7 @@
 // waits for exactly the records sent before it.
 
 import { Server, ServerCredentials, status } from '@grpc/grpc-js'
+import { StorageError, statusOf } from '@samsa/broker/storage/failure'
 import { connect, type SamsaClient } from '@samsa/client/client'
 import { type AppendStreamRequest, type ReadRequest, Storage } from '@samsa/proto/grpc/gen/storage'
 import { recordCount } from '@samsa/proto/record/batch'
@@ -12,6 +13,8 @@ const server = new Server()
 let client: SamsaClient
 let reads = 0
 let appended = 0
+let isStopping = false
+let producerIds = 0
 
 interface Call<Request> {
   readonly request: Request
@@ -36,6 +39,9 @@ function read(call: Call<ReadRequest>): void {
 
 function appendStream(call: Call<AppendStreamRequest>): void {
   call.on('data', ({ appends }) => {
+    if (isStopping) {
+      return call.emit('error', statusOf(new StorageError('LEADER_NOT_AVAILABLE', 'stopping')))
+    }
     for (const { id, append } of appends) {
       setTimeout(() => {
         appended += recordCount(append?.batch ?? Buffer.alloc(0), 0)
@@ -64,7 +70,7 @@ beforeAll(async () => {
         topics: [{ name: 't', topicId: 'x', partitions }],
       }),
     initProducer: (_: unknown, answer: (error: null, response: object) => void) =>
-      answer(null, { producerId: 5, producerEpoch: 0 }),
+      answer(null, { producerId: ++producerIds, producerEpoch: 0 }),
     read,
     appendStream,
   })
@@ -115,5 +121,19 @@ it('flushes while others go on sending', async () => {
   } finally {
     clearInterval(sending)
   }
+  await producer.close()
+})
+
+it('does not reuse the sequence of an append whose stream the broker has ended', async () => {
+  const producer = client.producer({ deliveryTimeoutMs: 500 })
+  const record = { topic: 't', partition: 0, value: 'x' }
+  isStopping = true
+  const failure = await producer.send(record).catch((error: unknown) => error)
+  isStopping = false
+  expect(failure).toMatchObject({ isAmbiguous: true })
+  // The first may be in the log, and the broker would take this one for its duplicate.
+  const before = producerIds
+  await producer.send(record).catch(() => undefined)
+  expect(producerIds).toBeGreaterThan(before)
   await producer.close()
 })
