@@ -21,7 +21,10 @@ const internalTopics: ReadonlySet<string> = new Set([
   traceTopic,
 ])
 
-/** Topics that only the system writes to. */
+/**
+ * Topics that the brokers themselves write to. Produce requests to them are refused, except from
+ * Kafka's repair tools (broker/handlers/produce.ts).
+ */
 export function isInternalTopic(name: string): boolean {
   return internalTopics.has(name)
 }

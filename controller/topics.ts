@@ -40,7 +40,7 @@ export function createTopics(
   context: DecideContext,
 ): Decision<CreateTopicResult[]> {
   const duplicates = duplicatesOf(request.topics.map(({ name }) => name))
-  // Names created by this request, to find collisions between its own topics.
+  // Topics created by this request, by unified name, to find collisions between them.
   const taken = new Map<string, string>()
   const pending = new Map<string, ConfigOverrides>()
   const records: NewRecord[] = []
@@ -247,7 +247,8 @@ export function deleteTopics(
     refuse(null, topicId, { error: 'INVALID_REQUEST', message: 'Duplicate topic id.' })
   }
   const doomed = new Map<string, TopicImage>()
-  // Ids come first: if a name refers to a topic also given by id, the name is refused, as in Kafka.
+  // Ids come first: a topic that is given by both id and name is refused and not deleted, as in
+  // Kafka.
   for (const reference of [...request.topics].sort(idsFirst)) {
     if (reference.name !== null && duplicateNames.has(reference.name)) continue
     if (reference.topicId !== null && duplicateIds.has(reference.topicId)) continue

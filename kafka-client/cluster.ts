@@ -122,7 +122,7 @@ export class Cluster {
     }
   }
 
-  /** Sends a request to any broker, perhaps to several, so it must not change anything. */
+  /** Sends a request to any broker, perhaps to several, so it must be safe to repeat. */
   async toAny<N extends ApiName>(
     api: N,
     body: Body<N>,
@@ -167,7 +167,10 @@ export class Cluster {
     })
   }
 
-  /** Requests the metadata of these topics (null: all) and returns them as known now. */
+  /**
+   * Requests the metadata of these topics (null: all), caches and returns it. Throws if the
+   * response has an error for any of them.
+   */
   async refresh(names: readonly string[] | null, allowAutoTopicCreation = false): Promise<Topic[]> {
     const answer = await this.#metadata(names, allowAutoTopicCreation)
     if (names === null) this.#forgetAllBut(new Set(answer.map(({ name }) => name ?? '')))
@@ -291,7 +294,10 @@ export class Cluster {
     return answer
   }
 
-  /** The broker delays requests sent earlier than this, and they could time out. */
+  /**
+   * Waits until a quota's throttle time is over: the broker would delay a request sent earlier,
+   * which could then time out.
+   */
   async #whileThrottled(connection: Connection): Promise<void> {
     const waitMs = Math.min(connection.throttledForMs, this.requestTimeoutMs)
     if (waitMs > 0) await pauseQuietly(waitMs, this.signal)

@@ -69,7 +69,10 @@ export async function describeConfigs(
   })
 }
 
-/** One config of many topics; topics that no longer exist are left out. */
+/**
+ * One config of many topics; topics without a value, or with an error (such as deleted ones), are
+ * left out.
+ */
 export async function topicConfig(
   cluster: Cluster,
   topics: readonly string[],

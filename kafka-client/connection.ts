@@ -1,6 +1,6 @@
 // One connection to a broker, with TLS and log-in if configured. Handles frames, correlation ids,
-// version negotiation and request timeouts. Requests are pipelined and answered in order. After an
-// error the connection cannot be used again; open a new one.
+// version negotiation and request timeouts. Requests are pipelined and answered in order. After a
+// timeout or a network error the connection cannot be used again; open a new one.
 
 import { connect as connectSocket, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
@@ -52,7 +52,7 @@ export interface RequestOptions {
 }
 
 export interface OpenOptions {
-  /** Timeout for connecting, and again for the version negotiation. */
+  /** Timeout for connecting, and again for each request of the version negotiation and log-in. */
   readonly timeoutMs?: number
   readonly signal?: AbortSignal
   readonly security?: ClientSecurity
@@ -396,7 +396,7 @@ function connected(
   })
 }
 
-/** The reason that the signal was aborted with, or a StoppedError. */
+/** The signal's abort reason if that is a ClientError; otherwise a StoppedError. */
 function reasonOf(signal: AbortSignal | undefined): Error {
   return signal?.reason instanceof ClientError ? signal.reason : new StoppedError()
 }

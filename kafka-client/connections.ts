@@ -1,5 +1,5 @@
-// Connections to brokers, one for each address and lane. Opened on first use, and again after a
-// failure. Owns them; callers must not close them.
+// Connections to brokers, one for each address and lane (a name by which a caller gets a separate
+// connection). Opened on first use, and again after a failure. Callers must not close them.
 
 import { type Address, addressText } from '@samsa/proto/address'
 import { Connection } from './connection.ts'
@@ -7,7 +7,7 @@ import { ConnectionError } from './errors.ts'
 import type { ClientSecurity } from './security.ts'
 
 export interface ConnectionsOptions {
-  /** Timeout for connecting, and again for the version negotiation. */
+  /** Timeout for connecting, and again for each request of the version negotiation and log-in. */
   readonly timeoutMs: number
   readonly signal: AbortSignal
   readonly security: ClientSecurity

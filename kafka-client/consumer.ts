@@ -34,7 +34,10 @@ export interface ConsumerOptions {
   /** With `untilEnd`: the end is at this position, which is fixed at the start. */
   readonly to?: Target | undefined
   readonly onGap: (gap: Gap) => void
-  /** A topic was deleted and created again, and is read from its beginning. */
+  /**
+   * A topic was deleted and created again, and is read from its beginning. With `untilEnd`, reading
+   * fails instead.
+   */
   readonly onNewTopic?: (topic: string) => void
   /** Called with the reason when errors keep interrupting the reading. */
   readonly onRetrying?: (reason: string) => void
@@ -62,7 +65,8 @@ export class Consumer {
     this.#options = options
     const { onRetrying = () => undefined } = options
     this.#notice = new RetryNotice(onRetrying)
-    // Continuous reading retries temporary errors forever; reading up to an end reports them.
+    // Continuous reading retries temporary errors forever, except for an unknown topic; reading up
+    // to an end gives up after the request timeout.
     this.#patienceMs = options.untilEnd ? cluster.requestTimeoutMs : Number.POSITIVE_INFINITY
     this.#fetcher = new Fetcher(cluster, {
       ...options,
@@ -99,7 +103,10 @@ export class Consumer {
     return this.#options.untilEnd && this.#isStarted && this.#ends.size === 0
   }
 
-  /** Returns the next records; undefined on a timeout or during a rebalance. */
+  /**
+   * Returns the next records; undefined on a timeout, after wake(), during a rebalance, or once
+   * `isAtEnd`.
+   */
   async next(timeoutMs: number): Promise<Chunk | undefined> {
     const mustStart = this.#member === undefined ? !this.#isStarted : this.#member.mustJoin
     if (mustStart || this.#starting !== undefined) {
@@ -178,7 +185,8 @@ export class Consumer {
   }
 
   /**
-   * Joins or starts reading; retried within the patience time once the consumer has read before.
+   * Joins or starts reading; after the first successful start, temporary errors other than an
+   * unknown topic are retried for `#patienceMs`.
    */
   async #restart(): Promise<void> {
     for (;;) {

@@ -6,8 +6,8 @@ import { describeConfigs } from './configs.ts'
 import { KafkaError, StoppedError } from './errors.ts'
 
 /**
- * `default.replication.factor` from the first broker that answers; null when none does or the user
- * may not read it.
+ * `default.replication.factor` from the first broker that answers; null when none does, or it
+ * answers with an error, as when the user may not read it.
  */
 export async function defaultCopies(
   cluster: Cluster,

@@ -22,7 +22,7 @@ export class IncompatibleError extends ClientError {
   override readonly name = 'IncompatibleError'
 }
 
-/** The broker refused the log-in, or its own identity could not be verified. */
+/** The log-in or the TLS handshake failed, or no valid token could be obtained. */
 export class AuthenticationError extends ClientError {
   override readonly name = 'AuthenticationError'
 }

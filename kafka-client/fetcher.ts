@@ -1,6 +1,7 @@
 // Fetches partitions from their leaders, with one request in progress for each leader. Responses
 // are queued up to a limit, so that the next fetch overlaps with printing and memory stays bounded.
-// Owns the position of each partition. A partition that fails does not stop the others.
+// Owns the position of each partition. A temporary error of a partition does not stop the others; a
+// permanent one ends the reading.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { setTimeout } from '@samsa/proto/timers'
@@ -102,7 +103,10 @@ export class Fetcher {
     return chunk
   }
 
-  /** Whether reading has reached this position; false again after the topic was created anew. */
+  /**
+   * Whether fetching has reached this position; false again after the topic was created anew. True
+   * for partitions that are not assigned.
+   */
   hasPassed(position: Position): boolean {
     return (this.#positions.get(keyOf(position))?.offset ?? Infinity) >= position.offset
   }
@@ -243,8 +247,8 @@ export class Fetcher {
   #take(position: Position, { records, abortedTransactions }: FetchedPartition): void {
     if (records === null || records.length === 0) return
     const nextOffset = endOfBatches(records)
-    // The response had no complete batch, as other partitions used up its size. The next fetch has
-    // another order.
+    // The response had no complete batch, as other partitions used up its size. Those move to the
+    // end of the order (see #move), so this partition comes earlier in the next fetch.
     if (nextOffset === undefined) return
     this.#move(position, nextOffset)
     const aborted = abortedTransactions ?? []
@@ -252,7 +256,8 @@ export class Fetcher {
   }
 
   /**
-   * Also moves the partition to the end of the order, so that each is first in a fetch in its turn.
+   * Sets the position, and moves the partition to the end of the fetch order, so that partitions
+   * take turns at being first.
    */
   #move(position: Position, offset: number): void {
     const key = keyOf(position)
@@ -275,13 +280,15 @@ export class Fetcher {
     if (!this.#isCurrent(position)) return
     this.#move(position, to)
     if (to === offset) return
-    // Queued like records, since an end offset may lie in the gap.
+    // Queue an empty chunk, so that a consumer whose end offset lies in the gap sees it reached.
     const nothing = { records: Buffer.alloc(0), abortedTransactions: [] }
     this.#queue.push({ ...position, ...nothing, nextOffset: to })
     this.#options.onGap({ topic, partition, from: offset, to })
   }
 
-  /** Pauses these partitions until their leaders were looked up again. */
+  /**
+   * Pauses these partitions until the metadata is refreshed; a permanent error ends the reading.
+   */
   #failed(asked: readonly Position[], error: unknown): void {
     const positions = asked.filter((position) => this.#isCurrent(position))
     if (positions.length === 0) return

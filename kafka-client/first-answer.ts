@@ -10,7 +10,10 @@ export interface AskingOptions {
   readonly mayAskNext: (error: unknown) => boolean
 }
 
-/** Rejects with the last error when all have failed. The request must be safe to repeat. */
+/**
+ * Rejects with the last error when all have failed, and at once with an error for which
+ * `mayAskNext` is false. The request must be safe to repeat.
+ */
 export async function firstAnswer<T, R>(
   candidates: readonly T[],
   ask: (candidate: T) => Promise<R>,

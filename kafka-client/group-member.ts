@@ -30,8 +30,8 @@ export interface MemberOptions {
 }
 
 /**
- * Lane for JoinGroup: the coordinator answers it only when all members have joined, and other
- * requests must not wait behind it.
+ * Gives requests to the coordinator their own connection: it answers JoinGroup only when all
+ * members have joined, and fetches must not wait behind that.
  */
 const lane = 'group'
 /** Added to the rebalance timeout before a JoinGroup counts as timed out. */
@@ -75,7 +75,7 @@ export class GroupMember {
     try {
       const assigned = await this.#joinUntilStable()
       this.#mustJoin = false
-      // Errors are handled in #requireRejoin.
+      // Errors are handled in #sendHeartbeat.
       this.#heartbeat = setInterval(() => void this.#sendHeartbeat(), heartbeatIntervalMs)
       return assigned
     } finally {
@@ -99,8 +99,8 @@ export class GroupMember {
   }
 
   /**
-   * Commits positions as this member, and retries for that long if the coordinator moves. Throws a
-   * retriable error when the group is rebalancing.
+   * Commits positions as this member, and retries temporary errors, such as a coordinator move, for
+   * `timeoutMs`. If the group has rebalanced, throws an error for which isRejoin() is true.
    */
   async commit(offsets: readonly NewOffset[], timeoutMs: number): Promise<void> {
     if (offsets.length === 0) return

@@ -1,5 +1,5 @@
-// Lists and describes groups, and changes the offsets of those that commit. Requests about one
-// group go to its coordinator; the list is collected from all brokers.
+// Lists and describes groups, deletes them, and reads and changes their committed offsets. Requests
+// about one group go to its coordinator; the list is collected from all brokers.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { DecodeError } from '@samsa/proto/wire/errors'

@@ -1,5 +1,5 @@
 // A cluster's health: its nodes with their load, and each problem as a sentence with its fix. Pure;
-// the console's survey and `samsa cluster status` collect the input.
+// the web console and `samsa cluster status` collect the input.
 
 import type { ClusterState, SupportedFeature } from './cluster-state.ts'
 import { counted } from './counted.ts'
@@ -23,7 +23,7 @@ export interface NodeView {
   readonly outOfSync: number
   readonly usedBytes: number | null
   readonly failedDirs: readonly string[]
-  /** Feature levels that its software supports; null when it does not answer. */
+  /** Feature levels that its software supports; null if it did not answer or was not asked. */
   readonly supports: readonly SupportedFeature[] | null
 }
 

@@ -1,5 +1,6 @@
-// Lists and cancels the records that a topic with delivery.target or queue.enable has yet to
-// deliver, as reported by its partitions' leaders. Only Samsa has such topics.
+// Lists and cancels held records: those that a topic with delivery.target or queue.enable has yet
+// to deliver, because they are delayed or wait for a commit (docs/DELAYS.md). The partitions'
+// leaders report them. Only Samsa has such topics.
 
 import { delayHeaders } from '@samsa/proto/record/delay'
 import type { Cluster } from './cluster.ts'
@@ -11,13 +12,19 @@ import type { ReadRecord } from './records.ts'
 export interface HeldRecord {
   readonly partition: number
   readonly offset: number
-  /** When the record is due; 0: immediately. */
+  /**
+   * When the record is due; 0: immediately. With `isUndecided`: when its producer is next asked to
+   * commit or roll it back.
+   */
   readonly dueMs: number
   /** Delivery has begun, so it can no longer be cancelled. */
   readonly isOnItsWay: boolean
-  /** A half message that waits for its commit or rollback. */
+  /** A half message: a record that is held until its producer commits it or rolls it back. */
   readonly isUndecided: boolean
-  /** Null if it has none, or if the record is readable by its offset: withName fills it in then. */
+  /**
+   * The record's x-delay-id or x-half-id. Null if it has none. The leader also omits name and key
+   * of a record that consumers can read by its offset: withName fills them in.
+   */
   readonly name: string | null
   readonly key: string | null
 }
@@ -124,7 +131,7 @@ export async function cancelHeld(
 const namedMax = 1_000
 
 export interface Cancelled {
-  /** Number of waiting records with that id. */
+  /** Number of held records with that id, at most `namedMax`. */
   readonly found: number
   /** How many of them fell due before the cancellation, and may have been delivered. */
   readonly late: number

@@ -21,7 +21,7 @@ export const logInAgainAfter = 0.85
 export const tokenTimeoutMs = 10_000
 export const tokenAnswerBytesMax = 131_072
 
-/** Longest first and later pause between retries; the actual pause is random. */
+/** Upper bounds of the first pause between retries, and of any pause; the actual one is random. */
 export const backoffFirstMs = 50
 export const backoffMaxMs = 1_000
 
@@ -35,7 +35,10 @@ export const noticeIntervalMs = 10_000
  */
 export const newTopicPatienceMs = 2_000
 
-/** Uncompressed record bytes in one batch; below the default max.message.bytes of 1,048,588. */
+/**
+ * Uncompressed record bytes in one batch, unless a single record is larger; below the default
+ * max.message.bytes of 1,048,588.
+ */
 export const batchBytesMax = 768 * 1024
 /** Maximum records in one batch; bounds the memory for empty records. */
 export const batchRecordsMax = 50_000
@@ -43,7 +46,10 @@ export const batchRecordsMax = 50_000
 export const producerBytesMax = 32 * 1024 * 1024
 /** How long to wait for more records for a batch when the input pauses. */
 export const lingerMs = 20
-/** How often a producer asks about partitions without a leader; Kafka's metadata.max.age.ms. */
+/**
+ * Minimum interval of a producer's checks for new leaders of partitions that have none and get no
+ * records; Kafka's metadata.max.age.ms.
+ */
 export const leaderlessCheckMs = 300_000
 /** Batch bytes in one Produce request. */
 export const produceRequestBytesMax = 4 * 1024 * 1024
@@ -51,11 +57,11 @@ export const produceRequestBytesMax = 4 * 1024 * 1024
 export const fetchBytesMax = 8 * 1024 * 1024
 export const fetchPartitionBytesMax = 1024 * 1024
 export const fetchWaitMs = 500
-/** Larger batches are refused. */
+/** Batches that decompress to more than this are refused. */
 export const decompressedBytesMax = 256 * 1024 * 1024
 /** Maximum offsets of one partition that a ShareFetch response may acquire. */
 export const acquiredRecordsMax = 1_000_000
-/** Fetch responses from all brokers that wait for the output. */
+/** No fetch starts while this many chunks (one partition's part of a response) are unread. */
 export const fetchesQueuedMax = 2
 /** Produce requests in progress at one broker: one being handled, one waiting in the socket. */
 export const requestsInFlightMax = 2

@@ -67,7 +67,10 @@ export class PartitionQueue {
     return { bytes, filled }
   }
 
-  /** The batch to send now, if any: a full one, or one opened before `openedBeforeMs`. */
+  /**
+   * The batch to send now, if any: the first one, if it is full, was sent before, or was opened
+   * before `openedBeforeMs`. None while a batch is being sent.
+   */
   due(openedBeforeMs: number): PendingBatch | undefined {
     const first = this.#batches[0]
     if (!this.isIdle || first === undefined) return undefined

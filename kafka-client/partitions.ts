@@ -84,7 +84,7 @@ async function pages(
   return found
 }
 
-/** For clusters older than Kafka 3.7. */
+/** For clusters that do not support DescribeTopicPartitions. */
 async function fromMetadata(
   cluster: Cluster,
   names: readonly string[] | null,

@@ -156,7 +156,10 @@ export class Producer {
     return (this.#cluster.knownTopic(this.#options.topic)?.partitions[index]?.leader ?? -1) >= 0
   }
 
-  /** Refreshes metadata for leaderless partitions: nothing is sent to them, so no error would. */
+  /**
+   * Refreshes the metadata now and then if a partition has no leader: the partitioner avoids it, so
+   * no failed request would cause a refresh.
+   */
   #checkLeaders(): void {
     if (performance.now() - this.#leadersCheckedMs < leaderlessCheckMs) return
     this.#leadersCheckedMs = performance.now()

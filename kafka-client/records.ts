@@ -11,7 +11,7 @@ export interface NewRecord {
   readonly key: Buffer | null
   readonly value: Buffer | null
   readonly headers: readonly Header[]
-  /** undefined: the time of sending. */
+  /** undefined: the time at which it is added to the producer. */
   readonly timestampMs: Timestamp | undefined
   /** undefined: the partitioner chooses. */
   readonly partition: number | undefined

@@ -1,6 +1,7 @@
-// Sends a share group's dead letters back to their source topics. After each batch, a note with the
-// sent offsets is written to the dead-letter topic, so that a later run resumes an interrupted one.
-// The notes are retained as long as the letters that they refer to.
+// Sends a share group's dead letters (the records in its dead-letter topic, KIP-1191) back to their
+// source topics. After each batch, a note with the sent offsets is written to the dead-letter
+// topic, so that a later run resumes an interrupted one. The notes are retained as long as the
+// letters that they refer to.
 
 import { deadLetterHeaders, headerText, redrivenHeaders } from '@samsa/proto/record/dead-letter'
 import { ClientError } from './client-error.ts'

@@ -21,7 +21,9 @@ import { ShareMember } from './share-member.ts'
 import { acquiredRecords, type SharedRecord } from './share-records.ts'
 import { ShareSession } from './share-session.ts'
 
-/** Acknowledgements that a broker did not accept; their records are delivered again. */
+/**
+ * Acknowledgements that a broker refused or did not answer; their records may be delivered again.
+ */
 export interface RefusedAcknowledgement extends TopicPartition {
   readonly records: number
   readonly error: unknown
@@ -33,7 +35,8 @@ export interface ShareConsumerOptions {
   /** `implicit`: the next poll() or commit() accepts what the last poll() returned. */
   readonly acknowledgement: 'implicit' | 'explicit'
   /**
-   * Called for refused acknowledgements, before a poll() or commit() that waits for them returns.
+   * Called for refused acknowledgements, before a commit(), renew() or close() that waits for them
+   * returns. poll() does not wait.
    */
   readonly onRefused: (refused: RefusedAcknowledgement) => void
   /** Called with the reason when errors keep interrupting the consumer. */

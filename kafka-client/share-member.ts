@@ -17,7 +17,9 @@ export interface ShareMemberOptions {
   readonly onAssigned: (partitions: readonly SharePartition[]) => void
   /** Called when the group refuses the member permanently. */
   readonly onRefused: (error: unknown) => void
-  /** Called when the coordinator cannot be reached; the heartbeat is retried. */
+  /**
+   * Called after a temporary error, such as an unreachable coordinator; the heartbeat is retried.
+   */
   readonly onRetrying: (error: unknown) => void
 }
 

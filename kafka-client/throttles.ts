@@ -67,7 +67,7 @@ export async function removeTopicThrottles(
   }
 }
 
-/** Removes the limits from these topics and from every reachable broker. */
+/** Removes the limits from these topics and from every broker in the cluster's metadata. */
 export async function removeThrottles(cluster: Cluster, topics: readonly string[]): Promise<void> {
   await removeTopicThrottles(cluster, topics)
   await cluster.refresh([])

@@ -1,5 +1,5 @@
-// Creates, changes and deletes topics. Each function sends one request to the controller, retries
-// after temporary errors, and returns one outcome for each topic.
+// Creates and deletes topics and adds partitions, by requests to the controller that are retried
+// after temporary errors. Creating and deleting return one outcome for each topic.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Cluster } from './cluster.ts'
@@ -61,8 +61,8 @@ export async function deleteTopics(
 }
 
 /**
- * Repeats the request for topics that were refused by a quota. The response has the waiting time,
- * and the client sends nothing earlier.
+ * Repeats the request for topics that were refused by a quota. Cluster waits for the response's
+ * throttle time before it sends the next request.
  */
 async function retryThrottled<T extends { readonly name: string }>(
   cluster: Cluster,

@@ -147,7 +147,7 @@ export async function abortAt(
       {
         producerId,
         producerEpoch,
-        // The leader has no coordinator epoch for this producer, so it accepts any.
+        // -1 means that the leader has no coordinator epoch for this producer; it then accepts 0.
         coordinatorEpoch: Math.max(0, coordinatorEpoch),
         transactionResult: false,
         topics: [{ name: topic, partitionIndexes: [partition] }],

@@ -29,8 +29,8 @@ export interface SpreadOptions<R extends PlanReplica> {
 const evenShare = 0.1
 
 /**
- * Balances the bytes in each broker's directories with few moves, by moving the largest replicas
- * that help.
+ * Balances the bytes in each broker's directories with few moves, each from the fullest to the
+ * emptiest, of the replica that brings the two closest.
  */
 export function spreadOverDirectories<R extends PlanReplica>(
   options: SpreadOptions<R>,

@@ -19,13 +19,13 @@ interface Load {
 }
 
 export class Layout {
-  /** Brokers that may hold replicas, sorted by id. */
+  /** Brokers that may receive replicas, sorted by id. */
   readonly targets: readonly number[]
   readonly items: readonly Item[]
   readonly #racks: ReadonlyMap<number, string | null>
   readonly #loads = new Map<number, Load>()
 
-  /** `brokers`: all of the cluster; `targets`: those that may hold replicas. */
+  /** `brokers`: all of the cluster; `targets`: those that may receive replicas. */
   constructor(
     partitions: readonly PlanPartition[],
     options: {

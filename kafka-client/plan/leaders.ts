@@ -4,7 +4,7 @@
 import { nearSize, sortedBySize } from './by-size.ts'
 import type { Item, Layout } from './layout.ts'
 
-/** Bytes of leaders may differ from the mean by this fraction. */
+/** The bytes that two brokers lead may differ by this fraction of the mean. */
 const bytesTolerance = 0.05
 
 /**

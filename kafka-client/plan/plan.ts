@@ -11,7 +11,10 @@ export interface PlanRequest {
   readonly brokers: readonly PlanBroker[]
   /** Brokers that may receive replicas. */
   readonly targets: readonly number[]
-  /** Brokers that keep their replicas but may not receive more; by default the targets. */
+  /**
+   * Brokers that may keep their replicas, which are moved off all others; by default the targets.
+   * Those that are not targets receive no more.
+   */
   readonly keepers?: readonly number[]
   /** All partitions that count towards the brokers' loads. */
   readonly partitions: readonly PlanPartition[]

@@ -15,7 +15,8 @@ const bytesTolerance = 0.05
 const bytesGainMin = 0.01
 
 /**
- * Moves replicas off brokers that are not keepers; replicas beyond the wanted number are removed.
+ * Moves replicas off brokers that are not in `keepers`, or just removes them if the partition has
+ * enough others.
  */
 export function vacateOtherBrokers(
   layout: Layout,
@@ -56,7 +57,7 @@ export function resize(
   }
 }
 
-/** The emptiest target in a new rack or, if there is none, the emptiest target. */
+/** The target with the fewest replicas, preferably in a rack that `others` are not in. */
 function bestTarget(layout: Layout, item: Item, others: readonly number[]): number {
   const racks = new Set(others.map((id) => layout.rackOf(id)))
   const candidates = layout.targets.filter((id) => !item.replicas.includes(id))

@@ -7,7 +7,10 @@ import type { PartitionFacts, QuorumFacts } from '../rollout/facts.ts'
 
 export class AdminError extends Error {
   override readonly name = 'AdminError'
-  /** Kafka's name of the error; 'UNREACHABLE' if no node answered. */
+  /**
+   * Kafka's name of the error; 'UNREACHABLE' for a retriable one, and for any failure that is not a
+   * broker's error response, such as a timeout.
+   */
   readonly code: string
 
   constructor(code: string, message: string, options?: ErrorOptions) {
@@ -37,7 +40,7 @@ export interface ClusterFacts {
 export interface TopicFacts {
   readonly topicId: string
   readonly partitions: readonly { readonly replicas: readonly number[] }[]
-  /** Configs set for this topic. */
+  /** Configs set for this topic, without replication throttles. */
   readonly config: Readonly<Record<string, string>>
 }
 
@@ -68,7 +71,7 @@ export interface ClusterAdmin {
     signal: AbortSignal,
   ): Promise<void>
   createPartitions(topic: string, count: number, signal: AbortSignal): Promise<void>
-  /** Sets these configs and removes all others. */
+  /** Sets these configs and removes all others, except replication throttles. */
   setTopicConfig(
     topic: string,
     config: Readonly<Record<string, string>>,
@@ -95,7 +98,7 @@ export interface ClusterAdmin {
     throttle: number | null,
     signal: AbortSignal,
   ): Promise<void>
-  /** Removes the limits set by `reassign`. */
+  /** Removes the replication throttles of all topics and running brokers, whoever has set them. */
   removeThrottles(signal: AbortSignal): Promise<void>
   unregisterBroker(id: number, signal: AbortSignal): Promise<void>
   addVoter(

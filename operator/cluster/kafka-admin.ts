@@ -1,6 +1,7 @@
 // ClusterAdmin by the Kafka protocol, with the same client as the `samsa` command. Owns the
-// connections to one cluster. They are reopened after an error, because an address may belong to
-// another pod by then, and regularly, because certificates change. All errors become an AdminError.
+// connections to one cluster. They are reopened after any failure but a broker's error response,
+// because an address may belong to another pod by then, and regularly, because certificates change.
+// A call rejects with an AdminError, or with the reason of its aborted signal.
 
 import { type Acl, addAcls, listAcls, removeAcls } from '@samsa/kafka-client/acls'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
@@ -42,8 +43,9 @@ export interface KafkaAdminOptions {
 }
 
 /**
- * Maximum age of connections. Well below the five minutes between distributing a new authority and
- * signing with it, so that the connections trust it in time.
+ * Older connections are reopened by the next call that finds no other in progress. Well below the
+ * five minutes between distributing a new certificate authority and signing with it, so that the
+ * connections trust it in time.
  */
 const keptMaxMs = 120_000
 
@@ -247,7 +249,7 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 
   alterAcls(change: Parameters<ClusterAdmin['alterAcls']>[0], signal: AbortSignal): Promise<void> {
-    // Denials are added first and removed last, so that the user never has additional rights in
+    // The changes that restrict access come first, so that the user never has additional rights in
     // between.
     const denials = ({ permission }: Acl) => permission === 'deny'
     const rights = ({ permission }: Acl) => permission === 'allow'
@@ -324,7 +326,7 @@ function isOwnOfTopic({ name, source }: Config): boolean {
   return source === 'topic' && !throttled.test(name)
 }
 
-/** Topic passes that start together share their requests. */
+/** KafkaTopics that are reconciled at the same time share their requests. */
 const batching = { lingerMs: 5, sizeMax: 200 }
 
 const allBrokers = { type: 'broker', name: '' } as const

@@ -1,5 +1,6 @@
-// Makes the ACLs and quotas that a cluster has for a user match: all ACLs that name the user, and
-// the quotas of the user alone. Those that are not wanted are removed.
+// Makes a user's ACLs and quotas in a cluster match the wanted ones. Covers all ACLs that name the
+// user, and the quotas of the user alone (not combined with a client id). Those that are not wanted
+// are removed.
 
 import type { Acl } from '@samsa/kafka-client/acls'
 import type { ClusterAdmin } from './admin.ts'
@@ -10,7 +11,7 @@ export interface WantedRights {
   readonly quotas: Readonly<Record<string, number>>
 }
 
-/** Rejects if the cluster is unreachable. */
+/** Rejects if the cluster is unreachable or refuses a request. */
 export async function keepRights(
   admin: ClusterAdmin,
   username: string,

@@ -1,5 +1,6 @@
-// Makes a topic match its specification: creates it, adds partitions, moves replicas and sets
-// configs. If nothing has changed, it costs a single request.
+// Makes a topic match its specification: creates it, adds partitions and sets configs. Partitions
+// with another number of replicas are only counted. If nothing has changed, it costs a single call
+// of ClusterAdmin.
 
 import { AdminError, type ClusterAdmin, type TopicFacts } from './admin.ts'
 
@@ -14,7 +15,7 @@ export interface KeptTopic {
   readonly facts: TopicFacts | null
   /** Partitions that do not have the requested number of replicas yet. */
   readonly reassigning: number
-  /** Why the topic does not match and cannot without a change by the user; null if it does. */
+  /** Why the topic cannot match without a change by the user; null if there is no such reason. */
   readonly problem: string | null
 }
 

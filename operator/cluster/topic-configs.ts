@@ -1,6 +1,6 @@
-// Caches one config of all topics for a while: reading it in every pass over a cluster with
-// thousands of topics would cost more than the rest of the pass. The operator's own changes
-// invalidate the cache.
+// Caches one config of all topics for a while: reading it in every reconciliation pass over a
+// cluster with thousands of topics would cost more than the rest of the pass. The operator's own
+// changes invalidate the cache.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { topicConfig } from '@samsa/kafka-client/configs'

@@ -71,7 +71,7 @@ async function ownConfigs(
     includeDocumentation: false,
   })
   for (const result of response.results) {
-    // Deleted meanwhile: treated as missing.
+    // After any error the topic counts as missing: it was probably deleted meanwhile.
     if (result.errorCode !== 0) continue
     const own = result.configs.filter(
       ({ name, configSource }) => configSource === topicSource && !throttled.test(name),

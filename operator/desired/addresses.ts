@@ -1,4 +1,5 @@
-// The addresses of brokers for clients outside the Kubernetes cluster. Pure.
+// The addresses of brokers on listeners with a Service for each broker: nodeport, loadbalancer and
+// cluster-ip. Pure.
 
 import type { Address } from '@samsa/proto/address'
 import type { ExposingService } from '../kube/objects.ts'

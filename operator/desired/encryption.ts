@@ -10,7 +10,7 @@ export function encryptionSettings({ spec }: KafkaCluster): [string, string][] {
   const { encryption } = spec
   if (encryption === undefined) return []
   return [
-    // Without encryption of new records, existing ones must stay readable.
+    // The key file is set even if encryption is disabled: existing records must stay readable.
     ['samsa.log.encryption.enable', String(encryption.enabled)],
     ['samsa.log.encryption.key.file', `${dir}/${keysFile}`],
   ]

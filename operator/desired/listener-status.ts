@@ -50,7 +50,7 @@ function bootstrapOf(
   addresses: readonly string[],
 ): string | null {
   const { type, port } = listener
-  // The name may belong to a Service that is not the cluster's.
+  // Report no address until the cluster has its Service: the name may belong to a foreign one.
   if (service === undefined) return null
   if (type === 'internal' || type === 'cluster-ip') {
     return `${bootstrapServiceName(cluster, listener)}.${cluster.metadata.namespace}.svc:${port}`

@@ -6,7 +6,7 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { prefixOf } from './object-prefix.ts'
 
 export const ports = { grpc: 19_092, controller: 19_093, operator: 19_094, http: 8_080 } as const
-/** The same ports as outside Kubernetes. */
+/** The default port of `samsa console`. */
 export const consolePort = 14_092
 
 export const labelKeys = {
@@ -26,7 +26,10 @@ export const annotationKeys = {
   clusterId: 'samsa.io/cluster-id',
   /** On pods: hash of all settings that need a restart. */
   restartHash: 'samsa.io/restart-hash',
-  /** On pods: the node uses leases on its volumes, so that no second process writes there. */
+  /**
+   * On pods: the node holds leases in its data directories, so that no second process writes there.
+   * Such a pod may be force-deleted (steps/lost-pods.ts).
+   */
   leases: 'samsa.io/leases',
   /** Set by users on a pod or cluster to restart it. */
   restartAt: 'samsa.io/restart-at',

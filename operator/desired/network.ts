@@ -219,7 +219,10 @@ export function serviceAccount(cluster: KafkaCluster, name: string): KubeObject 
   return account
 }
 
-/** Restricts the ports between nodes to nodes and the operator; listeners and metrics are open. */
+/**
+ * Only nodes reach the gRPC and controller ports, and only the operator reaches its listener;
+ * client listeners and the HTTP port are open.
+ */
 export function networkPolicy(cluster: KafkaCluster, name: string): KubeObject {
   const tcp = (port: number) => ({ port, protocol: 'TCP' })
   const operator = {

@@ -1,7 +1,8 @@
 // The prefix in names of a cluster's Services, ServiceAccount, policies and PodMonitor:
-// `shop-kafka`, because an application `shop` may have objects named `shop`. Clusters created by
-// version 0.1.0 have no suffix, and their Services keep these names because clients use them; the
-// other objects can move (steps/own-objects.ts, steps/service-account.ts). Pure.
+// `shop-kafka`, because an application `shop` may have objects named `shop`. A name too long for
+// the suffix gets none. Clusters created by version 0.1.0 have none either, and their Services keep
+// these names because clients use them; the other objects can move (steps/own-objects.ts,
+// steps/service-account.ts). Pure.
 
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'

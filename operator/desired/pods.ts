@@ -28,10 +28,10 @@ import { dataRoot, type NodeProperties } from './server-properties.ts'
 
 const containerName = 'samsa'
 const configDir = '/etc/samsa'
-/** Leadership moves away within this time; the rest is closing logs. */
+/** Time for a stopping node to hand over its leaderships and then close its logs. */
 const graceSeconds = 120
 
-/** Filled in by the kubelet; see hostPlaceholder. */
+/** Filled in by the kubelet; see hostPlaceholder in addresses.ts. */
 const hostAddress = {
   name: 'HOST_IP',
   valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } },
@@ -99,7 +99,8 @@ export function pod(facts: PodFacts): KubeObject {
   }
   const made = merged(built, node.pool.template?.pod ?? {}) as Made
   const { image } = made.spec.containers.find((one) => one.name === containerName) ?? {}
-  // Only the operator's own image is known to use leases; the spec may name an older version.
+  // Only the operator's own image is known to hold leases in its data directories; the spec may
+  // name an older version.
   if (image !== facts.image.name) return made
   return merged(made, { metadata: { annotations: { [annotationKeys.leases]: 'true' } } }) as Made
 }

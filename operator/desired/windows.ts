@@ -45,7 +45,10 @@ export function problemOf({ schedule }: Window): string | null {
   }
 }
 
-/** minute, hour, day of month, month, day of week: *, a, a-b, a,b and * /n of each. */
+/**
+ * Five fields: minute, hour, day of month, month, day of week. Each is a comma-separated list of
+ * `*`, `a` or `a-b`, each with an optional step `/n`.
+ */
 export function parseSchedule(schedule: string): (time: Date) => boolean {
   const parts = schedule.trim().split(/\s+/)
   if (parts.length !== fields.length) {

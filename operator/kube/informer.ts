@@ -98,7 +98,7 @@ export class Informer<T extends KubeObject> {
         onTrouble(error)
         if (isExpired(error)) {
           this.#resourceVersion = ''
-          // One failure is usual after a restart of the API server.
+          // An expired watch is usual after a restart of the API server: list again soon.
           if (!mustList) this.#failures = 0
         }
         failure = error

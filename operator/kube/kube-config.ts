@@ -1,6 +1,6 @@
 // The address and credentials of the API server from KUBECONFIG, ~/.kube/config or a pod's service
-// account. The only file that uses the client library, which is loaded only if in-cluster.ts finds
-// nothing.
+// account. The only file that uses the client library, which the operator loads only if
+// in-cluster.ts finds nothing.
 
 import type { RequestOptions } from 'node:https'
 import { KubeConfig } from '@kubernetes/client-node'

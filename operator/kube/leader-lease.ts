@@ -22,7 +22,10 @@ export interface LeaseOptions {
   readonly wallMs: () => number
   readonly random: () => number
   readonly onElected: () => void
-  /** Called before another process can be elected. The process must stop its work, or end. */
+  /**
+   * Called when leadership ends: normally before another process can be elected, but later if this
+   * one was suspended or the lease was overwritten. The process must stop its work, or end.
+   */
   readonly onLost: (reason: string) => void
   readonly onTrouble: (error: unknown) => void
 }
@@ -158,7 +161,10 @@ export class LeaderLease {
     })
   }
 
-  /** Whether the lease can be taken now. A deleted lease is waited for, too. */
+  /**
+   * Whether the lease can be taken now. If another holder's lease was deleted, its remaining time
+   * must still pass.
+   */
   #isFree(lease: Lease | null): boolean {
     const { identity, timers, durationMs } = this.#options
     const nowMs = timers.nowMs()

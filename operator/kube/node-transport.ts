@@ -1,5 +1,6 @@
 // HTTP connections to the API server with node:https. Addresses and credentials come from
-// kube-config.ts or in-cluster.ts. Connections are reused, and their number is limited.
+// kube-config.ts or in-cluster.ts. Except for watches, connections are reused, and their number is
+// limited.
 
 import type { IncomingMessage } from 'node:http'
 import { request as httpRequest } from 'node:http'

@@ -29,7 +29,9 @@ export interface Pod extends KubeObject {
   }
 }
 
-/** States that only a new pod can resolve, though the kubelet keeps trying. */
+/**
+ * Waiting reasons of a container that make its pod count as stuck, though the kubelet keeps trying.
+ */
 const hopeless: ReadonlySet<string> = new Set([
   'CrashLoopBackOff',
   'ImagePullBackOff',
@@ -43,7 +45,7 @@ const hopeless: ReadonlySet<string> = new Set([
 
 export interface PodView {
   readonly state: PodState
-  /** The reason for people, if the state is not good. */
+  /** The reason for people, if the pod is stuck or has ended. */
   readonly detail: string | null
 }
 

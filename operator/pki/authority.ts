@@ -1,6 +1,6 @@
-// An authority in Secrets. `<cluster>-<role>-ca` has the keys and is for the operator only: ca.crt
-// and ca.key sign now, next.crt and next.key later. `<cluster>-<role>-ca-cert` has all trusted
-// certificates in ca.crt, for pods to mount. Pure.
+// A certificate authority, stored in two Secrets. `<cluster>-<role>-ca` has the keys and is for the
+// operator only: ca.crt and ca.key sign now, next.crt and next.key later.
+// `<cluster>-<role>-ca-cert` has all trusted certificates in ca.crt, for pods to mount. Pure.
 
 import { type AuthorityFacts, trustDelayMs } from './decide.ts'
 import { type CertificateFacts, isPair, readCertificate, splitBundle } from './read.ts'
@@ -32,8 +32,8 @@ export function authorityFacts(
 const above = 'above.crt'
 
 /**
- * A provided authority under the names that we use. cert-manager stores it as `tls.crt` and
- * `tls.key`; its `ca.crt` is the signing authority, possibly itself.
+ * An authority provided by the user, under the key names that we use. cert-manager stores it as
+ * `tls.crt` and `tls.key`; its `ca.crt` is the signing authority, possibly itself.
  */
 export function givenAuthority(data: SecretData): SecretData {
   const { 'tls.crt': chain, 'tls.key': key, 'ca.crt': root = '' } = data

@@ -14,7 +14,7 @@ export const trustDelayMs = 5 * 60_000
 const urgentShare = 1 / 3
 
 export interface AuthorityFacts {
-  /** The authority that signs now; null if there is no valid one. */
+  /** The authority that signs now; null if it is missing or unreadable. It may have expired. */
   readonly active: CertificateFacts | null
   /** The next authority, which is already distributed as trusted. */
   readonly next: CertificateFacts | null

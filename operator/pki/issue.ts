@@ -56,7 +56,7 @@ function library(): Promise<Library> {
   return loading
 }
 
-/** Creates a self-signed authority that cannot sign others. */
+/** Creates a self-signed authority that cannot sign other authorities. */
 export async function makeAuthority(commonName: string, validity: Validity): Promise<KeyPair> {
   const x509 = await library()
   const keys = await newKeys()
@@ -95,7 +95,7 @@ export async function makeLeaf(
   )
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: newSerial(),
-    // The complete name is a user's principal.
+    // Only a common name, because the whole subject becomes a user's principal.
     subject: [{ CN: [commonName] }],
     // Copied byte by byte, because some clients compare the encoded names.
     issuer: issuer.subjectName,
@@ -139,7 +139,7 @@ function pem(label: string, der: Buffer): string {
   return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`
 }
 
-/** 127 random bits, as a positive number. */
+/** 126 random bits, as a positive number of 16 bytes. */
 function newSerial(): string {
   const bytes = webcrypto.getRandomValues(new Uint8Array(16))
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x01

@@ -1,7 +1,7 @@
 // Reconciles a KafkaCluster: reads its objects, runs every step, and writes the status. A failed
 // step reports that in its own condition and does not stop the others. If the API server did not
-// answer a step, its condition stays unchanged. The pass only fails if the objects cannot be read
-// or the status cannot be written.
+// answer a step, its condition stays unchanged. The pass only fails if it is aborted, the objects
+// cannot be read or the status cannot be written.
 
 import type { ClusterAdmin, ClusterFacts } from '../cluster/admin.ts'
 import { exposedAddresses } from '../desired/addresses.ts'
@@ -62,7 +62,7 @@ export interface ClusterReconcilerOptions {
 
 type Status = NonNullable<KafkaCluster['status']>
 
-/** Returns the delay until the next pass; null: after a change. */
+/** Returns the delay until the next pass; null: after a change, or at the periodic resync. */
 export async function reconcileCluster(
   options: ClusterReconcilerOptions,
   namespace: string,
@@ -71,7 +71,8 @@ export async function reconcileCluster(
 ): Promise<number | null> {
   const { client } = options
   const found = await client.get<KafkaCluster>(kinds.kafkaCluster, namespace, name, signal)
-  // Kubernetes deletes the cluster's objects by their owner references; its volumes stay.
+  // Kubernetes deletes the cluster's objects by their owner references; volume claims are owned
+  // only with deletionPolicy Delete.
   if (found === null || found.metadata.deletionTimestamp !== undefined) return null
   if (found.spec.paused) {
     const paused = new Map([['Ready', unknown('Paused', 'spec.paused is true')]])
@@ -245,11 +246,12 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
   const fields = {
     // Keep the previous values of steps that got no answer.
     ...(busyMs !== null && pass.cluster.status),
-    // Also kept when their step fails: they contain the node ports to request again.
+    // The next three are also kept when their step fails. The listeners contain the node ports to
+    // request again.
     ...(listeners !== undefined && { listeners }),
-    // Brokers that still have to receive their share of replicas.
+    // Tells which brokers have not yet received their share of replicas.
     ...(balanced !== undefined && { rebalance: balanced }),
-    // Controllers being removed that a cluster without a leader may need.
+    // Tells which controllers being removed a cluster without a leader may still need.
     ...(voters !== undefined && { voters }),
     ...status,
     ...(prefix !== undefined && { prefix }),
@@ -307,8 +309,8 @@ function sooner(a: number | null, b: number | null): number | null {
 }
 
 /**
- * Returns false if the definitions are those of version 0.1.0, which lack the prefix: the operator
- * may be upgraded before them.
+ * Returns false if the CRDs are those of version 0.1.0, which lack the prefix: the operator may be
+ * upgraded before them.
  */
 async function writeStatus(
   { client, wallMs, onStepFailure }: ClusterReconcilerOptions,

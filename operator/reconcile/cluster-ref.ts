@@ -32,7 +32,10 @@ export function namespaceRefusal(
   return bad('NamespaceNotAllowed', text)
 }
 
-/** Of several resources for the same topic or user, the oldest applies. */
+/**
+ * A rival older than `one`, if any: of several resources for the same topic or user, the oldest
+ * applies.
+ */
 export function olderRival<T extends Referring>(one: T, rivals: Iterable<T>): T | null {
   for (const other of rivals) {
     if (other.metadata.uid !== one.metadata.uid && isOlder(other, one)) return other

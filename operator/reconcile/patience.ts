@@ -1,5 +1,5 @@
 // Limits how long a cluster that does not answer delays the deletion of a resource. Counted from
-// the first attempt of this process.
+// the first failed attempt since this operator became the leader.
 
 const patienceMs = 30_000
 

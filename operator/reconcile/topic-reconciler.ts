@@ -1,6 +1,7 @@
 // Reconciles a KafkaTopic: creates the topic, adds partitions, moves replicas, sets configs, and
 // deletes it if its policy says so. Of two resources for one topic, the older applies. A finalizer
-// exists only if the deletion policy requires it, and never outlives the cluster.
+// exists only if the deletion policy requires it, and does not block the deletion once the cluster
+// is gone.
 
 import { AdminError, type ClusterAdmin } from '../cluster/admin.ts'
 import { type KeptTopic, keepTopic } from '../cluster/keep-topic.ts'
@@ -39,7 +40,7 @@ interface Outcome {
   readonly status?: Partial<NonNullable<KafkaTopic['status']>>
 }
 
-/** Returns the delay until the next pass; null: after a change. */
+/** Returns the delay until the next pass; null: after a change, or at the periodic resync. */
 export async function reconcileTopic(
   options: TopicReconcilerOptions,
   topic: KafkaTopic,

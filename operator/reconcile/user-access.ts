@@ -1,7 +1,7 @@
 // Applies a KafkaUser to the brokers: SCRAM credentials from the password in its Secret, ACLs and
 // quotas. The user name is recorded in the status before the brokers are changed, and stays there
-// until the user is removed from them. Deleting the KafkaUser removes everything; a finalizer
-// ensures that, but never outlives the cluster.
+// until the user is removed from them. Deleting the KafkaUser removes everything. A finalizer waits
+// for that, unless the cluster is gone, or is in another namespace and keeps failing.
 
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import type { KubeClient } from '../kube/client.ts'
@@ -72,7 +72,10 @@ export async function keepAccess(
   return withoutAuthorization(user, cluster) ?? withoutListener(user, cluster)
 }
 
-/** Whether brokers know the user by an outdated name or password. */
+/**
+ * Whether brokers know the user by an outdated name, or with credentials that the spec no longer
+ * asks for.
+ */
 export function isKnownOtherwise(user: KafkaUser): boolean {
   const { username, secretName } = user.status ?? {}
   if (username === undefined) return false

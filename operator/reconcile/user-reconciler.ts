@@ -1,6 +1,6 @@
 // Reconciles a KafkaUser: its credentials in a Secret in its namespace, and its access to the
-// brokers (user-access.ts). A Secret of another owner is never overwritten. A password changes only
-// when an annotation requests it; a deleted one is restored.
+// brokers (user-access.ts). A Secret of another owner is never overwritten. A generated password
+// changes only when an annotation requests it; a deleted one is restored.
 
 import { isOwnedBy, isRestored } from '../desired/names.ts'
 import type { KubeClient } from '../kube/client.ts'
@@ -34,7 +34,7 @@ import { writeStatus } from './write-status.ts'
 
 /** Annotation of a KafkaUser: a changed value requests a new password or certificate. */
 export const rotateAnnotation = 'samsa.io/rotate'
-/** Annotation of its Secret: the value that it was created for. */
+/** Annotation of its Secret: the value of `rotateAnnotation` that its content was created for. */
 const rotationAnnotation = 'samsa.io/rotation'
 export const userLabel = 'samsa.io/user'
 
@@ -45,14 +45,14 @@ const dayMs = 86_400_000
 
 interface Outcome {
   readonly credentials: Finding
-  /** The state of the access to brokers; null if none is needed. */
+  /** The problem with the user's access to the brokers; null if there is none. */
   readonly access?: Finding | null
   readonly againMs: number
   /** Undefined: unchanged. */
   readonly status?: Partial<NonNullable<KafkaUser['status']>> | undefined
 }
 
-/** Returns the delay until the next pass; null: after a change. */
+/** Returns the delay until the next pass; null: after a change, or at the periodic resync. */
 export async function reconcileUser(
   options: UserReconcilerOptions,
   user: KafkaUser,
@@ -71,7 +71,10 @@ export async function reconcileUser(
   return outcome.againMs
 }
 
-/** Null when it is gone. Kubernetes deletes its Secret by the owner reference. */
+/**
+ * Handles a deleted KafkaUser; null when done. Kubernetes deletes its Secret by the owner
+ * reference.
+ */
 async function leave(
   options: UserReconcilerOptions,
   user: KafkaUser,
@@ -94,8 +97,8 @@ async function keep(
   }
   const refusal =
     namespaceRefusal(cluster, user.metadata.namespace) ?? conflictOf(options, user, cluster)
-  // An outdated name or password, or access from a namespace that is no longer allowed, must be
-  // removed.
+  // Remove the user from the brokers if its name or credentials are outdated, its namespace is no
+  // longer allowed, or its name belongs to another KafkaUser.
   const isOver = refusal !== null || isKnownOtherwise(user)
   const problem = isOver ? await dropAccess(options, user, cluster, signal) : null
   if (problem !== null) return { credentials: problem, againMs }

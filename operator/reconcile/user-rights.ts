@@ -25,7 +25,7 @@ const quotaKeys = {
 
 const clusterResource = 'kafka-cluster'
 
-/** All rights, for a super user, so that brokers need not be restarted. */
+/** A super user gets ACLs for all of these: a change of super.users would restart the brokers. */
 const everything: readonly (readonly [AclResourceType, string])[] = [
   ['topic', '*'],
   ['group', '*'],
@@ -94,7 +94,7 @@ interface Place {
   readonly signal: AbortSignal
 }
 
-/** Applies the spec. Rejects if the cluster is unreachable. */
+/** Applies the spec. Rejects if the cluster is unreachable or refuses a request. */
 export async function applyRights(place: Place, user: KafkaUser): Promise<void> {
   await set(place, usernameOf(user), wantedAcls(user), wantedQuotas(user))
 }

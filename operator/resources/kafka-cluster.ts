@@ -1,5 +1,5 @@
 // KafkaCluster: a complete cluster in one resource, its spec and status. Parts of the spec are in
-// node-pools.ts, listeners.ts and cluster-policies.ts.
+// node-pools.ts, listeners.ts, cluster-policies.ts and web-console.ts.
 
 import { clusterName } from './cluster-name.ts'
 import {

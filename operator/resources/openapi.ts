@@ -1,6 +1,6 @@
 // Converts a declared schema to the OpenAPI v3 schema of a CustomResourceDefinition. Pure. Lists,
-// maps and strings always have limits: from them the API server estimates the cost of CEL rules,
-// and refuses definitions that are too expensive.
+// maps and strings (except int-or-string values) have limits: from them the API server estimates
+// the cost of CEL rules, and refuses definitions that are too expensive.
 
 import {
   type Fields,

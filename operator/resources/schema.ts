@@ -1,6 +1,6 @@
 // The notation for Samsa's Kubernetes resources. The TypeScript type is inferred from a
 // declaration, and the CRD's OpenAPI schema and the reference page are generated from it
-// (openapi.ts, reference.ts).
+// (openapi.ts, scripts/gen-resources.ts).
 
 /** A validation rule in CEL: the API server refuses resources that violate it, with `message`. */
 export interface Rule {

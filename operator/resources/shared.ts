@@ -19,7 +19,10 @@ export const secretKey = (description: string) =>
 export const kafkaConfig = (description: string, rules: { cel: string; message: string }[] = []) =>
   map(intOrString(), { description, maxEntries: 200, rules })
 
-/** meta/v1 Condition. All types are always present, so that `kubectl wait` works at any time. */
+/**
+ * meta/v1 Condition. One that does not hold is False or Unknown, not left out, so that
+ * `kubectl wait` can wait for it.
+ */
 export const conditions = list(
   object({
     type: required(text({ description: 'Name of the condition, as Ready.', maxLength: 60 })),

@@ -1,7 +1,8 @@
 // Decides whether the PodDisruptionBudget allows evictions (`kubectl drain`, autoscalers, upgrades
 // of Kubernetes). Pure. The budget counts ready pods, but a broker is ready long before its
 // replicas are in sync. So it allows none from before a pod is created or replaced until all
-// replicas and voters have caught up.
+// replicas and voters have caught up. Exceptions: a stuck pod, a cluster of one pod, and the
+// annotation samsa.io/allow-drain.
 
 import type { PartitionFacts, PodState, QuorumFacts } from './facts.ts'
 
@@ -15,7 +16,7 @@ export interface DisruptionFacts {
     /** Number of partitions being reassigned; these have extra replicas meanwhile. */
     readonly reassigning: number
   } | null
-  /** The annotation samsa.io/allow-drain is set. */
+  /** The annotation samsa.io/allow-drain is 'true'. */
   readonly isForced: boolean
 }
 
@@ -23,7 +24,7 @@ export interface Disruption {
   readonly podCount: number
   /** minAvailable of the budget. */
   readonly minAvailable: number
-  /** Why no pod may be evicted; empty if one may. */
+  /** Why no ready pod may be evicted; empty if one may. */
   readonly blockedBy: readonly string[]
 }
 

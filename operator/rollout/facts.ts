@@ -19,7 +19,7 @@ export interface RolloutNode {
   readonly isBroker: boolean
   readonly isController: boolean
   readonly state: PodState
-  /** Running, and not ready for so long that it is not waited for. */
+  /** Running, but not ready for a long time; if outdated, it is replaced before the others. */
   readonly isOverdue?: boolean
   /** Why the pod must be replaced; null if it is up to date. */
   readonly restartReason: string | null
@@ -47,7 +47,10 @@ export interface RolloutFacts {
     readonly partitions: readonly PartitionFacts[]
     readonly quorum: QuorumFacts
   } | null
-  /** Why the update policy delays restarts (window, approval); null if it does not. */
+  /**
+   * Why restarts are delayed (update policy, or a listener address that is not known yet); null if
+   * they are not. Stuck and pending pods are replaced anyway.
+   */
   readonly heldBack: string | null
   /** Most brokers to restart at the same time. */
   readonly parallelMax: number

@@ -1,6 +1,6 @@
 // Plans replica moves when brokers are removed or added, and when a topic's replication factor
-// changes. Pure. Uses the planner of `samsa partition`, with as few moves as possible unless
-// brokers were added.
+// changes. Pure. Uses the planner of `samsa partition`, with only the necessary moves, except in
+// planBalance.
 
 import { isInternalTopic } from '@samsa/controller/topic-names'
 import { PlanError } from '@samsa/kafka-client/plan/model'

@@ -1,6 +1,7 @@
-// Prevents an operator from acting after its lease has expired. All requests of a term, to the API
-// server and to clusters, are checked here against the clock, even if the process was suspended and
-// no timer has fired yet. When the lease ends, pending requests are aborted.
+// Prevents an operator from acting after its lease has expired. During a term (one period as the
+// leader), every API server request except watches, and every ClusterAdmin call, is checked here
+// against the clock, even if the process was suspended and no timer has fired yet. When the lease
+// ends, pending API server requests are aborted.
 
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import type { KubeTransport } from '../kube/transport.ts'

@@ -1,6 +1,6 @@
-// The operator: watches, leader election, a term while it is the leader, and its HTTP port.
-// Replicas that are not the leader keep watching, to be able to take over at once. Randomness,
-// clocks and the transport are passed in.
+// The operator: watches, leader election, the reconciling while it is the leader (term.ts), and its
+// HTTP port. Replicas that are not the leader keep watching, to be able to take over at once.
+// Randomness, clocks and the transport are passed in.
 
 import { type HttpOptions, type HttpServer, startHttpServer } from '@samsa/broker/admin/http-server'
 import type { Logger } from '@samsa/proto/logger'

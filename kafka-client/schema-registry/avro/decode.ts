@@ -71,7 +71,10 @@ class Decoder {
     }
   }
 
-  /** Reads blocks of items. Each begins with a count, followed by its size if that is negative. */
+  /**
+   * Reads blocks of items. Each begins with a count; a negative count is followed by the block's
+   * size in bytes.
+   */
   #items(read: () => string): string[] {
     const items: string[] = []
     for (;;) {

@@ -1,5 +1,6 @@
 // A Protobuf reader that returns 64-bit integers as bigints. The default reader's result depends on
-// process-wide settings of protobufjs, which the gRPC code sets to checked numbers.
+// process-wide settings of protobufjs, which proto/grpc/protobuf.ts changes so that it returns
+// numbers.
 
 import protobuf from 'protobufjs'
 
