@@ -1,5 +1,5 @@
-// The broker's one error type. A BrokerError names the Kafka error that a client gets for it;
-// anything else that is thrown is a bug and reaches the client as UNKNOWN_SERVER_ERROR.
+// The error type for failures that clients are told about. A BrokerError names the Kafka error that
+// a client gets for it; `errorCodeOf` gives UNKNOWN_SERVER_ERROR for anything else that is thrown.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 

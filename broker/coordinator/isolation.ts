@@ -1,5 +1,6 @@
-// Refuses single groups or transactional ids, so that the others of a partition can be served:
-// those with unreadable records, and those whose requests repeatedly cause errors in the core.
+// Refuses single groups, transactional ids or share partitions, so that the others of a partition
+// can be served: those with unreadable records, and those whose requests repeatedly cause errors in
+// the coordinator's state machine.
 
 import type { KeyValueRecord } from './partition-writer.ts'
 

@@ -1,6 +1,7 @@
-// The shell around the core of one led partition: loads the core's state, passes events to it, and
-// carries out its writes and responses. Owns the waiting requests and queued writes; subclasses
-// carry out other effects. It is not used again after close(); a new election creates a new one.
+// Runs the core (the pure state machine) of one coordinator partition that this node leads: loads
+// the core's state, passes events to it, and carries out its writes and responses. Owns the waiting
+// requests and queued writes; subclasses carry out other effects. It is not used again after
+// close(); a new election creates a new one.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../clock.ts'
@@ -47,7 +48,7 @@ export interface RespondEffect {
 
 /**
  * Its result arrives as a `written` event. Writes are appended and reported in the order of their
- * ids.
+ * ids, except that retracted ones are reported at once.
  */
 export interface WriteEffect extends QueuedWrite {
   readonly type: 'write'
@@ -55,7 +56,7 @@ export interface WriteEffect extends QueuedWrite {
 
 /** Pure: no clock, I/O, timers or randomness, so the same events have the same effects. */
 export interface Core {
-  /** The group or transactional id of a record; null if its key is unreadable. */
+  /** The group or transactional id of a record; null if it has none or its key is unreadable. */
   subjectOf(record: KeyValueRecord): string | null
   /** Only called while loading, before the `loaded` event. */
   replay(record: KeyValueRecord, transactionOf: number | null, offset: number): void
@@ -114,7 +115,7 @@ export abstract class LedShard<
   protected abstract carryOut(effect: Effect): void
   /** Called when the core is dropped: stops timers and other results of its effects. */
   protected abstract onDropped(): void
-  /** The group or transactional id of a request; null if it has none. */
+  /** The group, transactional id or share partition of a request; null if it has none. */
   protected abstract subjectOf(request: Request): string | null
   /** The event for the core when the connection of a waiting request closes; null for none. */
   protected abstract abandoned(request: Request, token: number): Event | null
@@ -204,8 +205,8 @@ export abstract class LedShard<
   }
 
   /**
-   * Passes a request to the core. Resolves with its response, or with an error if the partition
-   * closes first.
+   * Passes a request to the core. Resolves with its response, or with `refused(error)` if it is not
+   * admitted, or if the connection closes or the core is dropped first.
    */
   ask<Response>(
     requestFor: (token: number) => Request,

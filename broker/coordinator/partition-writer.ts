@@ -1,6 +1,6 @@
 // The interface of coordinators to the partitions with their state (`__consumer_offsets`,
-// `__transaction_state`): append records durably, and read a partition from its start. Implemented
-// by the replica layer.
+// `__transaction_state`, `__share_group_state`): append records durably, and read a partition from
+// its start. Implemented in partition-io/internal-topic.ts.
 
 export interface KeyValueRecord {
   readonly key: Buffer
@@ -14,7 +14,8 @@ export interface TransactionalBatch {
   readonly producerId: number
   readonly producerEpoch: number
   /**
-   * Result of PartitionLog.guardFor from before the transaction was looked up; null if it is open.
+   * From PartitionLog.guardFor, taken before the transaction coordinator was asked; the append
+   * needs it to be still valid. Null if the transaction is already open in this partition.
    */
   readonly guard: object | null
 }
@@ -29,7 +30,7 @@ export interface MarkerBatch {
   readonly transactionVersion: number
 }
 
-/** Undefined for ordinary records. */
+/** Batches of ordinary records have no kind. */
 export type BatchKind = TransactionalBatch | MarkerBatch
 
 export interface RecordPlace {

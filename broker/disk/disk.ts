@@ -30,7 +30,7 @@ export interface DiskFile {
    * a second call may falsely succeed (the kernel has dropped the dirty pages): never retry.
    */
   sync(): Promise<void>
-  /** Whether a page between the two positions was lost in a power failure. */
+  /** Whether a page between the two positions is all zeros, as one lost in a power failure is. */
   hasMissingPage(from: number, to: number): Promise<boolean>
   close(): Promise<void>
 }
@@ -109,7 +109,8 @@ export interface Disk {
   space(path: string): Promise<DiskSpace>
   /**
    * Locks a directory against other processes until the lock is released or the process ends.
-   * Rejects with a DirectoryLockedError if another process holds it.
+   * Rejects with a DirectoryLockedError if another process holds it. Locks nothing on systems other
+   * than Linux.
    */
   lock(path: string): Promise<DirectoryLock>
 }

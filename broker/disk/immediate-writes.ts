@@ -3,9 +3,10 @@
 // the pool is used while many pages are dirty, during a flush, and for a while after a slow write.
 
 /**
- * CPU time of a write, on the event loop and by the pool. With six files at a time: 23 and 56 us at
- * 16 KiB, 42 and 65 at 32, 44 and 72 at 64, 67 and 87 at 128. With one file: 33 and 139 at 32 KiB
- * (busy 2-core VM, Node 24). Most writes of a busy follower are between 64 KiB and this.
+ * The largest write that may run on the event loop. CPU time of a write, on the event loop and by
+ * the pool. With six files at a time: 23 and 56 us at 16 KiB, 42 and 65 at 32, 44 and 72 at 64, 67
+ * and 87 at 128. With one file: 33 and 139 at 32 KiB (busy 2-core VM, Node 24). Most writes of a
+ * busy follower are between 64 KiB and this.
  */
 export const immediateBytesMax = 256 * 1024
 /** Larger writes are limited to `largeBytesPerMs`: at most a quarter of the event loop's time. */

@@ -1,6 +1,6 @@
 // The real disk. Uses Node's thread pool, except for small writes of logs, small reads from the
-// page cache, and the reads of a start. Appends and reads use plain descriptors and callbacks,
-// because a FileHandle costs more per call.
+// page cache, and reads while logs are opened at startup. Appends and reads use plain descriptors
+// and callbacks, because a FileHandle costs more per call.
 
 import * as fs from 'node:fs'
 import { mkdir, readdir, rename, rm, stat, statfs } from 'node:fs/promises'
@@ -38,9 +38,9 @@ const openFlags = {
 const writeBuffersMax = 1024
 
 /**
- * Reads of this size use at most two of the thread pool's four threads. While 100 readers asked for
- * 50 MB each, a producer's longest wait was 70 to 90 ms without this limit, and mostly 15 to 60 ms
- * with it.
+ * Reads of at least this size use at most two of the thread pool's four threads. While 100 readers
+ * asked for 50 MB each, a producer's longest wait was 70 to 90 ms without this limit, and mostly 15
+ * to 60 ms with it.
  */
 const largeReadBytes = 256 * 1024
 const largeReads = new LimitedTasks(2)
@@ -159,7 +159,7 @@ class NodeFile implements DiskFile {
 
   /** Reads from the page cache only. The pool reads the rest, and reports any error. */
   #readCached(buffer: Buffer, start: number, length: number, position: number) {
-    // A start may block, and reads too little of each file to pay for setting this up.
+    // Not at startup: reads may block then, and are too few per file to pay for setting this up.
     const cached = length < largeReadBytes && !startReads.areAllowed ? this.cached : null
     if (cached === null) return null
     return cachedReads.run(() => cached.read(buffer, start, length, position))

@@ -25,7 +25,7 @@ export interface FetchedPartitions {
 }
 
 export class FetchedTopic {
-  /** The topic as seen by a guard, since rights are granted by topic. */
+  /** The topic without its partitions, for authorization: rights are granted by topic. */
   readonly asked: AskedTopic
 
   constructor({ topic, topicId }: Pick<AskedTopic, 'topic' | 'topicId'>) {
@@ -81,7 +81,10 @@ export class FetchList implements FetchedPartitions {
   readonly topics: FetchedTopic[] = []
   readonly partitions: FetchedPartition[] = []
 
-  /** Null if the request is larger or has duplicates: then a session is used. */
+  /**
+   * Null if the request exceeds `listedPartitionsMax`, has duplicates or has forgotten topics: then
+   * a temporary session is used.
+   */
   static of({ topics, forgottenTopicsData }: FetchRequest): FetchList | null {
     if (forgottenTopicsData.length > 0 || topics.length > listedPartitionsMax) return null
     const list = new FetchList()

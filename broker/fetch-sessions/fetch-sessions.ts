@@ -109,7 +109,10 @@ export class FetchSessions {
     return id
   }
 
-  /** Updates the size after a request; false if it became too large and the session was removed. */
+  /**
+   * Updates the size after a request. Returns false if the session is no longer cached: it became
+   * empty or too large, or had been removed before.
+   */
   resized({ id, session }: KeptSession, nowMs: number): boolean {
     const entry = this.#entries.get(id)
     if (entry === undefined || entry.session !== session) return false
@@ -123,7 +126,7 @@ export class FetchSessions {
     return true
   }
 
-  /** The client starts a new session, or needs none. */
+  /** Removes the principal's session, because its client starts a new one or needs none. */
   end(sessionId: number, principal: string): void {
     const entry = this.#entries.get(sessionId)
     if (entry?.principal === principal) this.#remove(entry)

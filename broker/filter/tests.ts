@@ -1,5 +1,6 @@
 // The predicates of a filter, as functions on headers. Pure. Uses SQL's three-valued logic: a
-// comparison with a missing header gives null (unknown), and so does its negation.
+// comparison with a missing header, or of a number with a header that is not one, gives null
+// (unknown), and so does its negation.
 
 import { fits, likeWildcards, topicWildcards, wordsOf } from './wildcards.ts'
 

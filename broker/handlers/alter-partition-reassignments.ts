@@ -1,7 +1,8 @@
 // AlterPartitionReassignments (key 45), versions 0-1: moves partitions to other replicas, or
 // cancels such moves (KIP-455). A move is complete when the new replicas are in sync. KIP-860
 // whether the number of replicas may change (v1).
-// Differs from Kafka: an unclean election cancels a move only if a replica can lead now.
+// Differs from Kafka: a cancellation that needs an unclean election succeeds only if one of the
+// remaining replicas can lead now.
 
 import type { PartitionReassignment } from '@samsa/controller/requests'
 import { errorCodes } from '@samsa/proto/kafka/errors'

@@ -1,5 +1,6 @@
-// DescribeClientQuotas (key 48), versions 0-1: the quotas whose entities match a filter: by name,
-// the default, or any of a type; strict: without other components (KIP-546).
+// DescribeClientQuotas (key 48), versions 0-1: the quotas whose entities match a filter (KIP-546).
+// Each component matches a name, the default entity, or any entity of its type; a strict filter
+// excludes entities with further components.
 // Differs from Kafka: nothing known.
 
 import type { ClientQuotaImage, QuotaEntityPart } from '@samsa/controller/image'

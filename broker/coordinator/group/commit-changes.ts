@@ -63,13 +63,13 @@ export function lastChange(step: Step, groupId: string): PendingChange | undefin
   return writeId === undefined ? undefined : changeBy(step, writeId)
 }
 
-/** The unfinished conversion of the group to another kind; other changes wait for it. */
+/** The unfinished write that downgrades the group to a classic one; requests wait for it. */
 export function conversionOf(step: Step, groupId: string): PendingWrite | undefined {
   const last = lastChange(step, groupId)
   return last?.after.convertsGroup === true ? last : undefined
 }
 
-/** Returns whether the state was restored. */
+/** Handles the end of a group's write. Returns true if it failed and the group was rolled back. */
 export function onGroupChanged(
   step: Step,
   { after, doomedBy }: PendingWrite & { readonly after: GroupChanged },
@@ -90,7 +90,7 @@ export function onGroupChanged(
   if (refusal !== null || later.length === 0) step.state.changes.delete(after.groupId)
   if (refusal === null) return false
   const group = step.state.classicGroup(after.groupId)
-  // The restored group replaces this one.
+  // The rollback discards this classic group, so answer the requests that wait in it.
   if (group !== undefined) answerWaiting(step, group, 'NOT_COORDINATOR')
   for (const writeId of later.toReversed()) {
     const write = changeBy(step, writeId)

@@ -1,4 +1,4 @@
-// The effects that a shard returns to its shell.
+// The effects that a step of a GroupShard returns; led-groups.ts carries them out.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { RespondEffect, WriteEffect } from '../led-shard.ts'

@@ -203,7 +203,7 @@ export interface RegexesResolvedEvent {
   readonly type: 'regexesResolved'
   readonly groupId: string
   readonly matches: ReadonlyMap<string, ReadonlySet<string>>
-  /** Version of the topics that were compared. */
+  /** The TopicsView.version of the topics that the patterns were matched against. */
   readonly version: number
 }
 

@@ -466,7 +466,8 @@ export class GroupCoordinator {
     refused: (error: KafkaErrorName) => Response,
     eventFor: (token: number) => RequestEvent,
   ): Promise<Response> {
-    // Old consumers commit and fetch offsets without a group id; no other request may.
+    // Old consumers commit and fetch offsets with an empty group id. Those requests, and the ones
+    // that describe or delete such a group, call #route directly.
     if (groupId === '') return Promise.resolve(refused('INVALID_GROUP_ID'))
     return this.#route(groupId, caller, refused, eventFor)
   }

@@ -174,7 +174,7 @@ export class GroupShard implements Core {
   }
 }
 
-/** After a failed write, members of restored groups get a new session timeout. */
+/** Restarts the timer of a group that was rolled back after a failed write. */
 function restore(step: Step, groupId: string): void {
   const group = step.state.groups.get(groupId)
   if (group !== undefined) kindOf(group).onRestored(step, group)
@@ -253,7 +253,10 @@ function onRequest(step: Step, event: RequestEvent): void {
   }
 }
 
-/** Requests to a group that is being deleted or converted wait for the result. */
+/**
+ * Requests to a group that is being deleted or downgraded wait for that write, except OffsetFetch
+ * and DescribeGroups. Returns whether the request was queued.
+ */
 function waitsForWrite(step: Step, event: RequestEvent): boolean {
   if (event.type === 'fetchOffsets' || event.type === 'describeGroup') return false
   const write = exclusiveWrite(step, event)

@@ -17,7 +17,7 @@ import type { Group, ShardState } from './shard-state.ts'
 import type { Step } from './step.ts'
 import type { Token } from './token.ts'
 
-/** A record of a group of a newer protocol, with its effect on the state. */
+/** A record of a consumer, streams or share group, with its effect on the state. */
 export interface GroupChange {
   readonly type: 'change'
   readonly record: { readonly type: string; readonly groupId: string; readonly value: unknown }
@@ -28,18 +28,16 @@ export interface GroupKind<G extends Group> {
   listed(group: G): ListedGroup
   /** Called when the shard has been loaded. */
   onLoaded(step: Step, group: G): void
-  /**
-   * Called when the group was restored after a failed write: its members get a new session timeout.
-   */
+  /** Called when the group was rolled back after a failed write; must set its timer again. */
   onRestored(step: Step, group: G): void
   /** The group's timer fired. */
   onTimeout(step: Step, group: G): void
   /** The connection of a request that waits in the group closed. */
   onAbandoned?(step: Step, group: G, token: number): void
   onDisconnected?(group: G, event: ShardEvent & { readonly type: 'disconnected' }): void
-  /** Handles requests of this kind only. Returns false for all others. */
+  /** Lets the kind handle a request in place of the shard's default. Returns whether it did. */
   onRequest?(step: Step, group: G, event: RequestEvent): boolean
-  /** Handles DeleteGroups of an empty group itself if it returns true. */
+  /** Called for DeleteGroups of an empty group. Returns true if it takes over the deletion. */
   onDelete?(step: Step, group: G, token: Token<DeletedGroup>): boolean
   onTopicsDeleted?(step: Step, group: G, topics: readonly DeletedTopic[]): void
   /** Records that remove the group; empty if nothing of it is stored. */
@@ -53,9 +51,9 @@ export interface GroupKind<G extends Group> {
 
 export interface OffsetRules<G extends Group> {
   validateCommit(step: Step, group: G, event: CommitOffsetsEvent): KafkaErrorName | null
-  /** Called after a successful commit, which counts as a sign of life. */
+  /** Called once a commit is validated, before it is written: it counts as a sign of life. */
   onCommit?(step: Step, group: G, request: OffsetCommitRequest): void
-  /** For producers that send a member id. */
+  /** For producers that send a member id, generation or instance id (KIP-447). */
   validateTransactional(
     step: Step,
     group: G,

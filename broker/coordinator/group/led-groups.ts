@@ -1,5 +1,6 @@
-// The shell of a shard, for one led partition of `__consumer_offsets`. Owns the groups' timers, and
-// keeps the topics that are deleted while the shard is loading.
+// Runs the GroupShard of one partition of `__consumer_offsets` that this node leads, and carries
+// out its effects. Owns the groups' timers, and keeps the topics that are deleted while the shard
+// is loading.
 
 import type { MatchPattern } from '../../pattern-thread/patterns.ts'
 import { LedShard, type LedShardOptions } from '../led-shard.ts'
@@ -17,7 +18,7 @@ import type { StateJob } from './share/state-job.ts'
 import { matchRegexes } from './topic-regexes.ts'
 import type { TopicsView } from './topics-view.ts'
 
-/** A timer with a longer delay means that this process was blocked. */
+/** A timer that fires at least this late means that this process was blocked. */
 const lateMsMin = 1_000
 const graceMsMax = 5_000
 

@@ -40,8 +40,9 @@ export const membersHeapShare = 1 / 4
 export const offsetsHeapShare = 1 / 2
 
 /**
- * Share of that limit which pending offsets may use above it, if they replace committed ones. With
- * members and offsets at their limits too, groups take seven eighths of the heap.
+ * Share of the offsets' limit by which offsets of open transactions may exceed it, if they replace
+ * committed offsets that are at least as large. With members and offsets at their limits too,
+ * groups take seven eighths of the heap.
  */
 export const pendingReserveShare = 1 / 4
 
@@ -58,7 +59,7 @@ export const protocolOverheadBytes = 248
 export const identifierBytesMax = 0x7fff
 
 /**
- * How long a new member without a known id may wait for its first JoinGroup response, as in Kafka:
+ * How long a new member of a classic group may wait for its first JoinGroup response, as in Kafka:
  * it cannot send heartbeats meanwhile.
  */
 export const newMemberJoinTimeoutMs = 300_000
@@ -76,8 +77,8 @@ export const abandonedJoinGraceMs = 3_000
 export const assignmentsBytesMax = 8 * 1024 * 1024
 
 /**
- * Total of subtopologies of a streams group and the topics that they name. Computing the internal
- * topics takes quadratic time in the worst case: 0.3 s (2 shared cores).
+ * Total of a streams group's subtopologies, their topics and their copartition groups. Computing
+ * the internal topics takes quadratic time in the worst case: 0.3 s (2 shared cores).
  */
 export const topologySizeMax = 5_000
 

@@ -18,7 +18,7 @@ import type { ClassicGroup } from './classic/classic-group.ts'
 import { type ClassicMember, metadataFor } from './classic/classic-member.ts'
 import type { CommittedOffset, OffsetKey } from './offsets/offset-store.ts'
 
-/** Only version 1 has an expiry time; the others have all later fields. */
+/** Only version 1 has an expiry time; it lacks the leader epoch and topic id of version 4. */
 const offsetValueVersionWithExpiry = 1
 const offsetValueVersion = 4
 const groupValueVersion = 3
@@ -42,8 +42,7 @@ export function offsetRecord(
   committed: CommittedOffset,
 ): KeyValueRecord {
   const { offset } = committed
-  // Only the newest version supports offsets above 2^53; such an offset does not expire earlier
-  // than others.
+  // An offset above 2^53 needs a field of version 4, so its own expiry time is not stored.
   const isPlain = typeof offset === 'number'
   const expires = committed.expireTimestampMs !== -1 && isPlain
   const version = expires ? offsetValueVersionWithExpiry : offsetValueVersion
@@ -123,7 +122,7 @@ export function readClassicRecord(key: GroupRecordKey, bytes: Buffer | null): Cl
   }
 }
 
-/** The group of an unreadable record; null if the key is unreadable, too. */
+/** The group of an unreadable record; null if its key is unreadable or of an unknown type. */
 export function groupOfRecord({ key }: KeyValueRecord): string | null {
   try {
     const decoded = decodeGroupRecordKey(key)

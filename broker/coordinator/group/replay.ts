@@ -32,7 +32,7 @@ export function replay(
     }
     case 'group': {
       const { groupId, metadata } = decoded
-      // Converting a classic group to the consumer protocol removes it in the same batch.
+      // A classic group's tombstone must not remove a group of another kind with the same id.
       if (metadata !== null) state.groups.set(groupId, loadedGroup(groupId, metadata))
       else if (state.classicGroup(groupId) !== undefined) state.groups.delete(groupId)
       return

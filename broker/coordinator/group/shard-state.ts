@@ -24,13 +24,13 @@ export interface PendingWrite {
 
 export class ShardState {
   readonly groups = new Map<string, Group>()
-  /** By group id. Offsets without a group, and the reverse, only exist until the next cleanup. */
+  /** By group id. A group may have no entry, and while loading an entry may have no group yet. */
   readonly offsets = new Map<string, GroupOffsets>()
   readonly pendingOffsets = new PendingOffsets()
   readonly writes = new Map<number, PendingWrite>()
   /**
-   * By group id: the write ids that change a group of a newer protocol, in order, without those
-   * that are bound to fail.
+   * By group id: the write ids that change a consumer, streams or share group, in order, without
+   * those that are bound to fail.
    */
   readonly changes = new Map<string, number[]>()
   nextWriteId = 1

@@ -1,6 +1,6 @@
 // One step of a shard: the current time, the configuration, and the effects collected so far. The
-// functions of the core get a Step and only change the shard's state and this list; the shell
-// carries out the effects.
+// functions of the core get a Step and only change the shard's state, the memory budgets and this
+// list; led-groups.ts carries out the effects.
 
 import type { MemoryBudget } from '../../memory-budget.ts'
 import type { Now } from '../led-shard.ts'

@@ -2,5 +2,5 @@
 
 declare const answeredWith: unique symbol
 
-/** Identifies a waiting request; the shell maps it to the caller. */
+/** Identifies a waiting request; LedShard maps it to the caller. */
 export type Token<Response> = number & { readonly [answeredWith]?: (response: Response) => void }

@@ -5,7 +5,7 @@ import { mapInTimeSlices } from '../../time-slices.ts'
 import type { TopicsView } from './topics-view.ts'
 
 /**
- * Matches each pattern with all topics that its owner may see; an invalid pattern matches nothing.
+ * Matches each pattern against all topics that `maySee` allows; an invalid pattern matches nothing.
  */
 export async function matchRegexes(
   regexes: readonly string[],

@@ -1,5 +1,5 @@
-// The names, ids and partition counts of all topics, for groups. Immutable; the shell passes the
-// current view to each event.
+// The names, ids and partition counts of all topics, for groups. Immutable; led-groups.ts passes
+// the current view with each event.
 
 export interface TopicView {
   readonly id: string

@@ -1,5 +1,5 @@
-// One partition of `__share_group_state` that this node leads: the shell of its core. Owns how far
-// the log has been pruned.
+// One partition of `__share_group_state` that this node leads: runs its ShareStateShard. Owns how
+// far the log has been pruned.
 
 import { LedShard, type LedShardOptions } from '../led-shard.ts'
 import type { PartitionWriter } from '../partition-writer.ts'

@@ -18,7 +18,10 @@ export interface StateBatch {
   readonly lastOffset: number
   readonly deliveryState: StoredDeliveryState
   readonly deliveryCount: number
-  /** Why archiving records get a dead letter, as a number from 1; absent if unknown. */
+  /**
+   * Why archiving records go to the dead-letter topic: 1 + the index in `deadLetterReasons`
+   * (share-partition/window.ts). Absent if unknown.
+   */
   readonly reason?: number
 }
 

@@ -323,7 +323,7 @@ interface Step extends Surroundings {
   readonly effects: StateEffect[]
 }
 
-/** -1 means unchanged. */
+/** A leader epoch or start offset of -1 means unchanged. */
 type Change = Omit<Update, 'snapshotEpoch'>
 
 const none: StoredState = {

@@ -119,7 +119,7 @@ function judgeV2(known: Transaction, event: EndTransactionEvent): Verdict {
   return isCommit ? refused('INVALID_TXN_STATE') : { type: 'end' }
 }
 
-/** Null while a new producer id is being requested. */
+/** The state to write for EndTxn; null if it needs a new producer id and has none (yet). */
 function prepared(step: Step, event: EndTransactionEvent, known: Transaction): Transaction | null {
   const { isCommit, clientVersion } = event
   const lastUpdateMs = step.now.wallMs
@@ -176,7 +176,8 @@ function prepare(step: Step, entry: Entry, ended: Transaction, onWritten: AfterW
 }
 
 /**
- * Also sends them after a change of the coordinator, when it is unknown which ones were written.
+ * Sends the markers for all partitions of the transaction. Also called after loading, when it is
+ * unknown which ones were written.
  */
 export function sendMarkers(step: Step, entry: Entry, ended: Transaction): void {
   // A client may add a topic without partitions, for which no marker is ever reported.

@@ -7,7 +7,7 @@ import type { TopicPartitions, Transaction } from './transaction.ts'
 
 declare const answeredWith: unique symbol
 
-/** Identifies a waiting request; the shell maps it to the caller. */
+/** Identifies a waiting request; LedShard maps it to the caller. */
 export type Token<Response> = number & { readonly [answeredWith]?: (response: Response) => void }
 
 export interface ProducerIdAndEpoch {
@@ -19,7 +19,7 @@ export interface ProducerAnswer extends ProducerIdAndEpoch {
   readonly error: KafkaErrorName
 }
 
-/** The result of a request for a new producer id; undefined until one is needed. */
+/** The result of a request for a new producer id. Events have it only when they are repeated. */
 export type Allocated =
   | { readonly type: 'id'; readonly producerId: number }
   | { readonly type: 'refused'; readonly error: KafkaErrorName }

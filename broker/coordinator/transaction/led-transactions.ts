@@ -1,5 +1,5 @@
-// The shell of the core, for one led partition of `__transaction_state`. Owns the unsent markers
-// and the requests for producer ids.
+// Runs the TransactionShard of one partition of `__transaction_state` that this node leads. Owns
+// the unsent markers and the requests for producer ids.
 
 import type { MemoryBudget } from '../../memory-budget.ts'
 import { LedShard, type LedShardOptions } from '../led-shard.ts'

@@ -1,6 +1,6 @@
 // Sends the markers that end transactions to the leaders of their partitions, and retries until all
-// have been written (KIP-98). Each broker has one request in progress; later markers are combined
-// into the next one. Does not know the state of transactions.
+// have been written (KIP-98). At most one request to each broker is in progress; later markers are
+// combined into the next one. Does not know the state of transactions.
 
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type {
@@ -47,7 +47,7 @@ interface Due {
 
 const retryMsMin = 20
 const retryMsMax = 1_000
-/** A new topic may not be known on this broker yet. */
+/** A missing topic counts as deleted only after this time: a new one may not be known here yet. */
 const goneAfterMs = 5_000
 
 /** Responses after which a marker is not sent again. */
@@ -74,7 +74,10 @@ export class MarkerSender {
     this.#options = options
   }
 
-  /** `owner` is for drop(); `onWritten` is called once for each partition. */
+  /**
+   * `owner` is for drop(); `onWritten` is called once for each partition that has its marker or
+   * needs none, unless the job is dropped or fenced by a newer coordinator first.
+   */
   add(
     owner: object,
     job: MarkerJob,

@@ -1,6 +1,7 @@
 // Encodes transactions as records of `__transaction_state`, in the versions that Apache Kafka 4.3.1
-// writes, and decodes all versions. In addition to Kafka, a tagged field has the last epoch, so
-// that a producer can repeat its request for a new epoch after a change of the coordinator.
+// writes, and decodes all versions. A tagged field that Kafka does not have stores
+// lastProducerEpoch, so that a producer can repeat its request for a new epoch after a change of
+// the coordinator.
 
 import { ownTransactionLogValue, transactionLogKey } from '@samsa/proto/kafka/transaction-records'
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'

@@ -1,8 +1,8 @@
 // Handles producers whose transaction was aborted without them, if no other producer has taken over
 // the id: they are not fenced, but can abort and continue (KIP-360, KIP-588). EndTxn cannot give a
-// new epoch to clients of the first protocol, so they keep theirs, also in the markers. Until they
-// have aborted, their further writes are refused, because each partition of a transaction is
-// verified (KIP-890).
+// new epoch to clients below transaction version 2, so after a timeout they keep theirs, also in
+// the markers. This is done only if partitions are verified (KIP-890), which refuses their further
+// writes until they have aborted.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { ProducerIdAndEpoch } from './events.ts'

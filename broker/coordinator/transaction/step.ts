@@ -113,7 +113,8 @@ export class Step {
 
   /**
    * Returns the new producer id for a request that needs one, or undefined after requesting it; the
-   * event is repeated with the result.
+   * event is then repeated with the result. If that is an error, responds with it and returns
+   * undefined.
    */
   needProducerId(event: InitProducerEvent | EndTransactionEvent): number | undefined {
     const { allocated, token } = event

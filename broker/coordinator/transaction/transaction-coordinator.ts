@@ -38,8 +38,8 @@ export interface TransactionCoordinatorOptions {
   /** A new transactional id was refused; called at most once a minute. */
   readonly onFull: (shortage: Shortage) => void
   /**
-   * A partition could not be read, or an error occurred in its core. It is loaded again
-   * automatically.
+   * Reports an error of a partition. It is loaded again if it failed to load, broke an invariant,
+   * or a write has an uncertain result; not for other errors, such as an unreadable record.
    */
   readonly onFault: (partition: number, error: unknown) => void
 }

@@ -1,6 +1,7 @@
 // Before a batch of a transaction is written, asks the transaction coordinator to add its
 // partition, or to verify that it was added (KIP-890): a transaction unknown to the coordinator
-// would never end. Each broker has one request in progress; later ones are combined into the next.
+// would never end. At most one request to each broker is in progress; later ones are combined into
+// the next.
 
 import type {
   addPartitionsToTxnRequest,

@@ -25,17 +25,21 @@ export interface Transaction {
   /** The producer id for the next transaction; -1: unchanged. */
   readonly nextProducerId: number
   readonly producerEpoch: number
-  /** The epoch before the last one given to a producer; -1 if it must not be returned again. */
+  /**
+   * The producer's epoch before the last increase, by which its retries and its recovery
+   * (recovery.ts) are recognized; -1 if no earlier epoch is accepted.
+   */
   readonly lastProducerEpoch: number
   readonly timeoutMs: number
   readonly state: TransactionState
   readonly partitions: TopicPartitions
-  /** Wall-clock time; -1 before the first transaction. */
+  /** Wall-clock time; -1 from InitProducerId until the next transaction. */
   readonly startMs: number
   readonly lastUpdateMs: number
   /**
    * transaction.version of the client of the transaction; from 2 on each transaction has its own
-   * epoch. Lower if the transaction was ended without its producer.
+   * epoch. 0 or `keepsEpoch` (recovery.ts) if the transaction was aborted by its timeout or by
+   * InitProducerId.
    */
   readonly clientVersion: number
 }

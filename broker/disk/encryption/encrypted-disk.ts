@@ -1,6 +1,6 @@
 // A disk that encrypts segments and passes all other files through. A segment's first bytes show
-// whether it is encrypted: both kinds can coexist, and a file never changes its kind. Encrypted
-// files are recognized even without keys, so that they are not mistaken for damaged ones.
+// whether it is encrypted: both kinds can coexist, and a file with data never changes its kind.
+// Encrypted files are recognized even without keys, so that they are not mistaken for damaged ones.
 
 import type { Disk, DiskFile, FileStatus, OpenMode } from '../disk.ts'
 import { FileDamagedError } from '../disk-errors.ts'

@@ -11,6 +11,7 @@ import {
 import { crc32 } from 'node:zlib'
 
 /**
+ * The fields, with their sizes in bytes:
  * 'SAMSAENC' | version 1 | id's length 1 | id 64 | nonce 12 | encrypted key 32 | tag 16 | CRC-32 4
  */
 const magic = Buffer.from('SAMSAENC')

@@ -14,6 +14,7 @@ import type { PlainBytes } from './plain-bytes.ts'
 export const blockBytes = 64 * 1024
 
 /*
+ * The fields of a frame, with their sizes in bytes:
  * position 6 | size 2 | nonce 12 | CRC-32 of these 4 | encrypted bytes | tag 16
  *
  * Position and size give the frame's range in the plain file. An empty frame (a cut) records a

@@ -1,5 +1,5 @@
-// Caches the most recently used frame positions of a file, so that sequential readers need not
-// search.
+// Caches the positions of the frames at which the latest reads of a file ended, so that sequential
+// readers need not search.
 
 import type { Place } from './frames.ts'
 

@@ -57,7 +57,7 @@ export class DirectoryLease {
   /** When lease operations began to fail; null while they succeed. */
   #refusedSinceMs: number | null = null
   #lose: (error: Error) => void = () => {}
-  /** Resolves when this process may not write here any more. */
+  /** Resolves when the lease is lost to another process or a lasting disk error; not on release. */
   readonly lost = new Promise<Error>((resolve) => {
     this.#lose = resolve
   })

@@ -75,7 +75,10 @@ export class LeaseCore {
     return this.#generation
   }
 
-  /** The previous lease expired unreleased: its holder may wake up and complete a pending write. */
+  /**
+   * The holder of an earlier lease that expired unreleased may wake up and complete a pending
+   * write. Passed on from holder to holder until one of them has handled it.
+   */
   get formerMayWrite(): boolean {
     return this.#formerMayWrite
   }

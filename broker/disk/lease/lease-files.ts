@@ -69,7 +69,7 @@ export class LeaseFiles {
       const generation = (await this.#generations()).at(-1)
       if (generation === undefined) return null
       const lease = await this.#read(generation)
-      // Otherwise a newer generation has just replaced it.
+      // Null means that a newer generation has just replaced the file, so look again.
       if (lease !== null) return lease
     }
   }

@@ -1,5 +1,6 @@
-// Applies the records of a consumer group to the state. Such groups only change here, both while
-// loading and later. Returns a function that undoes the change, in case the write fails.
+// Applies the records of a consumer group to the state. The stored state of such groups only
+// changes here, both while loading and later. Returns a function that undoes the change, in case
+// the write fails.
 
 import { assertNever } from '../../../assert.ts'
 import {

@@ -85,7 +85,7 @@ function join(
     downgradeGroup(step, changes, {
       group,
       leaving: new Set(),
-      // Members that still wait for their targets would not be told to join again.
+      // Without a rebalance, members that still wait for their targets are not told to rejoin.
       rebalances: changed || group.state !== 'Stable',
     })
   } else {
@@ -135,7 +135,10 @@ function checkJoin(
   return subscription
 }
 
-/** Whether the replaced static member is the last one of the consumer protocol. */
+/**
+ * Whether replacing this static member downgrades the group: it is the last member of the consumer
+ * protocol, and the configuration allows a downgrade.
+ */
 function downgradesBy(step: Step, group: ConsumerGroup, replaced: ConsumerMember): boolean {
   return (
     replaced.classic === null &&

@@ -1,5 +1,6 @@
 // A group of the consumer protocol (KIP-848): the contents of its records, and counts derived from
-// them. Only changed by apply.ts. Time, records and responses are handled elsewhere.
+// them. Only apply.ts changes these; fields that are not stored, such as deadlines, are set by the
+// code that handles requests and timeouts.
 
 import { noDeadline } from '../classic/classic-member.ts'
 import { type ConsumerMember, isReconciled, regexOf } from './consumer-member.ts'
@@ -10,7 +11,7 @@ export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable
 /** The topics that a pattern matched when it was last resolved. */
 export interface ResolvedRegex {
   readonly topics: ReadonlySet<string>
-  /** Version of the topics that it was compared with. */
+  /** The TopicsView.version of the topics that the pattern was matched against. */
   readonly version: number
   readonly timestampMs: number
 }
@@ -51,13 +52,13 @@ export class ConsumerGroup {
   /** Member ids by group.instance.id. */
   readonly staticMembers = new Map<string, string>()
   readonly deadlines = new Map<string, MemberDeadlines>()
-  /** The write that deletes the group, while it is in progress; requests wait for it. */
+  /** The write that deletes the group, while it is in progress; most requests wait for it. */
   deletionWriteId: number | null = null
   /** When the group's timer fires. */
   timerAtMs = noDeadline
-  /** Version of the topics for which metadataHash was last checked. */
+  /** The TopicsView.version for which metadataHash was last checked. */
   topicsVersion = -1
-  /** Whether the shell is resolving the group's patterns. */
+  /** Whether the group's patterns are being matched against the topics (see regex.ts). */
   resolvingRegexes = false
   #classicCount = 0
   readonly #classicProtocols = new Map<string, number>()

@@ -1,5 +1,6 @@
-// Converts a consumer group to a classic one when all remaining members use the classic protocol
-// (KIP-848). They keep their target assignments until the following rebalance.
+// Converts a consumer group to a classic one when all remaining members use the classic protocol,
+// if the migration policy and group.max.size allow it (KIP-848). The members keep their target
+// assignments until the following rebalance.
 
 import type { Changes } from '../changes.ts'
 import { ClassicGroup, consumerProtocolType } from '../classic/classic-group.ts'

@@ -124,7 +124,7 @@ function withRequest(
   }
 }
 
-/** Stores the member's new state in the group. */
+/** Stores the member's metadata if it is new or changed. Returns how its pattern changed. */
 export function storeMember(
   changes: Changes,
   group: ConsumerGroup,

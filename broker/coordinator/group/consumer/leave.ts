@@ -1,5 +1,5 @@
 // Removes members that leave, leave temporarily (static ones), or time out. If only members of the
-// classic protocol remain, the group is converted to a classic one.
+// classic protocol remain, the group may be converted to a classic one (downgrade.ts).
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../../../errors.ts'
@@ -44,8 +44,8 @@ export function leaveConsumerGroup(
 }
 
 /**
- * Removes members permanently. The group's epoch increases, so that the others take over their
- * partitions.
+ * Removes members permanently. The group's epoch increases, or the group is downgraded and
+ * rebalances, so that the others take over their partitions.
  */
 export function removeMembers(
   step: Step,

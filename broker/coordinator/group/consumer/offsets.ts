@@ -1,5 +1,6 @@
-// Checks who may commit and fetch offsets in a consumer group (KIP-848): members with their current
-// epoch, or with an earlier one for partitions that they have had since then (KIP-1251).
+// Checks who may commit and fetch offsets in a consumer group (KIP-848). Members need their current
+// epoch; a commit may also have an earlier one, for partitions that the member has had since then
+// (KIP-1251). Clients outside the group may fetch, and may commit while it is empty.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'

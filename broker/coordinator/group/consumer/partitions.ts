@@ -1,5 +1,5 @@
 // Sets of partitions by topic id: targets, and assignments with the epoch of each partition.
-// Immutable; every function returns a new one.
+// Immutable: no function changes its arguments.
 
 export type Partitions = ReadonlyMap<string, ReadonlySet<number>>
 

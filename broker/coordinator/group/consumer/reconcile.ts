@@ -13,14 +13,14 @@ export interface Reconciliation {
   readonly target: Partitions
   /** Whether the member subscribes to the topic and the topic exists. */
   readonly isSubscribed: (topicId: string) => boolean
-  /** Whether another member has the partition. */
+  /** Whether any member, including this one, has the partition or is still giving it up. */
   readonly isOwned: (topicId: string, partition: number) => boolean
   readonly subscriptionChanged: boolean
   /** The partitions that the member reports; null if the request has none. */
   readonly owned: readonly TopicPartitions[] | null
 }
 
-/** The member's next state; the same object if nothing can change yet. */
+/** The member's next state. It may be a new object even if nothing has changed. */
 export function reconcile(member: ConsumerMember, how: Reconciliation): ConsumerMember {
   switch (member.state) {
     case 'Stable':

@@ -1,6 +1,6 @@
-// Subscriptions by pattern (KIP-848). The shell matches patterns with all topics, separately from
-// heartbeats, because this is slow with many topics. The result is stored, and changes the group's
-// subscriptions if it differs.
+// Subscriptions by pattern (KIP-848). led-groups.ts matches patterns against all topics, separately
+// from heartbeats, because this is slow with many topics. The result is stored, and changes the
+// group's subscriptions if it differs.
 
 import { Changes } from '../changes.ts'
 import { commitChanges } from '../commit-changes.ts'

@@ -1,5 +1,6 @@
-// Removes members of a consumer group that sent no heartbeat or did not give up partitions in time.
-// Each group has one timer; when it fires, everything that is due is handled.
+// Removes members of a consumer group that did not send a heartbeat, give up partitions, or (in the
+// classic protocol) send JoinGroup or SyncGroup in time. Each group has one timer; when it fires,
+// everything that is due is handled.
 
 import { Changes } from '../changes.ts'
 import { noDeadline } from '../classic/classic-member.ts'

@@ -1,6 +1,6 @@
-// Finds expired offsets (KIP-211). Retention starts when the group becomes empty; for topics that a
-// stable consumer group no longer subscribes to, and for consumers without a group, with the
-// commit. Groups that are rebalancing or have an unknown protocol keep all offsets.
+// Finds expired offsets (KIP-211). Offsets of subscribed topics never expire. Retention starts when
+// a classic group becomes empty, and in all other cases with the commit. A classic group with
+// members keeps all offsets while it is rebalancing, or if its subscriptions are unknown.
 
 import { kindOf } from '../kinds.ts'
 import type { Group } from '../shard-state.ts'

@@ -1,6 +1,6 @@
-// Counts the memory of a shard's groups without their members, and of its committed and pending
-// offsets, and decides whether a commit has room. A commit that replaces an offset with one that is
-// not larger has room at the limit, so that running consumers go on.
+// Counts the memory of a shard's groups without their members, of its committed offsets and of
+// those pending in open transactions, and decides whether a commit has room. A commit that replaces
+// an offset with one that is not larger has room at the limit, so that running consumers go on.
 
 import { pendingReserveShare } from '../limits.ts'
 import type { ShardState } from '../shard-state.ts'

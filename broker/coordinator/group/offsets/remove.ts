@@ -91,7 +91,7 @@ export function deleteGroup(step: Step, { groupId, token }: DeleteGroupEvent): v
   }
 }
 
-/** All requests to the group wait until this write has ended. */
+/** Requests to the group, except OffsetFetch and DescribeGroups, wait for this write to end. */
 export function writeDeletion(step: Step, group: Group, token: Token<DeletedGroup> | null): void {
   const { groupId } = group
   const { offsets, pendingOffsets } = step.state
@@ -123,7 +123,10 @@ export function onGroupDeleted(
   step.respond(token, { groupId, errorCode })
 }
 
-/** The periodic cleanup: removes expired offsets, and groups without remaining ones. */
+/**
+ * The periodic cleanup: removes expired offsets, and empty groups that have none left, if their
+ * kind lets them expire.
+ */
 export function expireOffsets(step: Step): void {
   for (const group of step.state.groups.values()) {
     if (group.deletionWriteId !== null || lastChange(step, group.groupId) !== undefined) continue
@@ -145,7 +148,7 @@ function leavesNothing(offsets: GroupOffsets, expired: readonly OffsetKey[]): bo
   return expired.length === offsets.committedCount && offsets.inFlight.size === 0
 }
 
-/** Keeps offsets that were committed for a new topic with the same name. */
+/** Removes the offsets of deleted topics, except those for a new topic with the same name. */
 export function removeTopics(step: Step, topics: readonly DeletedTopic[]): void {
   for (const group of step.state.groups.values()) {
     if (group.deletionWriteId === null) kindOf(group).onTopicsDeleted?.(step, group, topics)

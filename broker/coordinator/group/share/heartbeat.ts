@@ -58,7 +58,8 @@ function beat(step: Step, changes: Changes, event: ShareHeartbeatEvent): ShareHe
   const { initializeRetryIntervalMs: retryIntervalMs } = step.config.share
   const nowMs = step.now.monotonicMs
   const missing = withoutState(group, { topics: step.topics, nowMs, retryIntervalMs })
-  // A higher state epoch fences earlier requests that are still in progress.
+  // The group epoch is also the state epoch of requests to the share coordinator. A repeated
+  // request needs a higher one, to fence the earlier request if that is still in progress.
   const must =
     !isKnown ||
     !sameSubscription(before, told) ||

@@ -1,6 +1,6 @@
 // AlterShareGroupOffsets and DeleteShareGroupOffsets: set or delete the start offsets of an empty
-// share group. They change the state of share partitions; state-done.ts handles the store's
-// response.
+// share group. They change the state of share partitions; state-done.ts handles the share
+// coordinator's response.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'

@@ -5,7 +5,7 @@ import { joinEpoch, leaveEpoch } from '../consumer/consumer-member.ts'
 import { identifierBytesMax } from '../limits.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'
 
-/** Kafka's clients send a UUID in a shorter form. */
+/** The length of a UUID in its usual text form; Kafka's clients send a shorter form. */
 const memberIdLengthMax = 36
 
 export function shareHeartbeatProblem(request: ShareHeartbeatRequest): string | null {

@@ -1,5 +1,6 @@
 // A share group (KIP-932): its members and targets, and which share partitions have a state at the
-// share coordinator. Only changed by apply.ts. Time, records and responses are handled elsewhere.
+// share coordinator. Only apply.ts changes these; fields that are not stored, such as sessions, are
+// set by the code that handles requests and timeouts.
 
 import { noDeadline } from '../classic/classic-member.ts'
 import { noPartitions, type Partitions } from '../consumer/partitions.ts'
@@ -50,11 +51,11 @@ export class ShareGroup {
   hasFailedState = false
   /** The states of the group's partitions are being deleted, and then the group. */
   isGoing = false
-  /** The write that deletes the group, while it is in progress; requests wait for it. */
+  /** The write that deletes the group, while it is in progress; most requests wait for it. */
   deletionWriteId: number | null = null
   /** When the group's timer fires. */
   timerAtMs = noDeadline
-  /** Version of the topics for which metadataHash was last checked. */
+  /** The TopicsView.version for which metadataHash was last checked. */
   topicsVersion = -1
   readonly #subscribers = new Map<string, number>()
 

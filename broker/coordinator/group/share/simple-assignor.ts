@@ -1,6 +1,7 @@
 // The `simple` assignor of share groups (KIP-932). The numbers of members per partition, and of
-// partitions per member, differ by one at most, and members keep as many of their partitions as
-// this allows. Pure.
+// partitions per member, differ by one at most: over all topics if all members have the same
+// subscription, otherwise within each topic. Members keep their previous partitions where there is
+// room. Pure.
 
 import type { Partitions } from '../consumer/partitions.ts'
 

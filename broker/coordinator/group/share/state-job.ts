@@ -32,7 +32,7 @@ export interface StateJob {
   readonly groupId: string
   readonly topics: StateTopics
   readonly stateEpoch: number
-  /** By topic id and partition; -1 if the first leader should decide. */
+  /** By topic id and partition; if missing or -1, the share partition's first leader decides. */
   readonly startOffsets: ReadonlyMap<string, ReadonlyMap<number, number>>
   readonly reason: StateJobReason
 }

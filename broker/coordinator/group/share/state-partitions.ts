@@ -5,7 +5,7 @@ import type { ShareGroup, StatePartitions, StateTopic } from './share-group.ts'
 
 export type StateTopics = ReadonlyMap<string, StateTopic>
 
-/** A requested state that does not exist after this time is requested again. */
+/** A requested state that does not exist after `retryIntervalMs` is requested again. */
 interface Asking {
   readonly topics: TopicsView
   readonly nowMs: number
@@ -57,7 +57,7 @@ export function rememberAsked(
   }
 }
 
-/** Whether a subscribed partition has no state yet. */
+/** Whether the state of a subscribed partition was requested and does not exist yet. */
 export function awaitsState(group: ShareGroup): boolean {
   const { initializing, initialized } = group.statePartitions
   for (const [topicId, { name, partitions }] of initializing) {

@@ -116,7 +116,10 @@ function storeMember(
   return true
 }
 
-/** The first member defines the group's topology; members with an older one get a status. */
+/**
+ * The first member defines the group's topology. A different one is refused, unless its epoch is
+ * older (see `staleness`).
+ */
 function refreshTopology(
   changes: Changes,
   group: StreamsGroup,
@@ -141,7 +144,8 @@ function staleness({ topology }: StreamsGroup, { topologyEpoch }: StreamsMember)
 }
 
 /**
- * Increases the group's epoch if `mustBump` is set, or if topics have changed that tasks depend on.
+ * Increases the group's epoch if `mustBump` is set, or if the topology's topics, its readiness or
+ * the settings for assignments have changed.
  */
 function refreshEpoch(step: Step, changes: Changes, group: StreamsGroup, mustBump: boolean): void {
   const { groupId, topology } = group

@@ -1,5 +1,6 @@
-// Checks who may commit and fetch offsets in a streams group: members with their current epoch, or
-// with an earlier one for inputs of active tasks that they have had since then (KIP-1251).
+// Checks who may commit and fetch offsets in a streams group. Members need their current epoch; a
+// commit may also have an earlier one, for inputs of active tasks that the member has had since
+// then (KIP-1251). Clients outside the group may fetch, and may commit while it is empty.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { CommitOffsetsEvent } from '../events.ts'

@@ -1,6 +1,7 @@
 // Computes the partition counts of a topology's internal topics. A repartition topic has as many as
-// its inputs, or as configured; joined topics have the same number; changelogs have one for each
-// task. Pure; follows Kafka's RepartitionTopics, CopartitionedTopicsEnforcer and ChangelogTopics.
+// configured, or else as the largest input of the subtopology that writes it; joined topics have
+// the same number; changelogs have one for each task. Pure; follows Kafka's RepartitionTopics,
+// CopartitionedTopicsEnforcer and ChangelogTopics.
 
 import { BrokerError } from '../../../errors.ts'
 import type { TopicsView } from '../topics-view.ts'
@@ -163,7 +164,7 @@ class PartitionCounts {
   }
 }
 
-/** Not Math.max: a topology may have more topics than a function can have arguments. */
+/** Not Math.max(...counts), which fails for very long lists. */
 function largest(counts: Iterable<number>): number {
   let most = Number.NEGATIVE_INFINITY
   for (const count of counts) most = Math.max(most, count)

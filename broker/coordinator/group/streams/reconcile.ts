@@ -1,6 +1,7 @@
 // Reconciles the tasks of a member with its target (KIP-1071). The member first gives up tasks that
 // are not in the target, then moves to the target's epoch and gets tasks that others have given up.
-// A task is never twice in one process. Pure; follows Kafka's CurrentAssignmentBuilder.
+// An active task is never in two processes, and no task is twice in one process, in any roles.
+// Pure; follows Kafka's CurrentAssignmentBuilder.
 
 import { assertNever } from '../../../assert.ts'
 import { BrokerError } from '../../../errors.ts'
@@ -75,7 +76,8 @@ function nextTasks(
   const kept = { active: active.kept, standby: asSets(standby.kept), warmup: asSets(warmup.kept) }
   const moved = { ...member, previousMemberEpoch: member.memberEpoch }
   if (!isNone(revoked) && (how.owned === null || overlap(how.owned, revoked))) {
-    // The member keeps its epoch until it has given them up.
+    // The member does not move to the target's epoch until it has given up these tasks. It keeps
+    // its epoch, or gets the next one if it has just completed an earlier revocation.
     return {
       ...moved,
       state: 'UnrevokedTasks',

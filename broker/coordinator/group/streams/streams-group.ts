@@ -1,7 +1,7 @@
 // A group of Kafka Streams (KIP-1071): the contents of its records, and which processes have which
-// tasks. Only changed by apply.ts, except for data that is not stored (existing topics, endpoints,
-// a requested shutdown), which a new coordinator collects again. Time, records and responses are
-// handled elsewhere.
+// tasks. Only apply.ts changes these. Fields that are not stored (deadlines, existing topics, the
+// endpoint epoch, a requested shutdown) are set by the code that handles requests and timeouts, and
+// start afresh at a new coordinator.
 
 import { noDeadline } from '../classic/classic-member.ts'
 import type { ConfiguredTopology } from './configured-topology.ts'
@@ -28,7 +28,7 @@ export class StreamsGroup {
   groupEpoch = 1
   metadataHash = 0n
   validatedTopologyEpoch = -1
-  /** The configuration that the last assignment was created with. */
+  /** The settings for the assignment of the current group epoch, which may not exist yet. */
   assignmentConfigs: ReadonlyMap<string, string> = new Map()
   assignmentEpoch = 1
   assignmentTimestampMs = 0
@@ -40,15 +40,15 @@ export class StreamsGroup {
   configured: ConfiguredTopology | null = null
   /** The member that requested a shutdown of the whole application. */
   shutdownAskedBy: string | null = null
-  /** Increases when a member with an endpoint gets other tasks. */
+  /** Increases when a member with an endpoint joins or gets other tasks. */
   endpointEpoch = 0
-  /** Until this time a new group waits for more members. */
+  /** Until this time a group that was new or empty waits for more members. */
   initialDelayUntilMs = noDeadline
-  /** The write that deletes the group, while it is in progress; requests wait for it. */
+  /** The write that deletes the group, while it is in progress; most requests wait for it. */
   deletionWriteId: number | null = null
   /** When the group's timer fires. */
   timerAtMs = noDeadline
-  /** Version of the topics for which metadataHash was last checked. */
+  /** The TopicsView.version for which metadataHash was last checked. */
   topicsVersion = -1
   /** By role, subtopology and partition: number of members of each process with the task. */
   readonly #owners: Record<Role, Map<string, Map<number, Map<string, number>>>> = {

@@ -35,7 +35,7 @@ export interface StreamsMember {
   readonly previousMemberEpoch: number
   readonly state: StreamsMemberState
   readonly assigned: OwnedTasks
-  /** Tasks that the member must give up; no other member gets them until it confirms that. */
+  /** Tasks that the member must give up; they count as its own until it confirms that. */
   readonly pendingRevocation: OwnedTasks
 }
 

@@ -21,8 +21,8 @@ export function assignmentConfigs(step: Step, groupId: string): ReadonlyMap<stri
 export type Delay = 'initial' | 'interval' | null
 
 /**
- * A new group waits for more members; later ones wait for the minimum interval between assignments
- * (KIP-1263).
+ * The first assignment of a new or empty group waits for more members; later ones wait for the
+ * minimum interval between assignments (KIP-1263).
  */
 export function delayOf(step: Step, group: StreamsGroup): Delay {
   if (group.assignmentEpoch >= group.groupEpoch) return null
@@ -49,7 +49,7 @@ export function refreshTarget(step: Step, changes: Changes, group: StreamsGroup)
   changeStreams(changes, { type: 'targetEpoch', groupId, value })
 }
 
-/** No member gets tasks while topics of the topology are missing. */
+/** No member gets tasks while topics of the topology are missing or wrongly partitioned. */
 function newTargets(group: StreamsGroup): ReadonlyMap<string, AssignedTasks> {
   const { configured } = group
   if (configured === null || !isReady(configured)) return new Map()

@@ -1,5 +1,5 @@
 // Sets of tasks of a streams group by subtopology id: targets and assignments, as active tasks,
-// standbys and warm-ups. Immutable; every function returns a new one.
+// standbys and warm-ups. Immutable: no function changes its arguments.
 
 import {
   type AssignedPartitions,

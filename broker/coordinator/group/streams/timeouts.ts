@@ -1,5 +1,5 @@
 // Handles the deadlines of a streams group: removes members that sent no heartbeat or did not give
-// up tasks in time, and creates the first assignment of a new group after its initial delay. Each
+// up tasks in time, and creates the assignment that waited for the initial rebalance delay. Each
 // group has one timer; when it fires, everything that is due is handled.
 
 import { Changes } from '../changes.ts'

@@ -1,5 +1,5 @@
 // The topology of a streams group, as sent by its first member and stored: inputs and outputs of
-// each subtopology. All later members must have the same one. Immutable.
+// each subtopology. Later members must have the same one, or one with an older epoch. Immutable.
 
 import { streamsGroupTopologyValue } from '@samsa/proto/kafka/streams-group-records'
 import { encodeVersioned } from '@samsa/proto/kafka/versioned'
