@@ -1,5 +1,5 @@
 // DescribeProducers (key 61), version 0: the idempotent producers known to a partition's leader
-// (KIP-664), and the records that a topic with delivery.target has yet to deliver.
+// (KIP-664), and the records that a topic with delivery.target or queue.enable has yet to deliver.
 // Differs from Kafka: also returns the partition's held (not yet delivered) records, if the request
 // asks for them in Samsa's tagged field `samsaHeld`.
 

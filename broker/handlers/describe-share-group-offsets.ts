@@ -90,7 +90,8 @@ async function describeTopic(
   let states = await read()
   const measured = () => partitions.filter((_, index) => hasLag(states[index]))
   if (measured().length > 0 && services.topicConfig(topicName).queue.isEnabled) {
-    // Expired records do not count as lag, even if no fetch has noticed their expiry yet.
+    // Records whose time to live (x-ttl-ms, message.ttl.ms) has passed do not count as lag, even if
+    // no fetch has noticed that yet.
     await services.settleShares(groupId, topic, measured())
     states = await read()
   }

@@ -58,7 +58,7 @@ async function readAll(work: FetchWork, waitMaxMs: number): Promise<readonly Par
   }
 }
 
-/** Null if there were too few records; then it has waited for more. */
+/** Null if it has waited for more records, and the partitions must be checked again. */
 async function readOnce(
   work: FetchWork,
   wait: RecordsWait,
@@ -67,7 +67,7 @@ async function readOnce(
   const { services, context } = work
   const { clock, timers } = services
   const reads: PartitionRead[] = []
-  // From now on new records are counted, so that they need not be searched for.
+  // `wait` counts the bytes that arrive from now on, so they need not be looked up in the log.
   await inTimeSlices(lookAtAll(work, { reads, onServed: (partition) => wait.watch(partition) }))
   for (const read of reads) {
     if (!read.needsLog) continue

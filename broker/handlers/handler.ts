@@ -33,8 +33,8 @@ export type RequestOf<N extends ApiName> = Decoded<(typeof apis)[N]['request']>
 export type ResponseOf<N extends ApiName> = Encodable<(typeof apis)[N]['response']>
 
 /**
- * Completes an abbreviated request before authorization. Without an authorizer, the handler does
- * that itself.
+ * Adds what a request leaves out, such as the topics of its fetch session, before authorization.
+ * Not called without an authorizer: a handler that needs the complete request then builds it.
  */
 export type Completion<N extends ApiName> = (
   request: RequestOf<N>,

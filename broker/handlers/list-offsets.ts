@@ -63,7 +63,10 @@ export const listOffsets: Handler<'listOffsets'> = async (request, services, con
   return { topics }
 }
 
-/** As in Kafka these are refused without a look-up, which may read a file. */
+/**
+ * Partitions named more than once. As in Kafka, they are refused without a look-up, which may read
+ * a file.
+ */
 async function repeatedPartitions({
   topics,
 }: RequestOf<'listOffsets'>): Promise<ReadonlySet<string>> {

@@ -82,7 +82,7 @@ class ProduceWork {
   readonly #services: Services
   readonly #terms: AckTerms
   readonly #started: Started[] = []
-  /** Partitions whose leadership is just starting. */
+  /** Appends that wait for a leadership that is just starting, and waiting transactional ones. */
   readonly #late: Promise<void>[] = []
   /** Large batches that are checked in another thread, and later ones of the same partition. */
   readonly #large: Promise<void>[] = []
@@ -100,7 +100,7 @@ class ProduceWork {
     answer: ProduceAnswer,
   ) {
     this.#services = services
-    // Also for acks=0: a failed append is reported by closing the connection.
+    // acks=0 waits for the leader, too: a failed append is reported by closing the connection.
     const acks = request.acks === acksAll ? 'all' : 'leader'
     this.#terms = { acks, timeoutMs: request.timeoutMs }
     this.#transactionalId = request.transactionalId ?? ''
@@ -202,7 +202,10 @@ class ProduceWork {
     }
   }
 
-  /** After a retriable error, the producer's batches in flight get one, too. */
+  /**
+   * Remembers a retriable error, so that the producer's later batches in flight get one, too
+   * (partition-io/refused-batches.ts).
+   */
   #refuse({ partition, batch, result }: TransactionalBatch, error: unknown): void {
     const place = { topicId: partition.topicId, partition: partition.index }
     this.#services.appends.onRefused(place, batch, error)

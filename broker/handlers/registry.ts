@@ -1,5 +1,4 @@
-// All APIs served by this node, ordered by key. ApiVersions and docs/COMPATIBILITY.md are derived
-// from this list.
+// All APIs served by this node. ApiVersions and docs/COMPATIBILITY.md are derived from this list.
 
 import { type Registration, register } from '../request/api-table.ts'
 import { addOffsetsToTxn } from './add-offsets-to-txn.ts'

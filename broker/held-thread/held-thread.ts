@@ -1,4 +1,5 @@
-// Keeps the indexes of hold logs in a worker thread, which runs from the first request until close.
+// Keeps the SQLite indexes of undelivered records (held/hold-index.ts) in a worker thread, which
+// runs from the first request until close.
 
 import type { Timers } from '../clock.ts'
 import type { IndexAnswer, IndexRequest } from '../held/hold-indexes.ts'

@@ -1,4 +1,4 @@
-// The messages of the thread that keeps the indexes of hold logs.
+// The messages of the thread that keeps the indexes of undelivered records (held/hold-indexes.ts).
 
 import { isMarkedAsUntransferable } from 'node:worker_threads'
 import type { IndexAnswer, IndexRequest } from '../held/hold-indexes.ts'

@@ -1,4 +1,5 @@
-// Entry point of the thread that keeps the indexes of hold logs. Handles one request at a time.
+// Entry point of the thread that keeps the indexes of undelivered records (held/hold-indexes.ts).
+// Handles one request at a time.
 
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'

@@ -1,5 +1,6 @@
-// Decides what the leader of a hold log delivers next. Pure: events in, effects out. Due records
-// are planned, written to the log's journal, and sent once that is committed. Each target partition
+// Decides what the leader of a hold log (held-topics.ts) delivers next. Pure: events in, effects
+// out. Due records are grouped into parts, one batch for one target partition each. A part is
+// written to the log's journal (journal.ts), and sent once that is committed. Each target partition
 // has at most one part in flight; a slow one does not delay the others. Owns the parts in flight.
 
 import type { SentPart } from './hold-index.ts'
@@ -42,8 +43,9 @@ interface UnderWay {
 }
 
 /**
- * A delivered part stays open in the journal for this long, because the next part closes it without
- * an extra entry. A new leader that finds it open only repeats the idempotent send.
+ * The journal shows a delivered part as in flight for up to this long, because the next part for
+ * its partition closes it without an extra entry. A new leader that finds it open only repeats the
+ * idempotent send.
  */
 const closeAfterMs = 1_000
 /** A record that the target refuses is sent again after this time. */

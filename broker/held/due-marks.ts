@@ -1,5 +1,6 @@
-// Where the search for due records starts, so that the backlog of a stalled target partition is
-// scanned once and not in every plan. Pure, and only in memory.
+// Where the search for due delayed records (due-search.ts) starts, so that the backlog of a stalled
+// target partition is scanned once and not in every search. A target partition is busy while it
+// cannot take another batch. Pure, and only in memory.
 
 /** A position in the order of delivery. */
 export interface Mark {

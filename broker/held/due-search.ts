@@ -13,10 +13,13 @@ export interface DueRecord extends Mark {
 
 export interface DueQuery {
   readonly nowMs: number
-  /** Selects half messages whose questions are due, instead of records to deliver. */
+  /**
+   * Selects, instead of records to deliver, the half messages whose producers are due to be asked
+   * for a commit or rollback (docs/DELAYS.md).
+   */
   readonly isQuestion: boolean
   readonly partitionCount: number
-  /** Target partitions that cannot take another part now. */
+  /** Target partitions that cannot take another batch now. */
   readonly busy: readonly number[]
   readonly limit: number
   /** The result ends with the record that exceeds this total size. */

@@ -1,5 +1,7 @@
-// Applies the batches of a hold log to its index: waiting records, replacements and cancels by
-// name, transactions, and the journal of deliveries. The same log always gives the same index.
+// Applies the batches of a hold log (held-topics.ts) to its index of undelivered records
+// (hold-index.ts): new records, replacements and cancels by name (x-delay-id), half messages
+// (docs/DELAYS.md), transactions, and the journal of deliveries (journal.ts). The same log and
+// options always give the same index.
 
 import { hash } from 'node:crypto'
 import {
@@ -24,7 +26,9 @@ import { journalParts } from './journal.ts'
 import { type Location, locator } from './locations.ts'
 
 export interface FoldOptions {
-  /** The topic delivers to itself: only its held records are indexed. */
+  /**
+   * The topic delivers to itself (queue.enable): only records hidden from consumers are indexed.
+   */
   readonly isOwn: boolean
   readonly questions: QuestionTimes
 }
@@ -129,8 +133,8 @@ export function nameDigest(name: Buffer | string): Buffer {
 }
 
 /**
- * Returns null (due at once) for invalid headers, which records from before the topic had a target
- * may have.
+ * Returns null (no delay) for invalid headers, which records from before the topic had a target may
+ * have.
  */
 function knownDelay(cursor: RecordCursor): Delay | null {
   try {

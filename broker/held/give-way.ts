@@ -1,7 +1,8 @@
-// Lets other threads run in the middle of the index's work. Linux may queue a woken thread behind a
-// running one until the next tick, up to 4 ms, even if another processor is idle: during a burst of
-// deliveries, that delays other producers. A lower priority is no remedy, because deliveries must
-// be punctual on a busy machine, too.
+// Lets other threads run during long work of the thread that indexes and delivers delayed records
+// (hold-indexes.ts). Linux may queue a woken thread behind a running one until the next tick, up to
+// 4 ms, even if another processor is idle: during a burst of deliveries, that delays other
+// producers. A lower priority is no remedy, because deliveries must be punctual on a busy machine,
+// too.
 
 import { native } from '@samsa/proto/record/native'
 

@@ -1,5 +1,6 @@
-// The hold logs of a node: the replicas here of topics with delivery.target, and of those with
-// queue.enable, which deliver to themselves. Follows the metadata. Owns their table.
+// The hold logs of a node. A hold log is a partition in which records wait until they are due, and
+// are then appended to a target: the topic named by delivery.target or, with queue.enable, the same
+// partition (docs/DELAYS.md). Follows the metadata, and owns a HoldReplica for each local replica.
 
 import {
   configKey,

@@ -1,6 +1,8 @@
-// The records that a hold log still has to deliver, by due time, offset and name. An SQLite table
-// derived from the log, so that millions of records need little memory and a restart reads only new
-// batches. Owns the table; fold.ts decides on its changes. Runs in the thread of held-thread/.
+// The records that a hold log (held-topics.ts) still has to deliver, by due time, offset and name.
+// They include half messages, which wait for their producer's commit or rollback; a question asks
+// the producer for that decision (docs/DELAYS.md). An SQLite table derived from the log, so that
+// millions of records need little memory and a restart reads only new batches. Owns the table;
+// fold.ts decides on its changes. Runs in the thread of held-thread/.
 
 import { DatabaseSync, type StatementSync } from 'node:sqlite'
 import { type DueQuery, type DueRecord, DueSearch } from './due-search.ts'
@@ -165,7 +167,7 @@ export class HoldIndex {
     return this.#pending
   }
 
-  /** Records that were cancelled or replaced since the file was opened. */
+  /** Records that were cancelled, replaced or rolled back since the file was opened. */
   get cancelled(): number {
     return this.#cancelled
   }

@@ -1,4 +1,5 @@
-// Answers requests to the indexes of all hold logs of a node. Runs in a worker thread, because
+// Answers requests to a node's indexes of undelivered records (hold-index.ts), one for each hold
+// log (held-topics.ts), and builds the batches that deliver them. Runs in a worker thread, because
 // SQLite, decompression and checksums would block the event loop. Owns the open indexes.
 
 import { rmSync } from 'node:fs'

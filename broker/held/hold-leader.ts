@@ -1,5 +1,6 @@
-// Delivers the records of one hold log while this node leads it, by carrying out the effects of
-// deliveries.ts. Ends with the leadership; the next leader sends the parts in flight again.
+// Delivers the records of one hold log (held-topics.ts) while this node leads it, by carrying out
+// the effects of deliveries.ts. Ends with the leadership; the next leader sends the parts (batches
+// for one target partition each, see journal.ts) that were in flight again.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { recordCount } from '@samsa/proto/record/batch'
@@ -24,7 +25,10 @@ export interface HoldLeaderOptions {
   /** The target topics for records and for questions; topics that do not exist are left out. */
   readonly destinations: () => readonly Destination[]
   readonly nextProducerId: () => Promise<number>
-  /** The time that all clocks have reached. The node's own clock alone is never used. */
+  /**
+   * A time that both this node's clock and the cluster's have reached (peer/cluster-time.ts), so
+   * that one wrong clock delivers nothing early.
+   */
   readonly reachedMs: () => number
   readonly timers: Timers
   readonly tracing?: Tracing
@@ -34,7 +38,10 @@ export interface HoldLeaderOptions {
 }
 
 export interface Destination {
-  /** The topic gets the questions to the producers of half messages. */
+  /**
+   * The topic is delivery.questions.topic, where producers are asked to commit or roll back their
+   * half messages (docs/DELAYS.md).
+   */
   readonly isQuestion: boolean
   readonly topic: TopicImage
   readonly batchBytesMax: number
@@ -53,7 +60,10 @@ const never = Number.POSITIVE_INFINITY
 const noTimeoutMs = 2 ** 31
 /** Fraction of a batch for records; the rest is for added headers and the batch header. */
 const spareShare = 0.8
-/** How long a plan waits for a batch, so that a slow read does not delay the other targets. */
+/**
+ * Longest wait of the next plan for a batch that is being built, so that a slow read does not delay
+ * the other targets.
+ */
 const buildWaitMsMax = 20
 const partBytesMax = 1024 * 1024
 

@@ -1,6 +1,6 @@
 // One replica of a hold log: a partition of a topic with delivery.target or queue.enable. Keeps its
-// index up to date in any role, and delivers its records while this node leads. Owns the index feed
-// and the HoldLeader.
+// index of undelivered records (hold-index.ts) up to date in any role, and delivers them while this
+// node leads. Owns the IndexFeed and the HoldLeader.
 
 import type { AdvanceListener, Partition } from '../replica/partition.ts'
 import type { QuestionTimes } from './hold-index.ts'
@@ -13,7 +13,7 @@ export interface HoldReplicaOptions
   extends Omit<HoldLeaderOptions, 'leading' | 'feed' | 'onFault' | 'onRefused'> {
   readonly partition: Partition
   readonly indexes: Indexes
-  /** Whether the topic delivers to itself; most of its records are then not delayed. */
+  /** Whether the topic delivers to itself (queue.enable); most records are then not delayed. */
   readonly isOwn: boolean
   readonly questions: () => QuestionTimes
   /** Resolves once the previous replica of this partition has closed. */
@@ -26,7 +26,7 @@ export interface HeldState {
   readonly count: number
   /** The current time on the clock that deliveries use. */
   readonly nowMs: number
-  /** Names and keys are included only if consumers cannot read the records. */
+  /** Names and keys are included only if the topic delivers to itself (see shown-records.ts). */
   readonly records: readonly ShownRecord[]
 }
 

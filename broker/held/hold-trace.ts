@@ -1,5 +1,5 @@
-// Derives trace events for the sampled records of a hold log: from the changes of its index, and
-// from the parts that a target has appended. Pure.
+// Derives trace events for the sampled records of a hold log (held-topics.ts): from the changes of
+// its index (hold-index.ts), and from the batches that a target has appended. Pure.
 
 import { isSampled, type TraceEvent, traceKey } from '../trace/event.ts'
 import type { HeldEntry, HoldWatcher, SentPart } from './hold-index.ts'
@@ -9,7 +9,7 @@ export interface Traced extends Pick<TraceEvent, 'topic' | 'partition'> {
   readonly share: number
 }
 
-/** Events for one read of the log; the others are left out. */
+/** Most events for one read of the log; further ones are left out. */
 const foldedEventsMax = 2_000
 
 export class HoldTrace implements HoldWatcher {

@@ -1,5 +1,6 @@
-// Keeps the index of a hold log up to date, on leaders and followers, so that a new leader need not
-// read the waiting records. Sets the offset from which the log must be kept. Owns the index's file.
+// Feeds the committed batches of a hold log (held-topics.ts) to its index of undelivered records
+// (hold-index.ts), on leaders and followers, so that a new leader need not read the waiting
+// records. Sets the offset from which the log must be kept. Owns the index's file.
 
 import { batchSize, isControl, isHolding, leaderEpoch, nextOffset } from '@samsa/proto/record/batch'
 import { BrokerError } from '../errors.ts'
@@ -17,7 +18,10 @@ export interface Indexes {
   ): Promise<IndexAnswer<Type>>
 }
 
-/** `own` is for a topic that delivers to itself. Changing that setting builds a new index. */
+/**
+ * `own` is for a topic that delivers to itself (queue.enable), `other` for one with
+ * delivery.target. Changing between them builds a new index.
+ */
 const fileNames = { own: 'delayed.index', other: 'held.index' }
 /** Bytes of one read: a few milliseconds of work for the index. */
 const readBytes = 1024 * 1024
@@ -64,7 +68,7 @@ export class IndexFeed implements Indexes {
     this.#last = closed
   }
 
-  /** Null until the index is open. */
+  /** Null until the index is open, and after a failure until `catchUp` has reopened it. */
   get status(): IndexStatus | null {
     return this.#status
   }

@@ -1,6 +1,7 @@
-// The journal of a hold log: control records in the log itself, which every client skips. An entry
-// says which records the leader will deliver, and with which producer id; it is committed before
-// they are sent. So the next leader sends the same batch again, and the target detects duplicates.
+// The journal of a hold log (held-topics.ts): control records in the log itself, which clients skip
+// (except kafka-go, see docs/DELAYS.md). An entry says which records the leader will deliver, and
+// with which producer id; it is committed before they are sent. So the next leader sends the same
+// batch again, and the target detects duplicates.
 
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -15,7 +16,10 @@ import { array, boolean, int32, int64, uuid } from '@samsa/proto/wire/types'
 export interface Part {
   readonly topicId: string
   readonly partition: number
-  /** The records are questions to the producers of half messages; the messages keep waiting. */
+  /**
+   * The records are half messages, sent to ask their producers for a commit or rollback
+   * (docs/DELAYS.md); the messages keep waiting.
+   */
   readonly isQuestion: boolean
   readonly producerId: number
   /** Last offset of the producer's previous batch in the target; -1 if there is none. */

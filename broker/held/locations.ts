@@ -1,7 +1,7 @@
-// Where a held record lies within a large batch, and which reads a delivery needs. The records of a
-// batch fall due at different times, and reading the whole batch for each would cost a thousand
-// times their size. A location is only a hint: its bytes are used only if the checksum matches.
-// Pure.
+// Where a record that waits for its delivery lies within a large batch, and which reads a delivery
+// needs. The records of a batch fall due at different times, and reading the whole batch for each
+// would cost a thousand times their size. A location is only a hint: its bytes are used only if the
+// checksum matches. Pure.
 
 import {
   batchField,
@@ -18,7 +18,9 @@ import type { RecordCursor } from '@samsa/proto/record/record-cursor'
 import type { Excerpt } from '../log/partition-log.ts'
 
 export interface Location extends Excerpt {
-  /** Checksum of the batch's header and the record. */
+  /**
+   * Checksum of the batch's header and the record; 0 if the batch is compressed, and read whole.
+   */
   readonly checksum: number
 }
 

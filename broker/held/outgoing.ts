@@ -1,5 +1,6 @@
-// Builds the batch for a target from records of the hold log. A delivered record has the time of
-// its delivery as its timestamp, and no header that would delay it again, here or in a mirror.
+// Builds the batch for a target partition from due records of a hold log (held-topics.ts). A
+// delivered record has the time of its delivery as its timestamp, and no header that would delay it
+// again, here or in a mirror.
 
 import {
   baseOffset,
@@ -41,7 +42,7 @@ interface Origin {
   readonly nowMs: number
 }
 
-/** Collects the records of a part from reads of the log. */
+/** Collects the records of one such batch (a `Part` of journal.ts) from reads of the log. */
 export class Outgoing {
   readonly #part: OutgoingPart
   readonly #from: Origin
@@ -179,7 +180,10 @@ function deliveredHeaders(
   return headers
 }
 
-/** A question includes the half message, so that its producer can identify it. */
+/**
+ * A question asks a producer to commit or roll back its half message (docs/DELAYS.md). It is a copy
+ * of the message, so that the producer can identify it.
+ */
 function questionHeaders(cursor: RecordCursor, { index }: Origin): RecordHeader[] {
   const headers = cursor.headers().map(({ key, value }) => {
     return { key: key === delayHeaders.half ? delayHeaders.question : key, value }

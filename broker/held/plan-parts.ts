@@ -1,5 +1,6 @@
-// Divides due records among the target's partitions: keyed records as a producer would, others to a
-// partition with room. Pure. Records for one partition keep the order of their due times.
+// Divides due delayed records into parts, one batch for each partition of their target topic: keyed
+// records as a producer would, others to a partition with room. Pure. Records for one partition
+// keep the order of their due times.
 
 import type { DueRecord } from './due-search.ts'
 

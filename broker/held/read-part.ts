@@ -1,5 +1,5 @@
-// Reads the records of a part from the hold log, and has the index thread build the target's batch
-// from them.
+// Reads the records of a part (the due records for one target partition, see journal.ts) from the
+// log they wait in, and has the index thread (hold-indexes.ts) build the target's batch from them.
 
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { SentPart } from './hold-index.ts'

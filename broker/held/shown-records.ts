@@ -1,5 +1,5 @@
-// Reads the names and keys of records that wait in their own topic, for listings of waiting
-// records: consumers cannot read them there.
+// Reads the names and keys of delayed records on a topic with queue.enable, for listings of waiting
+// records: they are hidden from consumers there.
 
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { batchRecords } from '@samsa/proto/record/records'
@@ -12,7 +12,10 @@ export interface ShownRecord extends ListedRecord {
   readonly key: Buffer | null
 }
 
-/** Each record may be in a separate batch, which must be read and decompressed. */
+/**
+ * Most records whose name and key are read: each may be in a separate batch, which must be read and
+ * decompressed.
+ */
 const shownMax = 100
 
 const nameHeaders: readonly string[] = [delayHeaders.id, delayHeaders.half]

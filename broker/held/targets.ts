@@ -1,5 +1,5 @@
-// Sends batches to target partitions, and retries until each is appended or permanently refused.
-// Does not know which nodes lead the partitions.
+// Sends batches of due delayed records to their target partitions, and retries until each is
+// appended or permanently refused. Does not know which nodes lead the partitions.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Timers } from '../clock.ts'

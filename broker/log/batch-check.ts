@@ -132,7 +132,7 @@ function checkProduced(batch: Buffer, check: BatchCheck, unpackedBytes: number):
   return stored
 }
 
-/** A batch written by a coordinator. */
+/** A batch of the broker itself (origin `coordinator`): not validated, only recompressed. */
 function checkOwn(batch: Buffer, { config }: BatchCheck, unpackedBytes: number): Buffer {
   assert(batch.length >= batchHeaderBytes && batchSize(batch, 0) === batch.length, 'one batch')
   const packing = packingOf(batch, config)
@@ -142,8 +142,9 @@ function checkOwn(batch: Buffer, { config }: BatchCheck, unpackedBytes: number):
 }
 
 /**
- * Prepares a batch that has delayed records. It is stored uncompressed, so that consumers can be
- * given its other records without decompression.
+ * Prepares a batch with records that must be hidden from consumers (queue.enable, see
+ * held-records.ts). It is stored uncompressed, so that consumers can be given its other records
+ * without decompression.
  */
 function holdingBatch(batch: Buffer, { config }: BatchCheck, unpackedBytes: number): Buffer {
   const codec = compressionId(batch, 0)

@@ -1,5 +1,5 @@
-// Finds a base offset that has become too high, which the checksum does not cover. It looks like a
-// gap that compaction left, but the batch then reaches into the offsets of the next one.
+// Detects damage that has raised a batch's base offset, which the checksum does not cover. It looks
+// like a gap that compaction left, but the batch then reaches into the offsets of the next one.
 
 import { baseOffset, batchHeaderBytes, batchSize, lastOffset } from '@samsa/proto/record/batch'
 import type { Segment } from './segment.ts'

@@ -1,7 +1,8 @@
 // Reads for consumers. Some clients advance only by records (kafkajs, Sarama, kafka-go) and would
 // repeat a fetch without records forever. So a read skips batches without records visible to its
-// consumer, up to the next batch that has some. Only at the end of the log it returns such a batch,
-// the last one, by which other clients reach the end.
+// consumer, up to the next batch that has some (control records count). It returns such a batch
+// only at the end of the log, the last one, by which other clients reach the end, or where the
+// search has reached its limit.
 
 import {
   baseOffset,

@@ -1,6 +1,6 @@
 // Opens a log directory at start: locks it, reads its checkpoints, and loads or recovers its logs.
-// Damaged logs are reported and stay offline. After a clean shutdown nothing is scanned; the clean
-// shutdown file is deleted first.
+// Damaged logs are reported and stay offline. After a clean shutdown, logs need no recovery, except
+// those that the clean shutdown file lists; that file is deleted first.
 
 import { join } from 'node:path'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'

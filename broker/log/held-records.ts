@@ -1,5 +1,6 @@
-// Hides delayed records from consumers. On a topic with queue.enable they stay where they were
-// written, and held/ appends them again when they are due.
+// Hides delayed records from consumers, and likewise cancels, half messages and their decisions
+// (docs/DELAYS.md). On a topic with queue.enable they stay where they were written, and held/
+// appends the messages again when they are due.
 
 import {
   batchField,

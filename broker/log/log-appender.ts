@@ -150,7 +150,10 @@ export class LogAppender implements WriteHost {
     })
   }
 
-  /** Checks all batches before any is appended: valid, complete and starting at the log's end. */
+  /**
+   * Checks all batches before any is appended: valid, complete, and in order from the log's end on.
+   * Gaps are allowed.
+   */
   #checkReplicated(records: Buffer): void {
     let expected = this.#state.nextOffset
     try {

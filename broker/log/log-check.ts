@@ -82,7 +82,7 @@ export class DiskLogCheck implements LogCheck {
     return this.#state.blocked !== null || this.#cuts !== this.#state.cuts || this.#isGone
   }
 
-  /** Whether the segment was deleted, by retention or a truncation. */
+  /** Whether the segment was deleted, by retention, compaction or a truncation. */
   get #isGone(): boolean {
     return this.#segment === null || !this.#state.segments.all.includes(this.#segment)
   }

@@ -61,7 +61,7 @@ export class LogDirectory implements LogEnvironment {
   readonly logs = new Map<string, DiskPartitionLog>()
   /** Logs of other directories that are moving here: included in the checkpoints already. */
   readonly arriving = new Map<string, DiskPartitionLog>()
-  /** Their offsets stay in the checkpoints, for the start that can load them. */
+  /** Logs that could not be loaded. Their offsets stay in the checkpoints, for a later start. */
   readonly unloaded = new Map<string, UnloadedLog>()
   readonly recoveryPoints: OffsetCheckpoint
   readonly logStartOffsets: OffsetCheckpoint

@@ -43,7 +43,7 @@ export interface LoadOptions {
   readonly logStartOffset: number
   /** The log was compacted up to here: the cleaner's checkpoint. */
   readonly cleanedTo: number
-  /** Base offsets of the segments that another process may still write to, if any. */
+  /** Base offsets of the segments that another process may still write to (shared-segments.ts). */
   readonly shared?: ReadonlySet<number> | undefined
   readonly producerIdExpirationMs: number
   readonly nowMs: number
@@ -96,7 +96,7 @@ class LogLoader {
   async load(): Promise<LoadedLog> {
     const { directory, context, folder } = this.#options
     const listed = folder?.names ?? (await context.files.disk.list(directory))
-    // Finishing a swap replaces files.
+    // Finishing a swap of the cleaner replaces files, so what was read ahead would be outdated.
     const hasSwaps = listed.some((name) => name.endsWith(swapSuffix))
     if (folder !== undefined && !hasSwaps) this.#readAhead = folder.contents
     const found = await recoverSwaps(context.files, directory, listed)
@@ -116,8 +116,8 @@ class LogLoader {
     // is older.
     const isEmpty = endOffset === segments[0]?.baseOffset
     if (logStartOffset <= endOffset || isEmpty) return this.#finish(segments, snapshots, endOffset)
-    // The lost records had been deleted before. Their offsets may be known to readers, so they are
-    // not reused.
+    // The log ends below its checkpointed start: a crash lost records that had been deleted anyway.
+    // Their offsets may be known to readers, so they are not reused.
     await this.#removeFrom(segments, 0)
     const empty = this.#newSegment(logStartOffset)
     await empty.make()
@@ -267,8 +267,8 @@ class LogLoader {
   }
 
   /**
-   * Whether batches are missing before a segment. Below the recovery point, gaps are left by
-   * compaction.
+   * Whether a segment overlaps the previous one, or batches are missing before it. Below the
+   * recovery point, gaps are left by compaction.
    */
   #isApart({ baseOffset: base }: Segment, endOffset: number): boolean {
     return base < endOffset || (base > endOffset && base > this.#options.recoveryPoint)
@@ -323,7 +323,8 @@ class LogLoader {
   }
 
   /**
-   * Throws a LogDamagedError unless the bytes from the damage on were never flushed to the device.
+   * Throws a LogDamagedError if data follows the invalid bytes, unless a crash explains them: a
+   * page never reached the device, or the file ends within a batch.
    */
   async #requireTornTail(
     segment: Segment,
@@ -370,7 +371,8 @@ class LogLoader {
       : this.#indexOfRecoveryPoint(segments)
     for (let index = firstUnsafe; index < segments.length - 1; index++) {
       const written = list.at(index).freeze()
-      // The next flush writes the indexes from the recovery point on, and no others.
+      // A full disk is tolerated only from the recovery point on: the next flush writes those
+      // indexes, and no others.
       await (index >= firstUnflushed ? unlessFull(written) : written)
     }
     if (firstUnsafe >= segments.length) await list.active.activate()

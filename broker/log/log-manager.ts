@@ -14,10 +14,7 @@ import type { PartitionLog, TopicId } from './partition-log.ts'
 export interface LogManagerConfig {
   /** log.retention.check.interval.ms */
   readonly retentionCheckIntervalMs: number
-  /**
-   * log.flush.scheduler.interval.ms: how often flush.ms is checked, at least once a second if it is
-   * set.
-   */
+  /** log.flush.scheduler.interval.ms; unused here, because each log sets a timer for flush.ms. */
   readonly flushSchedulerIntervalMs: number
   /** log.flush.offset.checkpoint.interval.ms */
   readonly flushOffsetCheckpointIntervalMs: number
@@ -113,9 +110,10 @@ export interface LogManager {
   get(topic: string, partition: number): PartitionLog | undefined
   all(): Iterable<PartitionLog>
   /**
-   * The partition's log; a new one is created in the online directory with the fewest logs. A log
-   * of the same name with another topic id belongs to a deleted topic, and is deleted first.
-   * Rejects with KAFKA_STORAGE_ERROR if the log is damaged or offline, or no directory is online.
+   * The partition's log; a new one is created in the directory that `moveTo` named, or else in the
+   * online one with the fewest logs. A log of the same name with another topic id belongs to a
+   * deleted topic, and is deleted first. Rejects with KAFKA_STORAGE_ERROR if the log is damaged or
+   * offline, or no directory is online.
    */
   getOrCreate(
     topic: string,

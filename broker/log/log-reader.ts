@@ -67,7 +67,8 @@ export class LogReader {
   }
 
   async #readStored(options: ReadOptions): Promise<StoredRead & Order> {
-    // A snapshot of the list, used for both: retention may remove segments meanwhile.
+    // One snapshot of the list for both the records and the aborted transactions: retention may
+    // remove segments meanwhile.
     const segments = this.#segments.all.slice(this.#segments.indexFor(options.offset))
     const found = options.offset < options.upTo ? await this.#readRecords(segments, options) : null
     const records = found?.records ?? noRecords
@@ -104,8 +105,8 @@ export class LogReader {
   }
 
   /**
-   * Not less than the size of the batches in the range, and at most an index interval more; or at
-   * least `enough`. Only the ends of the range are looked up in an index.
+   * Not less than the size of the batches in the range, and up to about an index interval more at
+   * each end; or at least `enough`. Only the ends of the range are looked up in an index.
    */
   async bytesWithin(offset: number, upTo: number, enough: number): Promise<number> {
     let bytes = 0

@@ -30,8 +30,9 @@ export class LogState {
   /** The reasons in force, oldest first: they may overlap, and end in any order. */
   readonly #blocks: string[] = []
   /**
-   * In a topic with held records, retention keeps everything from this offset on. 0 until the
-   * undelivered records are known, so that nothing is deleted.
+   * In a topic whose records may wait for delivery (delivery.target, queue.enable), retention keeps
+   * everything from this offset on. 0 until the undelivered records are known, so that nothing is
+   * deleted.
    */
   keepFrom = 0
   /** Number of truncations. A read during one may have seen bytes that are gone. */

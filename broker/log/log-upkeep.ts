@@ -86,7 +86,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     // If retention has deleted the segment, the snapshot is all that is left of its producers.
     if (segments.all.includes(closed)) {
       await closed.freeze()
-      // No flush covers it if a truncation or a recovery left the recovery point at its end.
+      // No flush syncs its indexes if a truncation or a recovery left the recovery point at its
+      // end.
       if (next.baseOffset <= this.#state.recoveryPoint) await closed.syncIndexes()
     }
     await snapshots.write(next.baseOffset, snapshot, 'rebuildable')
@@ -112,7 +113,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   /** The writer and a flush may both need the file written, so writes are serialised. */
   #writeEpochs(durability: 'durable' | 'rebuildable'): Promise<void> {
     return this.#epochWrites.run(async () => {
-      // An emptied log has no epochs, so its first write waits here.
+      // A lowered log start must be durable before records are written. An emptied log has no
+      // epochs, so its first write comes here.
       if (this.#state.isStartLowered) await this.#checkpointLogStart()
       const { epochs, identity } = this.#state
       const version = epochs.version
@@ -151,7 +153,10 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     this.#state.flushed(Math.max(baseOffset, endOffset - 1))
   }
 
-  /** The writer and a flush may both need it, and each must wait for a sync that the other began. */
+  /**
+   * Syncs the folder if it has new files. The writer and a flush may both call this, and each must
+   * wait for a sync that the other began.
+   */
   #syncNewFiles(): Promise<void> {
     if (!this.#hasNewFiles) return this.#folderSync
     this.#hasNewFiles = false

@@ -1,5 +1,5 @@
 // Limits the open file descriptors of all logs: a file is opened when it is used, and those used
-// least recently are closed. Owns all files under the log directories.
+// least recently are closed. Owns the descriptors of segments and their indexes.
 
 import type { Disk, DiskFile, OpenMode } from '../disk/disk.ts'
 import { BrokerError } from '../errors.ts'

@@ -36,7 +36,10 @@ import type { PartitionLog, TopicId } from './partition-log.ts'
 import { ProducerMemory } from './producer/producer-memory.ts'
 import { SerialTasks } from './serial-tasks.ts'
 
-/** Rejects if a directory belongs to another node, or if none can be opened. */
+/**
+ * Rejects if a directory belongs to another node or cluster, or is locked by another process, or if
+ * none can be opened.
+ */
 export async function openLogManager(disk: Disk, options: LogManagerOptions): Promise<LogManager> {
   const manager = new DiskLogManager(disk, options)
   await manager.open()

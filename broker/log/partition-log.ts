@@ -15,8 +15,8 @@ export type TopicId = string
 
 /**
  * Who wrote a batch. `client`: checked against the rules for size, timestamps and sequence numbers;
- * control batches are refused. `coordinator`: written by this node's group and transaction
- * coordinators; the size is not limited, and control batches complete transactions.
+ * control batches are refused. `coordinator`: written by the broker itself, such as a coordinator's
+ * records and transaction markers; limited only by segment.bytes, and may be a control batch.
  */
 export type AppendOrigin = 'client' | 'coordinator'
 
@@ -28,7 +28,10 @@ export interface AppendOptions extends CheckOptions {
    * by `checkBatch`. Without it, the batch is checked here, however long that takes.
    */
   readonly check?: 'small' | 'done'
-  /** No client waits for it, so it may be written in a way that is slower but disturbs less. */
+  /**
+   * A batch of the cluster's own producers. No client waits for it, so it may be written in a way
+   * that is slower but disturbs less; the memory limit for producers does not apply.
+   */
   readonly isBackground?: boolean
 }
 
@@ -45,7 +48,7 @@ export interface Append {
   readonly written: Promise<void>
   readonly baseOffset: number
   readonly lastOffset: number
-  /** -1 if the topic keeps the producer's timestamps. */
+  /** -1 if the batch keeps the producer's timestamps, and on a follower. */
   readonly logAppendTimeMs: number
   readonly logStartOffset: number
   /**
@@ -68,8 +71,8 @@ export interface ReadOptions {
   /** Also return the aborted transactions of the range, for read_committed. */
   readonly abortedTransactions: boolean
   /**
-   * Skip batches without visible records, and search further for others. Without it, batches are
-   * returned as stored.
+   * Hide delayed records (held-records.ts), skip batches without visible records, and search
+   * further for others. Without it, batches are returned as stored.
    */
   readonly forConsumer?: boolean
   /** Also find out `isOutOfOrder`, which may take a second, small read. Not for consumers. */
@@ -127,7 +130,10 @@ export interface TimestampedOffset {
 }
 
 export interface EpochEndOffset {
-  /** The largest epoch in the log up to the requested one; -1 if there is none. */
+  /**
+   * The largest epoch in the log up to the requested one, or the requested one if all are larger;
+   * -1 if it is negative or above all epochs in the log.
+   */
   readonly epoch: number
   /** Where that epoch ends; -1 if there is none. */
   readonly endOffset: number
@@ -186,16 +192,20 @@ export interface PartitionLog {
   /** One past the last readable offset: written, and flushed if the topic requires it. */
   readonly logEndOffset: number
   readonly highWatermark: number
-  /** The first offset of the oldest open transaction, or the high watermark. */
+  /**
+   * The first offset of the oldest transaction that is open or has an uncommitted marker, or the
+   * high watermark if that is lower.
+   */
   readonly lastStableOffset: number
   readonly sizeBytes: number
   readonly segmentCount: number
-  /** The leader epoch of the last batch; -1 for an empty log without history. */
+  /** The latest leader epoch, which may have no batch yet; -1 for an empty log without history. */
   readonly latestEpoch: number
   /** Bytes of appends held in memory until they are written. Receive less while it is high. */
   readonly pendingBytes: number
   /**
-   * False once its directory has failed: everything but close() then throws KAFKA_STORAGE_ERROR.
+   * False once its directory has failed: reads, appends and changes of its files then fail with
+   * KAFKA_STORAGE_ERROR.
    */
   readonly online: boolean
   /**
@@ -203,7 +213,7 @@ export interface PartitionLog {
    * sends these bytes on without reading them again. Null if unused.
    */
   onPublished?: ((batches: PublishedBatches) => void) | null
-  /** For a topic with delivery.target: records from this offset on are kept. */
+  /** With delivery.target or queue.enable: retention keeps the records from this offset on. */
   keepFrom?: number
 
   /**
@@ -215,8 +225,8 @@ export interface PartitionLog {
    */
   append(batch: Buffer, options: AppendOptions): Append
   /**
-   * Appends complete batches received from the leader, with their offsets and epochs. They must
-   * start at the log's end.
+   * Appends complete batches received from the leader, with their offsets and epochs. They must not
+   * start below the log's end; compaction may have left gaps.
    */
   appendAsFollower(records: Buffer): Append
 
@@ -254,7 +264,7 @@ export interface PartitionLog {
    * large batches in another thread; without it, that is done here.
    */
   offsetForTimestamp(timestamp: Timestamp, unpack?: UnpackBatch): Promise<TimestampedOffset | null>
-  /** The record with the largest timestamp (KIP-734); null for an empty log. */
+  /** The record with the largest timestamp (KIP-734); null if no record has a timestamp. */
   offsetOfMaxTimestamp(unpack?: UnpackBatch): Promise<TimestampedOffset | null>
 
   endOffsetForEpoch(epoch: number): EpochEndOffset
@@ -281,7 +291,8 @@ export interface PartitionLog {
   /**
    * Returns a guard that must still be valid when the transactional batch is appended. Create it
    * before the coordinator is asked about the transaction. Null if the transaction is open here
-   * already. Throws a BrokerError if there is no memory for a new producer.
+   * already, or the batch is a duplicate. Throws a BrokerError if there is no memory for a new
+   * producer.
    */
   guardFor(batch: GuardedBatch): TransactionGuard | null
   /** Resolves once everything appended so far is on the disk. */

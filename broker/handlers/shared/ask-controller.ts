@@ -1,5 +1,5 @@
-// Sends a request to the controller with the client's timeout. An error for the whole request is
-// returned as a value, because each API reports it in its own way, usually once per item.
+// Sends a request to the controller with a timeout. An error for the whole request is returned as a
+// value, because each API reports it in its own way, usually once per item.
 
 import { ControllerError } from '@samsa/controller/errors'
 import type { Outcome } from '@samsa/controller/requests'

@@ -1,6 +1,6 @@
 // Shared by the two APIs that change configs: validates the resources, sends the valid ones to the
 // controller and returns the results in request order. Dynamic configs of a broker are validated by
-// that broker, because only it knows its file.
+// that broker, because only it knows its config file.
 
 import { resourceTypeOf } from '@samsa/controller/configs'
 import type { ConfigOutcome } from '@samsa/controller/decision'

@@ -1,5 +1,5 @@
-// One partition of a Fetch request: finds it, checks what needs no file, reads its records and
-// builds the row of the response.
+// One partition of a Fetch request: checks what needs no file, reads its records and builds the row
+// of the response.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { BrokerError, errorCodeOf } from '../../errors.ts'
@@ -57,7 +57,10 @@ export class PartitionRead {
   #abortedTransactions: readonly AbortedTransaction[] | null = null
   /** Size limit of the read, if more records exist than fit. */
   #filledBytes = 0
-  /** Only batches emptied by compaction are left. */
+  /**
+   * Only empty batches are left: compaction removed their records, or they were all hidden as
+   * delayed ones (log/held-records.ts).
+   */
   isEmptyEnd = false
 
   constructor(
@@ -141,7 +144,8 @@ export class PartitionRead {
   }
 
   /**
-   * The number of readable bytes, or a little more, or at least `enough`; does not read the log.
+   * The number of readable bytes, or a little more, or at least `enough`; capped at what one
+   * response can have of this partition. Uses the indexes and reads no records.
    */
   async bytesThere(enough: number): Promise<number> {
     const log = this.#log
@@ -152,7 +156,7 @@ export class PartitionRead {
     const bytes = await log
       .bytesWithin(fetchOffset, end, enough)
       .catch(() => Number.POSITIVE_INFINITY)
-    // Batches are returned completely.
+    // A first batch is returned completely, even if it exceeds partitionMaxBytes.
     return Math.min(bytes, Math.max(partitionMaxBytes, log.config.maxMessageBytes))
   }
 

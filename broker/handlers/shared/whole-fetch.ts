@@ -20,16 +20,19 @@ import type { RequestContext, RequestOf } from '../handler.ts'
 type FetchRequest = RequestOf<'fetch'>
 
 export interface WholeFetch extends FetchRequest {
-  /** All topics by name, for the guard; the session has the details of their partitions. */
+  /** All topics of the fetch, for authorization; `fetched.session` has their partitions. */
   readonly topics: FetchRequest['topics']
-  /** The topics that the client may not read; set by the guard. */
+  /** The topics that the client may not read; set by authorization/guards/records.ts. */
   readonly refusedTopics?: FetchRequest['topics']
   readonly fetched: Fetched
 }
 
 export interface Fetched {
   readonly session: FetchedPartitions
-  /** The session of the request; null for a request without one. */
+  /**
+   * The cached session that the request continues; null if it continues none, or the cache has
+   * dropped it.
+   */
   readonly kept: KeptSession | null
   /**
    * Whether a later request has changed the session: its partitions were not authorized for this

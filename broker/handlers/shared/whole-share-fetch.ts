@@ -4,7 +4,7 @@
 import type { Completion, RequestOf } from '../handler.ts'
 
 export interface WholeShareFetch extends RequestOf<'shareFetch'> {
-  /** Ids of topics that the member may not read; set by the guard. */
+  /** Ids of topics that the member may not read; set by authorization/guards/share-groups.ts. */
   readonly refusedTopics?: readonly string[]
 }
 

@@ -47,8 +47,8 @@ export class LeaderEpochs {
     const above = this.#starts.findIndex((start) => start.epoch > epoch)
     const higher = this.#starts[above]
     if (higher === undefined) return { epoch: -1, endOffset: -1 }
-    // The data below the first known epoch was deleted: the logs agree up to where the known part
-    // begins.
+    // No `floor` means that the data below the first known epoch was deleted: the logs then agree
+    // up to where the known part begins.
     const floor = this.#starts[above - 1]
     return { epoch: floor?.epoch ?? epoch, endOffset: higher.startOffset }
   }

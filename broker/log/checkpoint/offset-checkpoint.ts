@@ -1,6 +1,6 @@
 // One of Kafka's checkpoint files: an offset for each partition of a log directory (recovery
-// points, log start offsets, high watermarks). Missing or damaged files read as empty: the offsets
-// can be recovered, which takes longer.
+// points, log start offsets, high watermarks, cleaner offsets). Missing or damaged files read as
+// empty: recovery and cleaning then take longer, and each log starts at its first segment.
 
 import { join } from 'node:path'
 import { readFileIfExists, replaceFile } from '../../disk/atomic-file.ts'

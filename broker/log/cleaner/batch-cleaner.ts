@@ -36,7 +36,7 @@ import { varlongSize, writeVarint, writeVarlong } from '@samsa/proto/record/vari
 export interface CleanRules {
   /** The last known offset of a key; -1 for none. */
   readonly lastOffsetOf: (bytes: Buffer, start: number, size: number) => number
-  /** Records from this offset on are kept: the key map does not cover them. */
+  /** Records above this offset are kept: the key map does not cover them. */
   readonly knownTo: number
   readonly nowMs: number
   readonly deleteRetentionMs: number

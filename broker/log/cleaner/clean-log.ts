@@ -152,7 +152,7 @@ class LogClean {
     })
   }
 
-  /** Null if rewriting would change nothing. */
+  /** Null if rewriting would change nothing, or the cleaning was aborted. */
   async #cleanGroup(
     group: readonly SegmentToClean[],
     transactions: CleanedTransactions,

@@ -65,7 +65,8 @@ export function dirtyRatio({
 }
 
 /**
- * After a truncation, the log may end before the cleaned offset: then all of it counts as dirty.
+ * After a truncation, the cleaned offset may lie beyond the start of the active segment: then the
+ * whole log counts as dirty.
  */
 function findFirstDirty({ cleanedTo, logStartOffset, segments }: LogState): number {
   if (cleanedTo > segments.active.baseOffset) return segments.first.baseOffset

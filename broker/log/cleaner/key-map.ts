@@ -1,7 +1,7 @@
 // Maps each key in the part of a log being cleaned to its last offset. Limited in size: a slot
 // takes 24 bytes. Starts small, because most logs have far fewer keys than records. A key of up to
-// 15 bytes is stored as is; of a longer one the first 127 bits of its SHA-256, so that a client
-// cannot construct collisions.
+// 15 bytes is stored as is; of a longer one 127 bits of its SHA-256, so that a client cannot
+// construct collisions.
 
 import { hash } from 'node:crypto'
 import { assert } from '../../assert.ts'

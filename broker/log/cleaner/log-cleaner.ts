@@ -1,6 +1,6 @@
-// Cleans the compacted logs of a node, one at a time, the dirtiest first. Owns the selection and
-// the metrics; a `CleanWorker` does the work. An error affects only its own log: a damaged log is
-// not cleaned again, as in Kafka.
+// Cleans the compacted logs of a node, one at a time: those beyond max.compaction.lag.ms first,
+// then the dirtiest. Owns the selection and the metrics; a `CleanWorker` does the work. An error in
+// one log does not stop the cleaner; a damaged log is not cleaned again, as in Kafka.
 
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../../clock.ts'

@@ -19,7 +19,9 @@ export async function recoverSwaps(
   for (const name of names) if (name.endsWith(cleanedSuffix)) await recovery.remove(name)
   const swaps = names.filter((name) => name.endsWith(fileSuffix.log + swapSuffix))
   for (const name of swaps.sort()) await recovery.finish(name)
-  // Indexes whose log file has its final name, or was never renamed to .swap.
+  // Only indexes are left. If their log file was never renamed to .swap, it was discarded above and
+  // the old segments are intact. If it has its final name, the old indexes are gone, and the loader
+  // rebuilds a segment that lacks its offset or time index.
   for (const name of left) if (name.endsWith(swapSuffix)) await recovery.remove(name)
   return [...left]
 }

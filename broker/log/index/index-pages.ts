@@ -1,5 +1,6 @@
-// A cache of index file pages for all logs. Those used least recently are removed first. Only full
-// pages that are in the file are cached, since they change only by truncation.
+// A cache of index file pages for all logs. Those used least recently are removed first. The last
+// page of a file may be incomplete, so index-file.ts drops a file's pages when it truncates it, or
+// prepares it for more entries.
 
 import { indexPagesMax } from '../limits.ts'
 

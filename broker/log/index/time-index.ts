@@ -21,7 +21,7 @@ const relativeOffset = (buffer: Buffer, at: number): number => buffer.readInt32B
 export class TimeIndex {
   readonly entries: IndexFile
   readonly #baseOffset: number
-  /** Undefined until an entry was appended or read. */
+  /** Null for an empty index; undefined after `load` or `truncateTo`, until `last()` reads it. */
   #last: TimeIndexEntry | null | undefined = null
 
   constructor(file: LogFile, pages: IndexPages, baseOffset: number) {
@@ -39,7 +39,7 @@ export class TimeIndex {
     return this.entries.count >= Math.floor(bytesMax / entryBytes) - 1
   }
 
-  /** Ignored if the timestamp is not larger. After `load`, call `last()` first. */
+  /** Ignored if the timestamp is not larger. After `load` or `truncateTo`, call `last()` first. */
   append(entry: TimeIndexEntry): void {
     if (entry.timestamp <= (this.#last?.timestamp ?? -1)) return
     const { buffer, at } = this.entries.append()

@@ -221,7 +221,7 @@ export class LogCopy {
 
   /**
    * Copies the rest and flushes it. Writing must be paused, and the log's files must not change.
-   * False if too much is missing.
+   * False if too much is missing, or the copy was aborted.
    */
   complete(pace: CopyPace): Promise<boolean> {
     const completing = this.#complete(pace)

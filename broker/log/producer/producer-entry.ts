@@ -31,7 +31,7 @@ export class ProducerEntry {
   coordinatorEpoch = -1
   /** Of its last batch, as set by the producer. */
   lastTimestamp: Timestamp = noTimestamp
-  /** When its last batch was appended, by the broker's clock; -1 if unknown. */
+  /** When its last batch was appended or replayed here, by the broker's clock; -1 if unknown. */
   writtenMs = -1
   /** -1 when no transaction is open. */
   currentTxnFirstOffset = -1

@@ -1,5 +1,6 @@
-// Limits the memory of the producers of all logs. Never forgets a producer that Kafka would keep:
-// its retries would be appended twice. New ones are refused instead.
+// Limits the memory of the producers of all logs. Forgets only producers that have expired, by the
+// broker's clock or, as in Kafka, by their timestamps: the retries of others would be appended
+// twice. New ones are refused instead.
 
 import type { Logger } from '@samsa/proto/logger'
 import { MemoryBudget } from '../../memory-budget.ts'

@@ -1,7 +1,7 @@
 // The producers and transactions of a log, up to its last assigned batch: detects duplicates and
 // refuses batches that are out of order or fenced (KIP-98, KIP-360). Pure: no disk, no clock.
-// `check` decides and changes only guards and first batches; `apply` updates the state. Batches
-// from the log or the leader are applied without a check.
+// `check` decides, and changes only the state of transaction-guards.ts and first-batches.ts;
+// `apply` updates the rest. Batches from the log or the leader are applied without a check.
 
 import {
   baseOffset,
@@ -354,8 +354,8 @@ function checkMarker(
         `is below ${entry.coordinatorEpoch}`,
     )
   }
-  // A marker has a higher epoch than its transaction. With the same epoch it is a late marker of
-  // the previous transaction.
+  // From transaction version 2 on, a marker has a higher epoch than its transaction. With the same
+  // epoch it is a late marker of the previous transaction.
   const isOpen = entry.currentTxnFirstOffset >= 0
   if (transactionVersion < epochPerTransactionSince || !isOpen) return
   if (epoch > entry.producerEpoch) return

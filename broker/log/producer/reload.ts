@@ -26,7 +26,8 @@ export async function reloadProducers(options: ReloadOptions): Promise<void> {
   const { producers, snapshots, segments, endOffset, nowMs, expirationMs } = options
   const firstOffset = segments[0]?.baseOffset ?? 0
   const latest = await snapshots.loadLatest(endOffset, options.readAhead)
-  // A crash may leave one from before the first segment. Its transactions may have ended since.
+  // A crash may leave a snapshot from before the first segment. Its transactions may have ended
+  // since.
   const snapshot = latest !== null && latest.offset >= firstOffset ? latest : null
   const entries = snapshot?.entries ?? []
   for (const entry of entries) {
