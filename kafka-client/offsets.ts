@@ -1,5 +1,5 @@
-// Finds offsets of partitions by time, or at the start or end of the log (ListOffsets), grouped by
-// leader.
+// Finds offsets of partitions by time, or at the start or end of the log (ListOffsets), with one
+// request to each leader.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Cluster } from './cluster.ts'
@@ -30,6 +30,7 @@ export function isolationCode(level: IsolationLevel): number {
   return level === 'read_committed' ? 1 : 0
 }
 
+/** The results are in the order of the queries. */
 export async function listOffsets(
   cluster: Cluster,
   queries: readonly OffsetQuery[],
@@ -46,18 +47,26 @@ export async function listOffsets(
         byLeader.set(leader, list)
       }
       const asked = [...byLeader].map(([leader, list]) => ask(cluster, leader, list, isolation))
-      return (await Promise.all(asked)).flat()
+      const found = new Map((await Promise.all(asked)).flat())
+      return queries.map((query) => {
+        const name = `${query.topic}-${query.partition}`
+        const offset = found.get(name)
+        if (offset !== undefined) return { ...query, offset }
+        const about = `partition ${name}`
+        throw new KafkaError(errorCodes.UNKNOWN_SERVER_ERROR, about, 'the broker left it out')
+      })
     },
     { topics },
   )
 }
 
+/** Offsets by partition, such as 'orders-3'. */
 async function ask(
   cluster: Cluster,
   leader: number,
   queries: readonly OffsetQuery[],
   isolation: IsolationLevel,
-): Promise<FoundOffset[]> {
+): Promise<[string, number][]> {
   const isolationLevel = isolationCode(isolation)
   const { response } = await cluster.toBroker(leader, 'listOffsets', (version) => ({
     replicaId: -1,
@@ -71,19 +80,14 @@ async function ask(
     })),
     timeoutMs: cluster.requestTimeoutMs,
   }))
-  const found = new Map<string, number>()
+  const found: [string, number][] = []
   for (const { name, partitions } of response.topics) {
     for (const { partitionIndex, errorCode, offset } of partitions) {
       throwIfError(errorCode, `partition ${name}-${partitionIndex}`)
-      found.set(`${name}-${partitionIndex}`, offset)
+      found.push([`${name}-${partitionIndex}`, offset])
     }
   }
-  return queries.map((query) => {
-    const offset = found.get(`${query.topic}-${query.partition}`)
-    if (offset !== undefined) return { ...query, offset }
-    const about = `partition ${query.topic}-${query.partition}`
-    throw new KafkaError(errorCodes.UNKNOWN_SERVER_ERROR, about, 'the broker left it out')
-  })
+  return found
 }
 
 export function groupByTopic<T extends TopicPartition>(items: readonly T[]): [string, T[]][] {

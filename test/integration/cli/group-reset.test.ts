@@ -1,0 +1,25 @@
+// `samsa group reset` on a cluster whose brokers each lead several partitions of the topic.
+
+import { expect, it, onTestFinished } from 'vitest'
+import { runSamsa } from '../../support/cli/run-cli.ts'
+import { startCluster } from '../../support/conformance/cluster.ts'
+
+it('moves each partition to its own end', { timeout: 180_000 }, async () => {
+  const configs = { 'offsets.topic.num.partitions': '1' }
+  const cluster = await startCluster({ kind: 'samsa', nodes: 3, configs })
+  onTestFinished(() => cluster.close())
+  const samsa = async (args: string[], input = '') => {
+    const { code, stdout, stderr } = await runSamsa([...args, '-b', cluster.bootstrap], { input })
+    if (code !== 0) throw new Error(stderr)
+    return stdout
+  }
+  const ends = [1, 2, 3, 4, 5, 6]
+  await samsa(['topic', 'create', 'orders', '--partitions', String(ends.length)])
+  for (const [partition, end] of ends.entries()) {
+    await samsa(['produce', '-t', 'orders', '--partition', String(partition)], 'a\n'.repeat(end))
+  }
+  const reset = ['group', 'reset', 'billing', '--topic', 'orders', '--to', 'latest', '--json']
+  expect(JSON.parse(await samsa(reset))).toMatchObject(
+    ends.map((to, partition) => ({ partition, to })),
+  )
+})
