@@ -2,7 +2,7 @@
 
 import type { Address } from '@samsa/proto/address'
 import type { Cluster } from './cluster.ts'
-import { ConnectionError, throwIfError } from './errors.ts'
+import { ConnectionError, TimeoutError, throwIfError } from './errors.ts'
 import { version } from './version.ts'
 
 export interface BrokerState extends Address {
@@ -72,7 +72,7 @@ export async function supportedFeatures(
       }))
       return [[id, features]]
     } catch (error) {
-      if (error instanceof ConnectionError) return []
+      if (error instanceof ConnectionError || error instanceof TimeoutError) return []
       throw error
     }
   })

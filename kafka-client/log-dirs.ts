@@ -1,7 +1,7 @@
 // Sizes of replicas and free disk space, from each broker (DescribeLogDirs).
 
 import type { Cluster } from './cluster.ts'
-import { ConnectionError, throwIfError } from './errors.ts'
+import { ConnectionError, TimeoutError, throwIfError } from './errors.ts'
 
 /** Replica sizes in bytes on one broker, by partition, such as 'orders-3'. */
 export type ReplicaSizes = ReadonlyMap<string, number>
@@ -29,7 +29,7 @@ export async function replicaSizes(
     try {
       return [[broker, await sizesOf(cluster, broker, topics)]]
     } catch (error) {
-      if (error instanceof ConnectionError) return []
+      if (error instanceof ConnectionError || error instanceof TimeoutError) return []
       throw error
     }
   })

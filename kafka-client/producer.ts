@@ -262,7 +262,11 @@ export class Producer {
     const answer = await this.#cluster.toBroker(leader, 'produce', body, { noResponse })
     if (noResponse) return new Map(parts.map(({ queue }) => [queue.index, undefined]))
     const responses = answer.response.responses.flatMap((one) => one.partitionResponses)
-    return new Map(responses.map((one) => [one.index, one]))
+    const answers = new Map(responses.map((one) => [one.index, one]))
+    const missing = parts.find(({ queue }) => !answers.has(queue.index))
+    if (missing === undefined) return answers
+    const about = this.#about(missing.queue)
+    throw new KafkaError(errorCodes.UNKNOWN_SERVER_ERROR, about, 'the broker left it out')
   }
 
   #answered(queue: PartitionQueue, batch: PendingBatch, answer?: PartitionResponse): void {

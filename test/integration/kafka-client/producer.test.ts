@@ -309,3 +309,9 @@ describe('Producer', () => {
     expect(ids).toEqual([fakeTopicId])
   })
 })
+
+it('does not count a partition that the response leaves out as written', async () => {
+  const { producer } = await setUp(new FakeTopic(1), { produce: () => ({ responses: [] }) })
+  producer.add(record('lost'))
+  await expect(producer.flush()).rejects.toThrow('the broker left it out')
+})
