@@ -1,7 +1,7 @@
 // Finds the exact position of a batch in a segment, by scanning from the position in the index. A
 // wrong index makes it slower, never incorrect.
 
-import { lastOffset } from '@samsa/proto/record/batch'
+import { baseOffset, lastOffset } from '@samsa/proto/record/batch'
 import { NoBatchError } from './log-errors.ts'
 import type { Segment } from './segment.ts'
 import { type ScanResult, scanBatches } from './segment-scan.ts'
@@ -14,7 +14,7 @@ export async function locateBatch(segment: Segment, offset: number): Promise<num
   const { position } = await segment.offsetIndex.lookup(offset)
   const isPlausible = position > 0 && position < segment.writtenBytes
   const scan = await walk(segment, isPlausible ? position : 0, offset)
-  if (scan.damage === null) return scan.position
+  if (scan.damage === null && !scan.isPastOffset) return scan.position
   return walkFromStart(segment, offset)
 }
 
@@ -24,13 +24,23 @@ export async function walkFromStart(segment: Segment, offset: number): Promise<n
   return scan.position
 }
 
-function walk(segment: Segment, from: number, offset: number): Promise<ScanResult> {
-  return scanBatches({
+/** `isPastOffset`: the batch at `from` begins after the offset, so an earlier one may have it. */
+async function walk(
+  segment: Segment,
+  from: number,
+  offset: number,
+): Promise<ScanResult & { readonly isPastOffset: boolean }> {
+  let isPastOffset = false
+  const scan = await scanBatches({
     file: segment.file,
     from,
     to: segment.writtenBytes,
     nextOffset: segment.baseOffset,
     checkCrc: false,
-    onBatch: (buffer, at) => lastOffset(buffer, at) < offset,
+    onBatch: (buffer, at, position) => {
+      if (from > 0 && position === from) isPastOffset = baseOffset(buffer, at) > offset
+      return lastOffset(buffer, at) < offset
+    },
   })
+  return { ...scan, isPastOffset }
 }

@@ -48,26 +48,38 @@ export async function readSegment(
 ): Promise<SegmentRead | typeof behindSegment> {
   const isFirst = options.offset === segment.baseOffset
   const hinted = isFirst ? 0 : hints.find(options.offset, segment)
-  if (hinted >= 0) return readFrom(segment, hints, options, hinted, 0)
-  const { position, slackBytes } = await lookup(segment, options.offset)
+  if (hinted >= 0) return readFrom(segment, hints, options, exactly(hinted))
+  const start = await lookup(segment, options.offset)
   try {
-    return await readFrom(segment, hints, options, position, slackBytes)
+    return await readFrom(segment, hints, options, start)
   } catch (error) {
     if (!(error instanceof NoBatchError)) throw error
     // The index is wrong. Find the batch by reading the segment from its start, which is slower.
-    return readFrom(segment, hints, options, await walkFromStart(segment, options.offset), 0)
+    return readFrom(segment, hints, options, exactly(await walkFromStart(segment, options.offset)))
   }
+}
+
+interface Start {
+  readonly position: number
+  /** How many bytes after `position` the batch may begin. */
+  readonly slackBytes: number
+  /** The position is from the index, which has no checksum. */
+  readonly isIndexed: boolean
+}
+
+function exactly(position: number): Start {
+  return { position, slackBytes: 0, isIndexed: false }
 }
 
 async function readFrom(
   segment: Segment,
   hints: ReadHints,
   options: SegmentReadOptions,
-  position: number,
-  slackBytes: number,
+  { position, slackBytes, isIndexed }: Start,
 ): Promise<SegmentRead | typeof behindSegment> {
   const read = new BatchRead(segment, options, position)
   await read.fill(options.maxBytes + slackBytes)
+  if (isIndexed && read.startsPastOffset) throw new NoBatchError(segment.file.path, position)
   await read.findFirst()
   if (read.first < 0) return behindSegment
   const end = await read.findEnd()
@@ -82,15 +94,12 @@ async function readFrom(
   }
 }
 
-/** Where to start reading, and how many bytes after that the batch may begin. */
-async function lookup(
-  segment: Segment,
-  offset: number,
-): Promise<{ position: number; slackBytes: number }> {
+async function lookup(segment: Segment, offset: number): Promise<Start> {
   const found = await segment.offsetIndex.lookup(offset)
-  const position = Math.max(0, Math.min(found.position, segment.writtenBytes))
+  const position = found.position > segment.writtenBytes ? 0 : Math.max(0, found.position)
   const slackEnd = found.nextPosition ?? position + slackBytesDefault
-  return { position, slackBytes: Math.min(Math.max(0, slackEnd - position), slackBytesMax) }
+  const slackBytes = Math.min(Math.max(0, slackEnd - position), slackBytesMax)
+  return { position, slackBytes, isIndexed: true }
 }
 
 /**
@@ -118,6 +127,12 @@ class BatchRead {
     this.#options = options
     this.position = position
     this.nextOffset = options.offset
+  }
+
+  /** The first batch in the buffer begins after the offset, so an earlier one may have it. */
+  get startsPastOffset(): boolean {
+    if (this.position === 0 || this.#buffer.length < batchHeaderBytes) return false
+    return baseOffset(this.#buffer, 0) > this.#options.offset
   }
 
   bytes(end: number): Buffer {

@@ -9,6 +9,7 @@ import {
   openManager,
   RecordedEvents,
   readAll,
+  readFrom,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 
@@ -224,6 +225,41 @@ describe('indexes', () => {
       abortedTransactions: false,
     })
     expect(Number(records.readBigInt64BE(0))).toBe(31)
+  })
+
+  /** Each entry still points to the start of a batch, but names a lower offset. */
+  async function withLoweredOffsets() {
+    const disk = await cleanLog()
+    for (const path of disk.files('/data').filter((one) => one.endsWith('.index'))) {
+      const { content, sizeBytes } = disk.inode(path)
+      for (let at = 0; at < sizeBytes; at += 8) content.writeInt32BE(at / 8, at)
+    }
+    return openLog((await reopen(disk, config)).manager, config)
+  }
+
+  it('that point too far do not make a read skip records', async () => {
+    const log = await withLoweredOffsets()
+    const { records } = await readFrom(log, 7, 1)
+    expect(Number(records.readBigInt64BE(0))).toBe(7)
+  })
+
+  it('that point too far, beyond the segment, do not make a read skip the rest of it', async () => {
+    const disk = await cleanLog()
+    const { content } = disk.inode(firstLog.replace('.log', '.index'))
+    content[12] = 0x10
+    const log = await openLog((await reopen(disk, config)).manager, config)
+    const offset = content.readInt32BE(8)
+    expect(Number((await readFrom(log, offset, 1)).records.readBigInt64BE(0))).toBe(offset)
+  })
+
+  it('that point too far do not make a truncation keep records', async () => {
+    const log = await withLoweredOffsets()
+    await log.truncateTo(7)
+    await appendAll(log, [batchOf(['new'])])
+    expect((await readAll(log)).slice(6)).toEqual([
+      [6, 'value-6'],
+      [7, 'new'],
+    ])
   })
 })
 
