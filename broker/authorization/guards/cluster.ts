@@ -45,14 +45,10 @@ export const alterReplicaLogDirs: Guard<'alterReplicaLogDirs'> = (request, right
   return { response: { results } }
 }
 
-export const electLeaders: Guard<'electLeaders'> = (request, rights, { image }) => {
+export const electLeaders: Guard<'electLeaders'> = (request, rights) => {
   if (rights.canOnCluster('ALTER')) return { request }
-  const asked =
-    request.topicPartitions ??
-    [...image.topicsByName.values()].map(({ name, partitions }) => ({
-      topic: name,
-      partitions: partitions.map((_, index) => index),
-    }))
+  // Null means all partitions; listing them would reveal topics that the caller may not see.
+  const asked = request.topicPartitions ?? []
   const replicaElectionResults = asked.map(({ topic, partitions }) => ({
     topic,
     partitionResult: partitions.map((partitionId) => ({ partitionId, errorCode, errorMessage })),

@@ -191,3 +191,10 @@ describe('a right cannot be gone around by another form of the request (CVE-2018
     expect(await state()).toEqual(before)
   })
 })
+
+it('names no topic when it refuses to elect the leaders of all partitions', async () => {
+  const client = await as('reader')
+  const answer = await client.send('electLeaders', 2, { topicPartitions: null, timeoutMs: 1_000 })
+  expect(nameOf(answer.errorCode)).toBe('CLUSTER_AUTHORIZATION_FAILED')
+  expect(answer.replicaElectionResults).toEqual([])
+})
