@@ -9,6 +9,7 @@ import type { GroupKind } from '../kind.ts'
 import type { Group } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import { joinError, unknownMemberId } from './answers.ts'
+import { ClassicGroup } from './classic-group.ts'
 import { hasTooLargeProtocols, joinGroup } from './join.ts'
 
 export function joinInPlaceOf<G extends Group>(
@@ -28,5 +29,7 @@ export function joinInPlaceOf<G extends Group>(
   const changes = new Changes(step.state, group.groupId)
   changes.add(tombstones(group), removeGroup(step.state, group))
   commitChanges(step, changes, null)
+  // Takes the old group's memory, so it is not subject to the limits for new groups.
+  step.state.groups.set(group.groupId, new ClassicGroup(group.groupId, step.now.wallMs))
   joinGroup(step, event)
 }

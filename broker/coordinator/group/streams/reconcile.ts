@@ -3,6 +3,7 @@
 // An active task is never in two processes, and no task is twice in one process, in any roles.
 // Pure; follows Kafka's CurrentAssignmentBuilder.
 
+import { isDeepStrictEqual } from 'node:util'
 import { assertNever } from '../../../assert.ts'
 import { BrokerError } from '../../../errors.ts'
 import type { StreamsMember } from './streams-member.ts'
@@ -33,8 +34,10 @@ export function reconcileTasks(member: StreamsMember, how: TaskReconciliation): 
     case 'UnrevokedTasks':
       if (how.owned === null || overlap(how.owned, member.pendingRevocation)) return member
       return nextTasks(member, member.memberEpoch + 1, how)
-    case 'UnreleasedTasks':
-      return nextTasks(member, member.memberEpoch, how)
+    case 'UnreleasedTasks': {
+      const next = nextTasks(member, member.memberEpoch, how)
+      return isDeepStrictEqual(next, member) ? member : next
+    }
     case 'Unknown':
       // A state written by a newer coordinator: the member starts again without tasks.
       if (how.owned === null || !isNone(how.owned)) {

@@ -64,6 +64,17 @@ it('makes no group at the limit, and lets members join those that it has', () =>
   expect([...driver.shard.state.groups.keys()]).toEqual(['g'])
 })
 
+it('at the limit, keeps a group for its offsets when a classic member joins an empty one', () => {
+  driver.commit('a', { 't-0': 1 })
+  const member = new TestMember(driver, 'a', { topics: ['t'] })
+  member.beat()
+  member.leave()
+  driver.limitOffsets(1)
+  driver.join('b')
+  expect(driver.shard.state.groups.get('g')?.type).toBe('classic')
+  expect(driver.committed()).toEqual(['t-0=1'])
+})
+
 it('at the limit, lets transactions replace offsets again and again, but not add any', () => {
   // So that the reserve, a share of the limit, has room for an offset.
   driver.commit('a', { 't-0': 0 }, { groupId: 'other' })

@@ -220,6 +220,17 @@ describe('tasks', () => {
     settle(a, b)
   })
 
+  it('cost no record for each heartbeat of a member that waits for them', () => {
+    const [a, b] = [member('a'), member('b')]
+    a.beat()
+    for (let round = 0; round < 3; round++) b.beat()
+    const waiting = group().members.get('b')
+    expect(waiting?.state).toBe('UnreleasedTasks')
+    b.beat()
+    expect(group().members.get('b')).toBe(waiting)
+    settle(a, b)
+  })
+
   it('go to the others when a member leaves, or is not heard of', () => {
     const [a, b, c] = [member('a'), member('b'), member('c')]
     for (const each of [a, b, c]) each.beat()
