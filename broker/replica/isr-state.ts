@@ -107,7 +107,8 @@ export class IsrState {
       case 'OPERATION_NOT_ATTEMPTED':
       case 'INELIGIBLE_REPLICA':
         // The change was not made, nor by an earlier attempt: that would have raised the partition
-        // epoch, which the controller checks first.
+        // epoch, which the controller checks first. An attempt that timed out and reaches the
+        // controller only later, when the replica is eligible again, is not accounted for.
         this.#settle(this.#committed)
         this.#backoffUntilMs = nowMs + refusedBackoffMs
         break

@@ -24,7 +24,6 @@ import {
 } from './member-reads.ts'
 import { StoreChecks } from './store-checks.ts'
 import { clientError, isPassing } from './store-errors.ts'
-import type { GiveUpReason, OffsetRange } from './terms.ts'
 import { WaitingFetches } from './waiting-fetches.ts'
 import type { Run } from './window.ts'
 
@@ -243,14 +242,6 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     const { clock, settings } = this.#options
     this.#deliveries?.release(owner, clock.monotonicMs(), settings())
     this.#reads.forget(owner)
-    this.#afterChange()
-  }
-
-  /** Gives up these records, which may make room to deliver later ones. */
-  giveUp(ranges: readonly OffsetRange[], reason: GiveUpReason): void {
-    if (this.#ended !== null || this.#deliveries === null) return
-    const settings = this.#options.settings()
-    for (const range of ranges) this.#deliveries.giveUp(range, reason, settings)
     this.#afterChange()
   }
 

@@ -14,7 +14,8 @@ export async function connectionsPossible(disk: Disk): Promise<number> {
   const text = (await disk.readFile(limitsPath)).toString('utf8')
   const openFiles = /^Max open files +(\d+)/m.exec(text)?.[1]
   if (openFiles === undefined) return Number.POSITIVE_INFINITY
-  // Connections get at least half of the descriptors; logs then close files earlier.
+  // Connections get at least half of the descriptors. The logs' share does not shrink, so below a
+  // limit of 3,000 both together can exceed it.
   const limit = Number(openFiles)
   return Math.max(Math.floor(limit / 2), limit - openFilesMax - otherFilesMax)
 }

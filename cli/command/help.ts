@@ -19,7 +19,7 @@ Options:
   --help      Show help; after a command, that of the command.
   --version   Show the version.
 
-Every command but dev and node works against any Kafka: --bootstrap-server names it.
+Most commands that talk to a cluster work against any Kafka: --bootstrap-server names it.
 `
 }
 
