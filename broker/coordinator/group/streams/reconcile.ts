@@ -3,11 +3,18 @@
 // An active task is never in two processes, and no task is twice in one process, in any roles.
 // Pure; follows Kafka's CurrentAssignmentBuilder.
 
-import { isDeepStrictEqual } from 'node:util'
 import { assertNever } from '../../../assert.ts'
 import { BrokerError } from '../../../errors.ts'
 import type { StreamsMember } from './streams-member.ts'
-import { isNone, noTasks, type OwnedTasks, overlap, type TargetTasks, type Tasks } from './tasks.ts'
+import {
+  isNone,
+  noTasks,
+  type OwnedTasks,
+  overlap,
+  sameTasks,
+  type TargetTasks,
+  type Tasks,
+} from './tasks.ts'
 
 export interface TaskReconciliation {
   readonly targetEpoch: number
@@ -36,7 +43,12 @@ export function reconcileTasks(member: StreamsMember, how: TaskReconciliation): 
       return nextTasks(member, member.memberEpoch + 1, how)
     case 'UnreleasedTasks': {
       const next = nextTasks(member, member.memberEpoch, how)
-      return isDeepStrictEqual(next, member) ? member : next
+      const isSame =
+        next.state === member.state &&
+        next.memberEpoch === member.memberEpoch &&
+        next.previousMemberEpoch === member.previousMemberEpoch &&
+        sameTasks(next.assigned, member.assigned)
+      return isSame ? member : next
     }
     case 'Unknown':
       // A state written by a newer coordinator: the member starts again without tasks.
