@@ -1,7 +1,7 @@
 // Sizes of replicas and free disk space, from each broker (DescribeLogDirs).
 
 import type { Cluster } from './cluster.ts'
-import { ConnectionError, TimeoutError, throwIfError } from './errors.ts'
+import { ConnectionError, throwIfError } from './errors.ts'
 
 /** Replica sizes in bytes on one broker, by partition, such as 'orders-3'. */
 export type ReplicaSizes = ReadonlyMap<string, number>
@@ -19,7 +19,10 @@ export interface TopicPartitions {
   readonly partitions: readonly number[]
 }
 
-/** Sizes on these brokers, of all partitions or some; unreachable brokers are left out. */
+/**
+ * Sizes on these brokers, of all partitions or some; unreachable brokers are left out. A timeout is
+ * an error: a plan would take a slow broker for an empty one.
+ */
 export async function replicaSizes(
   cluster: Cluster,
   brokers: readonly number[],
@@ -29,7 +32,7 @@ export async function replicaSizes(
     try {
       return [[broker, await sizesOf(cluster, broker, topics)]]
     } catch (error) {
-      if (error instanceof ConnectionError || error instanceof TimeoutError) return []
+      if (error instanceof ConnectionError) return []
       throw error
     }
   })
