@@ -1,6 +1,7 @@
-// Hides delayed records from consumers, and likewise cancels, half messages and their decisions
-// (docs/DELAYS.md). On a topic with queue.enable they stay where they were written, and held/
-// appends the messages again when they are due.
+// Hides held records from consumers: delayed records, records that cancel one, half messages (which
+// wait for their producer's commit or rollback), and the records that decide those. On a topic with
+// queue.enable they stay where they were written, and held/ appends the messages again when they
+// are due. See docs/DELAYS.md.
 
 import {
   batchField,
@@ -17,7 +18,7 @@ import {
 import { delayOf, isHeldBack } from '@samsa/proto/record/delay'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 
-/** Removes the delayed records from the batches, in place; a batch may be left empty. */
+/** Removes the held records in place and returns the rest; a batch may be left empty. */
 export function withoutHeld(records: Buffer): Buffer {
   let to = 0
   for (let at = 0; at < records.length; ) {

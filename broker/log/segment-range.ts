@@ -41,7 +41,8 @@ async function findFrom(
   hinted: number,
 ): Promise<LogRange | null> {
   const { file, offsetIndex } = segment
-  // Without a hint, only an indexed batch is found; ranges always end at such a batch.
+  // A hint is the file position where an earlier read ended. Without one, the offset must be in an
+  // indexed batch; ranges always end just before such a batch.
   const start = hinted >= 0 ? hinted : await offsetIndex.positionOfFirstSince(offset)
   if (start < segment.plainFrom || start + maxBytes >= segment.writtenBytes) return null
   const bytesMax = Math.min(maxBytes, rangeBytesMax)

@@ -26,8 +26,8 @@ export interface NodeShareStateOptions {
 }
 
 /**
- * A coordinator's write ends when it is committed or the leadership ends: if given up earlier, it
- * could be committed later.
+ * In effect no timeout (25 days): a write that was given up could still be committed later. It ends
+ * when it is committed or the leadership ends.
  */
 const commitTimeoutMs = 2 ** 31
 
@@ -69,7 +69,7 @@ export class NodeShareState {
     })
   }
 
-  /** Registers the service for other brokers. */
+  /** Registers the service for other brokers, and enables creating the state topic. */
   serve(services: Services, server: GrpcServer): void {
     this.#services = services
     serveShareStatePeers(server, (question) => this.coordinator.ask(question))

@@ -1,5 +1,6 @@
-// Routes for the cluster's health and its history of the last hours. The console surveys the
-// cluster as its own user; the brokers decide which of the results each logged-in user may see.
+// Routes for the cluster's health and its history of the last hours. They use the console's shared
+// survey, reduced to what the brokers let the logged-in user see; without one, the cluster is
+// surveyed as that user.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { formatCount } from '@samsa/kafka-client/counted'

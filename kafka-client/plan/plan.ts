@@ -12,8 +12,8 @@ export interface PlanRequest {
   /** Brokers that may receive replicas. */
   readonly targets: readonly number[]
   /**
-   * Brokers that may keep their replicas, which are moved off all others; by default the targets.
-   * Those that are not targets receive no more.
+   * Brokers that may keep their replicas; by default the targets. Replicas on other brokers are
+   * moved away. A keeper that is not a target gets no new ones.
    */
   readonly keepers?: readonly number[]
   /** All partitions that count towards the brokers' loads. */

@@ -28,7 +28,7 @@ export function deleteOffsets(step: Step, { groupId, request, token }: DeleteOff
   if (error !== null) return refuse(error)
   const offsets = step.state.offsetsOf(groupId)
   const inFlight = offsets.partitionsInFlight()
-  // A request may name a partition many times, and each tombstone repeats the group id.
+  // Deduplicated, or a small request that repeats a partition would write many large tombstones.
   const named = new Map<string, OffsetKey>()
   const topics = request.topics.map(({ name, partitions }) => {
     const isSubscribed = group.isSubscribedTo(name)
@@ -115,7 +115,7 @@ export function onGroupDeleted(
     step.cancel(groupId)
   } else if (group !== undefined) {
     group.deletionWriteId = null
-    // Its timer may have fired meanwhile without an effect.
+    // Timers are ignored during a deletion. It failed, so set the timer again.
     step.schedule(groupId, step.now.monotonicMs)
   }
   if (token === null) return
@@ -161,7 +161,8 @@ export function removeTopics(step: Step, topics: readonly DeletedTopic[]): void 
     if (deletionWriteId !== null) continue
     const offsets = step.state.offsets.get(groupId)
     const pending = pendingOffsets.keys(groupId).filter(({ topic }) => names.has(topic))
-    // A tombstone removes the committed offset and the pending ones together.
+    // A tombstone removes the committed offset and the pending ones together, so a key is skipped
+    // if any of them belongs to a new topic of that name.
     const keys = [...(offsets?.keys(names) ?? []), ...pending].filter((key) =>
       [offsets?.get(key.topic, key.partition), ...pendingOffsets.values(groupId, key)].every(
         (value) => ids.has(value?.topicId ?? zeroUuid),
