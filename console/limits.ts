@@ -17,7 +17,7 @@ export const endIdleMs = 60_000
 /** How often an active session's password is checked again, and the timeout of that check. */
 export const passwordCheckMs = 60_000
 export const passwordCheckTimeoutMs = 3_000
-/** Concurrent requests per session, and how many more may wait. */
+/** Concurrent requests per user, and how many more may wait. */
 export const questionsAtOnce = 4
 export const questionsWaitingMax = 30
 /** How long the topics and groups that a user may see are cached. */

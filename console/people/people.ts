@@ -30,7 +30,7 @@ export interface Person {
   readonly name: string | null
   readonly cluster: Cluster
   readonly seen: Seen
-  /** Limits this session's concurrent requests, so that it cannot take all memory and time. */
+  /** Limits concurrent requests, so that one user cannot take all memory and time. */
   readonly requests: LimitedTasks
   /** Maximum queued requests; further ones are refused. */
   readonly waitingMax: number
@@ -83,8 +83,7 @@ export class People {
             name ? security.logIn.username : null,
             this.#open(security),
             this.#listings,
-            this.#reading,
-            everybodyFactor,
+            limitsOf(this.#reading, everybodyFactor),
           )
         : null
     // Expire sessions even when no requests arrive: each holds a password and connections.
@@ -168,7 +167,7 @@ export class People {
       this.#loggingIn--
     }
     const secret = newSecret()
-    const person = personOf(username, cluster, this.#listings, this.#readingOf(username))
+    const person = personOf(username, cluster, this.#listings, this.#limitsOf(username))
     this.#sessions.set(secret, {
       person,
       end,
@@ -206,12 +205,12 @@ export class People {
     this.logOut(secret)
   }
 
-  /** All sessions of a user share one limit of concurrent reads. */
-  #readingOf(username: string): Person['reading'] {
+  /** All sessions of a user share their limits. */
+  #limitsOf(username: string): Limits {
     const other = [...this.#sessions.values()].find(({ person }) => person.name === username)
-    if (other !== undefined) return other.person.reading
+    if (other !== undefined) return other.person
     const own = new LimitedTasks(readsPerUserMax)
-    return { run: (read) => own.run(() => this.#reading.run(read)) }
+    return limitsOf({ run: (read) => own.run(() => this.#reading.run(read)) })
   }
 
   #endIdle(nowMs: number): void {
@@ -229,19 +228,25 @@ export class People {
 /** Multiplies the request limits of a console without log-in, whose visitors share one user. */
 const everybodyFactor = 10
 
+type Limits = Pick<Person, 'requests' | 'waitingMax' | 'reading'>
+
+function limitsOf(reading: Person['reading'], factor = 1): Limits {
+  const requests = new LimitedTasks(questionsAtOnce * factor)
+  return { requests, waitingMax: questionsWaitingMax * factor, reading }
+}
+
 function personOf(
   name: string | null,
   cluster: Cluster,
   listings: Listings,
-  reading: Person['reading'],
-  factor = 1,
+  { requests, waitingMax, reading }: Limits,
 ): Person {
   return {
     name,
     cluster,
     seen: new Seen(cluster, listings),
-    requests: new LimitedTasks(questionsAtOnce * factor),
-    waitingMax: questionsWaitingMax * factor,
+    requests,
+    waitingMax,
     reading,
     token: newSecret(),
   }

@@ -93,3 +93,12 @@ it('keeps a session if a broker breaks off the TLS handshake of its check', asyn
   vi.spyOn(Cluster.prototype, 'refresh').mockRejectedValue(new AuthenticationError('no TLS'))
   expect(await endedOf(people, [secret], passwordCheckMs)).toEqual([])
 })
+
+it('gives all sessions of a user one limit of requests', async () => {
+  const people = peopleOf()
+  const limitOf = async (name: string) =>
+    (await personIn(people, await people.logIn(name, 'secret', 0))).requests
+  const first = await limitOf('ann')
+  expect(await limitOf('ann')).toBe(first)
+  expect(await limitOf('bob')).not.toBe(first)
+})
