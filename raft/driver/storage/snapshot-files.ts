@@ -243,10 +243,11 @@ export class SnapshotFiles {
         incoming.isComplete && sameSnapshot(incoming.descriptor, descriptor),
         'the snapshot to install has been received',
       )
-      this.#incoming = null
       await incoming.file.close()
       const name = snapshotName(descriptor)
       await this.#directory.rename(incomingName, name)
+      // Only now, because the rename is repeated if the disk is full.
+      this.#incoming = null
       await this.#directory.syncDirectory()
       this.#keep({ descriptor, headerBytes: incoming.headerBytes, name })
     })

@@ -4,7 +4,7 @@ import { crc32 } from 'node:zlib'
 import type { Persist } from '@samsa/raft/core/effects'
 import type { Entry, VoterId } from '@samsa/raft/core/types'
 import { FileStorage } from '@samsa/raft/driver/file-storage'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { MemoryDirectory } from './memory-directory.ts'
 
 const quorum = { voters: ['1@a' as VoterId], outgoing: [], learners: [] }
@@ -254,6 +254,18 @@ describe('what a full disk had no room for', () => {
       await storage.close()
       expect((await open(directory)).damage).toBeNull()
     }
+  })
+
+  it('installs a received snapshot whose rename had no room at first', async () => {
+    const directory = new MemoryDirectory()
+    const { storage } = await open(directory)
+    await storage.persist([persist({ ...ballot(2) })])
+    await storage.receiveSnapshot(snapshot, 0, bytes, true)
+    const full = Object.assign(new Error('ENOSPC'), { code: 'ENOSPC', syscall: 'rename' })
+    vi.spyOn(directory, 'rename').mockRejectedValueOnce(full)
+    await expect(storage.persist([persist({ snapshot })])).rejects.toBe(full)
+    await storage.persist([persist({ snapshot })])
+    expect((await open(directory)).state).toMatchObject({ snapshot })
   })
 
   it('leaves no part of it behind what is written in its place', async () => {
