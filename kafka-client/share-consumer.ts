@@ -95,7 +95,7 @@ export class ShareConsumer {
         this.#wakeUp?.('changed')
       },
       onRefused: (error) => this.#fail(error),
-      onRetrying: (error) => this.#tell(error),
+      onRetrying: (error, sinceMs) => this.#notice.failed(error, sinceMs, performance.now()),
     })
   }
 

@@ -20,7 +20,7 @@ export interface ShareMemberOptions {
   /**
    * Called after a temporary error, such as an unreachable coordinator; the heartbeat is retried.
    */
-  readonly onRetrying: (error: unknown) => void
+  readonly onRetrying: (error: unknown, failingSinceMs: number) => void
 }
 
 const lane = 'group'
@@ -37,6 +37,7 @@ export class ShareMember {
   #isAssigned = false
   #beats = 0
   #failures = 0
+  #failingSinceMs = 0
   #timer: NodeJS.Timeout | undefined
   #beating: Promise<void> | undefined
   #hasLeft = false
@@ -79,11 +80,12 @@ export class ShareMember {
       this.#failures = 0
     } catch (error) {
       if (this.#hasLeft) return
+      if (this.#failures === 0) this.#failingSinceMs = performance.now()
       if (isFenced(error)) {
         this.#epoch = joinEpoch
       } else if (isRetriable(error)) {
         this.#coordinator = -1
-        this.#options.onRetrying(error)
+        this.#options.onRetrying(error, this.#failingSinceMs)
       } else {
         return this.#options.onRefused(error)
       }

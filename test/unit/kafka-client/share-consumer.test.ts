@@ -112,3 +112,17 @@ it('reports the last acknowledgements when their session has ended', async () =>
   await consumer.close()
   expect(refused).toMatchObject([{ partition: 0, records: 1 }])
 })
+
+it('tells the user when only its heartbeats keep failing', async () => {
+  const findCoordinator = () => {
+    throw new ConnectionError('no coordinator')
+  }
+  const cluster = fakeCluster({ topics: [fakeTopic('jobs')], answers: { findCoordinator } })
+  const onRetrying = vi.fn()
+  const options = { groupId: 'workers', topics: ['jobs'], onRetrying, onRefused: () => undefined }
+  const consumer = new ShareConsumer(cluster, { ...options, acknowledgement: 'explicit' })
+  await consumer.poll(1)
+  await vi.waitFor(() => expect(onRetrying).toHaveBeenCalled(), { timeout: 15_000 })
+  expect(onRetrying.mock.calls[0]?.[0]).toMatch(/^still trying after \d+ s: no coordinator/)
+  await consumer.close()
+})
