@@ -1,6 +1,6 @@
 // Step: the web console, if the spec has one: its user in the cluster, a Secret, a NetworkPolicy
-// and a Deployment; access.ts creates its Service with the others. The Secret is created first and
-// deleted last, so its presence shows that cleanup is not finished.
+// and a Deployment; access.ts creates its Service with the others. The Secret is created right
+// after the user and deleted last, so its presence shows that cleanup is not finished.
 
 import { formatProperties } from '@samsa/broker/config/properties'
 import { keepRights } from '../cluster/keep-rights.ts'
