@@ -47,7 +47,7 @@ export class Isolation {
     const names = [...this.#ofUnreadable].map((id) => id ?? '(unknown)')
     const more = names.length > namedMax ? ` and ${names.length - namedMax} others` : ''
     const whose = names.slice(0, namedMax).join(', ') + more
-    const text = `${found.length} records cannot be read; requests are refused only for: `
+    const text = `${found.length} records cannot be read; only their group or key is refused: `
     return new Error(text + whose, { cause: first.error })
   }
 
