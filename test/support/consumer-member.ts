@@ -31,7 +31,7 @@ export class TestMember {
   readonly memberId: string
   readonly options: MemberOptions
   epoch = 0
-  /** 'topicId-partition' of the partitions that the member believes to own. */
+  /** 'topicId-partition' of the partitions that the member believes it owns. */
   owned = new Set<string>()
   lastError = 0
   /** Identifies the member's connection; a test replaces it to simulate a reconnect. */
@@ -147,7 +147,7 @@ export class TestMember {
   }
 }
 
-/** Topics whose ids are their names, padded to the length of an id. */
+/** Topics whose ids are their names, repeated to fill 16 bytes. */
 export function topicsNamed(counts: Readonly<Record<string, number>>, version = 1) {
   const views = Object.entries(counts).map(([name, partitionCount]) => ({
     id: topicIdOf(name),

@@ -1,5 +1,5 @@
 // Replication between simulated brokers with the product's leader and follower stream code and
-// encoded messages. Only gRPC itself is replaced, by streams of the model network.
+// encoded messages. Only gRPC itself is replaced, by streams of the simulated network.
 
 import { EventEmitter } from 'node:events'
 import type { LeaderStream } from '@samsa/broker/peer/leader-link'

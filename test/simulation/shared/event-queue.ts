@@ -34,7 +34,7 @@ export class EventQueue {
     heap[at] = planned
   }
 
-  /** Runs the next event; returns false if there is none before `untilMs`. */
+  /** Runs the next event; returns false if none is due by `untilMs`. */
   next(untilMs: number): boolean {
     const first = this.#heap[0]
     if (first === undefined || first.atMs > untilMs) return false

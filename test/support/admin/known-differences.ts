@@ -42,7 +42,7 @@ export const clusterDifferences: Differences = {
   'the brokers that are alive': { '/controllerId': 1 },
   'all brokers': { '/controllerId': 1 },
   'all brokers but it': { '/controllerId': 1 },
-  // Kafka returns a message without an error.
+  // Kafka returns the error message "NONE" on success.
   'validate only': { '/results/0/errorMessage': null },
 }
 

@@ -1,6 +1,6 @@
 // The handlers for admin requests and a real controller with a log in memory, without sockets.
-// Requests and responses are encoded and decoded, so that fields that a version lacks are lost as
-// usual.
+// Requests and responses are encoded and decoded, so that fields that a version lacks are dropped,
+// as on the wire.
 
 import { systemClock, systemTimers } from '@samsa/broker/system-time'
 import { supportedFeatures } from '@samsa/controller/features'

@@ -7,8 +7,8 @@ import { waitFor } from '../conformance/wait.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { connectWithin, within } from './deadline.ts'
 
-// Long enough for a new voter to catch up.
 const requestMs = 5_000
+// Long enough for a new voter to catch up.
 const answerMs = 20_000
 
 export interface AdminTarget {

@@ -100,7 +100,7 @@ function readAnomalies(owner: Ownership, { offset }: MemberEvent): Omit<Anomaly,
     const detail = `began at ${offset}, ${committed} was committed`
     return [{ kind: 'committed offset went back', detail }]
   }
-  // No member may have committed an offset that was not read.
+  // A new owner must not start beyond what the group has read or committed.
   if (last < 0 && offset > Math.max(readTo, committed)) {
     const detail = `began at ${offset}, nobody had read beyond ${readTo}`
     return [{ kind: 'poll skipped', detail }]

@@ -6,7 +6,7 @@ import { eventsOf } from './check-progress.ts'
 import type { EventOf, HistoryEvent } from './history.ts'
 import { deliveriesMax } from './queue-events.ts'
 
-/** Several faults in a row may hold a job up; a later restart must not hide that it was stuck. */
+/** Allows for several faults in a row, yet catches a stuck job that only a later restart frees. */
 export const lateMsMax = 120_000
 /** Headers have whole milliseconds of the wall clock, the history has monotonic time. */
 const roundingMs = 2

@@ -46,7 +46,7 @@ export class ClusterView {
   }
 
   /**
-   * Asks every node; resolves with the first response, or when there is none. Concurrent callers
+   * Asks every node; resolves with the first response, or when all have failed. Concurrent callers
    * share the request. Never rejects.
    */
   refresh(): Promise<void> {

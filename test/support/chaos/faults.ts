@@ -1,5 +1,5 @@
 // The faults of a chaos run. Each starts at once, returns a description of its target, and is ended
-// by its heal function. Targets only depend on the seeded random numbers.
+// by its heal function. All random choices come from the seeded generator.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ClusterNode } from '../conformance/cluster-node.ts'
@@ -234,8 +234,8 @@ const otherFaults = {
         detail: `the clock of node ${id} is off by ${offsetMs / 1_000} s`,
         async heal() {
           context.bed.shiftClock(id, 0)
-          // Delayed delivery tolerates one wrong clock at a time, and nodes remember the last few
-          // heartbeats.
+          // Wait before the next fault: delayed delivery tolerates one wrong clock at a time, and
+          // nodes remember the last few heartbeats.
           await delay(2_000)
         },
       }

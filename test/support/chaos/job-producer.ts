@@ -31,7 +31,7 @@ export async function produceJobs(options: JobProducerOptions): Promise<void> {
       producer ??= await Producer.open(client, settings)
       await sendRound(producer, `${topic}:${round}`, options)
     } catch {
-      // The remaining jobs of this round are not recorded as promised.
+      // The remaining jobs of this round get no `jobPromised` event, so they may be lost.
       producer = undefined
     }
     await delay(pauseMs)

@@ -43,7 +43,7 @@ export interface ChaosReport {
 const topic = 'chaos'
 const transactionsTopic = 'chaos-transactions'
 const inSyncPatienceMs = 60_000
-// Maximum pause between faults. It is sometimes zero, so that a fault starts during the recovery
+// Maximum pause between faults. Some pauses are zero, so that a fault starts during the recovery
 // from the last one.
 const quietMsMax = 4_000
 

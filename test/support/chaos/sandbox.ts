@@ -22,7 +22,7 @@ export function isInSandbox(): boolean {
   return process.env[insideMark] === '1'
 }
 
-/** False if a sandbox is possible and this process is not in one. */
+/** Whether runInSandbox() started this process, with or without a sandbox. */
 export function isSandboxSettled(): boolean {
   return process.env[insideMark] !== undefined
 }

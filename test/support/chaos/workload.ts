@@ -68,7 +68,7 @@ export class Workload {
 
   /**
    * Creates the topic and starts all clients; resolves when every partition has acknowledged a
-   * batch.
+   * batch, or after a minute without that.
    */
   static async start(history: History, bed: TestBed, options: WorkloadOptions): Promise<Workload> {
     await bed.admin.createTopic(options.topic, options.partitions)

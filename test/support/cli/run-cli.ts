@@ -16,7 +16,7 @@ export interface CliOptions {
   readonly input?: Buffer | string
   readonly signal?: AbortSignal
   readonly env?: Readonly<Record<string, string>>
-  /** Each write to stdout fails with this code, as EPIPE. */
+  /** Each write to stdout fails with this code, such as EPIPE. */
   readonly outputError?: string
 }
 

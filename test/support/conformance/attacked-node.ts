@@ -1,7 +1,8 @@
 // Attacks a node while an honest client uses it, and prints what the attack costs in memory and
-// response times. Fails if the node dies or the client gets an error; for memory only if figures
-// are checked. Attacker, client and node share a machine, so the times are compared with those
-// during the same attack on another node; not in CI, where other suites distort all times.
+// response times. Fails if the node dies or the client gets an error; memory limits apply only with
+// SAMSA_TEST_FIGURES=check. Attacker, client and node share a machine, so the client's times during
+// the same attack on a second node are printed as a baseline. CI omits the baseline, because other
+// suites distort all times there.
 
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'

@@ -123,7 +123,7 @@ export class TestBrowser {
     }
   }
 
-  /** Presses the dialog's last button, and waits until the dialog has closed. */
+  /** Presses the dialog's button with this name, and waits until the dialog has closed. */
   async confirm(name: string | RegExp): Promise<void> {
     await this.press(name, this.dialog)
     try {

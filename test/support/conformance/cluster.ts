@@ -21,7 +21,7 @@ export interface ClusterOptions {
   spares?: number
   /** Additional configuration of every node. */
   configs?: Record<string, string>
-  /** Additional listeners by name, with their protocol: SSL or SASL_SSL. Also for CONTROLLER. */
+  /** Protocols (such as SSL or SASL_SSL) of additional listeners, or of CONTROLLER, by name. */
   listeners?: Record<string, string>
   /**
    * Gives each node a client address that accepts connections even while the node is down: see

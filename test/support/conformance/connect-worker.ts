@@ -27,7 +27,7 @@ export class ConnectWorker {
     this.#port = port
   }
 
-  /** Creates a worker with its configuration in `dir`, and replicas for a cluster with one node. */
+  /** Creates a worker with its configuration in `dir`, and the default replication factor. */
   static async make(bootstrap: string, dir: string): Promise<ConnectWorker> {
     const port = await freePort()
     mkdirSync(dir, { recursive: true })

@@ -27,7 +27,7 @@ const mainClass = 'org.apache.kafka.tools.DumpLogSegments'
 const complaint =
   /mismatch|out of order|not found in log|invalid|corrupt|exception|unknown|could not|fail|isvalid: false|^ +\d+ is followed by/i
 // The tool (4.3.1) counts from -1, and so reports every segment but the first as non-consecutive;
-// the line with the last offset shows whether there is a gap.
+// the pattern therefore matches "N is followed by" only if N is not negative.
 
 /** Files with one of these endings in the folders of the topics that `wanted` selects. */
 export function logFiles(

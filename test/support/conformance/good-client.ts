@@ -1,5 +1,5 @@
 // An honest client (kafkajs) that produces and consumes continuously. If other clients harm the
-// broker, this one sees errors, slow responses, or missing or duplicate records.
+// broker, this one sees errors, slow responses or missing records.
 
 import type { Consumer, Producer } from 'kafkajs'
 import { kafkaJs } from './kafkajs-client.ts'
@@ -67,7 +67,7 @@ export class GoodClient {
       await this.#producer.send({ topic: this.#topic, messages, acks: -1, timeout: 10_000 })
       this.sendMs.push(performance.now() - startMs)
       this.sent += recordsPerSend
-      // Leaves time for the attack, as both must be served.
+      // Pauses, so that the broker also has time to serve the attacker.
       await new Promise((resolve) => setTimeout(resolve, 5))
     }
   }

@@ -1,6 +1,6 @@
-// The API versions that Apache Kafka 4.3.1 advertises to clients, by name: the only ones with which
-// all clients are tested. Read from a running broker by BrokerApiVersionsCommand; the two of
-// KIP-714, which need a metrics reporter, are from its request schemas.
+// The API versions that Apache Kafka 4.3.1 advertises to clients, by API name: the only versions
+// that all clients are tested with. Read from a running broker by BrokerApiVersionsCommand, except
+// the two APIs of KIP-714, which need a metrics reporter and are from Kafka's request schemas.
 
 export const kafkaApiVersions: Record<string, string> = {
   Produce: '0-13',

@@ -7,7 +7,7 @@ import { createServer } from 'node:net'
 const portsFrom = 11_000
 /** Maximum number of ports that a cluster uses after its first one. */
 const clusterPorts = 250
-/** Test files that run in parallel search different halves. */
+/** Test files that run in parallel search different halves of the port range. */
 const half = Number(process.env['VITEST_POOL_ID'] ?? 0) % 2
 /** Gives parallel suites 500 ports each, because the port of a killed node must stay free. */
 const given = Number(process.env['SAMSA_TEST_PORTS_FROM'] ?? 0)

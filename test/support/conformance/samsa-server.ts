@@ -1,5 +1,5 @@
-// Starts Samsa as a user would. A single node first starts with `samsa dev`, and after a kill with
-// `samsa node --config`; nodes of larger clusters always start with the latter.
+// Starts Samsa as a user would. A single node without extra configs first starts with `samsa dev`
+// and restarts with `samsa node --config`; all other nodes always start with the latter.
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -30,7 +30,7 @@ export const scale =
     ? { topics: 5_000, groups: 1_000 }
     : { topics: 300, groups: 200 }
 
-/** Apache Kafka has neither held records nor dead letters. */
+/** Apache Kafka has neither delayed delivery nor dead letters. */
 export const hasQueues = targetKind() === 'samsa'
 
 export const largeBytes = 5_000_000

@@ -93,7 +93,7 @@ export class Member {
   directoryId: string
   recorder = new Recorder()
   readonly events: string[] = []
-  /** Number of identity requests from peers. */
+  /** Number of Describe calls from peers. */
   askedCount = 0
   /** Called when this node is told that it leads. */
   onLead: (recorder: Recorder) => void = () => undefined

@@ -1,5 +1,5 @@
-// Whether this machine can send records directly from their files. That needs proto/native, plain
-// segments and a file system with non-blocking reads, which tmpfs lacks.
+// Whether this machine can send records directly from their files. That needs proto/native,
+// unencrypted segments and a file system with non-blocking reads, which tmpfs lacks.
 
 import { join } from 'node:path'
 import { nodeDisk } from '@samsa/broker/disk/node-disk'

@@ -1,5 +1,5 @@
-# A confluent-kafka producer (idempotent, acks=all) and consumer group that keep running through broker
-# faults, and print each send, acknowledgement, read and commit.
+# A confluent-kafka producer (idempotent, acks=all) and consumer group that keep running through
+# broker faults, and print each send, acknowledgement, read and commit.
 # Usage: chaos_clients.py BOOTSTRAP TOPIC PARTITIONS NAME
 #
 # Output, a line each:  S partition number            a record is sent, with the key NAME:number
@@ -57,7 +57,7 @@ def delivered(number):
 
 
 class EpochChanges(logging.Handler):
-    # librdkafka resends unanswered batches in the new epoch, where brokers cannot detect them as duplicates.
+    # librdkafka resends unanswered batches in the new epoch, where brokers cannot deduplicate them.
     def emit(self, record):
         text = record.getMessage()
         if "Beginning partition drain" in text:

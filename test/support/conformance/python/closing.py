@@ -1,6 +1,6 @@
-# Closes a confluent-kafka consumer with a timeout. While all brokers are down, librdkafka 2.16 can lose all
-# of them for good: it has no connection and opens none, so commit and close never return. (Its stacks show
-# every broker thread waiting for work that never arrives.)
+# Closes a confluent-kafka consumer with a timeout. While all brokers are down, librdkafka 2.16 can
+# lose all of them for good: it has no connection and opens none, so commit and close never return.
+# (Its stacks show every broker thread waiting for work that never arrives.)
 
 import threading
 

@@ -1,4 +1,4 @@
-# A client that lives as long as its cluster (confluent-kafka): writes and reads all the time and never restarts.
+# A confluent-kafka client that produces and consumes for its cluster's lifetime, without a restart.
 # Its input and output are described in test/support/month/everyday-client.ts.
 # Usage: everyday.py BOOTSTRAP NAME PLAIN_TOPIC COMPACTED_TOPIC RECREATED_TOPIC
 

@@ -43,7 +43,7 @@ def configure(admin, topic):
 def produce(producer, topic):
     errors = []
     on_delivery = lambda error, _: errors.append(error)
-    # produce() throws if the topic's metadata error arrived before the record was assigned a partition.
+    # produce() throws if the topic's metadata error arrived before the record got a partition.
     thrown = outcome(lambda: producer.produce(topic, b"by confluent", on_delivery=on_delivery))
     if thrown != "NONE":
         return thrown

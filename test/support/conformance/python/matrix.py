@@ -1,6 +1,7 @@
 # Tests a broker with confluent-kafka (librdkafka): admin, producer and groups, step by step.
 # Usage: matrix.py BOOTSTRAP
-# Prints "ok NAME" or "not ok NAME: reason" for each step, and "1..N" at the end; exits 0 if it reaches the end.
+# Prints "ok NAME" or "not ok NAME: reason" for each step, and "1..N" at the end.
+# Exits with 0 if it reaches the end, even if steps failed.
 
 import sys
 import time

@@ -18,8 +18,8 @@ bootstrap, topic, partitions, group = sys.argv[1], sys.argv[2], int(sys.argv[3])
 stopping = threading.Event()
 write_lock = threading.Lock()
 payload = b"x" * 200
-# A few thousand records a second: enough to be in the middle of a batch at any time, few enough to read the
-# whole topic again after each crash.
+# A few thousand records a second: enough to be in the middle of a batch at any time, few enough to
+# read the whole topic again after each crash.
 records_per_turn = 10
 seconds_per_turn = 0.02
 

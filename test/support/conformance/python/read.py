@@ -1,5 +1,5 @@
-# Reads a topic with confluent-kafka in a consumer group until `count` records have come, commits, and
-# writes them to standard output in the frames of records.ts.
+# Reads a topic with confluent-kafka in a consumer group until `count` records have arrived,
+# commits, and writes them to standard output in the format defined in records.ts.
 # Usage: read.py BOOTSTRAP TOPIC GROUP COUNT
 
 import sys

@@ -1,5 +1,6 @@
-# Reads every partition of a topic from its beginning to its current end offset (confluent-kafka, without
-# a group), while producers may still be writing. Prints one line per record: partition, offset, key.
+# Reads every partition of a topic from its beginning to its current end offset (confluent-kafka,
+# without a group), while producers may still be writing.
+# Prints one line per record: partition, offset, key.
 # Usage: read_keys.py BOOTSTRAP TOPIC PARTITIONS
 
 import sys

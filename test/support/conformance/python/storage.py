@@ -67,7 +67,8 @@ with tempfile.TemporaryDirectory() as out:
         [details] = [
             value for key, value in error.trailing_metadata() if key == "grpc-status-details-bin"
         ]
-        # The Failure is in a google.protobuf.Any in a google.rpc.Status, so the bytes contain its name.
+        # The Failure is in a google.protobuf.Any in a google.rpc.Status, so the bytes contain its
+        # name.
         failure = [error.code().name, b"OUT_OF_ORDER_SEQUENCE_NUMBER" in details]
 
     print(

@@ -1,7 +1,8 @@
 # A transactional producer of confluent-kafka whose transactions take longer than their timeout.
 # Usage: timed_out.py BOOTSTRAP TOPIC WAY...
-# WAY is the call at which the producer notices the timeout (abort, commit, send or offsets). For each,
-# it writes WAY-lost in the transaction that times out, and WAY in the next one. The topic has one partition.
+# WAY is the call at which the producer notices the timeout (abort, commit, send or offsets). For
+# each, it writes WAY-lost in the transaction that times out, and WAY in the next one.
+# The topic has one partition.
 
 import sys
 import time

@@ -1,5 +1,5 @@
-# Reads a topic and writes each record to another one, in transactions (confluent-kafka). Every third
-# transaction is aborted and repeated. Ends when all input is copied.
+# Reads a topic and writes each record to another one, in transactions (confluent-kafka). Every
+# third transaction is aborted and repeated. Ends when all input is copied.
 # Usage: transact.py BOOTSTRAP INPUT OUTPUT COUNT
 
 import sys
