@@ -16,7 +16,7 @@ const lives = fc.array(steps, { minLength: 1, maxLength: 80, size: 'max' })
 
 /** Regression cases that random generation rarely produces. */
 const onceBroken: [Step[]][] = [
-  // Eligible leaders are turned off while there is no leader, and one of them comes back.
+  // ELR is disabled while the partition has no leader, and an eligible replica comes back.
   [
     [
       { kind: 'alterConfig', picks: [0, 0, 0, 43271683] },
@@ -47,8 +47,8 @@ function live(life: readonly Step[]): { life: ClusterLife; invariants: ClusterIn
   return { life: cluster, invariants }
 }
 
-describe('the life of a cluster', () => {
-  it('leaves partitions sound after every record, and is what a snapshot makes of it', () => {
+describe('a random cluster history', () => {
+  it('keeps partition invariants after every record, and its image survives a snapshot', () => {
     fc.assert(
       fc.property(lives, (life) => {
         const { image } = live(life).life
@@ -59,7 +59,7 @@ describe('the life of a cluster', () => {
     )
   })
 
-  it('has elections of every kind in it, and reassignments that end', () => {
+  it('covers every kind of election, and completed reassignments', () => {
     const seen = { clean: 0, eligible: 0, lastKnown: 0, unclean: 0, reassigned: 0 }
     for (const life of fc.sample(lives, { numRuns: 80, seed: 1 })) {
       const { elections, completedReassignments } = live(life).invariants

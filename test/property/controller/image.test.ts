@@ -153,7 +153,7 @@ function live(life: readonly Request[], onStep: (step: ReturnType<typeof advance
   return image
 }
 
-it('has lives with topics in them, and not only refusals', () => {
+it('the generated histories cover topics, leaderless partitions and leader changes', () => {
   const images = fc
     .sample(lives, { numRuns: 50, seed: 1 })
     .map((life) => live(life, () => undefined))
@@ -180,7 +180,7 @@ function checkPartitions(image: MetadataImage): void {
 }
 
 describe('the metadata image', () => {
-  it('is what a snapshot of it makes', () => {
+  it('round-trips through a snapshot', () => {
     fc.assert(
       fc.property(lives, (life) => {
         const image = live(life, () => undefined)
@@ -190,7 +190,7 @@ describe('the metadata image', () => {
     )
   })
 
-  it('changes as its delta says, and as a comparison of the two images says', () => {
+  it('has a delta that lists every change found by diffing the two images', () => {
     fc.assert(
       fc.property(lives, (life) => {
         let before = start
@@ -216,7 +216,7 @@ describe('the metadata image', () => {
     fc.assert(fc.property(lives, (life) => checkPartitions(live(life, () => undefined))))
   })
 
-  it('never lets epochs go back', () => {
+  it('never decreases an epoch or the next producer id', () => {
     fc.assert(
       fc.property(lives, (life) => {
         let before = start
@@ -240,7 +240,7 @@ describe('the metadata image', () => {
     )
   })
 
-  it('shares with its predecessor what did not change', () => {
+  it('shares unchanged topics and brokers with the previous image', () => {
     const base = advance(start, [
       ...decided(start, (image) => registerBroker(image, registeredAs({ brokerId: 0 }), context)),
     ]).image

@@ -13,7 +13,7 @@ function sorted<V>(entries: Iterable<[string, V]>): [string, V][] {
 }
 
 describe('PersistentMap', () => {
-  it('holds what a Map holds after the same changes, and older versions stay as they were', () => {
+  it('matches a Map after the same changes, and leaves older versions unchanged', () => {
     fc.assert(
       fc.property(fc.array(changes), (rounds) => {
         const model = new Map<string, number>()

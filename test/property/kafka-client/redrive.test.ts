@@ -4,7 +4,7 @@ import { rangesIn, rangesText } from '@samsa/kafka-client/redrive'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
-it('have all offsets, as ranges', () => {
+it('round-trips any set of offsets as ranges', () => {
   const offsets = fc.uniqueArray(fc.integer({ min: 0, max: 60 }), { maxLength: 40 })
   fc.assert(
     fc.property(offsets, (given) => {
@@ -17,7 +17,7 @@ it('have all offsets, as ranges', () => {
   )
 })
 
-it('are passed over where they are no ranges', () => {
+it('skips malformed ranges', () => {
   expect(rangesIn('4-7,x,,9,-3,1e9,12')).toEqual([
     [4, 7],
     [9, 9],

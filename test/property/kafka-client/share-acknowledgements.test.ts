@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 const said = fc.array(fc.tuple(fc.nat({ max: 2 }), fc.nat({ max: 30 }), fc.nat({ max: 3 })))
 
 describe('ShareAcknowledgements', () => {
-  it('says of each offset what was said last, in ascending batches that do not touch', () => {
+  it('keeps the last type added for each offset, in ascending, non-adjacent batches', () => {
     fc.assert(
       fc.property(said, (all) => {
         const collected = new ShareAcknowledgements()

@@ -181,7 +181,7 @@ function play(world: World, line: string): void {
   if (world.isAuto) world.settle()
 }
 
-/** The file as it should be: its commands, each block followed by the trace that they gave. */
+/** Renders the scenario file again, with the actual trace after each block of commands. */
 export function replay(text: string): string {
   const world = new World()
   const output: string[] = []

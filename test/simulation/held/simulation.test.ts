@@ -1,4 +1,4 @@
-// Under faults, held records arrive once, on time and in order. Runs fixed and fresh seeds, and
+// Under faults, held records arrive once, in order and never early. Runs fixed and fresh seeds, and
 // verifies that injected bugs are detected.
 
 import { describe, expect, it } from 'vitest'
@@ -11,7 +11,7 @@ const seeds = 10
 
 describe('held records', () => {
   it.each([1, 1_000, freshSeed])(
-    'arrive once and in time with 10 seeds from %i',
+    'arrive exactly once and never early with 10 seeds from %i',
     async (first) => {
       for (let seed = first; seed < first + seeds; seed++) {
         const report = await new HeldSimulation(seed).run().catch((error: unknown) => {
@@ -25,7 +25,7 @@ describe('held records', () => {
   )
 
   it.each(mistakes)(
-    'show that a leader %s',
+    'fail the checks if a leader %s',
     async (mistake) => {
       for (let seed = 1; seed < 100; seed++) {
         const outcome = await new HeldSimulation(seed, mistake).run().catch((error: Error) => error)

@@ -48,7 +48,7 @@ function run(crashAtBoundary: number) {
 }
 
 describe('a crash between two effects', () => {
-  it('breaks nothing, wherever it comes', () => {
+  it('violates no invariant, at any boundary', () => {
     const undisturbed = run(0)
     expect(undisturbed.elections).toBeGreaterThan(1)
     expect(undisturbed.quorumChanges).toBeGreaterThan(3)

@@ -133,7 +133,7 @@ class Life {
 }
 
 describe('drivers on failing disks', () => {
-  it.each([1, 2, 3, 4, 5, 6, freshSeed])('keep what they acknowledged, seed %i', async (seed) => {
+  it.each([1, 2, 3, 4, 5, 6, freshSeed])('keep acknowledged proposals, seed %i', async (seed) => {
     const life = new Life(seed)
     const { cluster, acknowledged, refused } = life
     await life.run(60)
@@ -150,7 +150,7 @@ describe('drivers on failing disks', () => {
     for (const member of cluster.members) expect(member.texts).toEqual(texts)
   })
 
-  it('acknowledge and heal something in those lives, and fill disks', async () => {
+  it('cover acknowledged proposals, repaired logs and full disks with seeds 1 to 3', async () => {
     const lives = [new Life(1), new Life(2), new Life(3)]
     for (const life of lives) {
       await life.run(60)

@@ -6,8 +6,8 @@ import { runSeed } from './run-seed.ts'
 
 const seedsMax = 2_000
 
-describe('the simulator notices that', () => {
-  it('any of the invariants 1 to 11 is broken: each has a mistake of its own', () => {
+describe('the simulator detects an injected bug:', () => {
+  it('at least one is listed for each of the invariants 1 to 11', () => {
     const broken = new Set(Object.values(mutations).map(({ breaks }) => breaks))
     expect([...broken].toSorted((a, b) => a - b)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])
   })

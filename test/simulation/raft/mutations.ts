@@ -107,15 +107,15 @@ function onlyNew(configuration: Configuration): Configuration {
 }
 
 export const mutations = {
-  'a vote leaves before it is durable': {
+  'a vote is sent before it is durable': {
     breaks: 4,
     rules: { gate: (message) => (message.type === 'vote' ? 'none' : rules.gate(message)) },
   },
-  'an acknowledgement leaves before it is durable': {
+  'an acknowledgement is sent before it is durable': {
     breaks: 4,
     rules: { gate: (message) => (message.type === 'appended' ? 'ballot' : rules.gate(message)) },
   },
-  'the driver sends without waiting': { breaks: 4, ignoresAfter: true },
+  'the driver sends without waiting for the disk': { breaks: 4, ignoresAfter: true },
   'the disk ignores flushes': { breaks: 3, flaws: { lies: true } },
   'two votes in one term': { breaks: 1, rules: { mayVote: () => true } },
   'half of the votes are enough': {
@@ -138,7 +138,7 @@ export const mutations = {
       reached: (configuration, valueOf) => rules.reached(onlyNew(configuration), valueOf),
     },
   },
-  'appends are taken without looking at what is before them': {
+  'appends are accepted without checking the previous entry': {
     breaks: 2,
     rules: { continues: () => true },
   },
@@ -148,7 +148,7 @@ export const mutations = {
     faults: stalledLeaders,
   },
   'a damaged voter votes at once': { breaks: 9, rules: { hasHealed: () => true }, faults: bitRot },
-  'an older snapshot takes the place of the log': {
+  'an older snapshot replaces the log': {
     breaks: 8,
     rules: { isAheadOfCommit: () => true },
     faults: lateSnapshots,
@@ -158,10 +158,10 @@ export const mutations = {
     rules: { chunkIntact: () => true },
     flaws: { trustsSnapshots: true },
   },
-  'a wiped disk keeps its name': { breaks: 7, wipesKeepIdentity: true },
+  'a wiped disk keeps its voter id': { breaks: 7, wipesKeepIdentity: true },
   'a restart forgets the last term and vote': { breaks: 3, flaws: { forgetsBallot: true } },
-  'a leader without a quorum goes on': { breaks: 5, rules: { hasLostQuorum: () => false } },
-  'a leader trusts its clock to tell that it leads': {
+  'a leader without a quorum stays leader': { breaks: 5, rules: { hasLostQuorum: () => false } },
+  'a leader serves reads on a lease by its own clock': {
     breaks: 11,
     readsByTheClock: true,
     faults: wildClocks,

@@ -15,14 +15,14 @@ describe('a simulated quorum', () => {
     expect(outcome.report.committed).toBeGreaterThan(0)
   })
 
-  it('plays the same seed the same way', () => {
+  it('produces the same trace for the same seed', () => {
     const lines: [string[], string[]] = [[], []]
     for (const run of lines) runSeed({ seed: 4, log: (line) => run.push(line) })
     expect(lines[0].length).toBeGreaterThan(100)
     expect(lines[1]).toEqual(lines[0])
   })
 
-  it('reaches what it is there to test', () => {
+  it('covers elections, reads, snapshot installs, membership changes and disk repairs', () => {
     const total = { elections: 0, reads: 0, snapshotsInstalled: 0, quorumChanges: 0, repairs: 0 }
     for (const seed of fixedSeeds) {
       const outcome = runSeed({ seed })

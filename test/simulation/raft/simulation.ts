@@ -1,5 +1,5 @@
 // Runs one seed: a quorum under faults, then healed. No invariant may break during the faults
-// (checker.ts). Afterwards all nodes must converge on the membership that the operator wants and
+// (checker.ts). Afterwards all nodes must converge on the requested membership and
 // make progress.
 
 import { isJoint, isVoter, noVoters } from '@samsa/raft/core/configuration'

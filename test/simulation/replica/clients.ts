@@ -231,7 +231,7 @@ export class Consumer {
     }
   }
 
-  /** Resets the offset, passing over deleted records only. */
+  /** Resets the offset, skipping deleted records only. */
   #reset(): void {
     this.offset = Math.max(this.offset, this.#world.truth(this.address).logStartMax)
     this.#leader = null

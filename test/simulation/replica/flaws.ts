@@ -1,5 +1,5 @@
 // Bugs that the simulator injects around the product's code, so that the product appears to have
-// them. Decisions inside the product are broken through its rules instead.
+// them.
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage, PartitionImage } from '@samsa/controller/image'

@@ -8,7 +8,7 @@ const seedsMax = 2_000
 /** Most take a second, but the machine may be busy. */
 const timeoutMs = 120_000
 
-describe('the simulator notices that', () => {
+describe('the simulator detects an injected bug:', () => {
   it.each(Object.entries(mutations))(
     '%s',
     async (_, mutation: Mutation) => {

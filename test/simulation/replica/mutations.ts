@@ -65,40 +65,40 @@ const manyElections: Partial<Faults> = {
 }
 
 export const mutations = {
-  'a restarted broker leads as its former self': { flaws: ['starts early'], faults: powerCuts },
-  'records are committed with too few in sync': { flaws: ['ignores min.insync.replicas'] },
-  'a follower counts with what it was sent': {
+  'a restarted broker leads before registering': { flaws: ['starts early'], faults: powerCuts },
+  'records are committed below min.insync.replicas': { flaws: ['ignores min.insync.replicas'] },
+  'records count as replicated once they are sent': {
     flaws: ['counts what is sent'],
     faults: { overWire: false },
   },
-  'a follower takes what was meant for an earlier subscription': {
+  'a follower accepts messages for an earlier subscription': {
     flaws: ['takes old follows'],
     faults: { ...manyElections, delayMaxMs: 80, metadataDelayMaxMs: 20 },
     firstSeed: 5380,
   },
-  'a leader takes followers of another leader epoch': {
+  'a leader accepts followers of another leader epoch': {
     flaws: ['follows any epoch'],
     faults: manyElections,
   },
-  'a replica that is about to join is not waited for': { flaws: ['drops additions'] },
-  'replicas join before they have caught up': { flaws: ['adds every replica'] },
-  'leader epochs stay as they are': { flaws: ['one leader epoch'] },
-  'acks=all is answered before the others have it': { flaws: ['acks early'] },
-  'logs that part are taken for the same': { flaws: ['logs always agree'] },
-  'followers cut their logs at their high watermark': { flaws: ['cuts to the high watermark'] },
-  'a log that was cut remembers what it lost': { flaws: ['keeps producers of what is cut'] },
+  'commits do not wait for a replica joining the ISR': { flaws: ['drops additions'] },
+  'replicas join the ISR before they have caught up': { flaws: ['adds every replica'] },
+  'leader epochs never increase': { flaws: ['one leader epoch'] },
+  'acks=all is answered before replication': { flaws: ['acks early'] },
+  'diverging logs are treated as matching': { flaws: ['logs always agree'] },
+  'followers truncate to their high watermark': { flaws: ['cuts to the high watermark'] },
+  'truncation keeps stale producer state': { flaws: ['keeps producers of what is cut'] },
   'appends count before they are written': { flaws: ['acks unwritten'] },
   'the disk ignores flushes': { flaws: ['flushes nothing'], faults: { lossMode: 'flushed' } },
-  'what is not committed is shown': { flaws: ['shows the log end'] },
-  'a former process of a broker is let into the ISR': {
+  'uncommitted records are visible': { flaws: ['shows the log end'] },
+  'a broker with a stale broker epoch joins the ISR': {
     flaws: ['any broker epoch'],
     faults: slowController,
     firstSeed: 80,
   },
-  'an ISR is changed from what it no longer is': {
+  'an ISR change with a stale partition epoch is accepted': {
     flaws: ['any partition epoch'],
     firstSeed: 116,
   },
-  'an unclean restart is taken for a clean one': { flaws: ['clean restarts'], faults: twoReplicas },
+  'an unclean restart is treated as clean': { flaws: ['clean restarts'], faults: twoReplicas },
   'a leader comes from outside the ISR': { flaws: ['unclean elections'] },
 } satisfies Record<string, Mutation>

@@ -34,14 +34,14 @@ describe('simulated partitions', () => {
     },
   )
 
-  it('play the same seed the same way', async () => {
+  it('produce the same trace for the same seed', async () => {
     const lines: [string[], string[]] = [[], []]
     for (const run of lines) await runSeed({ seed: 4, log: (line) => run.push(line) })
     expect(lines[0].length).toBeGreaterThan(50)
     expect(lines[1]).toEqual(lines[0])
   })
 
-  it('reach what they are there to test', async () => {
+  it('cover power losses and last-resort elections', async () => {
     const reports = await runBlock(1)
     for (const field of ['powerCuts', 'lastResorts'] as const) {
       expect(sum(reports, field), field).toBeGreaterThan(0)

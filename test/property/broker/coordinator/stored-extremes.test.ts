@@ -58,7 +58,7 @@ function faultOf(core: Core, record: KeyValueRecord, work: () => void): string |
   try {
     core.replay(record, null, 0)
   } catch {
-    // Its group is refused, and the core goes on without it.
+    // The record's group is rejected, and the core continues without that group.
   }
   try {
     work()
@@ -68,7 +68,7 @@ function faultOf(core: Core, record: KeyValueRecord, work: () => void): string |
   }
 }
 
-it.each(records)('groups live with any %s', (name) => {
+it.each(records)('the group coordinator works after replaying extreme %s records', (name) => {
   const memory = new MemberMemory(() => [])
   const offsetMemory = new MemoryBudget({ count: () => 0, bytesMax: Number.POSITIVE_INFINITY })
   const surroundings = { now, config: defaultGroupConfig, topics: noTopics, memory, offsetMemory }
@@ -99,7 +99,7 @@ it.each(records)('groups live with any %s', (name) => {
   expect(findings).toEqual([])
 })
 
-it('transactions live with any record', () => {
+it('the transaction coordinator works after replaying extreme records', () => {
   const config = {
     maxTimeoutMs: 900_000,
     idExpirationMs: 7 * 86_400_000,

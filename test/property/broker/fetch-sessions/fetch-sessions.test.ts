@@ -144,7 +144,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('restart' as const) }) },
 )
 
-it('a client with a session knows what one without is told', () => {
+it('a client with a fetch session sees the same partition state as one without', () => {
   const property = fc.property(fc.array(step, { maxLength: 150, size: 'max' }), (steps) => {
     let seed = 0
     let nowMs = 0
@@ -191,7 +191,7 @@ it('a client with a session knows what one without is told', () => {
   fc.assert(property, { numRuns: 200 })
 })
 
-it('no partition is left out for ever, where an answer is too small for all', () => {
+it('no partition starves when a response is too small for all of them', () => {
   const server = new Server(() => 0.5)
   const client = new Client('a')
   for (let index = 0; index < partitionCount; index++) client.positions.set(index, 0)

@@ -104,7 +104,7 @@ const { tree } = fc.letrec<{ tree: Tree }>((tie) => ({
   ),
 }))
 
-it('accepts what its tree accepts', () => {
+it('a parsed filter matches the same headers as a reference evaluation of its syntax tree', () => {
   const headers = fc.dictionary(fc.constantFrom(...names.map(headerOf)), texts)
   fc.assert(
     fc.property(tree, headers, ({ text, answer }, given) => {
@@ -116,7 +116,7 @@ it('accepts what its tree accepts', () => {
   )
 })
 
-it('refuses any other text by an error of its own', () => {
+it('the parser throws only FilterError on random text', () => {
   const words = fc.constantFrom(
     'a',
     "'b'",
@@ -148,7 +148,7 @@ it('refuses any other text by an error of its own', () => {
   )
 })
 
-it('takes wildcards as the same regular expressions do', () => {
+it('LIKE and topic wildcards match like the equivalent regular expressions', () => {
   const some = (...parts: string[]) => fc.array(fc.constantFrom(...parts), { maxLength: 8 })
   fc.assert(
     fc.property(some('a', 'b', '%', '_'), some('a', 'b'), (pattern, characters) => {

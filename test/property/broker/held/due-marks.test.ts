@@ -30,7 +30,7 @@ const step = fc.record({
   postponedMs: fc.option(fc.integer({ min: -1, max: 6 }), { freq: 2 }),
 })
 
-it('finds what a search through the whole index finds', () => {
+it('finds the same due records as a full index scan', () => {
   const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
     const index = new HoldIndex(':memory:', 'boot')
     const keyHashes: (number | null)[] = []

@@ -214,7 +214,7 @@ async function run(subject: Subject, { kind, ...options }: Step): Promise<void> 
   await subject.check()
 }
 
-it('answers as a list of batches does', async () => {
+it('behaves like a plain list of batches under random operations', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
       const subject = new Subject()

@@ -1,4 +1,4 @@
-// Frames come out as they went in, however the network cuts the stream, and no chunk is leaked.
+// Frames arrive unchanged, however the network splits the stream, and no chunk is leaked.
 
 import { ChunkPool } from '@samsa/broker/network/chunk-pool'
 import { FrameReader } from '@samsa/broker/network/frame-reader'
@@ -41,7 +41,7 @@ const bodies = fc.array(
 const cuts = fc.array(fc.oneof(fc.nat(10), fc.nat(5_000), fc.nat(2_000_000)), { minLength: 1 })
 
 describe('FrameReader', () => {
-  it('delivers the frames that were sent, however the stream is cut', () => {
+  it('delivers the frames that were sent, however the stream is split', () => {
     fc.assert(
       fc.property(bodies, cuts, (sent, cut) => {
         const pool = new ChunkPool()

@@ -19,8 +19,8 @@ const fields = fc.record({
 })
 const records = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes))
 
-describe('a piece of data', () => {
-  it('is read as it was written, in parts or in place, alone or joined to others', () => {
+describe('a data piece of a replication stream', () => {
+  it('round-trips when encoded from parts or in place, alone or concatenated', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fields, fc.array(records)), { minLength: 1 }), (pieces) => {
         const message = Buffer.concat(
@@ -50,7 +50,7 @@ describe('a piece of data', () => {
     )
   })
 
-  it('stays within the room before its records, whatever the numbers', () => {
+  it('fits its header into the headroom before the records, with the largest field values', () => {
     const largest = Number.MAX_SAFE_INTEGER
     const memory = allocateWithHeadroom(4096)
     const piece = dataPieceInPlace(
@@ -61,7 +61,7 @@ describe('a piece of data', () => {
     expect(piece.buffer).toBe(memory.buffer)
   })
 
-  it('takes records that do not begin where their memory does', () => {
+  it('is encoded in place for records that start in the middle of their buffer', () => {
     const memory = allocateWithHeadroom(100)
     memory.fill(1, 0, 40)
     memory.fill(2, 40)

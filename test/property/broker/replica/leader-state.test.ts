@@ -1,4 +1,4 @@
-// Random histories of a led partition: whenever the high watermark advances, every possible ISR
+// Random histories of a leader: whenever the high watermark advances, every possible ISR
 // member has the committed records and there are enough members. It never moves back.
 
 import type { IsrProposal } from '@samsa/broker/replica/isr-state'
@@ -17,7 +17,7 @@ type Step =
   | { readonly type: 'unfollow' | 'fence' | 'unfence'; readonly id: number }
   | { readonly type: 'wait'; readonly ms: number }
   | { readonly type: 'answer'; readonly share: number }
-  /** The controller commits the latest proposal, whatever it answered; or changes the ISR itself. */
+  /** The controller commits the latest proposal, whatever it answered, or shrinks the ISR. */
   | { readonly type: 'commit' }
   | { readonly type: 'shrink'; readonly id: number }
 
@@ -166,8 +166,8 @@ class Life {
   }
 }
 
-describe('a led partition', () => {
-  it('commits only what all of its ISR have, and never takes it back', () => {
+describe('a partition leader', () => {
+  it('commits only records that the whole ISR has, and never lowers the high watermark', () => {
     const minIsr = fc.integer({ min: 1, max: 3 })
     const isr = fc.subarray(followerIds).map((members) => [1, ...members])
     fc.assert(

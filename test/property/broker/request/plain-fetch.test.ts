@@ -291,7 +291,7 @@ async function run(steps: readonly Step[]): Promise<void> {
   await manager.close()
 }
 
-it('gives both the same answers, at the same time', { timeout: 30_000 }, async () => {
+it('both fetch paths respond alike and at the same time', { timeout: 30_000 }, async () => {
   await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 20 }), run), {
     numRuns: 150,
   })

@@ -295,7 +295,7 @@ async function settle(world: World, answers: Promise<Buffer | null>[]): Promise<
   return (await settled).map((one) => (one.status === 'fulfilled' ? one.value : String(one.reason)))
 }
 
-it('are answered and stored alike by both ways', { timeout: 60_000 }, async () => {
+it('both produce paths respond and store alike', { timeout: 60_000 }, async () => {
   const request = fc.oneof(
     { weight: 5, arbitrary: plain.map((asked) => ({ asked, isPlain: true })) },
     { weight: 1, arbitrary: unusual.map((asked) => ({ asked, isPlain: false })) },

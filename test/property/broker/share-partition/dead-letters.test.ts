@@ -158,7 +158,7 @@ class Run {
     }
   }
 
-  /** Everything works again, and a last member accepts what is left. */
+  /** Ends all faults, then accepts the remaining records. */
   async finishAll(): Promise<void> {
     await this.#produce(1)
     await this.apply({ kind: 'healed', size: 1, types: [] })
@@ -185,11 +185,11 @@ function guarantees(mistake: Mistake | null) {
   })
 }
 
-it('has a dead letter for each record that was given up, and one', async () => {
+it('writes exactly one dead letter per rejected record, and none for an accepted one', async () => {
   await fc.assert(guarantees(null), { numRuns: 60 })
 })
 
-it.each(Object.keys(mistakes) as Mistake[])('notices a leader that %s', async (mistake) => {
+it.each(Object.keys(mistakes) as Mistake[])('detects a leader that %s', async (mistake) => {
   const run = await fc.check(guarantees(mistake), { numRuns: 1_000, seed: 1, endOnFailure: true })
   expect(String(run.errorInstance)).toContain(mistakes[mistake])
 })

@@ -180,7 +180,7 @@ class Both {
   }
 }
 
-it('does what a list of offsets does', () => {
+it('behaves like a model with one entry per offset under random events', () => {
   fc.assert(
     fc.property(setting, fc.array(event, { maxLength: 100, size: 'max' }), (settings, events) => {
       const both = new Both(settings)

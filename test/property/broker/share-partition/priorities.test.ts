@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 import { queueBatch } from '../../../support/queue-records.ts'
 import { loaded, openSharePartitions, takeFrom } from '../../../support/share-partition.ts'
 
-it('offers the first free records of the highest priority that has any', () => {
+it('offers the earliest available records of the highest available priority', () => {
   const record = fc.record({
     priority: fc.nat(9),
     standings: fc.array(fc.constantFrom<Standing>('free', 'held', 'done'), { minLength: 4 }),

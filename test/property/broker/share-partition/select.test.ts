@@ -43,7 +43,7 @@ function encoded(batches: readonly (typeof batch extends fc.Arbitrary<infer B> ?
   return { records: Buffer.concat(buffers), end: offset }
 }
 
-it('tells what has expired by the smaller time of record and topic', async () => {
+it('expires a record by the smaller of its own TTL and the topic TTL', async () => {
   const run = fc.asyncProperty(
     fc.array(batch, { maxLength: 6 }),
     fc.constantFrom(Number.POSITIVE_INFINITY, 0, 20, 100),
@@ -71,7 +71,7 @@ it('tells what has expired by the smaller time of record and topic', async () =>
   await fc.assert(run, { numRuns: 300 })
 })
 
-it('looks into a large compressed batch in another thread, and into none that need not be', async () => {
+it('decompresses a large batch off-thread, unless the topic TTL expires all of it', async () => {
   const large = { value: Buffer.alloc(300_000), headers: { 'x-ttl-ms': '1' } }
   const records = queueBatch([large, {}], { compression: 'gzip' })
   const found = foundRecords(0, { records, nextOffset: 2, abortedTransactions: null })
@@ -87,7 +87,7 @@ it('looks into a large compressed batch in another thread, and into none that ne
   expect(elsewhere).toHaveBeenCalledTimes(1)
 })
 
-it('leaves a batch that cannot be read to the consumers', async () => {
+it('passes an unreadable batch on to the consumers', async () => {
   const records = queueBatch([{ headers: { 'x-ttl-ms': '1' } }], { compression: 'gzip' })
   records.fill(7, 61)
   expect(() => [...batchRecords(records)]).toThrow()
@@ -96,7 +96,7 @@ it('leaves a batch that cannot be read to the consumers', async () => {
   expect((await select(found, records, rules, unpack)).batches).toEqual([{ first: 0, last: 0 }])
 })
 
-it('gives the group what lies before and behind a batch that cannot be read', async () => {
+it('still selects records from the batches before and after an unreadable one', async () => {
   const damaged = queueBatch([{}], { compression: 'gzip', baseOffset: 2 })
   damaged.fill(7, 61)
   const records = Buffer.concat([

@@ -211,11 +211,11 @@ function guarantees(mistake: Mistake | null) {
   })
 }
 
-it('loses no record, gives none to two at a time, and none again that is finished', () => {
+it('never loses a record, gives it to two members at once, or redelivers it once accepted', () => {
   fc.assert(guarantees(null), { numRuns: 200 })
 })
 
-it.each(Object.keys(mistakes) as Mistake[])('notices a leader that %s', (mistake) => {
+it.each(Object.keys(mistakes) as Mistake[])('detects a leader that %s', (mistake) => {
   const run = fc.check(guarantees(mistake), { numRuns: 1_000, seed: 1, endOnFailure: true })
   expect(String(run.errorInstance)).toContain(mistakes[mistake])
 })

@@ -1,5 +1,5 @@
 // The storage API's custom codecs compared with the generated code: requests decode identically,
-// records round-trip through a batch, and arbitrary bytes do no harm.
+// records round-trip through a batch, and arbitrary bytes at most throw an Error.
 
 import { decodeAppend, decodeStreamAppends } from '@samsa/broker/storage/append-decoding'
 import { unpackedRecords } from '@samsa/broker/storage/batches-to-records'
@@ -61,7 +61,7 @@ const plain = ({ topic, topicId, partition, acks, timeoutMs }: AppendRequest) =>
 }
 const rules = { batchBytesMax: 1 << 20, nowMs: 1234 }
 
-describe('requests to append', () => {
+describe('append requests', () => {
   it('decode as the generated code decodes them', () => {
     fc.assert(
       fc.property(append, (value) => {
@@ -117,7 +117,7 @@ describe('requests to append', () => {
 })
 
 describe('records', () => {
-  it('make a sound batch, with the producer where it stands behind them', () => {
+  it('convert to a valid batch, also when the producer field follows them', () => {
     fc.assert(
       fc.property(records, fc.option(producer, { nil: null }), (list, who) => {
         const encoded = Buffer.from(Records.encode({ records: list, producer: who }).finish())
@@ -131,7 +131,7 @@ describe('records', () => {
     )
   })
 
-  it('come out of batches as they went in, between the offsets, in pieces that are small', () => {
+  it('are unpacked unchanged from batches for any offset range and response size', () => {
     const batches = fc.array(records, { minLength: 1, maxLength: 4 })
     const bounds = fc.tuple(fc.nat({ max: 20 }), fc.nat({ max: 50 }))
     fc.assert(
@@ -169,7 +169,7 @@ describe('records', () => {
 })
 
 describe('batches in a response', () => {
-  it('are not moved, whatever else the response says', () => {
+  it('decode unchanged, whatever the other response fields are', () => {
     const progress = fc.record({
       nextOffset: fc.maxSafeInteger(),
       highWatermark: fc.maxSafeInteger(),

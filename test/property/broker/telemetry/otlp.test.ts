@@ -21,14 +21,14 @@ function readsOrRefuses(bytes: Buffer): void {
   }
 }
 
-it('random bytes are read or refused', () => {
+it('throws only OtlpError on random bytes', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => readsOrRefuses(Buffer.from(bytes))),
     { numRuns: 3_000 },
   )
 })
 
-it('sound bytes with one of them changed are read or refused', () => {
+it('throws only OtlpError on valid metrics with one byte changed', () => {
   fc.assert(
     fc.property(fc.nat(sound.length - 1), fc.nat(255), (at, value) => {
       const bytes = Buffer.from(sound)

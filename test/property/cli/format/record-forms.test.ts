@@ -52,8 +52,8 @@ function roundTrip(
 
 const parts = ({ key, value, headers }: NewRecord | ReadRecord) => ({ key, value, headers })
 
-describe('record forms', () => {
-  it.each(['json', 'length-prefixed'] as const)('%s gives back every record', (format) => {
+describe('record formats', () => {
+  it.each(['json', 'length-prefixed'] as const)('%s round-trips every record', (format) => {
     fc.assert(
       fc.property(fc.array(record, { maxLength: 8 }), cuts, (records, sizes) => {
         expect(roundTrip(format, records, sizes).map(parts)).toEqual(records.map(parts))
@@ -61,7 +61,7 @@ describe('record forms', () => {
     )
   })
 
-  it('lines give back every key and value that does not contain what separates them', () => {
+  it('line round-trips keys and values that contain no separator or delimiter', () => {
     const free = bytes.filter((one) => !one.includes(0x7c) && !one.includes(0x0a))
     const keyed = fc.record({ key: free, value: free })
     fc.assert(
@@ -82,7 +82,7 @@ describe('record forms', () => {
 })
 
 describe('Splitter', () => {
-  it('cuts a stream as one cut of the whole would', () => {
+  it('splits a chunked stream like String.split on the whole input', () => {
     const letters = fc.string({ unit: fc.constantFrom('a', 'b', '\n'), maxLength: 60 })
     const delimiters = fc.constantFrom('\n', '\n\n', 'ab', 'aab')
     fc.assert(

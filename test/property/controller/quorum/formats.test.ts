@@ -25,7 +25,7 @@ function expectRefusal(decode: () => unknown): void {
 }
 
 describe('a metadata batch', () => {
-  it('comes out of its bytes as it went in', () => {
+  it('round-trips', () => {
     fc.assert(
       fc.property(records, (batch) => {
         const bytes = encodeBatch(batch)
@@ -35,7 +35,7 @@ describe('a metadata batch', () => {
     )
   })
 
-  it('is refused when it was cut, has a tail, or is of a later format', () => {
+  it('is refused if truncated, followed by extra bytes, or in a newer format', () => {
     fc.assert(
       fc.property(records, fc.nat(), (batch, at) => {
         const bytes = encodeBatch(batch)
@@ -49,7 +49,7 @@ describe('a metadata batch', () => {
     )
   })
 
-  it('is refused or read, whatever the bytes are', () => {
+  it('throws only MetadataRecordError when decoded from random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => expectRefusal(() => decodeBatch(Buffer.from(bytes)))),
     )
@@ -57,7 +57,7 @@ describe('a metadata batch', () => {
 })
 
 describe('a metadata snapshot', () => {
-  it('comes out of its chunks as it went in, however they were cut', async () => {
+  it('round-trips with any chunk size', async () => {
     await fc.assert(
       fc.asyncProperty(
         records,
@@ -86,7 +86,7 @@ describe('a metadata snapshot', () => {
     for (const chunk of chunks) expect(chunk.length).toBeLessThan(80_000)
   })
 
-  it('is refused when it was cut or is of a later format', async () => {
+  it('is refused if truncated or in a newer format', async () => {
     const whole = Buffer.concat([
       ...snapshotChunks({ offset: 1, epoch: 1, records: [Buffer.from('a'), Buffer.from('b')] }),
     ])
@@ -105,7 +105,7 @@ describe('the map from offsets to entries', () => {
     { minLength: 1, maxLength: 30 },
   )
 
-  it('agrees with counting, also behind a snapshot', () => {
+  it('agrees with a running count of records, also after older entries are dropped', () => {
     fc.assert(
       fc.property(entries, fc.nat(), (all, cut) => {
         const map = new OffsetMap()
@@ -129,7 +129,7 @@ describe('the map from offsets to entries', () => {
     )
   })
 
-  it('knows nothing of what a snapshot has taken the place of', () => {
+  it('has no entry for offsets before the snapshot that it restarts from', () => {
     const map = new OffsetMap()
     map.restart({ index: 10, offset: 99 })
     expect(map.indexOf(98)).toBeUndefined()

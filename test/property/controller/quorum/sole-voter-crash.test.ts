@@ -98,8 +98,8 @@ async function operationsOfOneLife(): Promise<number> {
 
 const operations = await operationsOfOneLife()
 
-describe('the metadata log of a node that is alone', () => {
-  it(`survives a crash at each of the ${operations} operations of its life`, async () => {
+describe('the metadata log of a sole voter', () => {
+  it(`survives a crash at each of the ${operations} disk operations of a run`, async () => {
     expect(operations).toBeGreaterThan(50)
     for (let seed = 0; seed <= 6 * operations; seed++) {
       const crashAt = seed % (operations + 1)
@@ -118,7 +118,7 @@ describe('the metadata log of a node that is alone', () => {
 
   const firstSegment = '0000000000000001.log'
 
-  /** A new log: a no-op entry, then the quorum. */
+  /** A new log: a no-op entry, then the voter set. */
   async function founded() {
     const directory = new MemoryDirectory()
     const log = soleVoterLog(directory)
@@ -127,7 +127,7 @@ describe('the metadata log of a node that is alone', () => {
     return { directory, quorumAt: (await directory.read(firstSegment)).indexOf('{"voters"') }
   }
 
-  it('is founded again when its first write was torn before the quorum in it', async () => {
+  it('bootstraps again if its first write was torn before the voter set', async () => {
     const { directory, quorumAt } = await founded()
     directory.erase('log-end')
     directory.truncate(firstSegment, quorumAt)
@@ -138,7 +138,7 @@ describe('the metadata log of a node that is alone', () => {
     expect(recorder.leader.leaderId).toBe(1)
   })
 
-  it('does not start when the entry with its quorum is damaged', async () => {
+  it('does not start if the entry with the voter set is corrupt', async () => {
     const { directory, quorumAt } = await founded()
     directory.flipBit(firstSegment, quorumAt)
     const log = soleVoterLog(directory)
@@ -146,7 +146,7 @@ describe('the metadata log of a node that is alone', () => {
     await log.close()
   })
 
-  it('keeps its files few over many lives', async () => {
+  it('keeps one snapshot, one segment and no temporary file after many restarts', async () => {
     const life = new Life(1)
     for (let round = 0; round < 10; round++) await life.live(`round-${round}`)
     await life.check()

@@ -365,7 +365,7 @@ function checkRoundTrip<M extends RemoteMethod>(name: M): M {
 }
 
 describe('requests to the controller over the network', () => {
-  it.each(names)('%s comes out as it went in', (name) => {
+  it.each(names)('%s round-trips its arguments and result', (name) => {
     expect(checkRoundTrip(name)).toBe(name)
   })
 
@@ -373,7 +373,7 @@ describe('requests to the controller over the network', () => {
     expect(names.toSorted()).toEqual(Object.keys(methods).toSorted())
   })
 
-  it('fails as a DecodeError on other bytes', () => {
+  it('throws only DecodeError on random bytes', () => {
     const bytes = fc.uint8Array({ maxLength: 60 }).map((array) => Buffer.from(array))
     fc.assert(
       fc.property(fc.constantFrom(...names), bytes, (name, random) => {
@@ -389,7 +389,7 @@ describe('requests to the controller over the network', () => {
     )
   })
 
-  it('asks the controller with what was sent, and sends what it answers', async () => {
+  it('calls the controller with the decoded arguments, and encodes its result', async () => {
     const asked: unknown[] = []
     const controller = anyController({
       async fenceBroker(...args) {
@@ -406,7 +406,7 @@ describe('requests to the controller over the network', () => {
     expect(methods.allocateProducerIds.result.decode(answer)).toEqual({ first: 7, count: 3 })
   })
 
-  it('knows no method by a name that is none', async () => {
+  it('rejects a name that is not a remote method', async () => {
     const controller = anyController({})
     for (const name of ['close', 'toString', 'constructor', '']) {
       await expect(serveRemote(controller, name, Buffer.alloc(0))).rejects.toThrow(DecodeError)

@@ -58,8 +58,8 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   ),
 )
 
-describe('sessions', () => {
-  it('fence nobody whose heartbeats come', () => {
+describe('broker sessions', () => {
+  it('never fence a broker that keeps sending heartbeats', () => {
     const harmless = fc.oneof(
       fc.integer({ min: 1, max: 3_000 }).map(
         (ms): Step =>
@@ -97,7 +97,7 @@ describe('sessions', () => {
     )
   })
 
-  it('settle: the living are in and the dead are out within two sessions and a little', () => {
+  it('fence dead brokers and unfence live ones within two session timeouts plus 1 s', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 40 }), (life) => {
         const cluster = new SessionCluster(5)

@@ -33,8 +33,8 @@ function gap(all: readonly PlanReplica[], broker: number, usable: readonly strin
   return Math.max(...loads) - Math.min(...loads)
 }
 
-describe('a plan for the directories of brokers', () => {
-  it('brings their bytes nearer to each other, to within the largest replica', () => {
+describe('a plan for the log directories of brokers', () => {
+  it('balances their sizes to within the largest replica or a tenth of the total', () => {
     fc.assert(
       fc.property(replicas, (all) => {
         const { after } = plan(all, paths)
@@ -49,7 +49,7 @@ describe('a plan for the directories of brokers', () => {
     )
   })
 
-  it('has nothing to do once it is carried out', () => {
+  it('is empty after the previous plan was applied', () => {
     fc.assert(
       fc.property(replicas, (all) => {
         expect(plan(plan(all, paths).after, paths).moves).toEqual([])
@@ -57,7 +57,7 @@ describe('a plan for the directories of brokers', () => {
     )
   })
 
-  it('empties a directory that replicas may not be in any more', () => {
+  it('empties a directory that is no longer usable', () => {
     fc.assert(
       fc.property(replicas, (all) => {
         const { after } = plan(all, ['/a', '/b', '/c'])
@@ -66,7 +66,7 @@ describe('a plan for the directories of brokers', () => {
     )
   })
 
-  it('leaves what may not move, and never moves a replica to where it is', () => {
+  it('moves no immovable replica, and no replica to its current directory', () => {
     fc.assert(
       fc.property(replicas, (all) => {
         expect(plan(all, paths, () => false).moves).toEqual([])

@@ -57,8 +57,8 @@ function spread(values: readonly number[]): number {
 
 const sumOfSquares = (values: readonly number[]) => values.reduce((sum, v) => sum + v * v, 0)
 
-describe('a plan', () => {
-  it('keeps every partition on as many different targets as it had replicas', () => {
+describe('a reassignment plan', () => {
+  it('keeps each replication factor, using only distinct target brokers', () => {
     fc.assert(
       fc.property(scenes({ racksMax: 3 }), fc.nat(), (scene, seed) => {
         const ids = idsOf(scene)
@@ -73,7 +73,7 @@ describe('a plan', () => {
     )
   })
 
-  it('evens out the replicas of brokers to one more or less', () => {
+  it('balances the replica counts of brokers to within one', () => {
     fc.assert(
       fc.property(scenes(), (scene) => {
         const plan = makePlan({ ...scene, targets: idsOf(scene) })
@@ -82,7 +82,7 @@ describe('a plan', () => {
     )
   })
 
-  it('puts every partition on as many racks as it can be on', () => {
+  it('spreads every partition over as many racks as possible', () => {
     fc.assert(
       fc.property(scenes({ racksMax: 4 }), (scene) => {
         const racks = racksOf(scene, idsOf(scene))
@@ -94,7 +94,7 @@ describe('a plan', () => {
     )
   })
 
-  it('chooses leaders as evenly as any choice could', () => {
+  it('balances leaders as well as an exhaustive search', () => {
     fc.assert(
       fc.property(scenes({ partitionsMax: 6 }), (scene) => {
         const plan = makePlan({ ...scene, targets: idsOf(scene), leadersOnly: true })
@@ -105,7 +105,7 @@ describe('a plan', () => {
     )
   })
 
-  it('of leaders only copies nothing', () => {
+  it('copies no data with leadersOnly', () => {
     fc.assert(
       fc.property(scenes({ racksMax: 3 }), (scene) => {
         const plan = makePlan({ ...scene, targets: idsOf(scene), leadersOnly: true })
@@ -117,7 +117,7 @@ describe('a plan', () => {
     )
   })
 
-  it('of what a plan made is empty', () => {
+  it('is empty after the previous plan was applied', () => {
     fc.assert(
       fc.property(scenes({ racksMax: 3 }), (scene) => {
         const targets = idsOf(scene)
@@ -128,7 +128,7 @@ describe('a plan', () => {
     )
   })
 
-  it('makes bytes no less even than counts alone would', () => {
+  it('does not worsen the byte balance if replica counts are already balanced', () => {
     fc.assert(
       fc.property(scenes(), (scene) => {
         const targets = idsOf(scene)
@@ -143,7 +143,7 @@ describe('a plan', () => {
     )
   })
 
-  it('leaves alone what may not move', () => {
+  it('moves no immovable partition', () => {
     fc.assert(
       fc.property(scenes({ racksMax: 3 }), (scene) => {
         const isMovable = ({ topic }: PlanPartition) => topic === 'a'
@@ -153,7 +153,7 @@ describe('a plan', () => {
     )
   })
 
-  it('has fewer replicas on brokers that are too few for those that there are', () => {
+  it('lowers the replication factor to 1 on request, to fit a single target broker', () => {
     fc.assert(
       fc.property(scenes(), (scene) => {
         const plan = makePlan({ ...scene, targets: [1], replicationFactor: 1 })
@@ -162,7 +162,7 @@ describe('a plan', () => {
     )
   })
 
-  it('gives every partition the number of replicas that is asked for', () => {
+  it('gives every partition the requested replication factor', () => {
     fc.assert(
       fc.property(scenes({ racksMax: 3 }), fc.integer({ min: 1, max: 3 }), (scene, wanted) => {
         const targets = idsOf(scene)

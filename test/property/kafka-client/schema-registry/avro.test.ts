@@ -37,7 +37,7 @@ it('reads what avsc writes, and writes what avsc reads', () => {
   }
 })
 
-it('holds any bytes to its schema', () => {
+it('decodes random bytes to valid JSON, or throws SchemaError', () => {
   assert(
     property(uint8Array({ maxLength: 200 }), (bytes) => {
       try {
@@ -50,7 +50,7 @@ it('holds any bytes to its schema', () => {
   )
 })
 
-it('is not kept busy by a record that claims to have endless values', () => {
+it('rejects an array that declares a huge number of zero-byte items', () => {
   const nulls = readAvroSchema({
     type: 'AVRO',
     text: '{"type":"array","items":"null"}',

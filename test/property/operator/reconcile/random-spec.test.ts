@@ -113,7 +113,7 @@ function expectAsItWas(stage: Stage): void {
 }
 
 describe('a cluster', () => {
-  it('is as it was once changes are taken back', async () => {
+  it('returns to its original state when spec changes are reverted', async () => {
     await fc.assert(
       fc.asyncProperty(steps, async (story) => {
         const stage = await Stage.open()

@@ -51,7 +51,7 @@ const facts: fc.Arbitrary<RolloutFacts> = ids.chain((all) => {
 })
 
 describe('any rollout', () => {
-  it('takes no running pod that a partition or the quorum cannot spare', () => {
+  it('restarts no ready pod that a partition or the quorum needs', () => {
     fc.assert(
       fc.property(facts, (given) => {
         const { restart, create } = decideRollout(given)
@@ -79,7 +79,7 @@ describe('any rollout', () => {
     )
   })
 
-  it('comes to an end when everything it asks for is done', () => {
+  it('terminates if every requested restart succeeds', () => {
     fc.assert(
       fc.property(facts, (given) => {
         const healthy = given.nodes.map((node) => ({ ...node, state: 'ready' as const }))

@@ -89,7 +89,7 @@ function allOf<Result>(steps: Generator<void, Result, void>): Result {
 const numRuns = Number(process.env.FC_RUNS ?? 20_000)
 
 describe('any message', () => {
-  it('decodes damaged bytes to a value like any other, or throws DecodeError', () => {
+  it('decodes damaged bytes to a value that round-trips, or throws DecodeError', () => {
     const outcomes = { decoded: 0, refused: 0 }
     fc.assert(
       fc.property(
@@ -106,7 +106,7 @@ describe('any message', () => {
     expect(outcomes.refused).toBeGreaterThan(numRuns / 20)
   })
 
-  it('decodes bytes of no message to a value, or throws DecodeError', () => {
+  it('decodes random bytes to a value that round-trips, or throws DecodeError', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...vectors),

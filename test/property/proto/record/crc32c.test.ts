@@ -46,12 +46,12 @@ const size = fc.oneof(
 )
 
 describe.each(known)('a checksum by %s', (_, checksum) => {
-  it('is that of RFC 3720', () => {
+  it('matches the test vectors of RFC 3720', () => {
     expect(checksum(Buffer.from('123456789'), 0, 9, 0)).toBe(0xe3069283)
     expect(checksum(Buffer.alloc(32), 0, 32, 0)).toBe(0x8a9136aa)
   })
 
-  it('is that of the definition, of any bytes and after any others', () => {
+  it('matches the bitwise reference for any range and initial CRC', () => {
     const start = fc.integer({ min: 0, max: 9000 })
     const before = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 0xffffffff }))
     fc.assert(
@@ -63,7 +63,7 @@ describe.each(known)('a checksum by %s', (_, checksum) => {
     )
   })
 
-  it('goes no further than the buffer', () => {
+  it('clamps the range to the buffer', () => {
     const bytes = Buffer.from('123456789')
     expect(checksum(bytes, 0, 100, 0)).toBe(0xe3069283)
     expect(checksum(bytes, 10, 100, 5)).toBe(5)
@@ -71,7 +71,7 @@ describe.each(known)('a checksum by %s', (_, checksum) => {
   })
 })
 
-it('is built without a word, compiler or not', () => {
+it('the native build prints nothing, and also succeeds without a compiler', () => {
   expect([status, stdout.toString()]).toEqual([0, ''])
   const without = spawnSync('sh', ['proto/native/build.sh', folder], { env: { CC: 'absent' } })
   expect(without.status).toBe(0)

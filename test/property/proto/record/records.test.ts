@@ -1,4 +1,4 @@
-// Records and batches: what was built is read back, and no bytes whatever make the readers throw
+// Records and batches: built batches round-trip, and no input makes the readers throw
 // anything but RecordError. Seeds are printed by fast-check when a property fails.
 
 import * as batch from '@samsa/proto/record/batch'
@@ -71,7 +71,7 @@ describe('batches', () => {
     )
   })
 
-  it('follow each other in one field', () => {
+  it('are all found when concatenated in one buffer', () => {
     fc.assert(
       fc.property(fc.array(records, { maxLength: 5 }), (fields) => {
         const all = Buffer.concat(fields.map((each) => encodeBatch(each)))
@@ -83,7 +83,7 @@ describe('batches', () => {
 })
 
 describe('hostile bytes', () => {
-  it('that are random make readers throw nothing but RecordError', () => {
+  it('cause only RecordError: random bytes', () => {
     fc.assert(fc.property(bytes(500), readEverything))
     fc.assert(
       fc.property(bytes(300), (payload) => {
@@ -96,7 +96,7 @@ describe('hostile bytes', () => {
     )
   })
 
-  it('that are a batch cut anywhere never yield a record of the cut batch', () => {
+  it('yield no record from a batch that is truncated at any position', () => {
     fc.assert(
       fc.property(records, compression, fc.nat(), (records, compression, at) => {
         const built = encodeBatch(records, { compression })
@@ -107,7 +107,7 @@ describe('hostile bytes', () => {
     )
   })
 
-  it('that are a batch with a forged field and a true checksum are refused or read', () => {
+  it('cause only RecordError: a batch with a forged header field and a valid CRC', () => {
     const extremes = [-(2 ** 31), -2, -1, 0, 1, 255, 65_536, 2 ** 31 - 1]
     const field = fc.constantFrom(...Object.values(batch.batchField))
     fc.assert(
@@ -128,7 +128,7 @@ describe('hostile bytes', () => {
     )
   })
 
-  it('that are a batch with other bytes in its records and a true checksum do so too', () => {
+  it('cause only RecordError: a batch with corrupt records and a valid CRC', () => {
     fc.assert(
       fc.property(records, compression, fc.nat(), bytes(8), (records, compression, at, patch) => {
         const forged = encodeBatch(records, { compression })
@@ -162,7 +162,7 @@ describe('hostile bytes', () => {
 describe('varints', () => {
   const buffer = Buffer.alloc(16)
 
-  it('take the size that was reckoned and are read back by the cursor', () => {
+  it('have the computed size and are read back by the cursor', () => {
     const timestampDelta = fc.oneof(
       fc.integer(),
       fc.integer({ min: -(2 ** 52) + 1, max: 2 ** 52 - 1 }),

@@ -18,7 +18,7 @@ const command = fc.oneof(
 )
 
 describe('durability', () => {
-  it('never claims more than the disk has, and in the end all of it', () => {
+  it('reports only entries on disk as durable, and all of them once the writes complete', () => {
     fc.assert(
       fc.property(fc.array(command, { maxLength: 40 }), (commands) => {
         const durability = new Durability(0)

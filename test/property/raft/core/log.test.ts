@@ -24,7 +24,7 @@ const terms = fc
   .map((drawn) => drawn.toSorted((a, b) => a - b))
 
 describe('two logs', () => {
-  it('find where they agree, never going back behind it', () => {
+  it('find a matching index without backing up into their common prefix', () => {
     fc.assert(
       fc.property(terms, terms, terms, (common, leaderRest, followerRest) => {
         const from = common.at(-1) ?? 1

@@ -17,7 +17,7 @@ const configuration: fc.Arbitrary<Configuration> = fc.record({
 const someone = fc.uniqueArray(fc.integer({ min: 1, max: 7 }).map((node) => voterId(node, 'a')))
 
 describe('quorums', () => {
-  it('of one configuration always meet', () => {
+  it('of one configuration always intersect', () => {
     fc.assert(
       fc.property(configuration, someone, someone, (quorum, a, b) => {
         const both = [a, b].every((set) => hasQuorum(quorum, (id) => set.includes(id)))
@@ -26,7 +26,7 @@ describe('quorums', () => {
     )
   })
 
-  it('of each step of a change meet those of the step before', () => {
+  it('of consecutive steps of a membership change intersect', () => {
     fc.assert(
       fc.property(voters, voters, someone, someone, (before, after, a, b) => {
         const old = { voters: before, outgoing: [], learners: [] }
@@ -42,7 +42,7 @@ describe('quorums', () => {
     )
   })
 
-  it('have reached a value if and only if those who have are one', () => {
+  it('have as quorumValue the highest value that a quorum of voters has reached', () => {
     const values = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 7, maxLength: 7 })
     fc.assert(
       fc.property(configuration, values, (quorum, of) => {

@@ -1,6 +1,6 @@
 // File storage compared with a model of the disk. After a crash at any point, everything reported
 // durable is present, a prefix of the writes in flight is present, and none of it is mistaken for
-// damage. Conversely, no flipped bit goes unnoticed or changes what is read.
+// damage. Conversely, a flipped bit is either detected or harmless.
 
 import type { Persist } from '@samsa/raft/core/effects'
 import type { Entry, SnapshotDescriptor, VoterId } from '@samsa/raft/core/types'
@@ -195,7 +195,7 @@ class Player {
 const seeds = fc.integer({ min: 0, max: 2 ** 31 })
 
 describe('after a crash the files hold', () => {
-  it('all that was durable, a beginning of what was under way, and no damage', async () => {
+  it('all durable writes, a prefix of those in flight, and no damage', async () => {
     await fc.assert(
       fc.asyncProperty(
         seeds,
@@ -223,7 +223,7 @@ describe('after a crash the files hold', () => {
 })
 
 describe('a flipped bit', () => {
-  it('is noticed or makes no difference, wherever it is', async () => {
+  it('in any file is either detected or harmless', async () => {
     for (const seed of [1, 2, 3]) {
       const player = new Player(seed)
       await player.open()

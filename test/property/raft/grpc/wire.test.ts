@@ -85,8 +85,8 @@ function decode(encoded: Uint8Array): Message | null {
   return fromWire(PeerMessage.decode(encoded))
 }
 
-describe('a message of a voter', () => {
-  it('comes out of its bytes as it went in', () => {
+describe('a Raft message', () => {
+  it('round-trips', () => {
     fc.assert(
       fc.property(message, (each) => {
         expect(decode(PeerMessage.encode(toWire(each)).finish())).toEqual(each)
@@ -95,7 +95,7 @@ describe('a message of a voter', () => {
     )
   })
 
-  it('is complete, whatever bytes came', () => {
+  it('decoded from corrupt bytes has no undefined field or unsafe integer', () => {
     fc.assert(
       fc.property(message, fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 }))), (each, changes) => {
         const encoded = Buffer.from(PeerMessage.encode(toWire(each)).finish())
@@ -117,7 +117,7 @@ describe('a message of a voter', () => {
     )
   })
 
-  it('is none when it says nothing, or has an entry that says nothing', () => {
+  it('decodes to null if it is empty, is a hello, or has an entry without content', () => {
     expect(decode(Buffer.alloc(0))).toBeNull()
     const nothing = PeerMessage.encode({ append: { term: 1, entries: [{ term: 1 }] } })
     expect(decode(nothing.finish())).toBeNull()

@@ -63,8 +63,8 @@ const metadata = record({
   ).map((members) => [...new Map(members.map((member) => [member.memberId, member])).values()]),
 })
 
-describe('records of groups and offsets', () => {
-  it('are read as they were written: offsets', () => {
+describe('group and offset records', () => {
+  it('round-trip an offset commit', () => {
     assert(
       property(text, text, nat(), offset, (groupId, topic, partition, value) => {
         const key = { topic, partition }
@@ -74,7 +74,7 @@ describe('records of groups and offsets', () => {
     )
   })
 
-  it('with a time to expire lose what the old version cannot say, and nothing else', () => {
+  it('lose only the leader epoch and topic id of an offset with an expiry time', () => {
     assert(
       property(offset, maxSafeNat(), (value, expireTimestampMs) => {
         const key = { topic: 't', partition: 0 }
@@ -85,7 +85,7 @@ describe('records of groups and offsets', () => {
     )
   })
 
-  it('are read as they were written: groups', () => {
+  it('round-trip group metadata', () => {
     assert(
       property(text, metadata, (groupId, value) => {
         const group = loadedGroup(groupId, value)
@@ -103,7 +103,7 @@ describe('records of groups and offsets', () => {
     )
   })
 
-  it('of any bytes are read, or refused with a DecodeError', () => {
+  it('throw only DecodeError when decoded from random bytes', () => {
     const kind = integer({ min: 0, max: 3 }).map((type) => Buffer.from([0, type]))
     const version = integer({ min: 0, max: 5 }).map((number) => Buffer.from([0, number]))
     assert(
@@ -129,7 +129,7 @@ describe('the topics that members subscribe to', () => {
     return { protocols } as unknown as ClassicMember
   }
 
-  it('are those of all of them', () => {
+  it('are the union of all subscriptions', () => {
     const topics = array(text, { maxLength: 5 })
     assert(
       property(topics, topics, (first, second) => {
@@ -139,7 +139,7 @@ describe('the topics that members subscribe to', () => {
     )
   })
 
-  it('are unknown, and not an error, when the metadata is anything else', () => {
+  it('are computed without throwing when the subscription metadata is random bytes', () => {
     assert(
       property(bytes, (value) => {
         const topics = subscribedTopics([memberWith(value)], 'range')

@@ -32,7 +32,7 @@ function cellsOf(batches: readonly StateBatch[], start: number): (number | undef
   return cells
 }
 
-it('say of each offset what holds, in as few batches as can', () => {
+it('merges into the fewest batches that keep the winning state of each offset', () => {
   fc.assert(
     fc.property(fc.array(batch), fc.array(batch), startOffset, (before, changed, start) => {
       const stored = mergeBatches([], before, -1)

@@ -80,11 +80,11 @@ function knowsItsLog(mistake?: (driver: ShareStateDriver) => unknown) {
   })
 }
 
-it('knows what its log says', () => {
+it('has the same share state after reloading its log', () => {
   fc.assert(knowsItsLog(), { numRuns: 1_000 })
 })
 
-it.each(Object.entries(mistakes))('notices a coordinator that %s', (_, mistake) => {
+it.each(Object.entries(mistakes))('detects a coordinator that %s', (_, mistake) => {
   const run = fc.check(knowsItsLog(mistake), { numRuns: 1_000, seed: 1, endOnFailure: true })
   expect(String(run.errorInstance)).toContain('the next core knows the same')
 })

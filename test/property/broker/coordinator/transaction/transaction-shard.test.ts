@@ -104,7 +104,7 @@ class World {
 }
 
 describe('transactions', () => {
-  it('are decided once, whatever happens', () => {
+  it('have one outcome and never hang, under random requests and failures', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const world = new World()
@@ -112,7 +112,7 @@ describe('transactions', () => {
           world.d.nowMs += 1
           world.run(one)
         }
-        // In the end nothing hangs: markers are written, time passes, and the next producer comes.
+        // Nothing hangs: after the timeout and the markers, a new producer can initialize.
         world.d.nowMs += 60_000
         world.d.feed({ type: 'abortTimedOut' })
         world.d.writeMarkers()
@@ -122,7 +122,7 @@ describe('transactions', () => {
     )
   })
 
-  it('are the same after a failure', () => {
+  it('have the same state after a coordinator failover', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const world = new World()

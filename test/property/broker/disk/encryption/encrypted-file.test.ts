@@ -130,7 +130,7 @@ class Subject {
   }
 }
 
-it('reads what a plain file would', async () => {
+it('reads the same bytes as an unencrypted file after any writes and truncations', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 25, size: 'max' }), async (steps) => {
       const subject = await Subject.open()

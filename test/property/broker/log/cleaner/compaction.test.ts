@@ -92,7 +92,7 @@ class Subject {
   }
 }
 
-it('tells a reader the same, however often it is cleaned', async () => {
+it('keeps the last value of each key under any schedule of compactions and restarts', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(action, { maxLength: 60, size: 'max' }), async (actions) => {
       const subject = new Subject()
@@ -107,7 +107,7 @@ it('tells a reader the same, however often it is cleaned', async () => {
         await subject.check()
         subject.time.advance(60_000)
       }
-      // Each key has one record, and no tombstone has outlived its time.
+      // Each key has one record, and all tombstones have been removed.
       const found = await recordsOf(subject.log)
       const closed = found.filter(({ key }) => key !== 'filler')
       expect(new Set(closed.map(({ key }) => key)).size).toBe(closed.length)

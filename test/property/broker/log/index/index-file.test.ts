@@ -103,7 +103,7 @@ async function run(subject: Subject, step: Step): Promise<void> {
   }
 }
 
-it('answers as a sorted array does', async () => {
+it('finds the same entries as a sorted array', async () => {
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
       const subject = new Subject()
@@ -115,7 +115,7 @@ it('answers as a sorted array does', async () => {
   )
 })
 
-it('holds no more in memory than its tail once pages are written', async () => {
+it('keeps at most 16 KiB of its tail in memory when full pages are written out', async () => {
   const subject = new Subject()
   let longest = 0
   for (let round = 0; round < 50; round++) {

@@ -59,7 +59,7 @@ function checkSums({ shard }: GroupDriver): void {
   }
 }
 
-it('gives back all the memory that groups and offsets took', () => {
+it('keeps offset memory bounded, and frees all of it once the offsets expire', () => {
   assert(
     property(array(move, { maxLength: 100, size: 'max' }), (played) => {
       const driver = new GroupDriver()

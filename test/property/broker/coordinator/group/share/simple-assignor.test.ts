@@ -52,7 +52,7 @@ function sharers(targets: ReadonlyMap<string, Partitions>): Map<string, number> 
 }
 
 describe('the simple assignor', () => {
-  it('gives every partition that somebody subscribes to somebody who does', () => {
+  it('assigns every subscribed partition, and only to members that subscribe to its topic', () => {
     assert(
       property(counts, subscriptions, subscriptions, (partitions, before, now) => {
         const earlier = assignSimply(membersOf(before), partitions)
@@ -71,7 +71,7 @@ describe('the simple assignor', () => {
     )
   })
 
-  it('shares evenly among members of one subscription, also from an uneven start', () => {
+  it('balances members with the same subscription, also after the member count changes', () => {
     const size = integer({ min: 1, max: 20 })
     assert(
       property(counts, size, size, (partitions, before, now) => {
@@ -88,7 +88,7 @@ describe('the simple assignor', () => {
     )
   })
 
-  it('changes nothing where nothing has changed', () => {
+  it('keeps the assignment if members and partitions are unchanged', () => {
     assert(
       property(counts, subscriptions, (partitions, topics) => {
         const first = assignSimply(membersOf(topics), partitions)
