@@ -31,7 +31,7 @@ it('answers in order, whatever happens to one of the requests', async () => {
   ])
 })
 
-it('takes what is short before what is not, but for what it is at', async () => {
+it('runs short requests before long ones, without interrupting the current one', async () => {
   const begun: number[] = []
   const ask = (number: number, isShort: boolean) =>
     thread.ask(() => {
@@ -42,7 +42,7 @@ it('takes what is short before what is not, but for what it is at', async () => 
   expect(begun).toEqual([1, 3, 5, 2, 4])
 })
 
-it('fails the requests for which no thread can be created, and nothing else', async () => {
+it('fails requests while no thread can be created, and serves later ones', async () => {
   // The constructor of Worker throws for this option as it does at the system's limit of threads.
   const execArgv = ['--no-such-option']
   const options = { entry, name: 'refused', timers: systemTimers, execArgv }

@@ -40,7 +40,7 @@ function blocksOfTen() {
 }
 
 describe('ProducerIds', () => {
-  it('asks for one block however many wait, and gives each another id', async () => {
+  it('requests one block at a time, and gives each caller a distinct id', async () => {
     const { ids, give, allocations } = blocksOfTen()
     const asked = Array.from({ length: 25 }, () => ids.next())
     expect(allocations()).toBe(1)
@@ -65,7 +65,7 @@ describe('ProducerIds', () => {
     expect(rest).toEqual([9, 10, 11])
   })
 
-  it('tells who waits when no block is given, and asks again for the next', async () => {
+  it('fails waiting callers if no block is allocated, and retries on the next call', async () => {
     let fails = true
     const controller = {
       image: () => image,
@@ -80,7 +80,7 @@ describe('ProducerIds', () => {
     expect(await ids.next()).toBe(40)
   })
 
-  it('are not asked for by a broker that is not registered', async () => {
+  it('fails on a broker that is not registered', async () => {
     const controller = { image: () => emptyImage } as unknown as Controller
     await expect(new ProducerIds(1, controller).next()).rejects.toMatchObject({
       kafkaError: 'BROKER_ID_NOT_REGISTERED',
@@ -103,7 +103,7 @@ describe('InitProducerId', () => {
     await node.close()
   })
 
-  it('makes clients try again while the controller gives no ids', async () => {
+  it('returns a retriable error while the controller allocates no ids', async () => {
     const failing = { next: () => Promise.reject(new ControllerError('NOT_CONTROLLER', 'no')) }
     const producerIds = failing as unknown as ProducerIds
     const node = await startLocalNode({ services: { producerIds } })

@@ -7,7 +7,7 @@ import { expectFigure } from '../../support/conformance/figures.ts'
 const mebibyte = 1024 * 1024
 
 describe('young memory', () => {
-  it('is collected once so much was used, and then again', () => {
+  it('is collected each time a threshold of allocated bytes is reached', () => {
     let collections = 0
     const memory = new YoungMemory(() => collections++)
     for (let index = 0; index < 9; index++) memory.shortLived(mebibyte / 4)

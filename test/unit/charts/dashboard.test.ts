@@ -24,7 +24,7 @@ function notMeasured(metrics: readonly string[]): string[] {
 }
 
 describe('the alerts', () => {
-  it('watch metrics that there are', () => {
+  it('use only metrics that exist', () => {
     const rules = readFileSync(join(root, 'charts/samsa/alerts/samsa.yaml'), 'utf8')
     const metrics = new Set(rules.match(/samsa_\w+/g))
     expect(metrics.size).toBeGreaterThan(8)
@@ -33,11 +33,11 @@ describe('the alerts', () => {
 })
 
 describe('the dashboard', () => {
-  it('is what is committed', () => {
+  it('matches the committed file', () => {
     expect(readFileSync(dashboardFile, 'utf8')).toBe(dashboard())
   })
 
-  it('shows nothing that nobody measures', () => {
+  it('uses only metrics that exist', () => {
     expect(notMeasured(dashboardMetrics())).toEqual([])
   })
 })

@@ -32,7 +32,7 @@ describe('help', () => {
     },
   )
 
-  it('of a family lists its commands', async () => {
+  it('of a command group lists its commands', async () => {
     const { code, stdout } = await runSamsa(['topic', '--help'])
     expect(code).toBe(0)
     expect(stdout).toContain('topic create')
@@ -104,7 +104,7 @@ describe('exit codes', () => {
     [['produce', '--topic', 't']],
     [['consume', '--topic', 't']],
     [['group', 'list']],
-  ])('are 1, with a line that helps, when the cluster is not there: %j', async (args) => {
+  ])('are 1, with a one-line hint, when the cluster is unreachable: %j', async (args) => {
     const { code, stderr } = await runSamsa([...args, ...refusedAddress])
     expect(stderr).toMatch(/^samsa: nothing listens at 127\.0\.0\.1:1; .+\n$/)
     expect(code).toBe(1)
@@ -123,7 +123,7 @@ describe('the version of Node', () => {
     expect(checkNode('20.20.2')).toContain('too old')
   })
 
-  it('is held to the same bound by the start from source', () => {
+  it('has the same minimum in cli/from-source.js', () => {
     const source = readFileSync('cli/from-source.js', 'utf8')
     expect(source).toContain('const majorMin = 22\n')
     expect(source).toContain('const minorMin = 19\n')

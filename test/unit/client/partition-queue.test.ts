@@ -50,7 +50,7 @@ const failure = (code: string, options = {}) => new SamsaError(code, 'as the tes
 const lost = failure('NETWORK_EXCEPTION', { retriable: true, isAmbiguous: true })
 
 describe("a partition's queue", () => {
-  it('gathers what is sent in one turn, and numbers it on', async () => {
+  it('batches records sent in one iteration, with consecutive sequence numbers', async () => {
     const { add, sent } = queueOf([])
     expect(await Promise.all([add('a'), add('b')])).toEqual([10, 11])
     expect(await add('c')).toBe(20)
@@ -60,7 +60,7 @@ describe("a partition's queue", () => {
     ])
   })
 
-  it('sends the same again, under the same numbers, when an answer is lost', async () => {
+  it('resends with the same producer id and sequence when a response is lost', async () => {
     const { add, sent } = queueOf([lost, lost])
     await add('a')
     expect(sent).toHaveLength(3)
@@ -75,7 +75,7 @@ describe("a partition's queue", () => {
     expect(acknowledged).toEqual(Array.from({ length: 30 }, (_, index) => String(index)))
   })
 
-  it('rejects what is refused, and goes on with its numbers', async () => {
+  it('rejects a refused batch, and reuses its sequence numbers', async () => {
     const { add, sent, released } = queueOf([failure('MESSAGE_TOO_LARGE')])
     await expect(add('a')).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE', isAmbiguous: false })
     await add('b')
@@ -83,14 +83,14 @@ describe("a partition's queue", () => {
     expect(released()).toBe(200)
   })
 
-  it('begins anew under another id where it is not known whether the numbers are used', async () => {
+  it('takes a new producer id after giving up on a batch with an unknown outcome', async () => {
     const { add, sent } = queueOf([lost], { deliveryTimeoutMs: 0 })
     await expect(add('a')).rejects.toMatchObject({ isAmbiguous: true })
     await add('b')
     expect(sent.map((one) => one.producerId)).toEqual([100, 101])
   })
 
-  it('takes a new id where the log has forgotten the old one', async () => {
+  it('takes a new producer id after UNKNOWN_PRODUCER_ID', async () => {
     const { add, sent } = queueOf([null, failure('UNKNOWN_PRODUCER_ID')])
     await add('a')
     await add('b')
@@ -101,7 +101,7 @@ describe("a partition's queue", () => {
     ])
   })
 
-  it('does not send under a new id what may be in the log under the old one', async () => {
+  it('does not resend under a new producer id a batch that may be in the log', async () => {
     const gap = failure('OUT_OF_ORDER_SEQUENCE_NUMBER')
     const { add, sent } = queueOf([lost, gap])
     await expect(add('a')).rejects.toMatchObject({ isAmbiguous: true })
@@ -116,7 +116,7 @@ describe("a partition's queue", () => {
     expect([sent.length, learnt]).toEqual([2, 1])
   })
 
-  it('sends at once what waits for others, when somebody is in a hurry', async () => {
+  it('sends a lingering batch at once when hurry is called', async () => {
     const { queue, add, sent } = queueOf([], { lingerMs: 60_000 })
     const added = add('a')
     queue.hurry()

@@ -12,7 +12,7 @@ vi.mock('@samsa/client/retry', () => ({
   }),
 }))
 
-it('looks for leaders again once, however many partitions have none', async () => {
+it('schedules a single leader lookup retry, however many partitions have no leader', async () => {
   const assigned = new Readable({ objectMode: true, read: () => undefined })
   const stream = Object.assign(assigned, { cancel: () => assigned.destroy() })
   const leader = vi.fn(async () => {

@@ -20,7 +20,7 @@ const attempt: Attempt = {
   fields: { moves: [{ to: 5, other: 1 }] },
 }
 
-it('tells who has changed what, and from where', () => {
+it('records who changed what, and from where', () => {
   expect(JSON.parse(auditLine({ ...attempt, forwardedFor: '192.0.2.1' }, null, 0))).toEqual({
     level: 'info',
     time: '1970-01-01T00:00:00.000Z',
@@ -35,7 +35,7 @@ it('tells who has changed what, and from where', () => {
   })
 })
 
-it('has a cancel as done that came too late for some messages', async () => {
+it('records a cancellation as done even if it was too late for some messages', async () => {
   const route = routes.find(({ audited }) => audited?.action === 'cancel-held')
   const cluster = fakeCluster({ topics: [fakeTopic('later')] })
   const call = callOf({ cluster, names: { topic: 'later' }, fields: { name: 'goes' } })

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 
-it('does not load the HTTP client of Node, of 14 MB', () => {
+it("importing the console's listener does not load undici, which takes 14 MB", () => {
   const url = import.meta.resolve('@samsa/console/listen')
   const script = `await import('${url}')
     process.stdout.write(String(process.moduleLoadList.some((name) => name.includes('undici'))))`

@@ -77,7 +77,7 @@ const mayAsk = async (cookie: string) => {
   return (await ask({ url: '/api/history?series=x', cookie })).statusCode !== 401
 }
 
-it.each(['//', 'http://[', '//x:y/'])("'%s' is no address, and no bug in the log", async (url) => {
+it.each(['//', 'http://[', '//x:y/'])("the URL '%s' gets 400 and logs no error", async (url) => {
   expect((await ask({ url })).statusCode).toBe(400)
   expect(onError).not.toHaveBeenCalled()
 })
@@ -90,7 +90,7 @@ it('a log-in ends the session that the browser had before', async () => {
   expect(await mayAsk(first)).toBe(false)
 })
 
-it('one person who asks without end takes no place of the others', async () => {
+it('a session that floods the console gets 429 and does not block another', async () => {
   const [busy, other] = [await logIn(), await logIn()]
   const held = Promise.withResolvers<never[]>()
   const list = vi.spyOn(Cluster.prototype, 'listTopics').mockReturnValue(held.promise)
@@ -106,7 +106,7 @@ it('one person who asks without end takes no place of the others', async () => {
   expect(answered).toHaveLength(served)
 })
 
-it('answers that the browser does not take count as open questions, until it has gone', async () => {
+it('unread responses count as open requests until the browser disconnects', async () => {
   const cookie = await logIn()
   const list = vi.spyOn(Cluster.prototype, 'listTopics').mockResolvedValue([])
   const browsers = Array.from({ length: questionsAtOnce + 1 }, () => {
@@ -121,7 +121,7 @@ it('answers that the browser does not take count as open questions, until it has
   expect(await mayAsk(cookie)).toBe(true)
 })
 
-it('one user whose reads wait for the brokers leaves a turn to the others', async () => {
+it("one user's slow reads do not block the reads of another user", async () => {
   const slow = [await logIn(), await logIn()]
   const other = await logIn(undefined, 'b')
   const held = Promise.withResolvers<void>()
@@ -146,7 +146,7 @@ it('one user whose reads wait for the brokers leaves a turn to the others', asyn
   for (const { statusCode } of await Promise.all(asked)) expect(statusCode).toBe(404)
 })
 
-it('a session that is not used ends with its connections, though nobody asks', async () => {
+it('an idle session closes its connections without any further request', async () => {
   vi.useFakeTimers()
   open.close()
   const closed = vi.spyOn(Cluster.prototype, 'close')

@@ -32,7 +32,7 @@ function imageWith(...bindings: AclBinding[]) {
 }
 
 describe('createAcls', () => {
-  it('takes the same entry once', () => {
+  it('stores a duplicate ACL only once', () => {
     const first = createAcls(emptyImage, { bindings: [binding, binding] }, newUuid)
     expect(first.records).toHaveLength(1)
     expect(first.response.map(({ error }) => error)).toEqual(['NONE', 'NONE'])
@@ -49,7 +49,7 @@ describe('createAcls', () => {
     [{ resourceType: 4, operation: 8 }, 'kafka-cluster'],
     [{ principal: 'alice' }, 'Could not parse principal'],
     [{ host: '' }, 'host must not be empty'],
-  ])('refuses %j and takes the others', (wrong, message) => {
+  ])('refuses %j and creates the other ACLs', (wrong, message) => {
     const bindings = [{ ...binding, ...wrong }, binding]
     const { records, response } = createAcls(emptyImage, { bindings }, newUuid)
     expect(records).toHaveLength(1)
@@ -62,7 +62,7 @@ describe('createAcls', () => {
 })
 
 describe('deleteAcls', () => {
-  it('takes away what any of the filters finds, once', () => {
+  it('deletes each ACL that any filter matches, once', () => {
     const other = { ...binding, principal: 'User:bob' }
     const image = imageWith(binding, other)
     const filters = [any, { ...any, principal: 'User:bob' }]
@@ -72,7 +72,7 @@ describe('deleteAcls', () => {
     expect(imageAfter(image, records).accessControlEntries.size).toBe(0)
   })
 
-  it('takes thousands of names in one request, and no more comparisons than it has time for', () => {
+  it('accepts 3,000 exact filters, and limits the comparisons for broad ones', () => {
     const names = Array.from({ length: 3_000 }, (_, index) => `topic-${index}`)
     const image = imageWith(...names.map((resourceName) => ({ ...binding, resourceName })))
     const exact = names.map((resourceName) => ({ ...any, patternType: 3, resourceName }))
@@ -82,7 +82,7 @@ describe('deleteAcls', () => {
     expect([errors[0], errors.at(-1)]).toEqual(['NONE', 'INVALID_REQUEST'])
   })
 
-  it('refuses a filter that it does not understand', () => {
+  it('refuses a filter with an unknown pattern type', () => {
     const { records, response } = deleteAcls(imageWith(binding), {
       filters: [{ ...any, patternType: 9 }],
     })
@@ -106,7 +106,7 @@ describe('matchesFilter', () => {
     [{ host: 'h' }, [false, false, false]],
     [{ operation: 4 }, [false, false, false]],
     [{ permissionType: 2 }, [false, false, false]],
-  ])('finds by %j', (part, expected) => {
+  ])('matches by %j', (part, expected) => {
     const found = [binding, prefixed, every].map((one) => matchesFilter(one, { ...any, ...part }))
     expect(found).toEqual(expected)
   })

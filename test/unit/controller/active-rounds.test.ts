@@ -33,7 +33,7 @@ function rebalancer(rounds: (Round | Error)[]) {
 }
 
 describe('the rebalancer', () => {
-  it('goes round after round until there is no more, and then waits again', async () => {
+  it('runs rounds until no work is left, then waits for the next interval', async () => {
     const { scheduled, elections, tick } = rebalancer([
       { count: 1000, more: true },
       { count: 7, more: false },
@@ -44,7 +44,7 @@ describe('the rebalancer', () => {
     expect(scheduled).toHaveLength(2)
   })
 
-  it('is silent where it is not the active controller, and goes on after errors', async () => {
+  it('ignores NOT_CONTROLLER, reports other errors, and continues after both', async () => {
     const { scheduled, errors, elections, tick } = rebalancer([
       new ControllerError('NOT_CONTROLLER', 'another is'),
       new Error('disk'),
@@ -58,7 +58,7 @@ describe('the rebalancer', () => {
     expect([elections, scheduled.length]).toEqual([[1], 4])
   })
 
-  it('ends with close, also in the middle of its rounds', async () => {
+  it('stops on close, even between rounds', async () => {
     const { subject, scheduled, tick, rounds } = rebalancer([
       { count: 1, more: true },
       { count: 1, more: true },

@@ -54,7 +54,7 @@ describe('alterClientQuotas', () => {
     expect(after.clientQuotas.has(quotaEntityKey(turned.entity))).toBe(true)
   })
 
-  it('writes nothing for what is so already, or is only asked about', () => {
+  it('writes no record for an unchanged quota or a validate-only request', () => {
     const wanted = alteration(ada, set('producer_byte_rate', 1000))
     const image = applied(emptyImage, decide(wanted).records)
     const again = alterClientQuotas(image, { alterations: [wanted], validateOnly: false })
@@ -66,14 +66,14 @@ describe('alterClientQuotas', () => {
     })
   })
 
-  it('takes addresses and names of hosts, and the default of all', () => {
+  it('accepts IP addresses, host names and the default for an ip entity', () => {
     for (const name of ['10.0.0.1', 'fe80::1', '::1', 'web-1.example.org', null]) {
       const { response } = decide(alteration([['ip', name]], set('connection_creation_rate', 5)))
       expect([name, response[0]?.error]).toEqual([name, 'NONE'])
     }
   })
 
-  it('refuses entities that there cannot be', () => {
+  it('refuses invalid entities', () => {
     const rate = set('producer_byte_rate', 1)
     expect(errorOf(alteration([], rate))).toBe('Invalid empty client quota entity')
     expect(errorOf(alteration([['group', 'a']], rate))).toBe(
@@ -89,7 +89,7 @@ describe('alterClientQuotas', () => {
     )
   })
 
-  it('refuses keys and values that there cannot be, with all that came with them', () => {
+  it('refuses the whole alteration for an invalid or duplicate key or value', () => {
     const good = set('consumer_byte_rate', 1)
     expect(errorOf(alteration(ada, good, set('bytes', 1)))).toBe('Invalid configuration key bytes')
     expect(errorOf(alteration(ada, good, set('connection_creation_rate', 1)))).toBe(

@@ -22,7 +22,7 @@ const context = decideContext()
 const directory = (name: string) => name.padEnd(22, 'A')
 
 describe('the registration of a broker', () => {
-  it('keeps all that the broker said', () => {
+  it('stores all fields of the request', () => {
     const given = registration({
       brokerId: 4,
       rack: 'east',
@@ -59,7 +59,7 @@ describe('the registration of a broker', () => {
     expect(epochs).toEqual([10, 11, 12])
   })
 
-  it('is refused for directories that are another broker’s or its own twice', () => {
+  it('is refused for a negative id, or taken, duplicate, missing or reserved log dirs', () => {
     const first = registration({ brokerId: 1, logDirs: [directory('shared')] })
     const image = applied(emptyImage, registerBroker(emptyImage, first, context).records)
     const register = (logDirs: string[]) =>
@@ -72,7 +72,7 @@ describe('the registration of a broker', () => {
     expect(() => register(['too-short'])).toThrow('Reserved directory')
   })
 
-  it('is refused where it belongs to another cluster', () => {
+  it('is refused for another cluster id', () => {
     const image = applied(emptyImage, [{ type: 'cluster', clusterId: 'ours' }])
     const given = registration({ clusterId: 'theirs' })
     expect(() => registerBroker(image, given, context)).toThrow(
@@ -83,7 +83,7 @@ describe('the registration of a broker', () => {
     )
   })
 
-  it('is refused where it cannot serve what the cluster has finalized', () => {
+  it('is refused if the broker does not support a finalized feature level', () => {
     const level = { type: 'featureLevel', name: 'metadata.version', featureLevel: 30 } as const
     const image = applied(emptyImage, [level])
     const refused = (features: FeatureRange[], range: string) =>

@@ -33,7 +33,7 @@ it.each([
   ['topic', 'queue.enable'],
   ['topic', 'message.ttl.ms'],
   ['group', 'share.filter'],
-] as const)('a %s gets %s once all nodes know it', (type, name) => {
+] as const)('a %s accepts %s only once share.version is 1', (type, name) => {
   const refused = alter(old, type, name, 'x')
   expect(refused.records).toEqual([])
   expect(refused.response[0]).toMatchObject({
@@ -43,7 +43,7 @@ it.each([
   expect(alter(upgraded, type, name, 'x').response[0]?.error).toBe('NONE')
 })
 
-it('a new topic gets it then, too', () => {
+it('a new topic accepts queue.enable only once share.version is 1', () => {
   const topics = [newTopic('new', { configs: [{ name: 'queue.enable', value: 'true' }] })]
   const create = (image: MetadataImage) =>
     createTopics(image, { topics, validateOnly: false }, context).response[0]?.error
@@ -51,7 +51,7 @@ it('a new topic gets it then, too', () => {
   expect(create(upgraded)).toBe('NONE')
 })
 
-it('share.version is not switched off while a topic has one', () => {
+it('share.version cannot be downgraded while a topic has queue.enable', () => {
   const down = { name: 'share.version', maxVersionLevel: 0, upgradeType: 'safe-downgrade' } as const
   const lower = (image: MetadataImage) =>
     updateFeatures(image, { updates: [down], validateOnly: false }, context).response[0]

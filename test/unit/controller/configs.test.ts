@@ -27,7 +27,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(last.configs.size).toBe(0)
   })
 
-  it('writes nothing for a topic that stays as it is, but tells brokers again', () => {
+  it('writes no record for an unchanged topic config, but one for a broker config', () => {
     const image = applied(base, set(base, 'a', '1').records)
     expect(set(image, 'a', '1').records).toEqual([])
     const broker = { type: 'broker', name: '1' } as const
@@ -67,7 +67,7 @@ describe('IncrementalAlterConfigs', () => {
 })
 
 describe('AlterConfigs', () => {
-  it('takes away what is not given', () => {
+  it('removes configs that are not in the request', () => {
     const image = applied(base, [...set(base, 'a', '1').records, ...set(base, 'b', '2').records])
     const resources = [{ ...topic, configs: [{ name: 'c', value: '3' }] }]
     const { records } = alterConfigs(image, { resources, validateOnly: false }, context)
@@ -75,7 +75,7 @@ describe('AlterConfigs', () => {
     expect(Object.fromEntries(configOverrides(after, 'topic', 't'))).toEqual({ c: '3' })
   })
 
-  it('refuses a resource that comes twice', () => {
+  it('refuses a duplicate resource', () => {
     const resources = [
       { ...topic, configs: [{ name: 'c', value: '3' }] },
       { ...topic, configs: [] },

@@ -24,14 +24,14 @@ describe('the registration of a controller', () => {
     expect(copy.controllers.get(3)).toEqual(image.controllers.get(3))
   })
 
-  it('is written again only where something changed', () => {
+  it('is written again only if it has changed', () => {
     expect(registerController(image, given).records).toEqual([])
     const moved = { ...given, directoryId: directoryOf(4) }
     const after = applied(image, registerController(image, moved).records)
     expect(after.controllers.get(3)?.directoryId).toBe(directoryOf(4))
   })
 
-  it('is refused for an id that is none', () => {
+  it('is refused for a negative id', () => {
     expect(() => registerController(image, { ...given, nodeId: -1 })).toThrow('negative')
   })
 })

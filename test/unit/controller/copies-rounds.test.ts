@@ -8,7 +8,7 @@ import { imageWith } from '../../support/controller/controllers.ts'
 
 const brokers = (...ids: number[]): MetadataImage => imageWith(ids.map((id) => ({ id })))
 
-it('they grow until nothing is left to copy, and again for each broker that joins', async () => {
+it('adds replicas to internal topics until none is missing, and again per new broker', async () => {
   let image = brokers(1)
   let left = 2
   let begun = 0
@@ -36,7 +36,7 @@ it('they grow until nothing is left to copy, and again for each broker that join
   expect(await begunAfter(brokers(1, 2), 1)).toBe(4)
 })
 
-it('what was taken off a broker stays off it when another controller becomes the active one', async () => {
+it('does not add removed replicas back after a controller failover', async () => {
   let isActive = false
   let hasAll = true
   let begun = 0
@@ -56,7 +56,7 @@ it('what was taken off a broker stays off it when another controller becomes the
   expect(begun).toBe(0)
 })
 
-it('whoever takes copies back that are on their way gets no others until a broker joins', async () => {
+it('adds no replicas after a cancelled reassignment until a broker joins', async () => {
   let image = brokers(1, 2)
   let begun = 0
   const growing = brokers(1, 2)

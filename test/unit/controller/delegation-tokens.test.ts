@@ -29,7 +29,7 @@ function made(nowMs = 5_000): MetadataImage {
 }
 
 describe('a delegation token', () => {
-  it('is valid for a period, and no longer than its life', () => {
+  it('is valid for its renewal period, capped by its maximum lifetime', () => {
     const { response } = createDelegationToken(emptyImage, request, {
       nowMs: 5_000,
       newUuid: () => tokenId,
@@ -55,7 +55,7 @@ describe('a delegation token', () => {
     expect(token?.expiryTimestampMs).toBe(1_000)
   })
 
-  it('is renewed by its owner and renewers, not by who made it', () => {
+  it('can be renewed by its owner and renewers, but not by its requester', () => {
     const image = made()
     const renewed = (requester: string, renewPeriodMs: number) =>
       renewDelegationToken(image, { tokenId, requester, renewPeriodMs }, 5_050).response
@@ -64,7 +64,7 @@ describe('a delegation token', () => {
     expect(renewed('User:proxy', 200).error).toBe('DELEGATION_TOKEN_OWNER_MISMATCH')
   })
 
-  it('ends when its time is over, and cannot be renewed then', () => {
+  it('cannot be renewed if it has expired or is unknown', () => {
     const renewal = { tokenId, requester: 'User:ada', renewPeriodMs: 100 }
     expect(renewDelegationToken(made(), renewal, 5_100).response.error).toBe('NONE')
     expect(renewDelegationToken(made(), renewal, 5_101).response.error).toBe(
@@ -76,7 +76,7 @@ describe('a delegation token', () => {
     )
   })
 
-  it('is ended later, or removed at once', () => {
+  it('can be expired after a period or at once, but not by another user', () => {
     const image = made()
     const ask = { tokenId, requester: 'User:ada' }
     const later = expireDelegationToken(image, { ...ask, expiryPeriodMs: 10 }, 5_050)
@@ -94,14 +94,14 @@ describe('a delegation token', () => {
     })
   })
 
-  it('is removed once it has ended', () => {
+  it('is removed once it has expired', () => {
     expect(removeExpiredTokens(made(), 5_100).response).toBe(0)
     const { records, response } = removeExpiredTokens(made(), 5_101)
     expect(response).toBe(1)
     expect(applied(made(), [...records]).delegationTokens.size).toBe(0)
   })
 
-  it('comes through a snapshot', () => {
+  it('survives a snapshot', () => {
     const image = made()
     const loaded = imageOfSnapshot([...encodedSnapshot(image)], image.offset, image.controllerId)
     expect(plainImage(loaded)).toEqual(plainImage(image))
@@ -110,7 +110,7 @@ describe('a delegation token', () => {
     )
   })
 
-  it('is refused to who has too many, or names too many renewers', () => {
+  it('is refused if the requester has too many, or its renewer list is too large', () => {
     const token = made().delegationTokens.get(tokenId)
     if (token === undefined) throw new Error('no token was made')
     const records = Array.from(

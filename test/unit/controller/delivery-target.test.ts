@@ -61,7 +61,7 @@ describe('one request', () => {
   })
 })
 
-it('refuses a delivery into a cycle that is stored', () => {
+it('refuses a delivery.target that leads into an already stored cycle', () => {
   const cycle = [...alter(four, { a: 'b' }).records, ...alter(four, { b: 'a' }).records]
   expect(alter(applied(four, cycle), { c: 'a' }).response).toMatchObject([
     { error: 'INVALID_CONFIG', message: 'delivery.target makes a loop: c -> a -> b -> a' },

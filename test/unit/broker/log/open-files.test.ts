@@ -16,7 +16,7 @@ function filesOf(
 
 const touch = (file: LogFile) => file.useOrMake((open) => open.write([Buffer.from('x')], 0))
 
-it('no more than the bound are open, however many are used', async () => {
+it('keeps no more files open than the limit, however many are used', async () => {
   const { disk, open, files } = filesOf(20, 5)
   for (const file of files) await touch(file)
   expect(open.count).toBe(5)
@@ -25,7 +25,7 @@ it('no more than the bound are open, however many are used', async () => {
   expect(disk.openFiles).toBe(5)
 })
 
-it('the ones longest unused are closed first', async () => {
+it('closes the least recently used file first', async () => {
   const { disk, files } = filesOf(4, 3)
   const opened: string[] = []
   disk.onOperation = ({ kind, path }) => {
@@ -37,7 +37,7 @@ it('the ones longest unused are closed first', async () => {
   expect(opened).toEqual(['/file-0', '/file-1', '/file-2', '/file-3', '/file-1'])
 })
 
-it('one in use is never closed for another', async () => {
+it('never closes a file that is in use to open another', async () => {
   const { disk, files } = filesOf(3, 1)
   const [a, b, c] = files as [LogFile, LogFile, LogFile]
   await a.useOrMake(async (open) => {
@@ -48,14 +48,14 @@ it('one in use is never closed for another', async () => {
   })
 })
 
-it('two who use it at once share one descriptor', async () => {
+it('concurrent users of a file share one descriptor', async () => {
   const { disk, files } = filesOf(1, 5)
   const [file] = files as [LogFile]
   await Promise.all([touch(file), touch(file), touch(file)])
   expect(disk.openFiles).toBe(1)
 })
 
-it('close waits for those who use it, and the next use opens it again', async () => {
+it('close waits until the file is not in use, and the next use reopens it', async () => {
   const { disk, files } = filesOf(1, 5)
   const [file] = files as [LogFile]
   let letGo = (): void => undefined
@@ -88,7 +88,7 @@ it('a failed open is tried again by the next use', async () => {
   await touch(file)
 })
 
-it('a removed file is not made again by a late reader', async () => {
+it('a late write does not recreate a removed file', async () => {
   const { disk, files } = filesOf(1, 5)
   const [file] = files as [LogFile]
   await touch(file)
@@ -97,7 +97,7 @@ it('a removed file is not made again by a late reader', async () => {
   expect(disk.files()).toEqual([])
 })
 
-it('a reader finds no file where there is none, and a writer makes it, also at once', async () => {
+it('a read of a missing file fails, while a concurrent write creates it', async () => {
   const { disk, files } = filesOf(1, 5)
   const [file] = files as [LogFile]
   const reading = file.use((open) => open.read(Buffer.alloc(1), 0, 1, 0))

@@ -25,7 +25,7 @@ function textOf(disk: MemoryDisk, path: string): string {
 }
 
 describe('a log directory', () => {
-  it('gets an identity, which stays', async () => {
+  it('gets a directory id that survives a restart', async () => {
     const disk = new MemoryDisk()
     const first = await openManager(disk)
     const [directoryId] = first.onlineDirectoryIds
@@ -72,7 +72,7 @@ describe('a log directory', () => {
     await expect(openManager(disk, other)).rejects.toBeInstanceOf(ForeignDirectoryError)
   })
 
-  it('that another process uses is refused, until that is gone', async () => {
+  it('that another process uses is refused until that process releases it', async () => {
     const disk = new MemoryDisk()
     await (await openManager(disk, { logDirs: ['/one'] })).close()
     const manager = await openManager(disk, { logDirs: ['/two'] })
@@ -84,7 +84,7 @@ describe('a log directory', () => {
     expect((await openManager(disk, both)).onlineDirectoryIds.length).toBe(2)
   })
 
-  it('survives power loss while it is being made', async () => {
+  it('survives a power loss during its creation', async () => {
     for (let at = 0; at < 30; at++) {
       const disk = new MemoryDisk()
       disk.onOperation = ({ index }) => (index === at ? { kind: 'crash' } : undefined)
@@ -108,14 +108,14 @@ describe('a new partition', () => {
     )
   })
 
-  it('goes to the directory with the fewest', async () => {
+  it('goes to the directory with the fewest partitions', async () => {
     const manager = await openManager(new MemoryDisk(), { logDirs: ['/a', '/b', '/c'] })
     for (let partition = 0; partition < 7; partition++) await openLog(manager, {}, partition)
     const counts = (await manager.describe()).map(({ logs }) => logs.length)
     expect(counts.toSorted((a, b) => a - b)).toEqual([2, 2, 3])
   })
 
-  it('goes there also when many are made at once', async () => {
+  it('is spread evenly also when many are created at once', async () => {
     const manager = await openManager(new MemoryDisk(), { logDirs: ['/a', '/b', '/c'] })
     const partitions = Array.from({ length: 7 }, (_, partition) => openLog(manager, {}, partition))
     await Promise.all(partitions)
@@ -123,7 +123,7 @@ describe('a new partition', () => {
     expect(counts.toSorted((a, b) => a - b)).toEqual([2, 2, 3])
   })
 
-  it('is one and the same for two who ask at once', async () => {
+  it('is created once for two concurrent callers', async () => {
     const manager = await openManager(new MemoryDisk())
     const [one, two] = await Promise.all([openLog(manager), openLog(manager)])
     expect(one).toBe(two)
@@ -141,7 +141,7 @@ describe('a new partition', () => {
     expect(fresh.topicId).toBe(otherTopicId)
   })
 
-  it('that cannot be made for want of room is refused, and made later', async () => {
+  it('is refused while the disk is full, and created once there is space', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     disk.capacityBytes = disk.usedBytes
@@ -152,7 +152,7 @@ describe('a new partition', () => {
 })
 
 describe('deleting a partition', () => {
-  it('takes it out of service at once and removes its files after file.delete.delay.ms', async () => {
+  it('takes it offline at once and removes its files after file.delete.delay.ms', async () => {
     const disk = new MemoryDisk()
     const time = new FakeTime()
     const manager = await openManager(disk, { time })
@@ -173,7 +173,7 @@ describe('deleting a partition', () => {
     expect(disk.openFiles).toBe(0)
   })
 
-  it('is finished at the next start where the node stopped before', async () => {
+  it('is completed by the next start after a crash', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     await appendAll(await openLog(manager), [batchOf(['x'])])
@@ -184,14 +184,14 @@ describe('deleting a partition', () => {
     expect(log.logEndOffset).toBe(0)
   })
 
-  it('of a partition that is not there does nothing', async () => {
+  it('does nothing if the partition does not exist', async () => {
     const manager = await openManager(new MemoryDisk())
     await manager.delete('events', 3)
   })
 })
 
 describe('a clean stop', () => {
-  it('leaves its mark, which the next start uses up', async () => {
+  it('writes .kafka_cleanshutdown, which the next start removes', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     await openLog(manager)
@@ -204,13 +204,13 @@ describe('a clean stop', () => {
     expect(disk.files()).not.toContain('/data/.kafka_cleanshutdown')
   })
 
-  it('may be asked for twice', async () => {
+  it('may be requested twice', async () => {
     const manager = await openManager(new MemoryDisk())
     await openLog(manager)
     await Promise.all([manager.close(), manager.close()])
   })
 
-  it('finishes logs that are being made, refuses others, and writes nothing afterwards', async () => {
+  it('awaits logs being created, refuses new ones, and writes nothing afterwards', async () => {
     const disk = new MemoryDisk()
     const events = new RecordedEvents()
     const manager = await openManager(disk, { events })
@@ -233,7 +233,7 @@ describe('a clean stop', () => {
     expect(events.messages('error')).toEqual([])
   })
 
-  it('spares the next start the reading of segments', async () => {
+  it('lets the next start skip the scan of segments', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     const log = await openLog(manager)
@@ -253,7 +253,7 @@ describe('a clean stop', () => {
     expect(readBytes).toBeLessThan(20_000)
   })
 
-  it('lets go of every file and timer', async () => {
+  it('closes every file and cancels every timer', async () => {
     const disk = new MemoryDisk()
     const time = new FakeTime()
     const manager = await openManager(disk, { time })
@@ -296,7 +296,7 @@ describe('a start', () => {
     expect(again).toMatchObject({ logStartOffset: 2, highWatermark: 3, logEndOffset: 3 })
   })
 
-  it('goes on with checkpoints that are damaged, at the price of a scan', async () => {
+  it('warns of damaged checkpoints and scans the log instead', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     await appendAll(await openLog(manager), [batchOf(['a', 'b', 'c'])])
@@ -310,7 +310,7 @@ describe('a start', () => {
     expect(events.messages('warn').length).toBe(3)
   })
 
-  it('keeps a folder with records but without partition.metadata, and does not serve it', async () => {
+  it('keeps, but does not serve, a folder with records and no partition.metadata', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     await appendAll(await openLog(manager), [batchOf(['a'])])
@@ -335,7 +335,7 @@ describe('a start', () => {
   })
 })
 
-describe('recurring work', () => {
+describe('periodic log maintenance', () => {
   it('writes the checkpoints while the node runs', async () => {
     const disk = new MemoryDisk()
     const time = new FakeTime()
@@ -354,7 +354,7 @@ describe('recurring work', () => {
     expect(textOf(disk, '/data/recovery-point-offset-checkpoint')).toBe('0\n1\nevents 0 1\n')
   })
 
-  it('goes on after a run that failed', async () => {
+  it('continues after a failed run', async () => {
     const disk = new MemoryDisk()
     const time = new FakeTime()
     const events = new RecordedEvents()
@@ -404,7 +404,7 @@ describe('updateConfig', () => {
 })
 
 describe('describe', () => {
-  it('tells sizes and space', async () => {
+  it('reports log sizes and disk space', async () => {
     const disk = new MemoryDisk()
     disk.capacityBytes = 1_000_000
     const manager = await openManager(disk)

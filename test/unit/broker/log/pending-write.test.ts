@@ -11,7 +11,7 @@ function listener(heard: string[], name: string) {
 }
 
 describe('a pending write', () => {
-  it('calls who waits within its end, in the order of asking', () => {
+  it('notifies waiters synchronously when it ends, in the order they registered', () => {
     const write = new PendingWrite()
     const heard: string[] = []
     write.wait(listener(heard, 'leader'))
@@ -23,7 +23,7 @@ describe('a pending write', () => {
     expect(heard.at(-1)).toBe('late: done')
   })
 
-  it('tells of its failure, by calls and by the promise', async () => {
+  it('reports a failure to its waiters and through its promise', async () => {
     const write = new PendingWrite()
     const heard: string[] = []
     write.wait(listener(heard, 'client'))
@@ -36,7 +36,7 @@ describe('a pending write', () => {
     expect(heard.at(-1)).toBe('late: no room')
   })
 
-  it('has one promise, which resolves after those who asked before were called', async () => {
+  it('has one promise, which resolves after the waiters were notified', async () => {
     const write = new PendingWrite()
     const heard: string[] = []
     const waited = write.promise.then(() => void heard.push('promise'))

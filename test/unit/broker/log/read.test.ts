@@ -37,7 +37,7 @@ describe('a read', () => {
     expect(nextOffset).toBe(4)
   })
 
-  it('gives whole batches below `upTo` only', async () => {
+  it('returns only whole batches below `upTo`', async () => {
     const { log } = await open()
     await appendAll(log, [batchOf(['a', 'b']), batchOf(['c', 'd'])])
     expect(valuesOf((await log.read({ ...whole, offset: 0, upTo: 3 })).records)).toEqual(['a', 'b'])
@@ -45,7 +45,7 @@ describe('a read', () => {
     expect((await log.read({ ...whole, offset: 3, upTo: 3 })).records.length).toBe(0)
   })
 
-  it('gives whole batches up to maxBytes, and one in any case where that is asked for', async () => {
+  it('returns whole batches up to maxBytes, and at least one with minOneBatch', async () => {
     const { log } = await open()
     const batches = Array.from({ length: 6 }, (_, index) => batchOf([`${index}`.repeat(100)]))
     const size = batches[0]?.length ?? 0
@@ -94,7 +94,7 @@ describe('a read', () => {
     expect(records.buffer).toBe(pool.buffer)
   })
 
-  it('that goes on where the last one ended reads the file once, and not a byte too many', async () => {
+  it('that continues the previous one makes one file read of at most maxBytes', async () => {
     const { disk, log } = await open({ indexIntervalBytes: 200 })
     const batches = Array.from({ length: 50 }, () => batchOf(['x'.repeat(40)]))
     await appendAll(log, batches)
@@ -122,7 +122,7 @@ describe('a read', () => {
     expect(Math.max(...sizes)).toBe(300)
   })
 
-  it('from any offset, in any order, by many readers, gives the same', async () => {
+  it('returns the right batch for concurrent readers at scattered offsets', async () => {
     const { log } = await open({ segmentBytes: 3000, indexIntervalBytes: 300 })
     const batches = Array.from({ length: 120 }, (_, index) => batchOf([`${index}-a`, `${index}-b`]))
     await appendAll(log, batches)
@@ -136,7 +136,7 @@ describe('a read', () => {
     )
   })
 
-  it('passes over segments without anything at the offset', async () => {
+  it('skips offset gaps between segments', async () => {
     const { log } = await open({ segmentBytes: 100 })
     const batch = (value: string, baseOffset: number) =>
       batchOf([value], { baseOffset, leaderEpoch: 0 })
@@ -152,7 +152,7 @@ describe('a read', () => {
     expect(valuesOf((await log.read({ ...whole, offset: 41, upTo: 91 })).records)).toEqual(['c'])
   })
 
-  it('of what is larger than one piece is whole', async () => {
+  it('returns a 3 MB batch whole, even with a small maxBytes', async () => {
     const { log } = await open({ maxMessageBytes: 10_000_000 })
     await appendAll(log, [batchOf(['small']), batchOf(['x'.repeat(3_000_000)]), batchOf(['after'])])
     const found = await readAll(log, 100)
@@ -180,7 +180,7 @@ describe('offsets by time', () => {
     return log
   }
 
-  it('are of the first record with the time or a later one', async () => {
+  it('are those of the first record at or after the timestamp', async () => {
     const log = await timed()
     expect(await log.offsetForTimestamp(base)).toEqual({
       offset: 0,
@@ -200,7 +200,7 @@ describe('offsets by time', () => {
     expect(await log.offsetForTimestamp(0)).toMatchObject({ offset: 0 })
   })
 
-  it('agree with a walk over all records', async () => {
+  it('agree with a linear scan of all records', async () => {
     const log = await timed()
     const all: [number, Timestamp][] = []
     for (let offset = 0; offset < log.logEndOffset; ) {

@@ -58,14 +58,14 @@ function segmentsOf({ disk }: Fixture): number[] {
 }
 
 describe('a segment', () => {
-  it('ends before the batch that would make it larger than segment.bytes', async () => {
+  it('is rolled before a batch that would make it larger than segment.bytes', async () => {
     const size = batchOf(['value']).length
     const fixture = await open({ segmentBytes: size * 3 })
     await append(fixture, ...Array.from({ length: 7 }, () => 'value'))
     expect(segmentsOf(fixture)).toEqual([0, 3, 6])
   })
 
-  it('ends when its first record is older than segment.ms by the record that comes', async () => {
+  it('is rolled when a new record is more than segment.ms newer than its first', async () => {
     const fixture = await open({ segmentMs: hourMs })
     await append(fixture, 'a')
     fixture.time.advance(hourMs)
@@ -76,7 +76,7 @@ describe('a segment', () => {
     expect(segmentsOf(fixture)).toEqual([0, 2])
   })
 
-  it('counts its age on from before a restart', async () => {
+  it('keeps its age across a restart', async () => {
     const fixture = await open({ segmentMs: hourMs })
     await append(fixture, 'a')
     await fixture.manager.close()
@@ -90,7 +90,7 @@ describe('a segment', () => {
     expect(segmentsOf(fixture)).toEqual([0, 1])
   })
 
-  it('lives shorter by a random part of segment.jitter.ms', async () => {
+  it('is rolled earlier by a random part of segment.jitter.ms', async () => {
     const fixture = await open({
       segmentMs: hourMs,
       segmentJitterMs: hourMs / 2,
@@ -107,14 +107,14 @@ describe('a segment', () => {
     expect(segmentsOf(fixture)).toEqual([0, 1, 3])
   })
 
-  it('ends when an index is full', async () => {
+  it('is rolled when an index is full', async () => {
     const fixture = await open({ segmentIndexBytes: 24, indexIntervalBytes: 1 })
     await append(fixture, ...Array.from({ length: 10 }, (_, index) => `${index}`))
     expect(segmentsOf(fixture).length).toBeGreaterThan(2)
     expect((await readAll(fixture.log)).length).toBe(10)
   })
 
-  it('ends before an offset that its index cannot hold', async () => {
+  it('is rolled before an offset that its index cannot hold', async () => {
     const fixture = await open()
     await append(fixture, 'a')
     const far = batchOf(['far'], { baseOffset: 2 ** 31 + 5, leaderEpoch: 0 })
@@ -154,7 +154,7 @@ describe('retention.ms', () => {
     expect(await readAll(fixture.log)).toEqual([[3, 'd']])
   })
 
-  it('never removes what is not committed', async () => {
+  it('never removes records above the high watermark', async () => {
     const fixture = await open(config)
     const batches = ['a', 'b', 'c'].map((value) =>
       batchOf([value], { timestampMs: fixture.time.now }),
@@ -167,7 +167,7 @@ describe('retention.ms', () => {
     expect(fixture.log.logStartOffset).toBe(1)
   })
 
-  it('counts from the last write where records have no time', async () => {
+  it('counts from the last write if records have no timestamp', async () => {
     const fixture = await open(config)
     await appendAll(fixture.log, [batchOf(['a'], { timestampMs: -1 })])
     fixture.time.advance(hourMs / 2)
@@ -186,7 +186,7 @@ describe('retention.ms', () => {
     expect(fixture.log.logStartOffset).toBe(0)
   })
 
-  it('does not concern a topic that is only compacted', async () => {
+  it('does not apply to a topic that is only compacted', async () => {
     const fixture = await open({ ...config, cleanupPolicy: { compact: true, delete: false } })
     await append(fixture, 'a', 'b', 'c')
     fixture.time.advance(10_000 * hourMs)
@@ -195,7 +195,7 @@ describe('retention.ms', () => {
   })
 })
 
-describe('records that wait for their delivery', () => {
+describe('records held for delayed delivery', () => {
   const broker = resolveBrokerConfig(
     fileLayer(new Map(Object.entries({ 'node.id': '1', 'process.roles': 'broker' }))),
   )
@@ -205,7 +205,7 @@ describe('records that wait for their delivery', () => {
     // Records that are already held when the queue is turned off are still delivered.
     { 'queue.enable': 'false' },
     { 'delivery.target': 'orders' },
-  ])('are spared with %j', async (overrides) => {
+  ])('are exempt from retention with %j', async (overrides) => {
     const topic = resolveTopicConfig(broker, new Map(Object.entries(overrides)))
     const fixture = await open({ ...topic, retentionMs: hourMs, segmentBytes: 100 })
     await append(fixture, 'a', 'b', 'c')
@@ -220,7 +220,7 @@ describe('records that wait for their delivery', () => {
 })
 
 describe('retention.bytes', () => {
-  it('removes the oldest segments until no whole one is over', async () => {
+  it('removes the oldest segments while the rest is at least that large', async () => {
     const size = batchOf(['value']).length
     const fixture = await open({ segmentBytes: size * 2, retentionBytes: size * 5 })
     await append(fixture, ...Array.from({ length: 11 }, () => 'value'))
@@ -258,7 +258,7 @@ describe('the files of removed segments', () => {
     expect(fixture.disk.openFiles, 'open files keep their space').toBe(0)
   })
 
-  it('are removed by the next start where the node stopped before', async () => {
+  it('are removed by the next start after a crash', async () => {
     const fixture = await open({
       retentionMs: hourMs,
       segmentBytes: 100,
@@ -300,7 +300,7 @@ describe('deleteRecords', () => {
     ).rejects.toMatchObject({ kafkaError: 'OFFSET_OUT_OF_RANGE' })
   })
 
-  it('has the segments below removed by the next retention', async () => {
+  it('lets the next retention run remove the segments below the new start', async () => {
     const fixture = await open({ segmentBytes: 100 })
     await append(fixture, 'a', 'b', 'c', 'd')
     await fixture.log.deleteRecords(3)
@@ -309,7 +309,7 @@ describe('deleteRecords', () => {
     expect(fixture.log.logStartOffset).toBe(3)
   })
 
-  it('never goes past the high watermark, nor back', async () => {
+  it('never moves the log start past the high watermark, or backwards', async () => {
     const fixture = await open()
     await append(fixture, 'a', 'b')
     await expect(fixture.log.deleteRecords(3)).rejects.toMatchObject({
@@ -319,7 +319,7 @@ describe('deleteRecords', () => {
     expect(await fixture.log.deleteRecords(1)).toBe(2)
   })
 
-  it('keeps the producers, so that a resent batch is still known', async () => {
+  it('keeps the producer state, so a resent batch is still a duplicate', async () => {
     const fixture = await open({ segmentBytes: 100 })
     const idempotent = { producerId: 3, producerEpoch: 0, timestampMs: fixture.time.now }
     await appendAll(fixture.log, [

@@ -1,4 +1,4 @@
-// Scanning a segment: pieces, batches larger than a piece, and every kind of invalid batch.
+// Scanning a segment: chunked reads, batches larger than one read, and every kind of invalid batch.
 
 import { LogFile, OpenFiles } from '@samsa/broker/log/open-files'
 import { type ScanOptions, scanBatches } from '@samsa/broker/log/segment-scan'
@@ -40,7 +40,7 @@ async function scan(content: Buffer, options: Partial<ScanOptions> = {}) {
 }
 
 describe('a scan', () => {
-  it('gives every batch, also across pieces and larger than one', async () => {
+  it('visits every batch, also those that span reads or are larger than one read', async () => {
     const batches = batchesOf([10, 700_000, 700_000, 5, 3_500_000, 20, 1_048_500, 1])
     const content = Buffer.concat(batches)
     expect(await scan(content)).toEqual({
@@ -51,7 +51,7 @@ describe('a scan', () => {
     })
   })
 
-  it('of nothing finds nothing', async () => {
+  it('of an empty file finds no batch and no damage', async () => {
     expect(await scan(Buffer.alloc(0))).toEqual({
       offsets: [],
       position: 0,
@@ -60,7 +60,7 @@ describe('a scan', () => {
     })
   })
 
-  it('begins where it is told, and ends before the batch at which it is told to', async () => {
+  it('starts at `from`, and stops before the batch for which onBatch returns false', async () => {
     const batches = batchesOf([10, 20, 30, 40])
     const content = Buffer.concat(batches)
     const from = batches[0]?.length ?? 0
@@ -78,12 +78,12 @@ describe('a scan', () => {
     expect(result).toMatchObject({ nextOffset: 3, damage: null })
   })
 
-  it('takes gaps, which compaction leaves', async () => {
+  it('accepts offset gaps, which compaction leaves', async () => {
     const content = Buffer.concat([...batchesOf([1], 5), ...batchesOf([1], 90)])
     expect(await scan(content)).toMatchObject({ offsets: [5, 90], damage: null })
   })
 
-  it('tells a file that ends within a batch from one that is wrong', async () => {
+  it('reports a file that ends within a batch as truncated, not corrupt', async () => {
     const batches = batchesOf([10, 10, 10])
     const content = Buffer.concat(batches)
     const last = content.length - (batches[2]?.length ?? 0)
@@ -97,7 +97,7 @@ describe('a scan', () => {
     ['its checksum', 17, 0xff],
     ['its content', 65, 0xff],
     ['its magic', 16, 1],
-  ])('ends at a batch that is wrong in %s', async (_, at, value) => {
+  ])('stops at a batch with damage in %s', async (_, at, value) => {
     const batches = batchesOf([10, 10, 10])
     const content = Buffer.concat(batches)
     const start = batches[0]?.length ?? 0
@@ -109,7 +109,7 @@ describe('a scan', () => {
     })
   })
 
-  it.each([-1, 0, 48, -2_147_483_648])('ends at a batch whose length is %s', async (length) => {
+  it.each([-1, 0, 48, -2_147_483_648])('stops at a batch whose length is %s', async (length) => {
     const content = Buffer.concat(batchesOf([10, 10]))
     content.writeInt32BE(length, 8)
     expect(await scan(content)).toMatchObject({
@@ -119,18 +119,18 @@ describe('a scan', () => {
     })
   })
 
-  it('ends at a batch whose length goes past the file', async () => {
+  it('stops at a batch whose length goes past the end of the file', async () => {
     const content = Buffer.concat(batchesOf([10, 10]))
     content.writeInt32BE(0x7fff_fff0, 8)
     expect(await scan(content)).toMatchObject({ offsets: [], damage: { isCutShort: true } })
   })
 
-  it('ends at a batch whose offset is not behind the one before', async () => {
+  it('stops at a batch whose offset is not greater than the previous one', async () => {
     const content = Buffer.concat([...batchesOf([1], 5), ...batchesOf([1], 5)])
     expect(await scan(content)).toMatchObject({ offsets: [5], damage: { isCutShort: false } })
   })
 
-  it('looks at no checksum where it is not asked to', async () => {
+  it('does not verify checksums when checkCrc is false', async () => {
     const content = Buffer.concat(batchesOf([10, 10]))
     content[65] = 0xff
     expect(await scan(content, { checkCrc: false })).toMatchObject({

@@ -36,7 +36,7 @@ async function takenOver(values: readonly string[]) {
 }
 
 it.each([[['a', 'b']], [[]]])(
-  'keeps its records apart from late writes, after %j',
+  'ignores late writes of the former process, which had written %j',
   async (first) => {
     const { disk, writeLate } = await takenOver(first)
     const manager = await openManager(disk)
@@ -56,7 +56,7 @@ it.each([[['a', 'b']], [[]]])(
   },
 )
 
-it('goes on in a file of its own after a cut', async () => {
+it('ignores a late write of the former process after a truncation', async () => {
   const { disk, writeLate } = await takenOver(['a', 'b'])
   const log = await openLog(await openManager(disk))
   await log.truncateTo(0)

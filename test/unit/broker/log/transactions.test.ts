@@ -122,7 +122,7 @@ describe('the last stable offset', () => {
 })
 
 describe('the aborted transactions of a read', () => {
-  it('are not told where nobody asks', async () => {
+  it('are null unless requested', async () => {
     const { txns } = await open()
     await txns.write(1)
     await txns.end('abort', 1)
@@ -147,7 +147,7 @@ describe('the aborted transactions of a read', () => {
     ])
   })
 
-  it('do not include those that ended before, or begin behind, what is read', async () => {
+  it('exclude those that ended before the range or begin after it', async () => {
     const { txns } = await open()
     await txns.write(1)
     await txns.end('abort', 1)
@@ -191,7 +191,7 @@ describe('the aborted transactions of a read', () => {
     }
   })
 
-  it('are forgotten with what is cut off', async () => {
+  it('exclude those whose abort marker was truncated', async () => {
     const { txns } = await open()
     await txns.write(1)
     await txns.write(2)

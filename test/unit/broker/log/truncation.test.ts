@@ -37,7 +37,7 @@ async function filled(): Promise<{ disk: MemoryDisk; log: PartitionLog }> {
 }
 
 describe('truncateTo', () => {
-  it.each([0, 1, 7, 15, 29, 30])('%s keeps what is below and goes on there', async (offset) => {
+  it.each([0, 1, 7, 15, 29, 30])('%s keeps only lower offsets', async (offset) => {
     const { disk, log } = await filled()
     await log.truncateTo(offset)
     expect(log.logEndOffset).toBe(offset)
@@ -49,7 +49,7 @@ describe('truncateTo', () => {
     expect(await readAll(again)).toEqual(expected)
   })
 
-  it('takes a batch that holds the offset away whole', async () => {
+  it('removes the whole batch that contains the offset', async () => {
     const { log } = await open()
     await appendAll(log, [batchOf(['a']), batchOf(['b', 'c', 'd'])])
     await log.truncateTo(2)
@@ -58,7 +58,7 @@ describe('truncateTo', () => {
     expect((await readAll(log)).at(-1)?.[1]).toBe('new')
   })
 
-  it('behind the end does nothing', async () => {
+  it('beyond the log end does nothing', async () => {
     const { log } = await filled()
     await log.truncateTo(31)
     expect(log.logEndOffset).toBe(30)
@@ -71,7 +71,7 @@ describe('truncateTo', () => {
     expect(log).toMatchObject({ logStartOffset: 10, logEndOffset: 10 })
   })
 
-  it('forgets epochs and producers of what is gone', async () => {
+  it('forgets the leader epochs and producer state of the removed batches', async () => {
     const { log } = await open()
     await appendAll(log, [sequencedBatch({ producerId: 1, sequence: 0 })], 1)
     await appendAll(
@@ -95,7 +95,7 @@ describe('truncateTo', () => {
     await next.written
   })
 
-  it('refuses appends while it is under way, and takes them after', async () => {
+  it('refuses appends while it runs, and accepts them afterwards', async () => {
     const { log } = await filled()
     const cutting = log.truncateTo(5)
     expect(() => log.append(batchOf(['x']), { leaderEpoch: 1, origin: 'client' })).toThrow(/cut/)
@@ -104,7 +104,7 @@ describe('truncateTo', () => {
     expect(log.logEndOffset).toBe(6)
   })
 
-  it('waits for what is being written', async () => {
+  it('waits for writes in progress', async () => {
     const { log } = await filled()
     const { written } = log.append(batchOf(['late']), { leaderEpoch: 1, origin: 'client' })
     await log.truncateTo(30)
@@ -112,7 +112,7 @@ describe('truncateTo', () => {
     expect(log.logEndOffset).toBe(30)
   })
 
-  it('makes a reader that was under way fail rather than see what is gone', async () => {
+  it('lets a concurrent read finish or fail, and refuses later reads past the end', async () => {
     const { log } = await filled()
     const reading = readFrom(log, 28)
     const cutting = log.truncateTo(3)
@@ -129,7 +129,7 @@ describe('truncateTo', () => {
     expect((await readAll(log)).length).toBe(3)
   })
 
-  it('lowers the recovery point for good before it cuts: what comes next is not flushed', async () => {
+  it('durably lowers the recovery point first, as later appends are not flushed', async () => {
     const { disk, log } = await filled()
     await log.flush()
     const checkpoint = '/data/recovery-point-offset-checkpoint'
@@ -145,7 +145,7 @@ describe('truncateTo', () => {
     expect(lost.inode(checkpoint).bytes().toString()).toBe(atCut)
   })
 
-  it('makes readers look for their position anew', async () => {
+  it('invalidates the cached file positions of readers', async () => {
     const { log } = await open({ segmentBytes: 100_000 })
     await appendAll(
       log,
@@ -162,7 +162,7 @@ describe('truncateTo', () => {
     expect(Number(records.readBigInt64BE(0))).toBe(left.nextOffset)
   })
 
-  it('leaves indexes that still lead to every batch and time', async () => {
+  it('leaves indexes that still find every batch by timestamp', async () => {
     const { log } = await open()
     const base = 1_700_000_000_000
     await appendAll(
@@ -184,7 +184,7 @@ describe('truncateTo', () => {
 })
 
 describe('truncateFullyAndStartAt', () => {
-  it.each([0, 12, 1000])('%s leaves an empty log there', async (offset) => {
+  it.each([0, 12, 1000])('%s leaves an empty log that starts at that offset', async (offset) => {
     const { disk, log } = await filled()
     await log.truncateFullyAndStartAt(offset)
     expect(log).toMatchObject({
@@ -203,7 +203,7 @@ describe('truncateFullyAndStartAt', () => {
 })
 
 describe('leader epochs', () => {
-  it('tell where each ended', async () => {
+  it('give the end offset of each epoch and the epoch of each offset', async () => {
     const { log } = await open()
     for (const [epoch, count] of [
       [2, 3],

@@ -36,7 +36,7 @@ function writeCheckpoint(disk: MemoryDisk, name: string, offset: number): Promis
 }
 
 describe('a segment keeps its aborted transactions', () => {
-  it('when it was closed during a flush', async () => {
+  it('when it was rolled during a flush', async () => {
     const disk = new MemoryDisk()
     const log = (await openLog(await openManager(disk), config)) as DiskPartitionLog
     await abortOne(log)
@@ -52,7 +52,7 @@ describe('a segment keeps its aborted transactions', () => {
     expect(await abortedAfter(disk, 'power')).toEqual(aborted)
   })
 
-  it('when it was cut, and closed by the next append', async () => {
+  it('when it was truncated, then rolled by the next append', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk), config)
     await abortOne(log)
@@ -64,7 +64,7 @@ describe('a segment keeps its aborted transactions', () => {
     expect(await abortedAfter(disk, 'power')).toEqual(aborted)
   })
 
-  it('when it was rebuilt, and closed by the first append', async () => {
+  it('when it was recovered, then rolled by the first append', async () => {
     const first = new MemoryDisk()
     const manager = await openManager(first)
     await abortOne(await openLog(manager, config))
@@ -80,7 +80,7 @@ describe('a segment keeps its aborted transactions', () => {
   })
 })
 
-it('a segment that was cut and closed at once keeps its largest timestamp', async () => {
+it('a segment that was truncated and then rolled keeps its largest timestamp', async () => {
   const disk = new MemoryDisk()
   const time = new FakeTime()
   const first = await openManager(disk, { time })

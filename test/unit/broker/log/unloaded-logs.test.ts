@@ -19,7 +19,7 @@ async function start(below: MemoryDisk, key: string) {
 }
 
 describe('a log whose key was missing for one run', () => {
-  it('is recovered from the crash before it', async () => {
+  it('is still recovered from a crash before that run', async () => {
     const first = new MemoryDisk()
     const stopped = await start(first, 'key')
     await appendAll(await openLog(stopped), [batchOf(['plain'])])
@@ -71,7 +71,7 @@ describe('a damaged log', () => {
     expect((await openManager(disk)).damaged.length).toBe(1)
   })
 
-  it('leaves the stop clean for the controller and for the other logs', async () => {
+  it('does not make the shutdown unclean for the controller or the other logs', async () => {
     const { disk, refusing } = await damaged()
     await refusing.close({ brokerEpoch: 7 })
     const mark = await disk.readFile('/data/.kafka_cleanshutdown')
@@ -82,7 +82,7 @@ describe('a damaged log', () => {
     expect([...rebuilt].filter((path) => path.includes('events-1'))).toEqual([])
   })
 
-  it('leaves nothing to the log that replaces it', async () => {
+  it('does not pass its log start offset on to the log that replaces it', async () => {
     const { disk, refusing } = await damaged()
     await refusing.delete('events', 0)
     await appendAll(await openLog(refusing), [batchOf(['a']), batchOf(['b'])])
@@ -90,7 +90,7 @@ describe('a damaged log', () => {
     expect((await openLog(await openManager(killed))).logStartOffset).toBe(0)
   })
 
-  it('that was deleted does not spoil the clean stop', async () => {
+  it('that was deleted does not prevent the clean shutdown marker', async () => {
     const { disk, refusing } = await damaged()
     await refusing.delete('events', 0)
     await refusing.close()

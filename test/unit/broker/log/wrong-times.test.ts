@@ -46,15 +46,15 @@ async function open(config: Partial<LogConfig> = {}) {
 describe.each([
   ['that of the last record', 200],
   ['none', -1],
-])('a batch whose greatest time is said to be %s', (_, claimed) => {
-  it('is found by the times of its records', async () => {
+])('a batch whose header gives the max timestamp as %s', (_, claimed) => {
+  it('is found by the timestamps of its records', async () => {
     const { log } = await open()
     await appendAll(log, [batchAt([100, 300, 200], claimed)])
     expect(await log.offsetForTimestamp(250)).toMatchObject({ offset: 1, timestamp: 300 })
     expect(await log.offsetOfMaxTimestamp()).toMatchObject({ offset: 1, timestamp: 300 })
   })
 
-  it('stays as long as its records may', async () => {
+  it('is retained according to the timestamps of its records', async () => {
     const { log, time } = await open({ retentionMs: 7 * dayMs })
     await appendAll(log, [batchAt([time.now, time.now], claimed)])
     await appendAll(log, [batchAt([time.now - 8 * dayMs])])
@@ -65,13 +65,13 @@ describe.each([
     expect(log.logStartOffset).toBe(3)
   })
 
-  it('is held to message.timestamp.after.max.ms', async () => {
+  it('is checked against message.timestamp.after.max.ms', async () => {
     const { log, time } = await open({ messageTimestampAfterMaxMs: 1000 })
     const batch = batchAt([time.now, time.now + 2000, time.now], claimed)
     expect(() => log.append(batch, client)).toThrow('1 of 3 records are refused')
   })
 
-  it('is known when its producer sends it again', async () => {
+  it('is detected as a duplicate until its producer expires', async () => {
     const { log, time, manager, disk } = await open()
     const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0 }
     await appendAll(log, [batchAt([time.now - 30 * dayMs], claimed, producer)])
@@ -90,7 +90,7 @@ describe.each([
 describe.each([
   ['that of the last record', 200],
   ['none', -1],
-])('a stored batch whose greatest time is said to be %s', (_, claimed) => {
+])('a stored batch whose header gives the max timestamp as %s', (_, claimed) => {
   /** Stores the batch unchecked, as older versions did: a follower keeps its leader's bytes. */
   async function stored(times: (nowMs: number) => readonly Timestamp[]) {
     const { log, manager, disk, time } = await open()
@@ -105,7 +105,7 @@ describe.each([
     return { log: again, time }
   }
 
-  it('is found by the times of its records', async () => {
+  it('is found by the timestamps of its records', async () => {
     const { log, time } = await stored((nowMs) => [nowMs - 100, nowMs, nowMs - 200])
     const found = { offset: 1, timestamp: time.now }
     expect(await log.offsetOfMaxTimestamp()).toMatchObject(found)
@@ -113,7 +113,7 @@ describe.each([
     expect(await log.offsetForTimestamp(time.now + 1)).toBeNull()
   })
 
-  it('stays as long as its records may', async () => {
+  it('is retained according to the timestamps of its records', async () => {
     const { log, time } = await stored((nowMs) => [nowMs - 30 * dayMs, nowMs, nowMs - 40 * dayMs])
     await log.applyRetention()
     expect(log.logStartOffset).toBe(0)
@@ -123,7 +123,7 @@ describe.each([
   })
 })
 
-describe('old records in young files, as of a log that was moved or restored,', () => {
+describe('old records in recently written files, as in a moved or restored log,', () => {
   async function restored() {
     const { log, manager, disk, time } = await open({ segmentBytes: 100 })
     disk.nowMs = () => time.now
@@ -143,7 +143,7 @@ describe('old records in young files, as of a log that was moved or restored,', 
     return { log: found, manager: again, hold, isLookedAt: isLookedAt.promise, time, disk }
   }
 
-  it('are looked at while the log goes on', async () => {
+  it('are scanned by retention without blocking appends', async () => {
     const { log, hold, isLookedAt, time } = await restored()
     const deleted = log.applyRetention()
     await isLookedAt
@@ -154,7 +154,7 @@ describe('old records in young files, as of a log that was moved or restored,', 
     expect(log.logStartOffset).toBe(3)
   })
 
-  it('are not all looked at by a node that stops', async () => {
+  it('are not deleted if the node stops during the retention scan', async () => {
     const { log, manager, hold, isLookedAt, time } = await restored()
     time.advance(300_000)
     await isLookedAt
@@ -165,7 +165,7 @@ describe('old records in young files, as of a log that was moved or restored,', 
   })
 })
 
-describe('batches without times, with much inside,', () => {
+describe('large compressed batches without a max timestamp', () => {
   const much = (times: readonly Timestamp[]) => {
     const records = times.map((timestampMs) => {
       return { key: null, value: Buffer.alloc(200_000), timestampMs }
@@ -176,7 +176,7 @@ describe('batches without times, with much inside,', () => {
     return batch
   }
 
-  it('are not unpacked again for the log, by a leader or a follower', async () => {
+  it('are not decompressed on append, by a leader or a follower', async () => {
     const [leader, follower] = [(await open()).log, (await open()).log]
     const unpacked = vi.spyOn(zlib, 'gunzipSync')
     const batch = much([-1, -1])
@@ -187,7 +187,7 @@ describe('batches without times, with much inside,', () => {
     unpacked.mockRestore()
   })
 
-  it('are unpacked by whoever looks a time up, where that one offers it', async () => {
+  it('are decompressed by the unpack function passed to a timestamp lookup', async () => {
     const { log, time, disk } = await open()
     disk.nowMs = () => time.now
     const batches = [much([5, 7]), much([9, 8])]
@@ -209,7 +209,7 @@ describe('batches without times, with much inside,', () => {
     unpackedHere.mockRestore()
   })
 
-  it('of which a follower does not know the times are kept as long as they may', async () => {
+  it('are retained on a follower until their records have expired', async () => {
     const { log, time, disk } = await open({ retentionMs: 7 * dayMs })
     disk.nowMs = () => time.now
     await log.appendAsFollower(much([time.now, time.now])).written
@@ -224,7 +224,7 @@ describe('batches without times, with much inside,', () => {
   })
 })
 
-describe('times in nanoseconds', () => {
+describe('timestamps in nanoseconds', () => {
   const withoutBounds = { messageTimestampAfterMaxMs: Number.MAX_SAFE_INTEGER }
   const start = 1_700_000_000_123_456_789n
   const batches = () =>
@@ -245,12 +245,12 @@ describe('times in nanoseconds', () => {
     expect(await again.offsetOfMaxTimestamp()).toMatchObject({ offset: 598 })
   })
 
-  it('are refused where the bounds hold', async () => {
+  it('are refused under the default message.timestamp.after.max.ms', async () => {
     const { log } = await open()
     expect(() => log.append(batchAt([start]), client)).toThrow(/is not between/)
   })
 
-  it('do not make a segment of each batch', async () => {
+  it('do not roll a new segment for each batch', async () => {
     const { log } = await open({ ...withoutBounds, segmentMs: 100 })
     await appendAll(log, batches())
     expect(log.segmentCount).toBe(1)

@@ -12,7 +12,7 @@ import {
 import { describe, expect, it } from 'vitest'
 
 describe('ChunkPool', () => {
-  it('gives a released chunk out again, and only then', () => {
+  it('reuses a chunk only after its last release', () => {
     const pool = new ChunkPool()
     const first = pool.acquire(5000)
     const { buffer } = first
@@ -23,14 +23,14 @@ describe('ChunkPool', () => {
     expect(pool.acquire(5000).buffer).toBe(buffer)
   })
 
-  it('stops the process when a chunk is released twice or kept after its release', () => {
+  it('throws when a chunk is released twice or retained after its release', () => {
     const chunk = new ChunkPool().acquire(1)
     chunk.release()
     expect(() => chunk.release()).toThrow('released twice')
     expect(() => chunk.retain()).toThrow('retained')
   })
 
-  it('keeps no more free memory than its limit, and none of odd size', () => {
+  it('pools no more free memory than its limit, and no oversized chunk', () => {
     const pool = new ChunkPool()
     const count = (2 * pooledBytesMax) / receiveBytesMax
     const chunks = Array.from({ length: count }, () => pool.acquire(receiveBytesMax))
@@ -40,7 +40,7 @@ describe('ChunkPool', () => {
     expect(pool.freeBytes).toBe(pooledBytesMax)
   })
 
-  it('frees what it does not keep at once, whoever still points to it', async () => {
+  it('frees a chunk that it does not pool at once, even if still referenced', async () => {
     const pool = new ChunkPool()
     const huge = pool.acquire(pooledChunkBytesMax + 1)
     const spare = pool.acquire(receiveBytesMin)
@@ -51,7 +51,7 @@ describe('ChunkPool', () => {
     expect(spare.buffer.length).toBe(0)
   })
 
-  it('gives a large frame little more than it needs', () => {
+  it('allocates at most 12.5 % extra for a large frame', () => {
     const pool = new ChunkPool()
     for (const bytes of [receiveBytesMax + 1, 5_000_000, pooledChunkBytesMax]) {
       const { length } = pool.acquire(bytes).buffer
@@ -60,7 +60,7 @@ describe('ChunkPool', () => {
     }
   })
 
-  it('tells when much of it is in use, first chunks aside', () => {
+  it('reports high and full usage, not counting chunks of the minimum size', () => {
     const pool = new ChunkPool()
     const first = Array.from({ length: 100 }, () => pool.acquire(receiveBytesMin))
     expect(pool.ampleBytes).toBe(largeBytesAmple)
@@ -72,7 +72,7 @@ describe('ChunkPool', () => {
     expect([pool.ampleBytes, pool.isFull]).toEqual([largeBytesAmple, false])
   })
 
-  it('gives back what was not needed from one trim to the next', async () => {
+  it('frees chunks that were not used between two trims', async () => {
     const pool = new ChunkPool()
     const burst = Array.from({ length: 8 }, () => pool.acquire(receiveBytesMin))
     for (const chunk of burst) chunk.release()

@@ -22,7 +22,7 @@ describe('FrameReader', () => {
     expect(() => push(reader, sized(size))).toThrow(FrameError)
   })
 
-  it('has little room for a frame that is announced, and more as it comes', () => {
+  it('allocates memory as a large frame arrives, not when its size is announced', () => {
     const pool = new ChunkPool()
     const frames: Buffer[] = []
     const reader = new FrameReader(pool, 100_000_000, (frame) => {
@@ -41,7 +41,7 @@ describe('FrameReader', () => {
     expect(frames).toEqual([body])
   })
 
-  it('keeps frames back once the listener says stop, and gives them on demand', () => {
+  it('holds frames back once the listener returns false, until deliver is called', () => {
     const seen: number[] = []
     let go = false
     const reader = new FrameReader(new ChunkPool(), 1000, (frame) => {
@@ -57,7 +57,7 @@ describe('FrameReader', () => {
     expect(seen).toEqual([1, 2, 0])
   })
 
-  it('asks for larger reads while they fill up, and for small ones again when they do not', () => {
+  it('grows its read buffer while reads fill it, and shrinks it when they do not', () => {
     const reader = new FrameReader(new ChunkPool(), 10_000_000, () => true)
     const small = reader.space().length
     const body = Buffer.alloc(4_000_000)
@@ -75,7 +75,7 @@ describe('FrameReader', () => {
     expect(reader.space().length).toBeLessThan(large)
   })
 
-  it('copies next to nothing of large frames, whatever their sizes and their readers', () => {
+  it('copies under 5 % of the bytes of large frames, even if chunks are retained', () => {
     const pool = new ChunkPool()
     const sizes = Array.from({ length: 400 }, (_, index) => 90_000 + ((index * 7919) % 170_000))
     const stream = Buffer.concat(sizes.map((size) => sized(size, Buffer.alloc(size))))

@@ -197,7 +197,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(client.texts()).toEqual(['p1', 'p2', 'p3']))
   })
 
-  it('works on other requests one at a time', async () => {
+  it('serves non-overlapping requests one at a time', async () => {
     const { service, port } = await start()
     const client = open(port)
     client.send('p1', 'a', 'p2')
@@ -210,7 +210,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(client.texts()).toEqual(['p1', 'a', 'p2']))
   })
 
-  it('takes in only so many requests of one connection, and goes on as they are answered', async () => {
+  it('limits the pipelined requests of a connection, resuming as they are answered', async () => {
     const { service, port } = await start()
     const client = open(port)
     const texts = Array.from({ length: 50 }, (_, index) => `p${index}`)
@@ -223,13 +223,13 @@ describe('NetworkServer', () => {
     await eventually(() => expect(client.texts()).toEqual(texts))
   })
 
-  it('begins a few requests of one connection per iteration', async () => {
+  it('starts a limited number of requests per connection and event-loop iteration', async () => {
     const texts = Array.from({ length: 1_000 }, (_, index) => `a${index}`)
     expect(await mostAtOnce(texts, () => 1)).toBeLessThanOrEqual(2 * requestsPerIterationMax)
   })
 
   it.each([40, 6, 7])(
-    'reads little of one connection per iteration, if one of %d requests is slow',
+    'limits the bytes read per connection and iteration if 1 in %d requests is slow',
     async (slowEvery) => {
       const texts = Array.from({ length: 40 }, () => 'p'.repeat(400_000))
       const mostBytes = await mostAtOnce(texts, ({ length }) => length, slowEvery)
@@ -237,14 +237,14 @@ describe('NetworkServer', () => {
     },
   )
 
-  it('lets nobody wait for requests that wait themselves', async () => {
+  it('does not count waiting non-overlapping requests against the byte budget', async () => {
     const { service, port } = await start({ requestBytesMax: 1000 })
     const text = 'a'.repeat(900)
     for (const client of [open(port), open(port), open(port)]) client.send(text)
     await eventually(() => expect(service.held).toHaveLength(3))
   })
 
-  it('has large frames that stay away give way to those that come', async () => {
+  it('closes a connection stalled in a large frame when another needs the memory', async () => {
     const { server, service, port } = await start({ frameBytesMax: largeFrameBudgetBytesMax })
     const largeRoom = server.frameBudgets.of(largeFrameBudgetBytesMax)
     const half = open(port)
@@ -263,7 +263,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(whole.texts()).toEqual([text]))
   })
 
-  it('reads a large frame for which a stalled one gives way at once', async () => {
+  it('reads a large frame after evicting a long-stalled one without waiting', async () => {
     let nowMs = 0
     const frameBytesMax = largeFrameBudgetBytesMax
     const { server, service, port } = await start({ frameBytesMax, monotonicMs: () => nowMs })
@@ -299,7 +299,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(client.texts()).toEqual(['p2']))
   })
 
-  it('begins what a client has asked before it left', async () => {
+  it('starts the requests that a client sent before it disconnected', async () => {
     const { service, port } = await start()
     const client = open(port)
     client.send('a', ...Array.from({ length: 5 }, (_, index) => `p${index}`))
@@ -340,7 +340,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(client.isClosed()).toBe(true))
   })
 
-  it('bounds the bytes that all connections together have in the works', async () => {
+  it('limits the bytes of requests in progress across all connections', async () => {
     const { server, service, port } = await start({ requestBytesMax: 1000 })
     const [first, second] = [open(port), open(port)]
     const text = `p${'x'.repeat(699)}`
@@ -354,7 +354,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(service.held.map((held) => held.text)).toEqual(['p1', text]))
   })
 
-  it('refuses connections past its limits', async () => {
+  it('refuses connections past max.connections.per.ip', async () => {
     const refused: string[] = []
     const { server, port } = await start({
       connectionsPerIpMax: () => 2,
@@ -376,7 +376,7 @@ describe('NetworkServer', () => {
     expect(waiting.isClosed()).toBe(false)
   })
 
-  it('answers what was asked before it closes', async () => {
+  it('answers requests in progress before it closes', async () => {
     const { server, service, port } = await start()
     const client = open(port)
     client.send('p1')
@@ -388,7 +388,7 @@ describe('NetworkServer', () => {
     expect(client.texts()).toEqual(['p1'])
   })
 
-  it('releases what a response borrowed once it is sent, also when the client has gone', async () => {
+  it('releases the buffers of a response, also if the client has disconnected', async () => {
     const { service, port } = await start()
     const [staying, leaving] = [open(port), open(port)]
     staying.send('a')
@@ -403,7 +403,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(released.sort()).toEqual(['a', 'b']))
   })
 
-  it('reads nothing more of a connection for as long as its response says', async () => {
+  it('mutes a connection for the muteMs of its response', async () => {
     const { service, port } = await start()
     const client = open(port)
     client.send('a', 'b')
@@ -415,7 +415,7 @@ describe('NetworkServer', () => {
     expect(performance.now() - answeredAtMs).toBeGreaterThanOrEqual(149)
   })
 
-  it('keeps a connection muted for the longest of what several responses say', async () => {
+  it('mutes a connection for the longest muteMs of several responses', async () => {
     const { service, port } = await start()
     const client = open(port)
     client.send('p1', 'p2', 'a')
@@ -427,7 +427,7 @@ describe('NetworkServer', () => {
     expect(performance.now() - answeredAtMs).toBeGreaterThanOrEqual(199)
   })
 
-  it('begins with a request when the service says so, and reads nothing until then', async () => {
+  it('delays a request for as long as the service holds it back', async () => {
     const { service, port } = await start()
     const arrivedAtMs = performance.now()
     service.holdBack = () => Math.max(0, arrivedAtMs + 150 - performance.now())
@@ -441,7 +441,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(service.held).toHaveLength(1))
   })
 
-  it('begins with a request that it held back while a longer mute goes on', async () => {
+  it('starts a held-back request when it is due, even during a longer mute', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     cleanups.push(() => vi.useRealTimers())
     const { service, port } = await start()
@@ -474,7 +474,7 @@ describe('NetworkServer', () => {
     expect(server.budget.usedBytes).toBe(0)
   })
 
-  it('lets new connections wait where they come faster than they may', async () => {
+  it("delays new connections that exceed the node's connection rate", async () => {
     const rates = new ConnectionRates({ ...noRates, ofNode: () => 10, burstSeconds: 0.1 })
     const { server, port } = await start({ rates })
     const startedAtMs = performance.now()
@@ -484,7 +484,7 @@ describe('NetworkServer', () => {
     expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(199)
   })
 
-  it('turns those of an address away that come faster than its quota', async () => {
+  it('refuses connections that exceed the connection rate of their address', async () => {
     const refused: string[] = []
     const rates = new ConnectionRates({ ...noRates, ofAddress: () => 5, burstSeconds: 0.2 })
     const { server, port } = await start({
@@ -533,7 +533,7 @@ describe('NetworkServer', () => {
     expect(await errorOf(port)).toBe('ECONNREFUSED')
   })
 
-  it('breaks connections to a port that the system chose until it is opened', async () => {
+  it('closes connections to an ephemeral port until it is opened', async () => {
     const { host, port } = { host: '127.0.0.1', port: 0 }
     const listeners = [{ name: 'PLAINTEXT', host, port, tls: null, principalOf: nobody }]
     const server = makeServer(new HoldingService(), { listeners })
@@ -579,7 +579,7 @@ describe('NetworkServer with TLS', () => {
     await eventually(() => expect(server.pool.usedBytes).toBe(0))
   })
 
-  it.each([50, 5_000])('starts all %d requests that a client sent as it left', async (count) => {
+  it.each([50, 5_000])('starts all %d requests sent just before a disconnect', async (count) => {
     const service = new HoldingService()
     const served: string[] = []
     const left = Promise.withResolvers<void>()

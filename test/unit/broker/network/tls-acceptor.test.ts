@@ -6,7 +6,7 @@ import { TlsAcceptor } from '@samsa/broker/network/tls-acceptor'
 import { expect, it } from 'vitest'
 import { certificatePath } from '../../../support/tls/certificates.ts'
 
-it('tells of each connection that was reset before it was accepted', () => {
+it('reports each connection that was reset before it was accepted as failed', () => {
   const pem = readFileSync(certificatePath('server'))
   const context = { material: { cert: pem, key: pem }, clientAuth: 'none' } as const
   const acceptor = new TlsAcceptor({ context, handshakeTimeoutMs: 1_000 })

@@ -70,13 +70,13 @@ async function all(): Promise<string[] | null> {
 }
 
 describe('a batch that is appended once', () => {
-  it('comes after the one that its producer names', async () => {
+  it("is appended if afterOffset is the end of its producer's last batch", async () => {
     expect(await write(['a', 'b'], -1)).toEqual({ lastOffset: 1, other: null })
     expect(await write(['c'], 1)).toEqual({ lastOffset: 2, other: null })
     expect(await all()).toEqual(['a', 'b', 'c'])
   })
 
-  it('is told to whoever sends it again, or begins anew', async () => {
+  it('is returned instead of appended again when its producer resends or restarts', async () => {
     await write(['a'], -1)
     await write(['b', 'c'], 0)
     const again = await write(['b', 'c'], 0)
@@ -86,13 +86,13 @@ describe('a batch that is appended once', () => {
     expect(await all()).toEqual(['a', 'b', 'c'])
   })
 
-  it('has nothing to do with other producers', async () => {
+  it('is independent of the batches of other producers', async () => {
     await write(['a'], -1)
     expect(await write(['x'], -1, { producerId: 7 })).toEqual({ lastOffset: 1, other: null })
     expect(await write(['b'], 0)).toEqual({ lastOffset: 2, other: null })
   })
 
-  it('may come after one that has been deleted', async () => {
+  it('may follow a batch that has been deleted', async () => {
     await write(['a'], -1)
     await log.deleteRecords(1)
     const anew = await write(['b'], -1)
@@ -100,14 +100,14 @@ describe('a batch that is appended once', () => {
     expect(await write(['b'], 0)).toEqual({ lastOffset: 1, other: null })
   })
 
-  it('is refused as those of clients are', async () => {
+  it("is refused if too large, like a client's batch", async () => {
     await expect(write(['x'.repeat(2_000_000)], -1)).rejects.toMatchObject({
       kafkaError: 'MESSAGE_TOO_LARGE',
     })
     expect(await write(['a'], -1)).toEqual({ lastOffset: 0, other: null })
   })
 
-  it('is one of two that come at the same time', async () => {
+  it('wins over a later, concurrent one with the same afterOffset', async () => {
     const large = 'x'.repeat(700_000)
     for (const others of [['b'], ['b', 'c']]) {
       const { lastOffset } = await write(['a'], log.lastBatchOf(producerId)?.lastOffset ?? -1)

@@ -27,7 +27,7 @@ describe('an append', () => {
     expect(waits).toEqual([])
   })
 
-  it('with acks=all is acknowledged once it is committed, for which the replicas have their time', async () => {
+  it('with acks=all is acknowledged once committed, within the request timeout', async () => {
     const { write, waits, ack } = begun('all')
     expect(waits).toEqual([])
     write.end(null)
@@ -36,7 +36,7 @@ describe('an append', () => {
     await ack
   })
 
-  it('is not where it was not written, or not committed', async () => {
+  it('fails if it is not written or not committed', async () => {
     const unwritten = begun('all')
     unwritten.write.end(new Error('no room'))
     await expect(unwritten.ack).rejects.toThrow('no room')
@@ -47,7 +47,7 @@ describe('an append', () => {
     await expect(uncommitted.ack).rejects.toMatchObject({ kafkaError: 'REQUEST_TIMED_OUT' })
   })
 
-  it('with acks=all is refused where too few replicas are in sync', () => {
+  it('with acks=all is refused if too few replicas are in sync', () => {
     const leading = { isUnderMinIsr: true, isr: [1], isrSizeMin: 2 } as unknown as Leading
     const request = { batch: Buffer.alloc(61), origin: 'coordinator', acks: 'all' } as const
     expect(() => appendTo(leading, request)).toThrow('min.insync.replicas is 2')

@@ -64,13 +64,13 @@ async function firstValues(): Promise<string[]> {
 }
 
 describe('appends of clients', () => {
-  it('take place at once where the batch is small', async () => {
+  it('are synchronous for a small batch', async () => {
     const append = appends.append(leading, { batch: small('a'), acks: 'leader' })
     expect(append).toMatchObject({ baseOffset: 0 })
     expect(produced).toEqual([['events', small('a').length, 1]])
   })
 
-  it('keep the order of the calls behind a batch that is checked elsewhere', async () => {
+  it('keep their order behind a large batch that is checked asynchronously', async () => {
     const batches = [small('a'), large('b'), small('c'), large('d'), small('e')]
     const begun = batches.map((batch) => appends.append(leading, { batch, acks: 'leader' }))
     expect(begun.map((one) => one instanceof Promise)).toEqual([false, true, true, true, true])
@@ -85,7 +85,7 @@ describe('appends of clients', () => {
     expect(await firstValues()).toEqual(['a', 'b', 'c', 'd', 'e'])
   })
 
-  it('go on behind one that is refused', async () => {
+  it('continue after a refused batch', async () => {
     const damaged = batchOf([randomBytes(100_000)], { compression: 'lz4' })
     damaged[100] = (damaged[100] ?? 0) ^ 1
     const refused = appends.append(leading, { batch: damaged, acks: 'leader' })
@@ -95,7 +95,7 @@ describe('appends of clients', () => {
     expect(await next).toMatchObject({ baseOffset: 0 })
   })
 
-  it('are refused where the controllers were lost while they waited', async () => {
+  it('are refused if the broker lost the controllers while they waited', async () => {
     const batches = [large('a'), small('b')]
     const begun = batches.map((batch) => appends.append(leading, { batch, acks: 'leader' }))
     mayWrite = false
@@ -106,7 +106,7 @@ describe('appends of clients', () => {
     expect(log.logEndOffset).toBe(0)
   })
 
-  it('are refused where too few replicas are in sync, when all have to be', async () => {
+  it('are refused below min.insync.replicas only with acks=all', async () => {
     const request = { batch: small('a'), acks: 'all' } as const
     Object.assign(leading, { isUnderMinIsr: true })
     expect(() => appends.append(leading, request)).toThrow('min.insync.replicas is 2')
@@ -141,7 +141,7 @@ describe('a sequence gap', () => {
     expect(await send(numbered(0))).toBe('NONE')
   })
 
-  it('behind a refused batch is retriable, and all are written when they come again', async () => {
+  it('after a refused batch is retriable, and the resent batches are written', async () => {
     await refuseOnce(numbered(1))
     expect(await send(numbered(2))).toBe('NOT_ENOUGH_REPLICAS')
     expect(await send(numbered(3, 7, 1_000_000))).toBe('NOT_ENOUGH_REPLICAS')
@@ -158,20 +158,20 @@ describe('a sequence gap', () => {
     }
   })
 
-  it('is reported if the refused batch does not come again', async () => {
+  it('is reported if the refused batch is not resent', async () => {
     await refuseOnce(numbered(1))
     expect(await send(numbered(2))).toBe('NOT_ENOUGH_REPLICAS')
     expect(await send(numbered(2))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   })
 
-  it('is reported at once behind the refused batch of another producer or partition', async () => {
+  it('is reported at once if the refused batch had another producer or partition', async () => {
     await refuseOnce(numbered(1, 8))
     const elsewhere = { topicId: log.topicId, partition: log.partition + 1 }
     appends.onRefused(elsewhere, numbered(1), new BrokerError('NOT_LEADER_OR_FOLLOWER', ''))
     expect(await send(numbered(2))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   })
 
-  it('is reported at once behind a batch that was refused for good', async () => {
+  it('is reported at once after a batch refused with a non-retriable error', async () => {
     appends.onRefused(log, numbered(1), new BrokerError('MESSAGE_TOO_LARGE', ''))
     expect(await send(numbered(2))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   })

@@ -33,7 +33,7 @@ function beginning(leaderEpoch: number) {
 }
 
 describe('a write of a coordinator', () => {
-  it('that was decided in the leadership before is not made in the next one', async () => {
+  it('from an earlier leader epoch is refused', async () => {
     const { topic, appended, begin } = beginning(6)
     const append = topic.append(0, [record], { timestampMs: 0, leaderEpoch: 5 })
     begin()
@@ -41,7 +41,7 @@ describe('a write of a coordinator', () => {
     expect(appended).toEqual([])
   })
 
-  it('is made in the leadership that it was decided in, and in any where it says none', async () => {
+  it('succeeds with the current leader epoch, or without an epoch', async () => {
     const { topic, appended, begin } = beginning(6)
     begin()
     expect(await topic.append(0, [record], { timestampMs: 0, leaderEpoch: 6 })).toBe(3)
@@ -50,8 +50,8 @@ describe('a write of a coordinator', () => {
   })
 })
 
-describe('what a coordinator reads', () => {
-  it('is all that is in the log, once that is committed', async () => {
+describe('a coordinator that loads a partition', () => {
+  it('waits until the whole log is committed, and fails if leadership is lost', async () => {
     const { promise, resolve } = Promise.withResolvers<KafkaErrorName | null>()
     const asked: number[] = []
     const leading = {

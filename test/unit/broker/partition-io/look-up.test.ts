@@ -39,7 +39,7 @@ function ledBy(log: PartitionLog, isCaughtUp = true) {
 }
 
 describe('a look-up by time', () => {
-  it('has batches with much inside unpacked by the thread for that, and finds the record', async () => {
+  it('decompresses large batches in the unpacking thread, and finds the record', async () => {
     const packed = batchOf(firstMs, 200, randomBytes(1000))
     const hardlyPacked = encodeBatch(
       Array.from({ length: 100 }, (_, at) => {
@@ -62,7 +62,7 @@ describe('a look-up by time', () => {
     expect(await find(5000)).toBeNull()
   })
 
-  it('tells what is found, and nothing else, before it is known what is committed', async () => {
+  it('returns a match or OFFSET_NOT_AVAILABLE until a new leader has caught up', async () => {
     const { log, lookUps } = await logOf([batchOf(firstMs, 3, Buffer.alloc(1))])
     const led = ledBy(log, false)
     expect(await lookUps.find(led, firstMs + 1, false)).toMatchObject({ offset: 1 })
@@ -72,7 +72,7 @@ describe('a look-up by time', () => {
     await expect(lookUps.find(led, 'latest', false)).rejects.toMatchObject(unknown)
   })
 
-  it('finds no record that the reader may not see', async () => {
+  it('finds no record above the high watermark', async () => {
     const { log, lookUps } = await logOf([batchOf(firstMs, 3, Buffer.alloc(1))])
     await log.append(batchOf(firstMs + 3, 1, Buffer.alloc(1)), { leaderEpoch: 0, origin: 'client' })
       .written

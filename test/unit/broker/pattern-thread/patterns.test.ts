@@ -10,7 +10,7 @@ const patterns = new Patterns(systemTimers)
 afterAll(() => patterns.close())
 
 describe('patterns', () => {
-  it('match whole texts, of which there may be many', async () => {
+  it('match whole strings only, in a list of 1,200', async () => {
     const texts = Array.from({ length: 1_200 }, (_, n) => `orders-${n}`)
     expect(await patterns.match('orders-11.', texts)).toEqual({
       problem: null,
@@ -19,13 +19,13 @@ describe('patterns', () => {
     expect(await patterns.match('orders', texts)).toEqual({ problem: null, texts: [] })
   })
 
-  it('are refused where they are none, or too long', async () => {
+  it('are refused if invalid or too long', async () => {
     expect((await patterns.match('(', [])).problem).toContain('missing closing )')
     const long = 'a'.repeat(patternCharsMax + 1)
     expect((await patterns.match(long, [])).problem).toBe('it has more than 4096 characters')
   })
 
-  it('leave the node its thread, however long they take', async () => {
+  it('do not block the event loop, however slow they are', async () => {
     // A different text each time, so that no earlier result can be reused.
     const texts = Array.from({ length: 400 }, (_, n) => 'ab'.repeat(n % 120) + 'a'.repeat(n % 7))
     const matchHere = vi.spyOn(PatternMatcher.prototype, 'match')
@@ -47,7 +47,7 @@ describe('patterns', () => {
     expect(matcher.match({ pattern: 'a', texts })).toEqual(refused)
   })
 
-  it('fail when the node stops, which says nothing against them', async () => {
+  it('fail with an error, not as invalid, when the node stops', async () => {
     const stopping = new Patterns(systemTimers)
     const asked = stopping.match('a', ['a'])
     const refused = expect(asked).rejects.toThrow('this broker is stopping')

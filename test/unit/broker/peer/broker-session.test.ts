@@ -43,14 +43,14 @@ function registered() {
   return { session, stream, state }
 }
 
-it('may stop when the controller says so', async () => {
+it('completes a controlled shutdown when the controller approves it', async () => {
   const { session, stream, state } = registered()
   const stopped = session.shutDown(5_000)
   stream.emit('data', { answer: 'state', state: { ...state, mayStop: true } })
   expect(await stopped).toBe(true)
 })
 
-it('stops all the same when a new controller will not have it', async () => {
+it('ends a controlled shutdown unapproved when a new controller rejects the broker', async () => {
   const { session, stream } = registered()
   const stopped = session.shutDown(5_000)
   const refusal = { error: errorCodes.UNSUPPORTED_VERSION, message: 'too old', leader: null }

@@ -19,7 +19,7 @@ function timeOf(offMs: number) {
 }
 
 describe('the time that delays are measured by', () => {
-  it('is that of the node while nothing else is known', () => {
+  it('is the local clock until a controller has answered', () => {
     const { time } = timeOf(5_000)
     expect([time.reachedMs(), time.latestMs()]).toEqual([6_000, 6_000])
   })
@@ -35,7 +35,7 @@ describe('the time that delays are measured by', () => {
     expect(time.latestMs()).toBe(trueMs() + Math.max(offMs, 2))
   })
 
-  it('follows a controller whose clock is put right, and a new one at once', () => {
+  it('follows a corrected controller clock, and a new controller at once', () => {
     const { time, trueMs } = timeOf(0)
     const learn = (wallMs: number) =>
       time.learn({ wallMs, askedAtMs: trueMs() - 700, answeredAtMs: trueMs() - 700 })

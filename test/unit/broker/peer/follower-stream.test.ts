@@ -28,7 +28,7 @@ function sentChannels({ received }: StreamOfFollower): number[] {
 }
 
 describe('a subscription that is replaced by one on another stream', () => {
-  it('is told so, because the other stream may be one that the follower gave up', async () => {
+  it('is refused explicitly, as the other stream may be an abandoned one', async () => {
     const broker = await LoneBroker.open()
     await broker.start(imageWith([{}]))
     const current = broker.connect()
@@ -40,7 +40,7 @@ describe('a subscription that is replaced by one on another stream', () => {
     expect(refusals(current)).toMatchObject([{ slot: 2, error: errorCodes.NOT_LEADER_OR_FOLLOWER }])
   })
 
-  it('is not made to ask again if it is of an earlier process of the broker', async () => {
+  it('gets no refusal if it is from an earlier broker epoch', async () => {
     const broker = await LoneBroker.open()
     await broker.start(imageWith([{}]))
     const earlier = broker.connect(2)
@@ -51,7 +51,7 @@ describe('a subscription that is replaced by one on another stream', () => {
   })
 })
 
-it('sends nothing for a request that was withdrawn while the leadership began', async () => {
+it('does not accept a follow request withdrawn while the leadership began', async () => {
   const broker = await LoneBroker.open()
   await broker.start()
   broker.apply(imageWith([{}, {}]))

@@ -7,7 +7,7 @@ import type { FollowerMessageInit } from '@samsa/proto/grpc/gen/replication'
 import { expect, it, vi } from 'vitest'
 import { realTimers } from '../../../support/kube-api/connect.ts'
 
-it('follows anew when replicas may be copied faster, or are not throttled any more', async () => {
+it('resubscribes when the throttle rate is raised or the replica is unthrottled', async () => {
   const told: string[] = []
   const endpoints = [{ listener: grpcListenerName, host: 'a', port: 1 }]
   const image = { clusterId: 'c', brokers: new Map([[1, { fenced: false, endpoints }]]) }

@@ -50,7 +50,7 @@ function follower() {
   return { time, followed, speak }
 }
 
-it('follows its own controller while it speaks, and another once it has been silent', () => {
+it('follows its own controller until that falls silent, then another', () => {
   const { time, followed, speak } = follower()
   speak(10_000)
   time.advance(900)
@@ -59,7 +59,7 @@ it('follows its own controller while it speaks, and another once it has been sil
   expect(followed).toEqual(['own', 'other'])
 })
 
-it('leaves another controller sooner, and comes back to its own', () => {
+it('leaves another controller after a shorter silence, and returns to its own', () => {
   const { time, followed, speak } = follower()
   time.advance(1_300)
   expect(followed).toEqual(['own', 'other'])

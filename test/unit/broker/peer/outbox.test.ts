@@ -24,8 +24,8 @@ function connected() {
   return { time, outbox: new Outbox(write, time), written, texts, take: () => waiting.pop()?.() }
 }
 
-describe('pieces', () => {
-  it('of one iteration are one message, and so are those that come during its write', async () => {
+describe('pieces of a replication stream', () => {
+  it('are joined if pushed in one event-loop iteration or during one write', async () => {
     const { outbox, texts, take } = connected()
     for (const pieces of ['ab', 'c', 'd']) {
       for (const piece of pieces) outbox.push(Buffer.from(piece))
@@ -45,7 +45,7 @@ describe('pieces', () => {
     expect(written.map(({ length }) => length)).toEqual([mebibyte, 1, 2 * mebibyte, 1])
   })
 
-  it('that are not urgent go with the next that is, or after 5 ms', async () => {
+  it('that are not urgent are sent with the next urgent one, or after 5 ms', async () => {
     const { outbox, time, texts, take } = connected()
     outbox.pushLater(Buffer.from('a'))
     time.advance(4)

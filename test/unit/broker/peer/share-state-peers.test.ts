@@ -8,7 +8,7 @@ import { expect, it } from 'vitest'
 const batches = [{ firstOffset: 5, lastOffset: 6, deliveryState: 2, deliveryCount: 1 }] as const
 const summary = { stateEpoch: 1, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: 2 }
 
-it('an answer has the state for who reads it, and for nobody who only writes', async () => {
+it('returns the state for a read, a summary for readSummary, and none for a write', async () => {
   let ask: ShareStateHandlers['ask'] | undefined
   const add = (_: unknown, handlers: ShareStateHandlers) => {
     ask = handlers.ask

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { FakeTime } from '../../../support/disk/log-fixture.ts'
 
 describe('a throttle', () => {
-  it('lets a second of its rate through at once, then calls when there is more', () => {
+  it("admits a burst of one second's rate, then calls back when it admits more", () => {
     const time = new FakeTime()
     const throttle = new Throttle(() => 1000, time, time)
     let calls = 0
@@ -35,7 +35,7 @@ describe('a throttle', () => {
     expect(sent).toBeLessThan(11_500)
   })
 
-  it('forgets what replicas in sync took long ago', () => {
+  it('does not carry over old debt from in-sync replicas', () => {
     const time = new FakeTime()
     let rate = 1000
     const throttle = new Throttle(() => rate, time, time)
@@ -48,7 +48,7 @@ describe('a throttle', () => {
     expect(throttle.admits(() => {})).toBe(true)
   })
 
-  it('is none without a rate', () => {
+  it('admits everything if no rate is set', () => {
     const time = new FakeTime()
     const throttle = new Throttle(() => Number.MAX_SAFE_INTEGER, time, time)
     throttle.spend(1e12)

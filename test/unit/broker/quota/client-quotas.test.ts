@@ -64,7 +64,7 @@ describe('ClientQuotas', () => {
     expect(quotas.spend(other, produce(1000), 0)).toBe(1000)
   })
 
-  it('knows bytes out, bytes in and time apart, and waits for the longest', () => {
+  it('tracks fetch, produce and request time separately; the longest delay applies', () => {
     const quotas = held([
       { user: 'ada' },
       { producer_byte_rate: 1000, consumer_byte_rate: 500, request_percentage: 10 },
@@ -74,12 +74,12 @@ describe('ClientQuotas', () => {
     expect(quotas.spend(client('a'), { produceBytes: 100, fetchBytes: 0, busyMs: 20 }, 0)).toBe(400)
   })
 
-  it('lets nobody wait for longer than ten minutes', () => {
+  it('throttles a client for ten minutes at most', () => {
     const quotas = held([{ user: 'ada' }, { producer_byte_rate: 1 }])
     expect(quotas.spend(client('a'), produce(100_000_000), 0)).toBe(600_000)
   })
 
-  it('follows a change at once, debts included', () => {
+  it('applies a quota change at once, also to existing debt', () => {
     const quotas = held([{ user: 'ada' }, { producer_byte_rate: 1000 }])
     const one = client('a')
     expect(quotas.spend(one, produce(1000), 0)).toBe(1000)
@@ -93,7 +93,7 @@ describe('ClientQuotas', () => {
     expect(quotas.spend(one, produce(1000), 0)).toBe(0)
   })
 
-  it('gives a client that logs in anew the quotas of its new name', () => {
+  it('applies the quotas of the new principal after re-authentication', () => {
     const quotas = held([{ user: 'ada' }, { producer_byte_rate: 1000 }])
     const connection = {}
     const cost = produce(1000)
@@ -107,7 +107,7 @@ describe('ClientQuotas', () => {
     expect(quotas.fetchBytesMax(client('a', 'User:bob'), 0)).toBe(Number.POSITIVE_INFINITY)
   })
 
-  it('refuses mutations of a strict client while it owes, and makes another one wait', () => {
+  it('over the mutation quota, refuses a strict client and throttles a permissive one', () => {
     const quotas = held([{ user: 'ada' }, { controller_mutation_rate: 1 }])
     const one = client('a')
     const strict = (partitions: number, nowMs: number) =>
@@ -123,7 +123,7 @@ describe('ClientQuotas', () => {
     expect(strict(1, 6000)).toEqual({ allowed: true, waitMs: 0 })
   })
 
-  it('accounts for so many clients and no more, and gives up those that went', () => {
+  it('limits the number of client accounts, and drops idle ones', () => {
     const quotas = held([{ 'client-id': null }, { producer_byte_rate: 1000 }])
     for (let index = 0; index < accountsMax + 10; index++) {
       quotas.spend(client(`c${index}`), produce(1), index)
@@ -145,7 +145,7 @@ describe('ClientQuotas', () => {
     expect(lengths.length).toBeGreaterThan(5_100)
   })
 
-  it('counts what it made clients wait for', () => {
+  it('records throttle counts, throttle time and rates', () => {
     const quotas = held([{ user: 'ada' }, { producer_byte_rate: 1000 }])
     quotas.spend(client('a'), produce(500), 0)
     expect(quotas.totals.Produce).toEqual({ throttled: 1, throttleMs: 500 })

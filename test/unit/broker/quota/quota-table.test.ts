@@ -27,7 +27,7 @@ const levels: readonly (readonly [Names, string | null, string | null])[] = [
 ]
 
 describe('QuotaTable', () => {
-  it.each(levels.map((_, index) => index))('level %i yields to those before it', (from) => {
+  it.each(levels.map((_, index) => index))('level %i overrides later levels', (from) => {
     const rates = levels
       .slice(from)
       .map(([names], index) => [names, { producer_byte_rate: from + index }] as const)
@@ -36,7 +36,7 @@ describe('QuotaTable', () => {
     expect(found).toEqual({ value: from, user, clientId })
   })
 
-  it('looks for each key by itself', () => {
+  it('resolves each quota key separately', () => {
     const table = tableOf(
       [{ user: 'ada', 'client-id': 'app' }, { consumer_byte_rate: 1 }],
       [{ 'client-id': 'app' }, { producer_byte_rate: 2 }],
@@ -46,18 +46,18 @@ describe('QuotaTable', () => {
     expect(table.find('request_percentage', 'ada', 'app')).toBeNull()
   })
 
-  it('holds nobody by the quotas of others', () => {
+  it("does not apply one user's quota to another", () => {
     const table = tableOf([{ user: 'ada' }, { producer_byte_rate: 1 }])
     expect(table.find('producer_byte_rate', 'bob', 'ada')).toBeNull()
   })
 
-  it('tells a name from the default, whatever the name is', () => {
+  it('does not confuse a user named "default" with the default entity', () => {
     const table = tableOf([{ user: 'default' }, { producer_byte_rate: 1 }])
     expect(table.find('producer_byte_rate', 'ada', '')).toBeNull()
     expect(table.find('producer_byte_rate', 'default', '')?.value).toBe(1)
   })
 
-  it('finds the rate of an address, or that of all addresses', () => {
+  it('finds the connection rate of an address, or else the default', () => {
     const table = tableOf(
       [{ ip: '10.0.0.1' }, { connection_creation_rate: 5 }],
       [{ ip: null }, { connection_creation_rate: 9 }],

@@ -87,7 +87,7 @@ describe('a quota that many connections share', () => {
     }
   })
 
-  it('pays for requests that are too large to wait for each other, too', () => {
+  it('holds the rate for 100 producers of 1 MB requests, and starves none', () => {
     const large = peers(100, { kind: 'produce', cost: megabyte })
     const all = simulate({ producer_byte_rate: rate }, large, 600_000)
     expect(sum(all) / (600 * rate)).toBeLessThan(1.2)
@@ -95,7 +95,7 @@ describe('a quota that many connections share', () => {
     expect(Math.min(...all.map(({ spent }) => spent))).toBeGreaterThanOrEqual(5 * megabyte)
   })
 
-  it('is the same for a hundred consumers, and for time', () => {
+  it('holds for a hundred consumers, and for request time', () => {
     const readers = peers(100, { kind: 'fetch', cost: 50 * megabyte })
     const read = sum(simulate({ consumer_byte_rate: rate }, readers, 60_000))
     expect(read / (60 * rate)).toBeLessThan(1.15)
@@ -107,13 +107,13 @@ describe('a quota that many connections share', () => {
     expect(busyMs / 6_000).toBeGreaterThan(0.95)
   })
 
-  it('is not passed by with a new connection for each request', () => {
+  it('is not bypassed by a new connection for each request', () => {
     const one = peers(10, { kind: 'produce', cost: 100_000, isShort: true })
     const all = simulate({ producer_byte_rate: rate }, one, 60_000)
     expect(sum(all) / (60 * rate)).toBeLessThan(1.1)
   })
 
-  it('has those wait little who use little', () => {
+  it('throttles light connections only briefly', () => {
     const beats = peers(50, { kind: 'request', cost: 0.1 })
     const heavy = peers(50, { kind: 'request', cost: 200 })
     const all = simulate({ request_percentage: 10 }, [...beats, ...heavy], 120_000)

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 const terms = { rate: 100, savedSecondsMax: 2, owedSecondsMax: 10 }
 
 describe('TokenBucket', () => {
-  it('makes who overdraws wait until the debt is paid', () => {
+  it('imposes a wait after an overdraft until the debt is paid', () => {
     const bucket = new TokenBucket(terms, 0, 0)
     expect(bucket.waitMs(0)).toBe(0)
     bucket.spend(50, 0)
@@ -15,7 +15,7 @@ describe('TokenBucket', () => {
     expect(bucket.waitMs(500)).toBe(0)
   })
 
-  it('saves for so many seconds and no more', () => {
+  it('saves tokens for at most savedSecondsMax', () => {
     const bucket = new TokenBucket(terms, 0, 0)
     bucket.spend(200, 60_000)
     expect(bucket.waitMs(60_000)).toBe(0)
@@ -23,14 +23,14 @@ describe('TokenBucket', () => {
     expect(bucket.waitMs(60_000)).toBe(10)
   })
 
-  it('forgets debts beyond so many seconds', () => {
+  it('caps the debt at owedSecondsMax', () => {
     const bucket = new TokenBucket(terms, 0, 0)
     bucket.spend(1_000_000, 0)
     expect(bucket.waitMs(0)).toBe(10_000)
     expect(bucket.waitMs(10_000)).toBe(0)
   })
 
-  it('has a rate of 0 wait for the longest each time', () => {
+  it('always imposes the maximum wait at a rate of 0', () => {
     const bucket = new TokenBucket({ ...terms, rate: 0 }, 0, 2)
     bucket.spend(1, 0)
     expect(bucket.waitMs(0)).toBe(10_000)
@@ -39,7 +39,7 @@ describe('TokenBucket', () => {
     expect(bucket.waitMs(1_000_001)).toBe(0)
   })
 
-  it('takes new terms at once, with what is owed', () => {
+  it('applies a new rate at once, also to existing debt', () => {
     const bucket = new TokenBucket(terms, 0, 0)
     bucket.spend(100, 0)
     bucket.change({ ...terms, rate: 1000 }, 0)

@@ -32,7 +32,7 @@ describe('a wait for a commit', () => {
     expect(list.size).toBe(0)
   })
 
-  it('takes its place by offset, also when it comes late', async () => {
+  it('is ordered by offset, even if added later', async () => {
     const { waits: list, add } = waits()
     const later = add(9, 1000)
     const repeated = add(4, 1000)
@@ -41,7 +41,7 @@ describe('a wait for a commit', () => {
     expect(await now(later)).toBe('waiting')
   })
 
-  it('times out by itself, each in its own time, and leaves no timer behind', async () => {
+  it('times out after its own timeout, and leaves no timer behind', async () => {
     const { time, add } = waits()
     const [long, short] = [add(1, 500), add(2, 100)]
     time.advance(151)
@@ -63,7 +63,7 @@ describe('a wait for a commit', () => {
     expect(await now(wait)).toBe('NOT_LEADER_OR_FOLLOWER')
   })
 
-  it('may begin within the end of another, and leaves one timer for all', () => {
+  it('may be added from the callback of another, and shares one timer', () => {
     const { time, waits: list } = waits()
     const ended: (string | null)[] = []
     const onCommit = (error: string | null) => {

@@ -62,7 +62,7 @@ function start(partitions: Partition[], options: Partial<DirectoryAssignmentsOpt
 }
 
 describe('the directories of replicas', () => {
-  it('are none for a leader that had better not lead', async () => {
+  it('are reported as lost for a replica that the broker gives up', async () => {
     const { look, asked, state } = start([partition(0, here), partition(1, here)])
     state.givesUp = [1]
     await look()
@@ -88,7 +88,7 @@ describe('the directories of replicas', () => {
     expect(asked).toHaveLength(2)
   })
 
-  it('are told where the metadata says otherwise', async () => {
+  it('are reported if they differ from the metadata', async () => {
     const { look, asked } = start([
       partition(0, unassigned),
       partition(1, here),
@@ -111,7 +111,7 @@ describe('the directories of replicas', () => {
     ])
   })
 
-  it('are not told before the registration is committed, nor when there is nothing to tell', async () => {
+  it('are not reported before the registration is committed, or if unchanged', async () => {
     const { look, asked, state } = start([partition(0, unassigned)])
     state.registered = 4
     await look()
@@ -127,7 +127,7 @@ describe('the directories of replicas', () => {
     return started
   }
 
-  it('are told at once after a replica has moved', async () => {
+  it('are reported at once after a replica has moved', async () => {
     const { subject, look, scheduled, delays } = start([partition(0, here)])
     subject.reportNow()
     expect(delays).toEqual([500, 0])
@@ -136,7 +136,7 @@ describe('the directories of replicas', () => {
     expect(delays).toEqual([500, 0, 500])
   })
 
-  it('are told again after a failure, and no more once it is closed', async () => {
+  it('are reported again after a failure, but not after close', async () => {
     const { subject, look, asked, warnings, state, scheduled } = start([partition(0, unassigned)])
     state.fails = true
     await look()
@@ -147,7 +147,7 @@ describe('the directories of replicas', () => {
     expect(scheduled).toEqual([])
   })
 
-  it('are told so many at once', async () => {
+  it('are reported for at most 2,000 partitions per request', async () => {
     const many = Array.from({ length: 2500 }, (_, index) => partition(index, unassigned))
     const { look, asked } = start(many)
     await look()

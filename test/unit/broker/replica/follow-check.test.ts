@@ -21,7 +21,7 @@ const accepted = { kind: 'accepted' }
 const refused = (error: string) => ({ kind: 'refused', error })
 const diverging = (epoch: number, endOffset: number) => ({ kind: 'diverging', epoch, endOffset })
 
-describe('a replica that follows', () => {
+describe('the answer to a follow request from a replica', () => {
   it.each([
     ['at the end', 7, 30, 5, accepted],
     ['within the last epoch', 7, 25, 5, accepted],
@@ -31,10 +31,10 @@ describe('a replica that follows', () => {
     ['with a log that ends before the start', 7, 5, 2, refused('OFFSET_OUT_OF_RANGE')],
     ['with an epoch that was forgotten', 7, 12, 0, refused('OFFSET_OUT_OF_RANGE')],
     ['with an epoch that ended where the log starts', 7, 12, 1, refused('OFFSET_OUT_OF_RANGE')],
-    ['behind the end of its epoch', 7, 22, 2, diverging(2, 20)],
-    ['with an epoch of its own', 7, 24, 4, diverging(2, 20)],
-    ['with a later epoch of its own', 7, 31, 6, diverging(5, 30)],
-    ['without history behind the end', 7, 31, -1, refused('OFFSET_OUT_OF_RANGE')],
+    ['beyond the end of its epoch', 7, 22, 2, diverging(2, 20)],
+    ['with an epoch that the leader lacks', 7, 24, 4, diverging(2, 20)],
+    ['with a later epoch that the leader lacks', 7, 31, 6, diverging(5, 30)],
+    ['beyond the log end, without an epoch history', 7, 31, -1, refused('OFFSET_OUT_OF_RANGE')],
     ['with an old leader epoch', 6, 30, 5, refused('FENCED_LEADER_EPOCH')],
     ['with a newer leader epoch', 8, 30, 5, refused('UNKNOWN_LEADER_EPOCH')],
   ])('%s', (_, leaderEpoch, logEndOffset, lastEpoch, answer) => {

@@ -53,7 +53,7 @@ describe('a follower', () => {
     expect(state.step({ type: 'connected' })).toEqual([])
   })
 
-  it('appends, then says how far it is and takes over what is committed', () => {
+  it('appends, then reports progress and adopts the high watermark and log start', () => {
     const log = new ModelLog(0)
     const state = following(log)
     const data = { type: 'data', follow: 1, records, highWatermark: 3, logStartOffset: 1 } as const
@@ -66,7 +66,7 @@ describe('a follower', () => {
     ])
   })
 
-  it('begins where the batch does that the start of the leader lies in', () => {
+  it("restarts its log at the batch that contains the leader's log start offset", () => {
     const log = new ModelLog(1)
     log.logStartOffset = 1
     const state = following(log)
@@ -88,7 +88,7 @@ describe('a follower', () => {
     ])
   })
 
-  it('never takes over more than it has', () => {
+  it('never advances its high watermark past its log end', () => {
     const state = following(new ModelLog(2))
     const news = { records: Buffer.alloc(0), highWatermark: 9, logStartOffset: 0 }
     expect(state.step({ type: 'data', follow: 1, ...news })).toEqual([
@@ -96,7 +96,7 @@ describe('a follower', () => {
     ])
   })
 
-  it('ignores what answers an older follow', () => {
+  it('ignores responses to an earlier follow request', () => {
     const log = new ModelLog(0)
     const state = following(log)
     state.step({ type: 'disconnected' })
@@ -147,7 +147,7 @@ describe('a log that diverges', () => {
       4,
     ], // prettier-ignore
     [
-      'notes an epoch without a batch',
+      'has an epoch without a batch',
       10,
       [
         [2, 0],
@@ -158,7 +158,7 @@ describe('a log that diverges', () => {
       10,
     ], // prettier-ignore
   ] as [string, number, [number, number][], number, number, number][])(
-    'is cut when it %s',
+    'is truncated when it %s',
     (_, end, epochs, epoch, endOffset, cutAt) => {
       const state = following(new ModelLog(end, epochs))
       const input: FollowerInput = { type: 'diverging', follow: 1, epoch, endOffset }
@@ -173,21 +173,21 @@ describe('a log that diverges', () => {
 describe('a refusal', () => {
   const refused = { type: 'refused', follow: 1, logStartOffset: 100, logEndOffset: 200 } as const
 
-  it('makes a log anew that ends before the leader begins', () => {
+  it("restarts a log that ends before the leader's log start", () => {
     const state = following(new ModelLog(50, [[1, 0]]))
     expect(state.step({ ...refused, error: 'OFFSET_OUT_OF_RANGE' })).toEqual([
       { type: 'restart', follow: 1, offset: 100 },
     ])
   })
 
-  it('cuts a log without history that goes on behind the end of the leader', () => {
+  it("truncates a log without epochs that extends past the leader's log end", () => {
     const state = following(new ModelLog(300, []))
     expect(state.step({ ...refused, error: 'OFFSET_OUT_OF_RANGE' })).toEqual([
       { type: 'truncate', follow: 1, offset: 200 },
     ])
   })
 
-  it('lets a log go of whose last epoch the leader knows nothing, however long it is', () => {
+  it('discards a log whose last epoch the leader does not know, however long', () => {
     const state = following(new ModelLog(300, [[1, 0]]))
     expect(state.step({ ...refused, error: 'OFFSET_OUT_OF_RANGE' })).toMatchObject([
       { type: 'restart', follow: 1 },
@@ -206,7 +206,7 @@ describe('a refusal', () => {
 })
 
 describe('a disk that fails', () => {
-  it('to write makes the follower stop and follow again later, once', () => {
+  it('to write makes the follower unsubscribe and schedule one retry', () => {
     const state = following(new ModelLog(0))
     const effects = state.step({ type: 'notWritten', follow: 1 })
     expect(effects).toMatchObject([
@@ -217,7 +217,7 @@ describe('a disk that fails', () => {
     expect(state.step({ type: 'retryDue', follow: 1 })).toMatchObject([{ type: 'follow' }])
   })
 
-  it('to cut makes it ask again', () => {
+  it('to truncate makes the follower retry', () => {
     const state = following(new ModelLog(9, [[1, 0]]))
     state.step({ type: 'diverging', follow: 1, epoch: 1, endOffset: 3 })
     const effects = state.step({ type: 'notTruncated', follow: 1 })

@@ -12,7 +12,7 @@ function batchAt(offset: number): Buffer {
   return batch
 }
 
-it('takes nothing that was sent after a refused batch, and asks for that one again', async () => {
+it('ignores batches sent after a refused one, and requests that one again', async () => {
   const broker = await LoneBroker.open()
   await broker.start(imageWith([{ leader: 2 }]))
   await quiet()

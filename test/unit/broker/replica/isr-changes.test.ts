@@ -38,7 +38,7 @@ const result = (partitionIndex: number, error: AlterPartitionResult['error']) =>
   return { topicId, partitionIndex, error, message: null }
 }
 
-it('changes of one turn go together, later ones wait for the answer', async () => {
+it('sends the changes of one iteration together; later ones await the response', async () => {
   const { requests, answers, told, ask, turn } = changes()
   ask(0)
   ask(1)
@@ -56,7 +56,7 @@ it('changes of one turn go together, later ones wait for the answer', async () =
   expect(requests[1]?.partitions.map(({ partitionIndex }) => partitionIndex)).toEqual([2])
 })
 
-it('a request that fails leaves its outcome open, and the next goes on', async () => {
+it('reports a failed request as UNKNOWN_SERVER_ERROR, and sends later changes', async () => {
   const { requests, answers, told, ask, turn } = changes()
   ask(0)
   await turn()

@@ -54,13 +54,13 @@ function follow(state: LeaderState, brokerId: number, logEndOffset: number, nowM
 const members = (...ids: number[]) => ids.map((id) => ({ brokerId: id, brokerEpoch: 100 + id }))
 
 describe('the high watermark', () => {
-  it('is the log end of an only replica', () => {
+  it('is the log end offset if there is only one replica', () => {
     const state = leader({ image: { replicas: [1], isr: [1] } })
     expect(state.appended(0, 7)).toBe(true)
     expect(state.highWatermark).toBe(7)
   })
 
-  it('waits for members of the ISR that have not been heard of', () => {
+  it('waits for ISR members that have not reported yet', () => {
     const state = leader({ logEndOffset: 4 })
     expect(state.highWatermark).toBe(0)
     expect(follow(state, 2, 4)).toBe(false)
@@ -71,7 +71,7 @@ describe('the high watermark', () => {
     expect(state.isCaughtUp).toBe(true)
   })
 
-  it('never goes back when a follower says less than before', () => {
+  it('never goes back when a follower reports a lower offset', () => {
     const state = leader()
     state.appended(0, 9)
     follow(state, 2, 9)
@@ -91,7 +91,7 @@ describe('the high watermark', () => {
     expect(state.highWatermark).toBe(5)
   })
 
-  it('goes on while replicas are being added, unless some outside of the ISR may lead', () => {
+  it('advances while replicas are being added, unless the ELR is not empty', () => {
     const growing = { isr: [1], addingReplicas: [2, 3] }
     const state = leader({ image: growing, minIsr: 2 })
     expect(state.isUnderMinIsr).toBe(false)
@@ -115,10 +115,10 @@ describe('the high watermark', () => {
   })
 })
 
-describe('a leader that asks whether another may lead', () => {
+describe('isFollowedByAll, which rules out another leader,', () => {
   const patienceMs = 1000
 
-  it('is sure that none does while all other replicas follow it', () => {
+  it('is true only while all other replicas follow', () => {
     const state = leader()
     expect(state.isFollowedByAll(0, patienceMs)).toBe(false)
     follow(state, 2, 0)
@@ -129,7 +129,7 @@ describe('a leader that asks whether another may lead', () => {
     expect(state.isFollowedByAll(99_000, patienceMs)).toBe(false)
   })
 
-  it('does not count on one that owes it an answer for too long', () => {
+  it("is false while a follower's acknowledgement is overdue", () => {
     const state = leader()
     follow(state, 2, 0)
     follow(state, 3, 0)
@@ -141,7 +141,7 @@ describe('a leader that asks whether another may lead', () => {
     expect(state.isFollowedByAll(99_000, patienceMs)).toBe(true)
   })
 
-  it('needs nobody where it has the only replica', () => {
+  it('is true if the leader is the only replica', () => {
     const state = leader({ image: { replicas: [1], isr: [1] } })
     state.appended(5_000, 4)
     expect(state.isFollowedByAll(99_000, patienceMs)).toBe(true)
@@ -149,7 +149,7 @@ describe('a leader that asks whether another may lead', () => {
 })
 
 describe('joining the ISR', () => {
-  it('takes all that is committed and all of the log at the election', () => {
+  it('requires reaching the high watermark and the log end at the election', () => {
     const state = leader({ image: { isr: [1] }, logEndOffset: 10 })
     follow(state, 2, 9)
     expect(state.highWatermark).toBe(10)
@@ -163,14 +163,14 @@ describe('joining the ISR', () => {
     expect(state.propose(1_000_000)).toBeNull()
   })
 
-  it('is not for fenced brokers, nor for a former registration', () => {
+  it('is not proposed for a fenced broker or a stale broker epoch', () => {
     const state = leader({ image: { isr: [1] }, fenced: new Set([2]) })
     follow(state, 2, 0)
     state.followed(0, { brokerId: 3, brokerEpoch: 99 }, 0)
     expect(state.propose(0)).toBeNull()
   })
 
-  it('is not for a broker that is no replica', () => {
+  it('is not proposed for a broker that is not a replica', () => {
     const state = leader({ image: { replicas: [1, 2], isr: [1] } })
     follow(state, 3, 0)
     expect(state.propose(0)).toBeNull()
@@ -178,7 +178,7 @@ describe('joining the ISR', () => {
 })
 
 describe('leaving the ISR', () => {
-  it('happens to a member that was not heard of for the lag time', () => {
+  it('happens to a member that has not reported for the lag time', () => {
     const state = leader()
     state.appended(1, 1)
     follow(state, 2, 1, 2)
@@ -186,7 +186,7 @@ describe('leaving the ISR', () => {
     expect(state.propose(lagTimeMaxMs + 2)?.newIsr).toEqual(members(1, 2))
   })
 
-  it('does not happen to a silent member that has everything', () => {
+  it('does not happen to a silent member that is fully caught up', () => {
     const state = leader()
     follow(state, 2, 0, 1)
     follow(state, 3, 0, 1)
@@ -196,7 +196,7 @@ describe('leaving the ISR', () => {
     expect(state.propose(11 * lagTimeMaxMs + 1)?.newIsr).toEqual(members(1))
   })
 
-  it('does not happen to a member that keeps up without ever having all', () => {
+  it('does not happen to a member that keeps up but never reaches the log end', () => {
     const state = leader()
     follow(state, 3, 0, 0)
     follow(state, 2, 0, 0)
@@ -210,7 +210,7 @@ describe('leaving the ISR', () => {
     expect(state.propose(nowMs)?.newIsr).toEqual(members(1, 2))
   })
 
-  it('frees what is committed only once the controller has agreed', () => {
+  it('advances the high watermark only once the metadata has the smaller ISR', () => {
     const state = leader()
     state.appended(1, 8)
     follow(state, 2, 8, 2)
@@ -225,7 +225,7 @@ describe('leaving the ISR', () => {
   })
 })
 
-describe('a follower to which several writes are always on their way', () => {
+describe('a follower that always has several writes in flight', () => {
   /** A record is appended every 10 ms, and follower 2 reports each of them `behindMs` later. */
   function run(state: LeaderState, behindMs: number): number {
     follow(state, 2, 0, behindMs)
@@ -262,7 +262,7 @@ describe('a follower to which several writes are always on their way', () => {
   })
 })
 
-describe('an answer of the controller', () => {
+describe('an AlterPartition response', () => {
   function pending() {
     const state = leader({ image: { isr: [1] } })
     follow(state, 2, 0)
@@ -271,7 +271,7 @@ describe('an answer of the controller', () => {
     return { state, proposal }
   }
 
-  it('that refuses the member undoes the change, which is asked for later again', () => {
+  it('that refuses the member undoes the change, which is proposed again later', () => {
     const { state, proposal } = pending()
     state.answered(10, proposal, 'INELIGIBLE_REPLICA')
     expect(state.maximalIsr).toEqual([1])
@@ -279,7 +279,7 @@ describe('an answer of the controller', () => {
     expect(state.propose(1_000)).not.toBeNull()
   })
 
-  it('that leaves it open keeps the change pending, and asks the very same again', () => {
+  it('with an unknown outcome keeps the change pending, and retries it unchanged', () => {
     const { state, proposal } = pending()
     state.answered(10, proposal, 'REQUEST_TIMED_OUT')
     expect(state.maximalIsr).toEqual([1, 2])
@@ -301,7 +301,7 @@ describe('an answer of the controller', () => {
     },
   )
 
-  it('to a change that the metadata has overtaken says nothing', () => {
+  it('to a change that the metadata has superseded is ignored', () => {
     const { state, proposal } = pending()
     state.updated(0, partition({ isr: [1, 3], partitionEpoch: 11 }))
     const next = state.propose(0)
@@ -311,7 +311,7 @@ describe('an answer of the controller', () => {
   })
 })
 
-it('a leader of an unclean election says that it has recovered', () => {
+it('a leader from an unclean election proposes its ISR to report its recovery', () => {
   const state = leader({ image: { isr: [1], recovering: true } })
   expect(state.propose(0)?.newIsr).toEqual(members(1))
 })

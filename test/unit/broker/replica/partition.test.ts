@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest'
 import { imageWith, LoneBroker, quiet } from '../../../support/replica/lone-broker.ts'
 
-it('resigns when another is elected before its own next epoch has begun', async () => {
+it('reports a resignation if another broker is elected before its next epoch begins', async () => {
   const broker = await LoneBroker.open()
   await broker.start(imageWith([{}]))
   broker.apply(imageWith([{ leaderEpoch: 1, partitionEpoch: 1 }]))

@@ -26,7 +26,7 @@ describe('a start with metadata that has another topic under the name of a store
     return broker
   }
 
-  it('keeps the log if that topic was deleted since, and made again', async () => {
+  it('keeps the log if that topic has since been deleted and recreated', async () => {
     const broker = await restarted()
     broker.apply(emptyImage)
     await quiet()
@@ -36,7 +36,7 @@ describe('a start with metadata that has another topic under the name of a store
     expect(await readAll(log)).toEqual([[0, 'acknowledged']])
   })
 
-  it('replaces the log once current metadata says the same', async () => {
+  it('replaces the log once up-to-date metadata confirms the other topic id', async () => {
     const broker = await restarted()
     broker.isRegistered = true
     broker.apply(imageWith([{}], otherTopicId))
@@ -45,7 +45,7 @@ describe('a start with metadata that has another topic under the name of a store
   })
 })
 
-it('creates a log that a full disk refused once there is room, and reports that once', async () => {
+it('retries creating a log after a full disk, and logs the error only once', async () => {
   const broker = await LoneBroker.open()
   broker.disk.onOperation = ({ kind }) => {
     return kind === 'write' ? { kind: 'error', code: 'ENOSPC' } : undefined
@@ -97,7 +97,7 @@ describe('a damaged follower outside the ISR', () => {
     expect(broker.replicas.givesUp(broker.partition())).toBe(false)
   })
 
-  it('counts as lost no longer than that leader leads', async () => {
+  it('no longer counts as lost after a leader change', async () => {
     const broker = await replaced()
     broker.apply(imageWith([{ ...lost, leader: -1, leaderEpoch: 1, partitionEpoch: 2 }]))
     broker.time.advance(1_000)

@@ -69,7 +69,7 @@ class Bench {
 }
 
 describe('the scrubber', () => {
-  it('begins a while after the start, reads no faster than its rate, and begins again', async () => {
+  it('starts after a delay, reads no faster than its rate, and repeats', async () => {
     const bench = new Bench()
     bench.add('a', 2500)
     bench.add('b', 1500)
@@ -92,7 +92,7 @@ describe('the scrubber', () => {
     await bench.scrubber.close()
   })
 
-  it('tells of damage, and goes on with the other logs', async () => {
+  it('reports damage, and continues with the other logs', async () => {
     const bench = new Bench()
     bench.add('a', 100, { damage: new Error('a bit') })
     bench.add('b', 100, new Error('too many open files'))
@@ -107,7 +107,7 @@ describe('the scrubber', () => {
     await bench.scrubber.close()
   })
 
-  it('leaves a log that is replaced meanwhile', async () => {
+  it('stops reading a log that is replaced meanwhile', async () => {
     const bench = new Bench()
     const { partition, reads } = bench.add('a', 100_000)
     bench.scrubber.start()
@@ -121,7 +121,7 @@ describe('the scrubber', () => {
     await bench.scrubber.close()
   })
 
-  it('rests while its rate is 0', async () => {
+  it('pauses while its rate is 0', async () => {
     const bench = new Bench()
     bench.rate = 0
     const { reads } = bench.add('a', 3000)

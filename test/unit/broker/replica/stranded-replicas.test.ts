@@ -86,7 +86,7 @@ describe('a replica in a directory that is offline', () => {
     expect(held?.openError).toMatchObject({ kafkaError: 'KAFKA_STORAGE_ERROR' })
   })
 
-  it('begins anew where nobody counts on it, once or from then on', async () => {
+  it('is recreated as soon as it is in neither the ISR nor the ELR', async () => {
     expect(await start({}).apply()).toBe(1)
     const { apply, becomes } = start({ elr: [1] })
     expect(await apply()).toBe(0)
@@ -94,14 +94,14 @@ describe('a replica in a directory that is offline', () => {
     expect(await becomes({ elr: [] })).toBe(1)
   })
 
-  it('begins anew when its broker is said to have another disk', async () => {
+  it('is recreated when the metadata assigns it to an online directory', async () => {
     const { apply, becomes } = start({ isr: [1], leader: -1 })
     expect(await apply()).toBe(0)
     expect(await becomes({ isr: [1], leader: -1, directories: [online, 'elsewhere'] })).toBe(1)
   })
 })
 
-describe('a replica of which no directory is offline', () => {
+describe('a replica whose directory is not offline', () => {
   it('is opened', async () => {
     expect(await start({ isr: [1], directories: [unassigned, 'elsewhere'] }).apply()).toBe(1)
     expect(await start({ isr: [1], directories: [online, 'elsewhere'] }).apply()).toBe(1)
@@ -111,14 +111,14 @@ describe('a replica of which no directory is offline', () => {
 })
 
 describe('metadata that is older than the process', () => {
-  it('is no reason to begin a replica anew', async () => {
+  it('does not cause a replica to be recreated', async () => {
     const { apply, registration } = start({}, { isRegistered: false })
     expect(await apply()).toBe(0)
     registration.isRegistered = true
     expect(await apply()).toBe(1)
   })
 
-  it('is no reason to delete what has moved elsewhere: it may have come back', async () => {
+  it('does not cause a reassigned replica to be deleted: it may have moved back', async () => {
     const here = { directories: [online, 'elsewhere'] }
     const { apply, becomes, registration, deleted } = start(here, { isRegistered: false })
     await apply()
@@ -131,7 +131,7 @@ describe('metadata that is older than the process', () => {
     expect(deleted).toEqual(['t'])
   })
 
-  it('has what moved elsewhere deleted once newer metadata says the same', async () => {
+  it('leaves the deletion of a reassigned replica until newer metadata confirms it', async () => {
     const here = { directories: [online, 'elsewhere'] }
     const { apply, becomes, registration, deleted } = start(here, { isRegistered: false })
     await apply()

@@ -51,7 +51,7 @@ it('waits until the topic is known', async () => {
   expect(listeners.size).toBe(0)
 })
 
-it('waits no longer than a tenth of a second for one that does not exist', async () => {
+it('waits at most 100 ms for a topic that does not exist', async () => {
   const waiting = toCome({ topics: [{ topic: 'none' }] }, apis.fetch.key)
   time.advance(99)
   expect(await isOver(waiting)).toBe(false)
@@ -60,7 +60,7 @@ it('waits no longer than a tenth of a second for one that does not exist', async
   expect(listeners.size).toBe(0)
 })
 
-it('has nothing wait that can be worked on, or that no other broker knows', () => {
+it('does not wait with a known topic, no topics, for CreateTopics, or on a lone broker', () => {
   expect(toCome(produce('old'))).toBeNull()
   expect(toCome(produce('new', 'old'))).toBeNull()
   expect(toCome(produce())).toBeNull()
@@ -78,7 +78,7 @@ it('waits until the first of its topics is known, whichever that is', async () =
   expect(await isOver(waiting)).toBe(true)
 })
 
-it('does not tell by time whether there is a topic that the client may not read', () => {
+it('does not reveal by its timing whether an unauthorized topic exists', () => {
   const topics = [{ topic: 'none' }]
   expect(toCome({ topics, refusedTopics: topics }, apis.fetch.key)).toBeNull()
 })

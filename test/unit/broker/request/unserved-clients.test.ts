@@ -5,7 +5,7 @@ import { UnservedRequestError } from '@samsa/broker/request/dispatcher'
 import { UnservedClients } from '@samsa/broker/request/unserved-clients'
 import { expect, it } from 'vitest'
 
-it('names each client once, and not more of them than a log can bear', () => {
+it('logs each client once at info level, and at most 1,000 clients', () => {
   const told: object[] = []
   const repeated: object[] = []
   const clients = new UnservedClients({

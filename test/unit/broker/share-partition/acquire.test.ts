@@ -49,7 +49,7 @@ function finish(deliveries: Deliveries, type: number, first: number, last = firs
 }
 
 describe('share.acquire.mode', () => {
-  it('batch_optimized gives whole batches, cut near the batch size where one begins', () => {
+  it('batch_optimized gives whole batches, split at a boundary near the batch size', () => {
     const deliveries = new Deliveries(0)
     const given = acquire(deliveries, batches(0, 40, 5), { recordsMax: 100, batchSize: 50 })
     expect(given).toEqual([
@@ -59,7 +59,7 @@ describe('share.acquire.mode', () => {
     expect(deliveries.endOffset).toBe(120)
   })
 
-  it('record_limit gives no more than was asked for, and the rest to the next', () => {
+  it('record_limit gives at most the requested count, and the rest to the next fetch', () => {
     const deliveries = new Deliveries(0)
     const request = { recordsMax: 15, isRecordLimited: true }
     expect(acquire(deliveries, batches(0, 10, 5), request)).toEqual([[0, 14]])
@@ -68,7 +68,7 @@ describe('share.acquire.mode', () => {
 })
 
 describe('a record that breaks its consumers', () => {
-  it('is delivered in halves, then alone, and takes no others to the archive', () => {
+  it('is delivered in halved ranges, then alone, and is the only one archived', () => {
     const deliveries = new Deliveries(0)
     const sizes: number[] = []
     const found = batches(0, 500, 1)
@@ -88,7 +88,7 @@ describe('a record that breaks its consumers', () => {
     expect(deliveries.startOffset).toBe(500)
   })
 
-  it('is not delivered together with records that are well', () => {
+  it('is not delivered together with healthy records', () => {
     const deliveries = new Deliveries(0)
     for (let round = 0; round < 5; round++) {
       acquire(deliveries, batches(0, 1, 1))
@@ -100,7 +100,7 @@ describe('a record that breaks its consumers', () => {
 })
 
 describe('a record that is never finished', () => {
-  it('does not stop the 50,000 behind it', () => {
+  it('does not block the 50,000 records after it', () => {
     const deliveries = new Deliveries(0)
     acquire(deliveries, batches(0, 1, 1))
     let delivered = 0
@@ -118,8 +118,8 @@ describe('a record that is never finished', () => {
   })
 })
 
-describe('a record that was being worked on when its leader went', () => {
-  it('is delivered by the next one, however much is finished behind it', () => {
+describe('a record that was in flight when the leader changed', () => {
+  it('is delivered by the new leader, however many later records are finished', () => {
     const state = { deliveryState: 2, deliveryCount: 1 } as const
     const many = Array.from({ length: 5_000 }, (_, index) => 2 * index + 1)
     const finished = [
@@ -134,7 +134,7 @@ describe('a record that was being worked on when its leader went', () => {
   })
 })
 
-describe('what is there for nobody', () => {
+describe('an offset with nothing to deliver', () => {
   it('is finished without a consumer: gaps, markers, aborted records', () => {
     const producerId = 7
     const transactional = { producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true }
@@ -170,7 +170,7 @@ describe('what is there for nobody', () => {
     expect(needed).toEqual(stored[3]?.[1])
   })
 
-  it('is told to the store where nothing else will be', () => {
+  it('is persisted even if no acknowledgement follows', () => {
     const deliveries = new Deliveries(0)
     deliveries.acquire(
       { from: 0, end: 4, batches: [] },

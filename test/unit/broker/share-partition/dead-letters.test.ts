@@ -66,7 +66,7 @@ describe('a dead letter', () => {
     ])
   })
 
-  it('comes of a record that was delivered too often', async () => {
+  it('is written for a record that reached the delivery limit', async () => {
     const { shared, deadLetters, time } = await open({}, 2)
     time.advance(30_000)
     await settled()
@@ -80,7 +80,7 @@ describe('a dead letter', () => {
     )
   })
 
-  it('has the record where the group asks for that', async () => {
+  it('contains the original record if the group enables copying', async () => {
     const { shared, deadLetters } = await open({ copiesRecords: true })
     await shared.acknowledge(1, reject(1, 2))
     await settled()
@@ -89,7 +89,7 @@ describe('a dead letter', () => {
     expect(values).toEqual(['b', 'c'])
   })
 
-  it('has the record also where it could not be decompressed at first', async () => {
+  it('contains the original record even if decompression failed at first', async () => {
     const opened = await openSharePartitions({
       deadLetters: { ...deadLetters, copiesRecords: true },
     })
@@ -113,7 +113,7 @@ describe('a dead letter', () => {
     expect(String(letter?.value)).toBe('a')
   })
 
-  it('comes of a record whose producer says that it was one often', async () => {
+  it('is written even if the producer set a high hop count header', async () => {
     const { partition, shared, deadLetters } = await open({ copiesRecords: true })
     const headers = { '__dlq.errors.hops': '16' }
     await partition.produce(1, queueBatch([{ headers }]))
@@ -123,7 +123,7 @@ describe('a dead letter', () => {
     expect(deadLetters.offsets).toEqual([4])
   })
 
-  it('takes one look at a batch, however many of its records are given up', async () => {
+  it('needs one read per batch, however many of its records are given up', async () => {
     const { partition, shared, deadLetters } = await open({ copiesRecords: true })
     await partition.produce(60)
     await takeFrom(shared)
@@ -174,7 +174,7 @@ describe('a delayed record between others', () => {
     return { ...opened, shared, values }
   }
 
-  it('gets no dead letter when they expire', async () => {
+  it('gets no dead letter when the records around it expire', async () => {
     const { shared, deadLetters, persister, time } = await openWithDelayed(50)
     time.advance(51)
     await takeFrom(shared)
@@ -209,7 +209,7 @@ describe('a deleted record that waits for its dead letter', () => {
     expect(await shared.acknowledge(1, accepted)).toBeNull()
   })
 
-  it('does not cut the pause after a failed write short', async () => {
+  it('does not shorten the backoff after a failed state write', async () => {
     const { shared, persister } = await openDeleted()
     persister.error = 'UNKNOWN_SERVER_ERROR'
     await shared.acknowledge(1, reject(3))
@@ -220,7 +220,7 @@ describe('a deleted record that waits for its dead letter', () => {
   })
 })
 
-describe('offsets that were set anew', () => {
+describe('share group offsets that were reset', () => {
   it('are noticed by the next member, though a hanging one still has its session', async () => {
     const { shared, persister, sharePartitions } = await open()
     const connection = { signal: new AbortController().signal }
@@ -249,7 +249,7 @@ describe('offsets that were set anew', () => {
     return { ...opened, join, aSecondLater, summary, check: vi.spyOn(persister, 'readSummary') }
   }
 
-  it('are noticed though the store was away when the next member came', async () => {
+  it('are noticed even if the coordinator was down when the next member joined', async () => {
     const { persister, join, aSecondLater, check } = await openCaughtUp()
     persister.store.startOffset = 0
     check.mockResolvedValueOnce('COORDINATOR_NOT_AVAILABLE')
@@ -270,7 +270,7 @@ describe('offsets that were set anew', () => {
     expect(await aSecondLater()).toEqual([0, 1, 2, 3])
   })
 
-  it('are looked for twice, however many members come at once', async () => {
+  it('are checked only twice, however many members join at once', async () => {
     const { join, aSecondLater, check } = await openCaughtUp()
     for (const member of upTo(5)) await join(`member-${member}`)
     for (const _ of upTo(3)) await aSecondLater()
@@ -317,7 +317,7 @@ describe('a record that is given up', () => {
     expect(persister.store.read().startOffset).toBe(4)
   })
 
-  it('loses no dead letter to a topic that is offline for five minutes', async () => {
+  it('keeps its dead letter while the dead-letter topic is down for five minutes', async () => {
     const { shared, deadLetters, persister, partition, time } = await open()
     deadLetters.fault = 'refused'
     await shared.acknowledge(1, reject(0, 3))
@@ -335,7 +335,7 @@ describe('a record that is given up', () => {
     expect(deadLetters.offsets).toEqual(upTo(34))
   })
 
-  it('goes without a dead letter after five failures where the group says so', async () => {
+  it('is finished without a dead letter after five failures if the group allows it', async () => {
     const { shared, deadLetters, persister, time } = await open({ mayBeLost: true })
     deadLetters.fault = 'refused'
     await shared.acknowledge(1, reject(0, 3))
@@ -351,7 +351,7 @@ describe('a record that is given up', () => {
     expect(deadLetters.letters).toEqual([])
   })
 
-  it('gets one dead letter where the answer was lost', async () => {
+  it('gets one dead letter if the response to the append was lost', async () => {
     const { shared, deadLetters, persister, time } = await open()
     deadLetters.fault = 'unanswered'
     await shared.acknowledge(1, reject(0, 3))
@@ -363,7 +363,7 @@ describe('a record that is given up', () => {
     expect(persister.store.read().startOffset).toBe(4)
   })
 
-  it('gets one dead letter where the leader ends before it has stored that', async () => {
+  it('gets one dead letter if the leader resigns before it has stored the state', async () => {
     const { shared, deadLetters, persister, partition, sharePartitions } = await open()
     await shared.acknowledge(1, reject(0))
     await settled()
@@ -440,7 +440,7 @@ describe('a record that is given up', () => {
     expect(sharePartitions.count).toBe(0)
   })
 
-  it('is finished after the last member has left, though the store was away', async () => {
+  it('is finished after the last member has left, despite a failed state write', async () => {
     const { deadLetters, persister, sharePartitions, time } = await openLeft()
     persister.error = 'NOT_ENOUGH_REPLICAS'
     deadLetters.problem = null
@@ -454,7 +454,7 @@ describe('a record that is given up', () => {
     expect(sharePartitions.count).toBe(0)
   })
 
-  it('does not keep new members from offsets that were set anew meanwhile', async () => {
+  it('does not keep new members from reading offsets that were reset meanwhile', async () => {
     const { connection, persister, sharePartitions } = await openLeft()
     const begun = { stateEpoch: 2, startOffset: 0, deliveryCompleteCount: 0, batches: [] }
     persister.read = async () => begun
@@ -481,7 +481,7 @@ describe('a share partition whose last member leaves while it is loading', () =>
   }
 
   it.each([
-    ['and ends', [], 0],
+    ['and is unloaded', [], 0],
     ['though the next member fetches other partitions', ['another'], 1],
   ])('writes its dead letters %s', async (_, members, count) => {
     const opened = await openLeft()
@@ -495,7 +495,7 @@ describe('a share partition whose last member leaves while it is loading', () =>
     expect(sharePartitions.count).toBe(count)
   })
 
-  it('ends once it finds no dead letters', async () => {
+  it('is unloaded once it finds no dead letters', async () => {
     const opened = await open()
     const read = await leaveEarly(opened)
     read.mockRestore()
@@ -504,7 +504,7 @@ describe('a share partition whose last member leaves while it is loading', () =>
     expect(opened.sharePartitions.count).toBe(0)
   })
 
-  it('ends without a warning if the group was deleted', async () => {
+  it('is unloaded without a warning if the group was deleted', async () => {
     const opened = await openLeft()
     const read = await leaveEarly(opened)
     read.mockResolvedValue('INVALID_REQUEST')
@@ -513,7 +513,7 @@ describe('a share partition whose last member leaves while it is loading', () =>
     expect([opened.sharePartitions.count, opened.refusals]).toEqual([0, []])
   })
 
-  it('ends at once if the group has no dead-letter topic', async () => {
+  it('is unloaded at once if the group has no dead-letter topic', async () => {
     const opened = await openSharePartitions()
     await leaveEarly(opened)
     expect(opened.sharePartitions.count).toBe(0)

@@ -13,7 +13,7 @@ async function open(options = queue) {
   return { ...opened, shared: await loaded(opened.sharePartitions) }
 }
 
-it('are not delivered, nor are they again after a release', async () => {
+it('expired records are not delivered, even after a release', async () => {
   const { partition, shared, time } = await open()
   await partition.produce(4, queueBatch([{}, brief, brief, {}]))
   expect((await takeFrom(shared, 2)).offsets).toEqual([0, 1])
@@ -23,7 +23,7 @@ it('are not delivered, nor are they again after a release', async () => {
   expect((await takeFrom(shared)).offsets).toEqual([])
 })
 
-it('stay with a member that has them already', async () => {
+it('expired records stay with a member that has already acquired them', async () => {
   const { partition, shared, time } = await open()
   await partition.produce(2, queueBatch([{}, brief]))
   expect((await takeFrom(shared)).offsets).toEqual([0, 1])
@@ -34,7 +34,7 @@ it('stay with a member that has them already', async () => {
   expect(await shared.acknowledge(1, accepted)).toBeNull()
 })
 
-it('expire by the config of their topic, too', async () => {
+it('records also expire by the TTL of their topic', async () => {
   const { partition, shared, time } = await open({ isEnabled: true, ttlMs: 50 })
   await partition.produce(1, queueBatch([{}]))
   time.advance(51)
@@ -42,14 +42,14 @@ it('expire by the config of their topic, too', async () => {
   expect((await takeFrom(shared)).offsets).toEqual([1])
 })
 
-it('are delivered on a topic that is no queue', async () => {
+it('records do not expire on a topic that is not a queue', async () => {
   const { partition, shared, time } = await open({ isEnabled: false, ttlMs: 1 })
   await partition.produce(2, queueBatch([brief, {}]))
   time.advance(1000)
   expect((await takeFrom(shared)).offsets).toEqual([0, 1])
 })
 
-it('are no lag, also where nobody fetches', async () => {
+it('expired records do not count as lag, even if no member fetches', async () => {
   const { partition, persister, sharePartitions, time } = await openSharePartitions({}, queue)
   await loaded(sharePartitions)
   await partition.produce(3, queueBatch([brief, brief, {}]))
@@ -60,7 +60,7 @@ it('are no lag, also where nobody fetches', async () => {
   expect(sharePartitions.count, 'nothing is kept for a group without members').toBe(0)
 })
 
-it('go out with none of the batches that only they are in', async () => {
+it('a batch with only expired records is left out of the response', async () => {
   const { partition, shared, time } = await open()
   await partition.produce(1, queueBatch([{ value: 'a' }]))
   await partition.produce(2, queueBatch([brief, brief]))
@@ -71,7 +71,7 @@ it('go out with none of the batches that only they are in', async () => {
   expect(Array.from(decodeRecords(batches), ({ value }) => String(value))).toEqual(['a', 'b'])
 })
 
-it('go to the dead letters of a group that wants them, with the reason', async () => {
+it('expired records get dead letters with the reason, if the group enables that', async () => {
   const deadLetters = { topic: 'dlq', copiesRecords: false, takesExpired: true, mayBeLost: false }
   const opened = await openSharePartitions({ deadLetters }, queue)
   const shared = await loaded(opened.sharePartitions)

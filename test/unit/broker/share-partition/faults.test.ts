@@ -58,7 +58,7 @@ class Group {
 
 describe('a share partition', () => {
   // KAFKA-18084
-  it('gives nobody a record whose release is still being written', () => {
+  it('does not deliver a record whose release is still being written', () => {
     const group = new Group()
     group.fetch(1)
     group.say(1, 'release', 0, 9)
@@ -70,7 +70,7 @@ describe('a share partition', () => {
   })
 
   // KAFKA-19476
-  it('does not revive records that the log lost while a write about them was under way', () => {
+  it('does not revive records deleted from the log during a state write', () => {
     for (const isStored of [true, false]) {
       const group = new Group()
       group.fetch(1)
@@ -84,7 +84,7 @@ describe('a share partition', () => {
   })
 
   // KAFKA-19476
-  it('frees a record whose lock ran out while a write about it was failing', () => {
+  it('frees a record whose lock expired during a state write that failed', () => {
     const group = new Group()
     group.fetch(1)
     group.say(1, 'accept', 0, 9)
@@ -94,7 +94,7 @@ describe('a share partition', () => {
     expect(group.fetch(2)).toEqual([[0, 9]])
   })
 
-  it('goes on watching the lock of a record whose write failed in time', () => {
+  it('keeps the lock timer of a record whose state write failed before the timeout', () => {
     const group = new Group()
     group.fetch(1)
     group.say(1, 'accept', 0, 9)
@@ -104,7 +104,7 @@ describe('a share partition', () => {
   })
 
   // KAFKA-19476
-  it('delivers no accepted record again when its lock would have run out', () => {
+  it('does not redeliver an accepted record when its lock would have expired', () => {
     const group = new Group()
     group.fetch(1)
     group.say(1, 'accept', 3, 5)
@@ -117,7 +117,7 @@ describe('a share partition', () => {
   })
 
   // KAFKA-18494
-  it('delivers after a change of leaders what was fetched before and never finished', () => {
+  it('redelivers unfinished records after a leader change', () => {
     const batches = [
       { firstOffset: 20, lastOffset: 29, deliveryState: 2, deliveryCount: 1 } as const,
     ]
@@ -134,7 +134,7 @@ describe('a share partition', () => {
   })
 
   // KAFKA-19808
-  it('gives just what was released in the middle of a full window', () => {
+  it('delivers only the released records while the window is full', () => {
     const group = new Group()
     group.fetch(1)
     group.fetch(1)
@@ -147,7 +147,7 @@ describe('a share partition', () => {
   })
 
   // KAFKA-19630
-  it('is done with all batches that the log start has passed', () => {
+  it('drops all batches below the log start offset', () => {
     const group = new Group()
     group.fetch(1)
     group.fetch(1)
@@ -160,7 +160,7 @@ describe('a share partition', () => {
   })
 
   // KAFKA-20034
-  it('tells how much is finished as soon as it begins somewhere', () => {
+  it('writes deliveryCompleteCount as soon as it has a start offset', () => {
     const group = new Group()
     group.deliveries.logStartsAt(7)
     const write = { startOffset: 7, deliveryCompleteCount: 0, batches: [] }
@@ -168,7 +168,7 @@ describe('a share partition', () => {
   })
 
   // KAFKA-20672
-  it('finishes after a crash what was waiting for its dead letter', () => {
+  it('after a crash, finishes the records that awaited their dead letters', () => {
     const batches = [{ firstOffset: 0, lastOffset: 4, deliveryState: 3, deliveryCount: 5 } as const]
     const deliveries = Deliveries.load({ startOffset: 0, batches })
     expect(deliveries.startOffset).toBe(0)

@@ -15,7 +15,7 @@ async function open(filter: string, isEnabled = true) {
   return { ...opened, shared: await loaded(opened.sharePartitions) }
 }
 
-it('gets the records that pass', async () => {
+it('a group gets only the records that match its filter', async () => {
   const { partition, persister, shared } = await open("tag = 'red' and size > 5")
   const records = [tagged('red', { size: '6' }), tagged('red'), tagged('blue', { size: '6' }), {}]
   await partition.produce(4, queueBatch(records))
@@ -25,7 +25,7 @@ it('gets the records that pass', async () => {
   expect(persister.writes.at(-1)).toMatchObject({ startOffset: 4 })
 })
 
-it('finds one record behind many that do not pass', async () => {
+it('a group finds one matching record after 5,000 that do not match', async () => {
   const { partition, shared } = await open("tag = 'red'")
   const others = Array.from({ length: 100 }, () => ({ value: Buffer.alloc(1000) }))
   for (let batch = 0; batch < 50; batch++) {
@@ -37,13 +37,13 @@ it('finds one record behind many that do not pass', async () => {
   expect(offsets).toEqual([5000])
 })
 
-it('gets all records of a topic that is no queue', async () => {
+it('the filter is ignored on a topic that is not a queue', async () => {
   const { partition, shared } = await open("tag = 'red'", false)
   await partition.produce(2, queueBatch([{}, tagged('red')]))
   expect((await takeFrom(shared)).offsets).toEqual([0, 1])
 })
 
-it('can ask for the time to live, which still ends', async () => {
+it('a filter can test x-ttl-ms, and matching records still expire', async () => {
   const { partition, shared, time } = await open('x-ttl-ms >= 5000')
   const living = (ms: string) => ({ headers: { 'x-ttl-ms': ms } })
   await partition.produce(4, queueBatch([living('4000'), living('6000'), living('9000'), {}]))

@@ -23,7 +23,7 @@ const statesOf = ({ runs }: Deliveries) =>
   runs.map(({ first, last, state }) => `${first}-${last} ${state}`)
 
 describe('records that are given up', () => {
-  it('are finished, whether somebody has them or nobody had them yet', () => {
+  it('are archived, whether acquired or never delivered', () => {
     const deliveries = acquired()
     expect(deliveries.giveUp({ first: 5, last: 14 }, 'unfiltered', settings)).toBe(10)
     expect(statesOf(deliveries)).toEqual(['0-4 acquired', '5-14 archived'])
@@ -32,7 +32,7 @@ describe('records that are given up', () => {
     ])
   })
 
-  it('are not those whose acknowledgement is being stored', () => {
+  it('exclude those whose acknowledgement is being stored', () => {
     const deliveries = acquired()
     const accepted = { firstOffset: 0, lastOffset: 3, acknowledgeTypes: [1] }
     deliveries.acknowledge(1, [accepted], 0, settings)

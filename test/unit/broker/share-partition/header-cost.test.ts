@@ -10,7 +10,7 @@ import { queueBatch } from '../../../support/queue-records.ts'
 
 const numbered = (count: number) => Array.from({ length: count }, (_, index) => `h${1000 + index}`)
 
-it('looks for priorities in steps, also where records have many headers', () => {
+it('yields after each record with many headers while scanning for priorities', () => {
   const others = Object.fromEntries(numbered(1000).map((name) => [name, '']))
   const records = queueBatch(
     Array.from({ length: 20 }, () => ({ headers: { ...others, 'x-priority': '3' } })),
@@ -22,7 +22,7 @@ it('looks for priorities in steps, also where records have many headers', () => 
   expect(urgent.next(100, () => 'free')).toHaveLength(20)
 })
 
-it('does not hold each header against each name', () => {
+it('does not compare every header with every wanted name', () => {
   const names = numbered(500)
   const records = queueBatch([{ headers: Object.fromEntries(names.map((name) => [name, name])) }])
   const cursor = new RecordCursor(records.subarray(batchHeaderBytes))

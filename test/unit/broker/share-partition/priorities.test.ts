@@ -17,7 +17,7 @@ async function open(settings = {}) {
   return { ...opened, produce, shared: await loaded(opened.sharePartitions) }
 }
 
-it('are delivered before those that were there first, the most urgent at once', async () => {
+it('urgent records are delivered before older ones, highest priority first', async () => {
   const { produce, shared } = await open()
   for (let batch = 0; batch < 20; batch++) await produce(100, {})
   await produce(1, of(4))
@@ -30,7 +30,7 @@ it('are delivered before those that were there first, the most urgent at once', 
   expect((await takeFrom(shared, 5)).offsets).toEqual([2013])
 })
 
-it('are first again after a release', async () => {
+it('urgent records come first again after a release', async () => {
   const { produce, shared } = await open()
   await produce(100, {})
   await produce(1, of(1))
@@ -40,7 +40,7 @@ it('are first again after a release', async () => {
   expect((await takeFrom(shared, 5, 2)).offsets).toEqual([100])
 })
 
-it('leave every sixteenth answer to the oldest', async () => {
+it('every sixteenth response goes to the oldest records', async () => {
   const { produce, shared } = await open()
   await produce(10, {})
   await produce(200, of(9))
@@ -51,14 +51,14 @@ it('leave every sixteenth answer to the oldest', async () => {
   expect(firsts.filter((offset) => (offset ?? 0) >= 10)).toHaveLength(30)
 })
 
-it('wait for their turn where the group does not want them first', async () => {
+it('records are delivered in offset order if the group disables priorities', async () => {
   const { produce, shared } = await open({ hasPriorities: false })
   await produce(10, {})
   await produce(1, of(9))
   expect((await takeFrom(shared, 2)).offsets).toEqual([0, 1])
 })
 
-it('are stored ahead of the start, from which the group goes on', async () => {
+it('accepting an urgent record is stored without moving the start offset', async () => {
   const { produce, persister, shared } = await open()
   await produce(10, {})
   await produce(1, of(9))
@@ -78,14 +78,14 @@ async function fill({ produce }: Awaited<ReturnType<typeof open>>): Promise<void
   await produce(1, of(9))
 }
 
-it('are found behind a long backlog while nobody fetches', async () => {
+it('urgent records are found behind a long backlog while no member fetches', async () => {
   const opened = await open()
   await fill(opened)
   await opened.sharePartitions.scans.done
   expect((await takeFrom(opened.shared, 5)).offsets).toEqual([6000])
 })
 
-it('are found behind a backlog that was there before the group, after one fetch', async () => {
+it('urgent records are found after one fetch in a backlog older than the group', async () => {
   const opened = await open()
   await fill(opened)
   const late = await loaded(opened.sharePartitions, 'late')
@@ -94,7 +94,7 @@ it('are found behind a backlog that was there before the group, after one fetch'
   expect((await takeFrom(late, 5)).offsets).toEqual([6000])
 })
 
-it('are still found after a read in the background has failed', async () => {
+it('urgent records are still found after a background read has failed', async () => {
   const { partition, produce, shared, sharePartitions } = await open()
   const read = vi.spyOn(partition.log, 'read')
   read.mockRejectedValueOnce(new BrokerError('KAFKA_STORAGE_ERROR', 'unreadable'))
@@ -105,7 +105,7 @@ it('are still found after a read in the background has failed', async () => {
   expect((await takeFrom(shared, 5)).offsets).toEqual([1000])
 })
 
-it('are not looked for in a plain topic', async () => {
+it('a topic that is not a queue is not scanned for urgent records', async () => {
   const { partition, sharePartitions } = await openSharePartitions()
   await loaded(sharePartitions)
   const read = vi.spyOn(partition.log, 'read')

@@ -24,7 +24,7 @@ it('holds a released record back, and none of the others', async () => {
   expect((await takeFrom(shared, 500, 2)).offsets).toEqual([1])
 })
 
-it('is over with the leader, whose successor delivers at once', async () => {
+it('the backoff ends with a leader change: the new leader delivers at once', async () => {
   const releaseBackoff = { isExponential: false, firstMs: 5_000, maxMs: 5_000 }
   const { partition, sharePartitions } = await openSharePartitions({ releaseBackoff })
   const shared = await loaded(sharePartitions)
@@ -37,7 +37,7 @@ it('is over with the leader, whose successor delivers at once', async () => {
   expect((await takeFrom(await loaded(sharePartitions))).offsets).toEqual([0, 1, 2])
 })
 
-it('doubles with each delivery, up to the bound, by a fifth more or less', () => {
+it('the backoff doubles with each delivery up to the maximum, with 20 % jitter', () => {
   const exponential = { isExponential: true, firstMs: 1_000, maxMs: 6_000 }
   const delays = [1, 2, 3, 4, 9].map((deliveries) => {
     return Array.from({ length: 100 }, (_, first) => {
@@ -53,7 +53,7 @@ it('doubles with each delivery, up to the bound, by a fifth more or less', () =>
 })
 
 it.each([null, { isExponential: false, firstMs: 50, maxMs: 50 }])(
-  'is what the member asks for each record, where the group has %o',
+  "a per-record delay from the member applies when the group's backoff is %o",
   async (releaseBackoff) => {
     const { partition, sharePartitions, time } = await openSharePartitions({ releaseBackoff })
     const shared = await loaded(sharePartitions)
@@ -69,7 +69,7 @@ it.each([null, { isExponential: false, firstMs: 50, maxMs: 50 }])(
   },
 )
 
-it('that a member asks for does not lift the delivery limit', async () => {
+it('a delay requested by a member does not lift the delivery limit', async () => {
   const { partition, sharePartitions, persister } = await openSharePartitions({
     deliveryCountLimit: 1,
   })

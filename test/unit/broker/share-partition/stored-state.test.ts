@@ -5,7 +5,7 @@ import { Deliveries } from '@samsa/broker/share-partition/deliveries'
 import { expect, it } from 'vitest'
 import { topicId } from '../../../support/disk/log-fixture.ts'
 
-it('can be stored however many records are finished behind one that waits', () => {
+it('the state can be stored with 3 billion finished records after a pending one', () => {
   const waiting = { firstOffset: 0, lastOffset: 0, deliveryState: 3, deliveryCount: 1 } as const
   const deliveries = Deliveries.load({ startOffset: 0, batches: [waiting] })
   deliveries.logStartsAt(3_000_000_000)

@@ -27,7 +27,7 @@ const said = (offset: number, type: number) => [
   { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [type] },
 ]
 
-it('tells who had it, what they said, and that it expired', async () => {
+it('traces the deliveries, acknowledgements and expiry of a record, by member', async () => {
   const { partition, shared, storyOf, time } = await open(1)
   await partition.produce(3, queueBatch([{}, {}, { headers: { 'x-ttl-ms': '5' } }]))
   await takeFrom(shared, 500, 1)
@@ -54,7 +54,7 @@ it('tells who had it, what they said, and that it expired', async () => {
   ])
 })
 
-it('names no member where a record has expired and nobody works', async () => {
+it('names no member for a record that expires while no member fetches', async () => {
   const { partition, sharePartitions, events, time } = await open(1)
   await partition.produce(1, queueBatch([{ headers: { 'x-ttl-ms': '5' } }]))
   time.advance(6)
@@ -62,7 +62,7 @@ it('names no member where a record has expired and nobody works', async () => {
   expect(events.map(({ event, member }) => [event, member])).toEqual([['expired', undefined]])
 })
 
-it('is told of the share of records that the topic asks for', async () => {
+it('traces the fraction of records that the topic configures', async () => {
   const { partition, shared, events } = await open(0.1)
   for (let batch = 0; batch < 10; batch++) {
     await partition.produce(100, queueBatch(Array.from({ length: 100 }, () => ({}))))

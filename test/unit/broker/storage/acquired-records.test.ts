@@ -12,7 +12,7 @@ const batch = (baseOffset: number, count: number) =>
     },
   )
 
-it('gives the records in the ranges, and tells the offsets that have none', () => {
+it('returns the records in the ranges, and reports offsets without a record', () => {
   const batches = Buffer.concat([batch(10, 5), batch(17, 3)])
   const ranges = [
     { firstOffset: 11, lastOffset: 12, deliveryCount: 1 },

@@ -76,7 +76,7 @@ function message(id: number, size: number) {
 }
 
 describe('a stream of appends', () => {
-  it('answers each by its id, with what came of it', async () => {
+  it('answers each append by its id, with its result or error', async () => {
     const { call, budget, send } = start(async ({ batch }) => {
       if (batch?.length === 1) throw new BrokerError('MESSAGE_TOO_LARGE', 'too large')
       return appended
@@ -90,7 +90,7 @@ describe('a stream of appends', () => {
     await vi.waitFor(() => expect(budget.usedBytes).toBe(0))
   })
 
-  it('reads no more from a caller that takes no results, and goes on when it does', async () => {
+  it('pauses while the caller reads no results, and resumes when it does', async () => {
     const { call, send } = start()
     call.takes = false
     send(1)
@@ -104,7 +104,7 @@ describe('a stream of appends', () => {
     expect(call.results).toHaveLength(2)
   })
 
-  it('waits while all streams together hold too much', async () => {
+  it('pauses while the byte budget shared by all streams is used up', async () => {
     const { call, budget, send } = start()
     budget.take(3 * streamAppendBytesMax)
     send(1)
@@ -128,7 +128,7 @@ describe('a stream of appends', () => {
     expect(call.results).toHaveLength(1)
   })
 
-  it('gives everything back when the caller leaves, at whatever moment', async () => {
+  it('releases its whole budget when the caller cancels with appends in progress', async () => {
     const finish = Promise.withResolvers<typeof appended>()
     const { call, budget, send } = start(({ batch }) =>
       batch?.length === 7 ? finish.promise : Promise.resolve(appended),
@@ -146,7 +146,7 @@ describe('a stream of appends', () => {
     expect(call.hasEnded).toBe(false)
   })
 
-  it('fails as a whole over bytes that cannot be read', () => {
+  it('fails as a whole on a malformed message', () => {
     const { call } = start()
     const failed = vi.fn()
     call.on('error', failed)

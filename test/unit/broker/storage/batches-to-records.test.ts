@@ -54,11 +54,11 @@ describe('unpacking', () => {
     expect(valuesOf(log, aborted)).toEqual(['plain', 'done', 'again'])
   })
 
-  it('gives records of aborted transactions to those who read uncommitted', () => {
+  it('includes records of aborted transactions for read_uncommitted', () => {
     expect(valuesOf(log, null)).toEqual(['plain', 'undone', 'done', 'undone too', 'again'])
   })
 
-  it('gives times of the whole range of 64 bits, which appends take', () => {
+  it('preserves timestamps of the whole 64-bit range, in a form that appends accept', () => {
     const times = [-(2n ** 63n), -1, 5, 2 ** 53 - 1, 2n ** 53n, 1_700_000_000_123_456_789n]
     const stored = encodeBatch(
       times.map((timestampMs) => ({ key: null, value: null, timestampMs })),
@@ -70,7 +70,7 @@ describe('unpacking', () => {
     expect(Array.from(decodeRecords(taken), ({ timestampMs }) => timestampMs)).toEqual(times)
   })
 
-  it('gives nothing where nothing may be seen', () => {
+  it('returns no records for a lone transaction marker', () => {
     expect(valuesOf(marker(0, 7, 'abort'), [])).toEqual([])
   })
 })

@@ -18,7 +18,7 @@ describe('failures', () => {
     })
   })
 
-  it('say nothing of what a bug said', () => {
+  it('hide the message of an unexpected exception', () => {
     const { name, message } = failureOf(new TypeError('secret of undefined'))
     expect(name).toBe('UNKNOWN_SERVER_ERROR')
     expect(message).not.toContain('secret')

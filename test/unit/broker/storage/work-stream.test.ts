@@ -56,7 +56,7 @@ async function open() {
   return { partition, sharePartitions, work }
 }
 
-it('ends when its member works by another stream', async () => {
+it('a stream fails when its member opens another one', async () => {
   const { partition, work } = await open()
   const former = work('member')
   await settled()
@@ -71,7 +71,7 @@ it('ends when its member works by another stream', async () => {
   expect(latter.failures).toEqual([])
 })
 
-it('keeps nothing of partitions that it has refused', async () => {
+it('a stream keeps no session state for partitions that it has refused', async () => {
   const { sharePartitions, work } = await open()
   work('member', ['gone', sharedTopic.id, 'gone, too'])
   await settled()

@@ -40,7 +40,7 @@ describe('ClientSeries', () => {
     series = new ClientSeries()
   })
 
-  it('names metrics as Prometheus does, and tells whose they are', () => {
+  it('uses Prometheus metric names, and labels them with the client', () => {
     record([point('org.apache.kafka.producer.record-queue.avg', { labels: [['node.id', '7']] })])
     expect(series.text().split('\n')).toEqual([
       '# TYPE samsa_client_info gauge',
@@ -61,7 +61,7 @@ describe('ClientSeries', () => {
     expect(series.text()).toContain('# TYPE samsa_client_sent_total counter')
   })
 
-  it('lets no client speak for another, break a line or leave its label', () => {
+  it('ignores a forged client_id label, and escapes label values', () => {
     record([
       point('x', {
         labels: [
@@ -74,7 +74,7 @@ describe('ClientSeries', () => {
     expect(series.text()).not.toContain('another')
   })
 
-  it('drops, and counts, what is beyond the series of one client', () => {
+  it('drops and counts series beyond the limit per client', () => {
     record(many(seriesPerClientMax + 3))
     expect(series.count).toBe(seriesPerClientMax + 1)
     expect(series.dropped).toBe(3)
@@ -82,7 +82,7 @@ describe('ClientSeries', () => {
     expect(values('samsa_client_metric_0')).toHaveLength(2)
   })
 
-  it('drops what is beyond the series of all clients, and has room again when they are gone', () => {
+  it('drops series beyond the total limit, and accepts new ones after expiry', () => {
     const clients = Math.ceil(seriesMax / seriesPerClientMax) + 1
     for (let at = 0; at < clients; at++) record(many(seriesPerClientMax), `client-${at}`)
     expect(series.count).toBe(seriesMax)

@@ -62,7 +62,7 @@ describe('ClientTelemetry', () => {
     subscription('all', { metrics: 'org.apache.kafka.', 'interval.ms': '1000' })
   })
 
-  it('gives a client an id and what all its subscriptions come to', async () => {
+  it('gives a client an id and the merge of its matching subscriptions', async () => {
     subscription('own', { metrics: 'a.b', match: 'client_id=bill.*', 'interval.ms': '700' })
     subscription('others', { metrics: 'c', match: 'client_id=bill', 'interval.ms': '100' })
     subscription('two', { metrics: 'd', match: 'client_id=billing,client_software_version=3' })
@@ -71,7 +71,7 @@ describe('ClientTelemetry', () => {
     expect(own).toEqual({ metrics: ['a.b', 'org.apache.kafka.'], pushIntervalMs: 700 })
   })
 
-  it('asks for everything by a lone star, and for nothing where there is no subscription', async () => {
+  it('requests all metrics for "*", and none without a subscription', async () => {
     subscription('everything', { metrics: '*' })
     expect((await subscribe()).subscription.metrics).toEqual(['*'])
     subscription('everything', null)
@@ -89,7 +89,7 @@ describe('ClientTelemetry', () => {
     expect(telemetry.text()).toContain('samsa_telemetry_pushes_total 2\n')
   })
 
-  it('throttles who asks or pushes before the interval is over', async () => {
+  it('throttles a client that subscribes or pushes before the interval is over', async () => {
     const client = await subscribed()
     expect(await error(subscribe(client.clientInstanceId))).toBe('THROTTLING_QUOTA_EXCEEDED')
     await push(client)
@@ -100,7 +100,7 @@ describe('ClientTelemetry', () => {
     expect(telemetry.text()).toContain('samsa_telemetry_throttled_total 2\n')
   })
 
-  it('tells a client whose subscription changed, and lets it ask for the new one at once', async () => {
+  it('refuses a push after a subscription change, and allows resubscribing at once', async () => {
     const client = await subscribed()
     await push(client)
     subscription('all', { metrics: 'org.apache.kafka.', 'interval.ms': '2000' })
@@ -113,7 +113,7 @@ describe('ClientTelemetry', () => {
     expect(await error(push({ ...client, subscriptionId }))).toBeNull()
   })
 
-  it('takes a last push early, and nothing after it', async () => {
+  it('accepts a terminating push early, and no push after it', async () => {
     const client = await subscribed()
     await push(client)
     expect(await error(push({ ...client, terminating: true }))).toBeNull()
@@ -122,7 +122,7 @@ describe('ClientTelemetry', () => {
   })
 
   it.each([
-    ['of nobody', { clientInstanceId: noId }, 'INVALID_REQUEST'],
+    ['without a client instance id', { clientInstanceId: noId }, 'INVALID_REQUEST'],
     ['of an unknown codec', { compressionType: 9 }, 'UNSUPPORTED_COMPRESSION_TYPE'],
     ['that is too large', { metrics: Buffer.alloc(1_001) }, 'TELEMETRY_TOO_LARGE'],
     [
@@ -131,7 +131,7 @@ describe('ClientTelemetry', () => {
       'TELEMETRY_TOO_LARGE',
     ],
     ['that cannot be unpacked', { compressionType: 1 }, 'INVALID_RECORD'],
-    ['that is no OTLP', { metrics: Buffer.from('nonsense') }, 'INVALID_RECORD'],
+    ['that is not OTLP', { metrics: Buffer.from('nonsense') }, 'INVALID_RECORD'],
   ])('refuses a push %s', async (_what, change, kafkaError) => {
     const client = await subscribed()
     expect(await error(push({ ...client, ...change }))).toBe(kafkaError)

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { otlp } from '../../../support/otlp.ts'
 
 describe('readMetrics', () => {
-  it('reads gauges, sums and what the client says of itself', () => {
+  it('reads gauges, sums and resource attributes', () => {
     const bytes = otlp(
       [
         { name: 'a.gauge', kind: 'gauge', value: 1.5, labels: { topic: 't', node: '1' } },
@@ -34,7 +34,7 @@ describe('readMetrics', () => {
     })
   })
 
-  it('passes over fields that it does not know', () => {
+  it('skips unknown fields', () => {
     const unknown = Buffer.from([0x7a, 2, 1, 2, 0x78, 5, 0x7d, 1, 2, 3, 4])
     const bytes = Buffer.concat([unknown, otlp([{ name: 'a', kind: 'gauge', value: 1 }])])
     expect(readMetrics(bytes).points).toHaveLength(1)
@@ -45,7 +45,7 @@ describe('readMetrics', () => {
     expect(() => readMetrics(bytes.subarray(0, -1))).toThrow(OtlpError)
   })
 
-  it('refuses more numbers than one push may hold', () => {
+  it('refuses more data points than one push may hold', () => {
     const metrics = Array.from({ length: pointsPerPushMax + 1 }, () => ({
       name: 'a',
       kind: 'gauge' as const,
@@ -55,7 +55,7 @@ describe('readMetrics', () => {
     expect(() => readMetrics(otlp(metrics))).toThrow(/numbers/)
   })
 
-  it('cuts texts to what is kept', () => {
+  it('truncates long metric names and label values', () => {
     const [point] = readMetrics(
       otlp([
         { name: 'n'.repeat(5_000), kind: 'gauge', value: 1, labels: { x: 'y'.repeat(5_000) } },

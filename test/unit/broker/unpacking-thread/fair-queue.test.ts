@@ -22,7 +22,7 @@ async function orderOf(pieces: readonly (readonly [name: string, cost: number])[
   return order
 }
 
-it('gives each client its turn, whoever came first with much', async () => {
+it('serves clients in turn, even if one queued a lot of work first', async () => {
   const pieces = [
     ['a1', 10],
     ['a2', 10],
@@ -34,7 +34,7 @@ it('gives each client its turn, whoever came first with much', async () => {
   expect(await orderOf(pieces)).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3'])
 })
 
-it('counts work by its size', async () => {
+it('weights work by its cost', async () => {
   const pieces = [
     ['a1', 30],
     ['a2', 30],

@@ -24,7 +24,7 @@ const timers = {
 const large = new LargeBatches(timers)
 afterEach(() => large.close())
 
-it('checks what comes just as its thread ends, and refuses all once it is closed', async () => {
+it('checks a batch that arrives as the thread exits, and refuses all after close', async () => {
   expect(await large.check(batch, check)).toEqual(batch)
   onIdle?.()
   expect(await large.check(batch, check)).toEqual(batch)

@@ -25,10 +25,10 @@ it.each([
   [limits('1024'), 512],
   [limits('unlimited'), Number.POSITIVE_INFINITY],
   [null, Number.POSITIVE_INFINITY],
-])('of %j', async (text, connections) => {
+])('derives the connection limit from the process limits %j', async (text, connections) => {
   expect(await connectionsPossible(systemWith(text))).toBe(connections)
 })
 
-it('is known of this system', async () => {
+it('gives a positive connection limit on this system', async () => {
   expect(await connectionsPossible(nodeDisk)).toBeGreaterThan(0)
 })

@@ -11,6 +11,6 @@ it.each([
   ['--max_old_space_size=512', 512],
   ['--max-old-space-size=128 --expose-gc --max-old-space-size=512', 512],
   ['--max-old-space-size=0', 704],
-])('with %s, is %i of 704 MiB', (flags, mebibytes) => {
+])('with the flags %s, the limit is %i MiB (default 704)', (flags, mebibytes) => {
   expect(oldGenerationBytesMax(flags, 704 * mebibyte)).toBe(mebibytes * mebibyte)
 })

@@ -103,7 +103,7 @@ describe('units', () => {
 })
 
 describe('partitions', () => {
-  it('are those of a topic, all or some', () => {
+  it('select all or some partitions of a topic', () => {
     const choices = ['orders', 'bills:0,3-5'].map(parsePartitions)
     const chosen = (topic: string, index: number) => isChosen(choices, { topic, index })
     expect([chosen('orders', 7), chosen('bills', 0), chosen('bills', 4)]).toEqual([
@@ -115,12 +115,12 @@ describe('partitions', () => {
     expect(isChosen([], { topic: 'others', index: 0 })).toBe(true)
   })
 
-  it.each([':1', '', 't:', 't:1-', 't:-1'])('are not %j', (given) => {
+  it.each([':1', '', 't:', 't:1-', 't:-1'])('are refused as %j', (given) => {
     expect(() => parsePartitions(given)).toThrow()
   })
 })
 
-describe('nodes and where they listen', () => {
+describe('node ids and listeners', () => {
   it('are read', () => {
     expect(parseNodeId('12')).toBe(12)
     expect(parseListener('CONTROLLER://node-4:9093')).toEqual({
@@ -155,7 +155,7 @@ describe('sizes', () => {
   })
 })
 
-describe('places in a log', () => {
+describe('log positions', () => {
   it.each([
     ['earliest', { kind: 'earliest' }],
     ['beginning', { kind: 'earliest' }],
@@ -174,7 +174,7 @@ describe('places in a log', () => {
 })
 
 describe('the nearest word', () => {
-  it('is named when it is near', () => {
+  it('is suggested only if it is similar enough', () => {
     expect(nearest('tpic', ['group', 'topic'])).toBe('topic')
     expect(nearest('zzzzz', ['group', 'topic'])).toBeUndefined()
     expect(nearest('x', ['topic'])).toBeUndefined()

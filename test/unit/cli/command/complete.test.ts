@@ -31,15 +31,15 @@ it.each([
   [['produce', '--command-config', ''], [':files']],
   [['produce', ''], [':files']],
   [['nonsense', 'x', ''], []],
-])('%j', async (typed, expected) => {
+])('completes %j', async (typed, expected) => {
   expect((await words(...typed)).toSorted()).toEqual(expected.toSorted())
 })
 
-it('describes what it offers', async () => {
+it('gives a description with each completion', async () => {
   expect(await offered('topic', 'trim')).toEqual(['trim\tDelete the oldest records of a topic.'])
 })
 
-it('offers no name of the cluster that a shell would run, or read as an option', async () => {
+it('offers no topic name that a shell would run, or read as an option', async () => {
   const named = ['orders', 'Grüße_1.x', '$(reboot)', 'a;b', 'a b', '`a`', "a'b", ':files', '--to=x']
   const refresh = vi.spyOn(Cluster.prototype, 'refresh')
   refresh.mockResolvedValue(named.map((name) => fakeTopic(name)))

@@ -24,11 +24,11 @@ beforeAll(async () => {
 afterAll(() => rmSync(home, { recursive: true }))
 
 describe('the cluster of a command', () => {
-  it('is this machine where nothing is said', () => {
+  it('is localhost by default', () => {
     expect(chosenCluster(none, {}).bootstrapServer).toBe('127.0.0.1:9092')
   })
 
-  it('is this machine for a service whose home is no directory', () => {
+  it('is localhost for a service whose HOME is not a directory', () => {
     expect(chosenCluster(none, { HOME: '/dev/null' }).bootstrapServer).toBe('127.0.0.1:9092')
   })
 
@@ -45,7 +45,7 @@ describe('the cluster of a command', () => {
     expect(chosenCluster(none, addressed).bootstrapServer).toBe('other:2')
   })
 
-  it('gets no settings of a context with an address from elsewhere', () => {
+  it('gets no settings from a context if its address is given explicitly', () => {
     const given = { ...none, bootstrapServer: 'elsewhere:1' }
     expect(chosenCluster(given, { ...env, SAMSA_COMMAND_CONFIG: 'x' }).commandConfig).toBe(
       undefined,
@@ -54,7 +54,7 @@ describe('the cluster of a command', () => {
     expect(chosenCluster(none, addressed).commandConfig).toBe(undefined)
   })
 
-  it('brings its schema registry, and no password of it', async () => {
+  it('has the schema registry of its context, which may not store a password', async () => {
     const add = ['add', 'schemas', '-b', 'near:1', '--schema-registry']
     expect((await run(...add, 'http://me:secret@registry:8081')).stderr).toContain(
       'basic.auth.user.info',
@@ -70,7 +70,7 @@ describe('the cluster of a command', () => {
     })
   })
 
-  it('gives the password of its file to the registry of that file alone', () => {
+  it("uses the registry password of a config file only for that file's registry", () => {
     const commandConfig = join(home, 'registry.properties')
     const settings = 'schema.registry.url=http://registry:8081\nbasic.auth.user.info=me:a:b\n'
     writeFileSync(commandConfig, settings)
@@ -79,7 +79,7 @@ describe('the cluster of a command', () => {
     expect(chosenRegistry('http://elsewhere:8081', context, {})?.user).toBeNull()
   })
 
-  it('is named in the error when its context is not there', () => {
+  it('is refused for an unknown context, or for both a context and an address', () => {
     expect(() => chosenCluster({ ...none, context: 'nearr' }, env)).toThrow("did you mean 'near'?")
     const both = { ...none, context: 'near', bootstrapServer: 'a:1' }
     expect(() => chosenCluster(both, env)).toThrow('give one of')
@@ -100,7 +100,7 @@ describe('samsa context', () => {
     expect((await run('use', 'near')).code).toBe(2)
   })
 
-  it('keeps a file for its user alone, and says when that is damaged', async () => {
+  it('keeps its file readable only by the owner, and reports a damaged file', async () => {
     const path = join(home, '.config/samsa/contexts.json')
     expect(statSync(path).mode & 0o777).toBe(0o600)
     const saved = readFileSync(path)

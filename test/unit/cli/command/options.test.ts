@@ -30,7 +30,7 @@ const table = {
 const read = (...args: string[]) => readOptions(table, ['--topic', 't', ...args])
 
 describe('options', () => {
-  it('gives typed values and what is left over', () => {
+  it('returns typed values and positional arguments', () => {
     const { values, positionals } = read(
       '--max-messages=5',
       'a',
@@ -66,7 +66,7 @@ describe('options', () => {
     expect(() => from('from', '-10')).toThrow('unknown option -1')
   })
 
-  it('leaves out what was not given', () => {
+  it('gives empty values for options that were not given', () => {
     const { values } = read()
     expect(values.maxMessages).toBeUndefined()
     expect(values.quiet).toBe(false)

@@ -25,12 +25,12 @@ beforeAll(async () => {
 afterAll(() => rmSync(dir, { recursive: true }))
 
 describe('samsa certs', () => {
-  it('makes an authority, whose key only its owner reads', () => {
+  it('creates a CA whose key only the owner can read', () => {
     expect(certificateIn('nodes-ca.pem').ca).toBe(true)
     expect(statSync(at('nodes-ca.key')).mode & 0o777).toBe(0o600)
   })
 
-  it('makes what a node shows: signed by the authority of nodes, for that node alone', async () => {
+  it('creates a certificate for one node, signed by the node CA', async () => {
     const made = await runSamsa(['certs', 'node', '12', '--dir', dir, '--host', 'n12.example.org'])
     expect(made).toMatchObject({ code: 0, stdout: `${at('node-12.pem')}\n` })
     const certificate = certificateIn('node-12.pem')
@@ -42,7 +42,7 @@ describe('samsa certs', () => {
     expect(statSync(at('node-12.pem')).mode & 0o777).toBe(0o600)
   })
 
-  it('makes users, of the authority of clients, that are no nodes', async () => {
+  it('creates client certificates, signed by the client CA, that name no node', async () => {
     expect((await runSamsa(['certs', 'client', 'alice', '--dir', dir])).code).toBe(0)
     const certificate = certificateIn('alice.pem')
     expect(certificate.subject).toBe('CN=alice')
@@ -52,7 +52,7 @@ describe('samsa certs', () => {
     expect(node).toMatchObject({ code: 2 })
   })
 
-  it('makes what a listener shows', async () => {
+  it('creates a server certificate for the given hosts', async () => {
     const args = ['--dir', dir, '--host', 'b.example.org', '--host', '10.0.0.7']
     expect((await runSamsa(['certs', 'server', 'kafka.example.org', ...args])).code).toBe(0)
     const certificate = certificateIn('kafka.example.org.pem')
@@ -60,7 +60,7 @@ describe('samsa certs', () => {
     expect(certificate.checkIP('10.0.0.7')).toBe('10.0.0.7')
   })
 
-  it('writes over nothing, and says which authority is missing', async () => {
+  it('overwrites no file, and names a missing CA', async () => {
     const again = await runSamsa(['certs', 'ca', 'nodes', '--dir', dir])
     expect(again).toMatchObject({ code: 1 })
     expect(again.stderr).toContain('nodes-ca.pem is there already')
@@ -70,7 +70,7 @@ describe('samsa certs', () => {
     expect((await runSamsa(['certs', 'ca', '../x', '--dir', dir])).code).toBe(2)
   })
 
-  it('shows whom certificates are for and when they end, and no key', async () => {
+  it('shows the subject and expiry of certificates, and no private key', async () => {
     await runSamsa(['certs', 'node', '7', '--dir', dir, '--days', '20'])
     const files = [at('node-7.pem'), at('nodes-ca.pem')]
     const { stdout, code } = await runSamsa(['certs', 'show', ...files, '--json'])

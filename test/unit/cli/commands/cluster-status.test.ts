@@ -70,7 +70,7 @@ describe('the nodes of a cluster', () => {
     ])
   })
 
-  it('carry what the partitions say', () => {
+  it('have counts of leaders, replicas and out-of-sync replicas', () => {
     expect(nodes).toMatchObject([
       { leaders: 2, replicas: 2, outOfSync: 0, usedBytes: 5 },
       { leaders: 0, replicas: 2, outOfSync: 1, usedBytes: null },
@@ -79,7 +79,7 @@ describe('the nodes of a cluster', () => {
     ])
   })
 
-  it('have their troubles told, the worst of the partitions first', () => {
+  it('have their problems listed, then those of partitions, worst first', () => {
     const health = healthOf(
       [
         ...partitions,
@@ -110,7 +110,7 @@ describe('the nodes of a cluster', () => {
     ])
   })
 
-  it('are well when there is nothing to tell', () => {
+  it('have no problems listed if healthy; a cluster without brokers has one', () => {
     const well = nodesOf({
       state: { ...state, brokers: [broker(1)] },
       quorum,
@@ -124,7 +124,7 @@ describe('the nodes of a cluster', () => {
 })
 
 describe('topics with fewer replicas than they could have', () => {
-  it('are named, with what mends them', () => {
+  it('are named, with the command that adds the replicas', () => {
     const few = [
       partition('b', 0, { replicas: [1], isr: [1] }),
       partition('a', 0, { replicas: [1, 2, 3] }),
@@ -139,7 +139,7 @@ describe('topics with fewer replicas than they could have', () => {
     expect(hintsOf({ replicationFactor: 1, topics: topicsBelow(few, 1) })).toEqual([])
   })
 
-  it('are counted where they are many', () => {
+  it('are named up to five, and the rest counted', () => {
     const topics = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
     expect(hintsOf({ replicationFactor: 2, topics })[0]).toContain('a, b, c, d, e, and 2 more')
   })

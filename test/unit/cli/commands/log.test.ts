@@ -64,7 +64,7 @@ describe('samsa log', () => {
     expect(existsSync(out)).toBe(false)
   })
 
-  it('keys tells which keys are needed, and by how many segments', async () => {
+  it('keys lists the keys that are needed, and by how many segments', async () => {
     const { stdout } = await runSamsa(['log', 'keys', dir, '--json'])
     expect(new Set(JSON.parse(stdout))).toEqual(
       new Set([

@@ -32,7 +32,7 @@ function plan(...args: string[]) {
   return runSamsa(['partition', 'directories', ...args, '-b', `127.0.0.1:${broker.port}`])
 }
 
-it.each(['--to', '--empty'])('refuses %s with an end that two directories have', async (option) => {
+it.each(['--to', '--empty'])('refuses %s with an ambiguous path suffix', async (option) => {
   const { code, stderr } = await plan(option, 'data')
   expect(stderr).toContain('/disk1/data, /disk2/data')
   expect(code).toBe(1)
@@ -41,7 +41,7 @@ it.each(['--to', '--empty'])('refuses %s with an end that two directories have',
 it.each([
   ['--to', 'disk1/data'],
   ['--empty', '/disk2/data'],
-])('takes %s %s, which names one', async (option, name) => {
+])('accepts %s %s, which matches one directory', async (option, name) => {
   const { stdout } = await plan(option, name, '--json')
   expect(JSON.parse(stdout)).toMatchObject({ moves: [{ to: '/disk1/data' }] })
 })

@@ -123,7 +123,7 @@ it('fails when a move was cancelled while it waited', async () => {
   expect(code).toBe(1)
 }, 30_000)
 
-it('waits for a broker that does not know of the end of a move yet', async () => {
+it('waits for a broker whose metadata does not show the finished move yet', async () => {
   moving.clear()
   isCarriedOut = false
   const { metadata } = broker.handlers

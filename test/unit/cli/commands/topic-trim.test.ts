@@ -34,14 +34,14 @@ const trims = async (before: string) => {
   return found.map(({ to }) => to)
 }
 
-it('goes up to an offset that each partition has, or to the end where that is said', async () => {
+it('resolves absolute and relative offsets, and "end", for each partition', async () => {
   expect(await trims('50')).toEqual([50, 50])
   expect(await trims('5')).toEqual([10, 10])
   expect(await trims('-20')).toEqual([80, 30])
   expect(await trims('end')).toEqual([100, 50])
 })
 
-it.each(['51', '1767225600'])('deletes nothing before offset %s, which is not there', (before) =>
+it.each(['51', '1767225600'])('deletes nothing if offset %s is past the log end', (before) =>
   expect(trims(before)).rejects.toThrow(/nothing was deleted: partition orders-[01] ends at/),
 )
 

@@ -24,8 +24,8 @@ async function printed(print: (io: Io) => Promise<void>): Promise<string> {
   return (stdout.read() as Buffer).toString()
 }
 
-describe('a plan in print', () => {
-  it('says what moves where and what each broker carries then', async () => {
+describe('a printed plan', () => {
+  it('lists the moves, and the load of each broker before and after', async () => {
     const plan = makePlan(request)
     expect(await printed((io) => printPlan(io, plan))).toBe(`2 partitions change, 5.0 kB to copy
 PARTITION  FROM  TO  SIZE
@@ -46,13 +46,13 @@ BROKER  REPLICAS  PREFERRED LEADER  DATA               LED
 })
 
 describe('a plan in a file', () => {
-  it('is what was printed', () => {
+  it('is read back with the same moves', () => {
     const plan = makePlan(request)
     const wanted = parsePlanFile(JSON.stringify(planJson(plan)))
     expect(givenPlan(request, wanted).moves).toEqual(plan.moves)
   })
 
-  it("is Kafka's form, whatever else is in it", () => {
+  it("may be in Kafka's format, whose extra fields are ignored", () => {
     const text = `{"version":1,"partitions":[
       {"topic":"orders","partition":2,"replicas":[3,2],"log_dirs":["any","any"]}]}`
     const { moves, copiedBytes } = givenPlan(request, parsePlanFile(text))
@@ -78,20 +78,20 @@ describe('a plan in a file', () => {
     [{ topic: 'orders', index: 0, replicas: [7] }, 'there is no broker 7'],
     [{ topic: 'orders', index: 0, replicas: [] }, 'must be different brokers'],
     [{ topic: 'orders', index: 0, replicas: [2, 2] }, 'must be different brokers'],
-  ])('is refused when the cluster has no such thing: %j', (wanted, why) => {
+  ])('is refused for an unknown partition or broker, or invalid replicas: %j', (wanted, why) => {
     expect(() => givenPlan(request, [wanted])).toThrow(why)
   })
 })
 
 describe('makePlan', () => {
-  it('refuses what too few brokers cannot hold', () => {
+  it('refuses a plan with too few brokers', () => {
     expect(() => makePlan({ ...request, targets: [] })).toThrow('no broker to plan for')
     expect(() => makePlan({ ...request, replicationFactor: 3 })).toThrow(
       'orders-0 needs more brokers than the 2 that it may be on',
     )
   })
 
-  it('drops other replicas than the leader when there are to be fewer', () => {
+  it('prefers to drop non-leader replicas when lowering the replication factor', () => {
     const wide = partitions.map((one) => ({ ...one, replicas: [3, 1, 2], leader: 2 }))
     const plan = makePlan({ brokers, partitions: wide, targets: [1, 2, 3], replicationFactor: 1 })
     // Broker 2 led every partition; the plan spreads the leaders.

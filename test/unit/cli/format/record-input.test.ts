@@ -47,7 +47,7 @@ describe('lines', () => {
     expect(() => readAll('line', 'a:b\nnothing\n', options)).toThrow('record 2 of the input')
   })
 
-  it('take the key by a pattern over several lines of text, and leave the value as it is', () => {
+  it('take the key from a multi-line record by pattern, and keep the value whole', () => {
     const stanzas = 'Package: one\nSize: 1\n\nSize: 2\nPackage: two\n\n'
     const records = readAll('line', stanzas, {
       delimiter: Buffer.from('\n\n'),
@@ -59,7 +59,7 @@ describe('lines', () => {
     ])
   })
 
-  it('match patterns byte for byte in text that is no ASCII', () => {
+  it('match patterns byte by byte in non-ASCII text', () => {
     const records = readAll('line', 'Größe=ü\n', { keyPattern: bytePattern('^Größe=(.)') })
     // The first of the two bytes of ü: patterns match bytes.
     expect(records[0]?.key?.toString('hex')).toBe('c3')
@@ -67,7 +67,7 @@ describe('lines', () => {
     expect(whole[0]?.key?.toString()).toBe('ü')
   })
 
-  it('make null of the text for it, in key and value', () => {
+  it('turn the null text into a null key or value', () => {
     const options = { keySeparator: Buffer.from('='), nullText: Buffer.from('NULL') }
     expect(values(readAll('line', 'NULL=v\nk=NULL\n', options))).toEqual([
       [null, 'v'],
@@ -75,7 +75,7 @@ describe('lines', () => {
     ])
   })
 
-  it('open with headers when these are asked for', () => {
+  it('start with headers if headers are enabled', () => {
     const [record] = readAll('line', 'a:1,b:\tvalue\n', { headers: true })
     expect(record?.headers.map(({ key, value }) => [key, value?.toString()])).toEqual([
       ['a', '1'],
@@ -126,8 +126,8 @@ describe('JSON', () => {
   })
 })
 
-describe('JSON as people have it', () => {
-  it('is an array over several lines, with blank ones, Windows line ends and a mark in front', () => {
+describe('hand-written JSON', () => {
+  it('may be a multi-line array with blank lines, CRLF and a byte order mark', () => {
     const records = [
       { key: 'a', value: '{"x":[1]}' },
       { key: 'b', value: 'c' },
@@ -137,7 +137,7 @@ describe('JSON as people have it', () => {
     expect(() => readAll('json', '[{"key":"a"}')).toThrow('within its array')
   })
 
-  it('has headers as an object', () => {
+  it('may have headers as an object', () => {
     const [record] = readAll('json', '{"headers":{"trace":"1","none":null}}')
     expect(record?.headers).toEqual([
       { key: 'trace', value: Buffer.from('1') },
@@ -147,17 +147,17 @@ describe('JSON as people have it', () => {
 })
 
 describe('length-prefixed bytes', () => {
-  it('refuse to end within a record', () => {
+  it('are refused if they end within a record', () => {
     expect(() => readAll('length-prefixed', Buffer.from([0, 0, 0, 5, 1]))).toThrow(
       'within record 1',
     )
   })
 
-  it('refuse sizes that cannot be', () => {
+  it('are refused with an impossible size', () => {
     expect(() => readAll('length-prefixed', 'plain text')).toThrow('is the input length-prefixed?')
   })
 
-  it('refuse a number of headers that cannot be', () => {
+  it('are refused with an impossible header count', () => {
     expect(() => readAll('length-prefixed', 'plain text', { headers: true })).toThrow('headers')
   })
 })

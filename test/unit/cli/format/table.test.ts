@@ -24,13 +24,13 @@ const text = 'GROUP    LAG  STATE\nbilling   12  Stable\nshop       0  -\n'
 const tableFor = (stdoutIsTerminal: boolean, env: Record<string, string> = {}) =>
   formatTable(columns, rows, paintFor({ stdoutIsTerminal, env }))
 
-it('has colours on a terminal, which change no column', () => {
+it('a table has colours on a terminal, which do not shift its columns', () => {
   const shown = tableFor(true)
   expect(shown).toContain('\u001b[33m12')
   expect(stripVTControlCharacters(shown)).toBe(text)
 })
 
-it('has none in a pipe, with NO_COLOR, and where the terminal knows none', () => {
+it('a table has no colours in a pipe, with NO_COLOR, or with TERM=dumb', () => {
   expect(tableFor(false)).toBe(text)
   expect(tableFor(true, { NO_COLOR: '1' })).toBe(text)
   expect(tableFor(true, { TERM: 'dumb' })).toBe(text)

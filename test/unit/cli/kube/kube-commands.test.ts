@@ -36,7 +36,7 @@ const kubectl = (command: string, ...args: string[]) =>
 const place = (collection: string, name: string) => ({ collection, namespace: 'ns', name })
 
 describe('kubectl samsa status', () => {
-  it('tells how the cluster stands, and what a roll waits for', async () => {
+  it('shows the state of the cluster, and what a rolling restart waits for', async () => {
     stage.create(specOf({ updatePolicy: { type: 'OnApproval' } }))
     await stage.settle()
     const config = { 'socket.listen.backlog.size': 99 }
@@ -72,7 +72,7 @@ describe('kubectl samsa status', () => {
     expect(missing.stderr).toContain('the API server cannot be found')
   })
 
-  it('has help, as all the others', async () => {
+  it('has help, like the other kube commands', async () => {
     const { stdout } = await runSamsa(['kube', '--help'])
     const names = ['status', 'topics', 'restart', 'pause', 'approve', 'reassign', 'report']
     for (const name of names) {
@@ -85,7 +85,7 @@ describe('kubectl samsa status', () => {
 })
 
 describe('kubectl samsa restart', () => {
-  it('has all pods replaced, or one', async () => {
+  it('replaces one pod, or all', async () => {
     stage.create()
     await stage.settle()
     const before = stage.podUids()
@@ -102,7 +102,7 @@ describe('kubectl samsa restart', () => {
 })
 
 describe('kubectl samsa approve', () => {
-  it('lets a roll go that waits, and nothing else', async () => {
+  it('releases a pending rolling restart, and fails if no approval is needed', async () => {
     const policy = { updatePolicy: { type: 'OnApproval' } }
     stage.create(specOf(policy))
     await stage.settle()
@@ -118,7 +118,7 @@ describe('kubectl samsa approve', () => {
 })
 
 describe('kubectl samsa pause and resume', () => {
-  it('have the operator leave the cluster alone, and not any more', async () => {
+  it("stop and restart the operator's reconciliation of the cluster", async () => {
     stage.create()
     await stage.settle()
     await kubectl('pause')
@@ -133,7 +133,7 @@ describe('kubectl samsa pause and resume', () => {
 })
 
 describe('kubectl samsa reassign', () => {
-  it('has replicas spread evenly, once for each time that it is called', async () => {
+  it('spreads replicas evenly, once per call', async () => {
     stage.create(specOf({ topics: [{ name: 't', partitions: 6, replicas: 1 }] }))
     await stage.settle()
     const topic = stage.cluster.topics.get('t')
@@ -153,7 +153,7 @@ describe('kubectl samsa reassign', () => {
 })
 
 describe('kubectl samsa topics', () => {
-  it('lists those of the cluster, wherever they are', async () => {
+  it('lists the topics of the cluster, in one namespace or all', async () => {
     stage.create()
     const topic = (name: string, namespace: string, cluster: string) => {
       const place = { collection: 'samsa.io/v1/kafkatopics', namespace, name }
@@ -174,7 +174,7 @@ describe('kubectl samsa topics', () => {
 })
 
 describe('kubectl samsa report', () => {
-  it('has what helps, and no secret', async () => {
+  it("contains the cluster's resources, and no secret", async () => {
     const env = [
       { name: 'DB_PASSWORD', value: 'hunter2' },
       { name: 'REGION', value: 'north' },

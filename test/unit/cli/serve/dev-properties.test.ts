@@ -55,7 +55,7 @@ describe('devProperties', () => {
     expect(config.listeners.map(({ port }) => port)).toEqual([9192])
   })
 
-  it('comes out the same from its own text', () => {
+  it('leaves its own output unchanged', () => {
     const text = devProperties(node, undefined)
     expect(devProperties(node, text)).toBe(text)
   })
@@ -89,7 +89,7 @@ describe('devProperties of several nodes', () => {
     })
   })
 
-  it('follows the number of nodes, but for what the user changed, added or took out', () => {
+  it('adapts to the node count, except for lines the user changed, added or removed', () => {
     const one = devProperties(member(1, 1), undefined)
       .replace('transaction.state.log.min.isr=1', 'transaction.state.log.min.isr=3')
       .replace('offsets.topic.replication.factor=1\n', '')

@@ -9,7 +9,7 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-it('is written again once there is room, and says how many lines are missing', async () => {
+it('logging resumes once the disk has space, and reports how many lines were lost', async () => {
   let isFull = true
   let written = ''
   type Done = (error: Error | null, count: number) => void

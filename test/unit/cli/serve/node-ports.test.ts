@@ -16,7 +16,7 @@ async function take(port: number): Promise<void> {
   await new Promise<void>((resolve) => void server.listen({ host, port }, resolve))
 }
 
-it('each port is told of by the setting that asks for it', async () => {
+it('reports a port in use with the setting that configures it', async () => {
   const first = await freePort([1, 2, 3])
   const text = [
     'process.roles=broker,controller',
@@ -42,7 +42,7 @@ it('each port is told of by the setting that asks for it', async () => {
   }
 })
 
-it('two settings with one port are told of, and ports that the system chooses are not', async () => {
+it('refuses two settings with the same port, and does not check port 0', async () => {
   const port = await freePort()
   const uses = [
     { host, port, setting: 'samsa.grpc.listener' },

@@ -16,14 +16,14 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true }))
 
 describe('pid file', () => {
-  it('holds the id of this process and goes with it', () => {
+  it('holds the id of this process, which can remove it', () => {
     writePidFile(file)
     expect(readFileSync(file, 'utf8')).toBe(`${process.pid}\n`)
     removePidFile(file)
     expect(existsSync(file)).toBe(false)
   })
 
-  it("is left alone when it is another's by now", () => {
+  it('is not removed if it holds the id of another process', () => {
     writeFileSync(file, '1234567\n')
     removePidFile(file)
     expect(existsSync(file)).toBe(true)

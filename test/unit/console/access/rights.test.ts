@@ -17,8 +17,8 @@ const acl = (of: Partial<Acl>): Acl => ({
 const ask = (acls: readonly Acl[], operation: Acl['operation'] = 'Read', resourceName = 'orders') =>
   answerOf(acls, { principal: 'User:billing', operation, resourceType: 'topic', resourceName })
 
-describe('the answer', () => {
-  it('is yes by an entry of the name, of a prefix, of all topics or of everybody', () => {
+describe('the access check', () => {
+  it('allows by a literal, prefixed or wildcard ACL', () => {
     for (const one of [
       acl({}),
       acl({ patternType: 'prefixed', resourceName: 'ord' }),
@@ -30,12 +30,12 @@ describe('the answer', () => {
     }
   })
 
-  it('is no by a denial, whatever else allows it', () => {
+  it('denies by a deny ACL, whatever else allows access', () => {
     const denial = acl({ permission: 'deny', patternType: 'prefixed', resourceName: 'o' })
     expect(ask([acl({}), denial])).toMatchObject({ isAllowed: false, because: denial })
   })
 
-  it('is no for others, other things and other names', () => {
+  it('denies other principals, operations, resource names and resource types', () => {
     expect(ask([acl({ principal: 'User:shop' })]).isAllowed).toBe(false)
     expect(ask([acl({})], 'Write').isAllowed).toBe(false)
     expect(ask([acl({})], 'Read', 'orders-eu').isAllowed).toBe(false)
@@ -43,7 +43,7 @@ describe('the answer', () => {
     expect(ask([]).reason).toContain('super users')
   })
 
-  it('knows that who reads may describe, but not the reverse', () => {
+  it('lets Read imply Describe, but not the reverse', () => {
     expect(ask([acl({})], 'Describe')).toMatchObject({
       isAllowed: true,
       reason: 'The right to Read brings it.',
@@ -51,7 +51,7 @@ describe('the answer', () => {
     expect(ask([acl({ operation: 'Describe' })]).isAllowed).toBe(false)
   })
 
-  it('says from where, if not from everywhere', () => {
+  it('names the host if an ACL applies to one host only', () => {
     expect(ask([acl({ host: '10.0.0.1' })]).reason).toContain('only from 10.0.0.1')
     const denial = acl({ permission: 'deny', host: '10.0.0.1' })
     expect(ask([denial, acl({})])).toMatchObject({
@@ -62,7 +62,7 @@ describe('the answer', () => {
   })
 })
 
-it('tells who may do what to a topic', () => {
+it('lists the allowed operations of each principal on a topic', () => {
   const acls = [
     acl({}),
     acl({ principal: 'User:shop', operation: 'Write', patternType: 'prefixed', resourceName: 'o' }),
@@ -75,7 +75,7 @@ it('tells who may do what to a topic', () => {
   ])
 })
 
-it('the users of a topic do not multiply the work for the entries of other topics', () => {
+it("the work spent on ACLs of other topics does not grow with a topic's users", () => {
   const looksAt = (users: number) => {
     let looks = 0
     const other = {

@@ -39,11 +39,11 @@ async function setPassword(fields: Readonly<Record<string, unknown>>): Promise<n
   return set.sort((a, b) => a - b)
 }
 
-it('a new password leaves no way in with the old one', async () => {
+it('a new password replaces the old one for both SCRAM mechanisms', async () => {
   expect(await setPassword({ name: 'alice' })).toEqual([1, 2])
 })
 
-it('a new user takes the name of no other', async () => {
+it('a new user cannot take the name of an existing one', async () => {
   expect(await setPassword({ name: 'bob', isNew: true })).toEqual([2])
   await expect(setPassword({ name: 'alice', isNew: true })).rejects.toThrow('there is a user alice')
 })

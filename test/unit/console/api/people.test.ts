@@ -57,13 +57,13 @@ describe('a person who has logged in', () => {
     expect(rows).toMatchObject([{ groupId: 'billing', topics: ['orders'], lag: 90 }])
   })
 
-  it('is told no lag of a group that has committed nothing', async () => {
+  it('sees no lag for a group that has committed nothing', async () => {
     const survey = async () => surveyOf(['orders'], { billing: [] })
     const rows = await answer({ path: '/api/groups', topics, answers, survey })
     expect(rows).toMatchObject([{ groupId: 'billing', lag: null }])
   })
 
-  it('works on while the brokers refuse the user of the console', async () => {
+  it("can list topics and groups while the brokers refuse the console's user", async () => {
     const survey = () => Promise.reject(new AuthenticationError('the password is wrong'))
     expect(await answer({ path: '/api/topics', topics, answers, survey })).toHaveLength(2)
     const rows = await answer({ path: '/api/groups', topics, answers, survey })
@@ -101,7 +101,7 @@ describe('the lag of a group that also reads a topic which the person may not se
     return await route?.handle(callOf({ cluster, watch, isOther: true, ...given }))
   }
 
-  it('is without that topic in the overview', async () => {
+  it('excludes that topic in the overview', async () => {
     expect(await asked('/api/overview')).toMatchObject({ behind: [{ lag: 90 }, { lag: 90 }] })
   })
 
@@ -120,7 +120,7 @@ describe('the lag of a group that also reads a topic which the person may not se
   })
 })
 
-it('the page of a share group says where it begins, as it has committed nothing', async () => {
+it('the page of a share group shows its start offsets as the committed offsets', async () => {
   const share = { groupId: 'queue', errorCode: 0, groupState: 'Empty', assignorName: 'simple' }
   const partitions = [{ partitionIndex: 0, startOffset: 7, lag: 3, errorCode: 0 }]
   const view = await answer({

@@ -9,7 +9,7 @@ import { fakeCluster, fakeTopic } from '../../../support/fake-cluster.ts'
 it.each([
   ['/api/topics/:topic/records', ''],
   ['/api/topics/:topic/record', 'partition=0&offset=5'],
-])('%s asks no broker for records that nobody waits for', async (path, query) => {
+])('%s fetches no records after the browser has disconnected', async (path, query) => {
   const fetch = vi.fn()
   const listOffsets = () => ({
     topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, offset: 9 }] }],

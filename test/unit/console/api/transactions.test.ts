@@ -61,25 +61,25 @@ async function hanging(given: Given): Promise<number[]> {
 
 const one = { producerId: 0, startOffset: 5 }
 
-it('hangs: open in the partition, and ended or never there for its coordinator', async () => {
+it('a transaction hangs if open in the partition but not for its coordinator', async () => {
   expect(await hanging({ open: () => [one], state: 'CompleteAbort', isKnown: false })).toEqual([0])
   expect(await hanging({ open: () => [one], state: 'Ongoing', isKnown: false })).toEqual([0])
 })
 
-it('does not hang: under way, also beside more than are described', async () => {
+it('ongoing transactions do not hang, even if there are too many to describe', async () => {
   const producers = 150
   const open = () => Array.from({ length: producers }, (_, producerId) => ({ ...one, producerId }))
   expect(await hanging({ open, state: 'Ongoing', isKnown: true, producers })).toEqual([])
 })
 
-it('does not hang: it ended while the coordinator was asked, and the next one has begun', async () => {
+it('a transaction does not hang if it ended and the next began during the check', async () => {
   let asked = 0
   const open = () => [{ ...one, startOffset: 5 + asked++ }]
   expect(await hanging({ open, state: 'CompleteCommit', isKnown: false })).toEqual([])
   expect(asked).toBe(2)
 })
 
-it('may not hang: of a producer that is not shown, until every coordinator had ended it', async () => {
+it('a transaction of an unlisted producer hangs only once it must have timed out', async () => {
   const given = { open: () => [one], state: '', isKnown: false, producers: 0 }
   expect(await hanging(given)).toEqual([])
   expect(await hanging({ ...given, lastTimestamp: Date.now() - 3_600_000 })).toEqual([0])

@@ -3,7 +3,7 @@
 import { answerIn } from '@samsa/console/app/answer'
 import { expect, it } from 'vitest'
 
-it('gives the JSON of an answer, and the reason of a refusal', async () => {
+it('returns the JSON of a response, and throws the reason of an error response', async () => {
   expect(await answerIn(Response.json([1]))).toEqual([1])
   const refused = answerIn(Response.json({ error: 'log in first' }, { status: 401 }))
   await expect(refused).rejects.toMatchObject({ status: 401, message: 'log in first' })

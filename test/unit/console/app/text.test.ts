@@ -27,7 +27,7 @@ it('says when a group will have read everything', () => {
 })
 
 describe('numbers', () => {
-  it('have three digits at most, and their unit', () => {
+  it('are shown with at most three digits and a unit', () => {
     expect([0, 0.25, 9, 12.4, 999, 999.6, 1_500, 12_345, 2_000_000].map(short)).toEqual([
       '0',
       '0.3',
@@ -43,7 +43,7 @@ describe('numbers', () => {
     expect(count(1234567)).toBe('1,234,567')
   })
 
-  it('are times that last', () => {
+  it('are formatted as durations', () => {
     expect([400, 59_000, 61_000, 3_700_000, 36_000_000, 200_000_000].map(duration)).toEqual([
       '0 s',
       '59 s',
@@ -54,7 +54,7 @@ describe('numbers', () => {
     ])
   })
 
-  it('are moments, with the date where it is another day', () => {
+  it('are formatted as times, with the date if it is not today', () => {
     const at = new Date(2026, 0, 31, 9, 5, 7, 42).getTime()
     expect(time(at, at, true)).toBe('09:05:07.042')
     expect(time(at, at + 86_400_000)).toBe('2026-01-31 09:05:07')
@@ -64,7 +64,7 @@ describe('numbers', () => {
 })
 
 describe('text of records', () => {
-  it('shows what would not be seen, or would turn what stands around it', () => {
+  it('escapes control, invisible and bidirectional characters', () => {
     expect(visible('a\u0000b\u001b[31m')).toBe('a⟨00⟩b⟨1B⟩[31m')
     expect(visible('txt\u202egnp.exe\u200b\ufeff')).toBe('txt⟨202E⟩gnp.exe⟨200B⟩⟨FEFF⟩')
     expect(visible('a\nb\tc', true)).toBe('a\nb\tc')
@@ -73,13 +73,13 @@ describe('text of records', () => {
   })
 })
 
-it('a command that is copied from the page gives a value as it was typed', () => {
+it('quotes a value for the shell in a command copied from the page', () => {
   expect(shellWord('retention.ms=3600000')).toBe('retention.ms=3600000')
   expect(shellWord("x=a b; $(c) 'd'")).toBe(`'x=a b; $(c) '\\''d'\\'''`)
 })
 
 describe('JSON', () => {
-  it('is set out in lines, and keeps numbers that a parser would round', () => {
+  it('is pretty-printed, and keeps numbers that a parser would round', () => {
     const pieces = jsonPieces('{"id":12345678901234567890,"a":[1,{}],"b":[],"c":"x:\\"y"}')
     expect(pieces?.map(({ text }) => text).join('')).toBe(
       '{\n  "id": 12345678901234567890,\n  "a": [\n    1,\n    {}\n  ],\n  "b": [],\n  "c": "x:\\"y"\n}',
@@ -92,7 +92,7 @@ describe('JSON', () => {
     ])
   })
 
-  it('means the same as before, whatever it is', () => {
+  it('parses to the same value after formatting', () => {
     fc.assert(
       fc.property(fc.json(), (text) => {
         const shown = jsonPieces(text)
@@ -103,11 +103,11 @@ describe('JSON', () => {
     )
   })
 
-  it('is nothing else', () => expect(jsonPieces('{"a":')).toBeUndefined())
+  it('is not formatted if it is invalid', () => expect(jsonPieces('{"a":')).toBeUndefined())
 })
 
 describe('bytes', () => {
-  it('come back from base64, as text or as digits', () => {
+  it('are decoded from base64, and shown as text or as a hex dump', () => {
     const bytes = fromBase64(Buffer.from('hello <b>').toString('base64'))
     expect(textOf(bytes)).toBe('hello <b>')
     expect(hexLines(bytes, 10)).toBe(

@@ -55,7 +55,7 @@ const after: Survey = {
 }
 
 describe('rates', () => {
-  it('are of a second: written by the ends of the logs, read by what groups commit', () => {
+  it('are per second: writes from log end offsets, reads from committed offsets', () => {
     const { total, topics, lags } = measure(before, after)
     expect(total).toEqual({ recordsIn: 20, bytesIn: 500, recordsOut: 3, bytesOut: 90, lag: 210 })
     expect(topics.get('orders')).toEqual({ records: 20, bytes: 500 })
@@ -67,14 +67,14 @@ describe('rates', () => {
     expect(total).toMatchObject({ recordsOut: 3, bytesOut: 0 })
   })
 
-  it('are not below 0 where a topic was made anew or records were deleted', () => {
+  it('are not negative after a topic was recreated or records were deleted', () => {
     const { total } = measure(after, { ...before, timeMs: 30_000 })
     expect(total).toMatchObject({ recordsIn: 0, bytesIn: 0, recordsOut: 0 })
   })
 })
 
 describe('changes', () => {
-  it('are told of brokers, topics and groups', () => {
+  it('are reported for brokers, topics and groups', () => {
     expect(changesBetween(before, after).map(({ text }) => text)).toEqual([
       'Broker 2 has gone',
       'Broker 3 has joined',
@@ -85,7 +85,7 @@ describe('changes', () => {
     ])
   })
 
-  it('are none where nothing has changed', () => {
+  it('are empty for identical samples', () => {
     expect(changesBetween(before, before)).toEqual([])
   })
 })

@@ -7,7 +7,7 @@ const options = { pointsMax: 8, seriesMax: 3, keepMs: 1_000 }
 const values = (all: Record<string, number>) => new Map(Object.entries(all))
 
 describe('a timeline', () => {
-  it('gives back what it was given, with gaps where nothing was known', () => {
+  it('returns the added points, with null for missing values', () => {
     const line = new Timeline(options)
     line.add(1, values({ a: 5 }))
     line.add(2, values({ b: 7 }))
@@ -17,7 +17,7 @@ describe('a timeline', () => {
     })
   })
 
-  it('makes two points one when it is full, so that the last ones stay fine', () => {
+  it('merges pairs of points when full, and adds new ones at full resolution', () => {
     const line = new Timeline(options)
     for (let at = 1; at <= 9; at++) line.add(at, values({ a: at }))
     const { times, series } = line.read(['a'])
@@ -25,7 +25,7 @@ describe('a timeline', () => {
     expect(series.a).toEqual([1.5, 3.5, 5.5, 7.5, 9])
   })
 
-  it('forgets what is older than it keeps', () => {
+  it('drops points older than its retention', () => {
     const line = new Timeline(options)
     for (let at = 0; at < 40; at++) line.add(at * 100, values({ a: 1 }))
     const { times } = line.read([])
@@ -33,7 +33,7 @@ describe('a timeline', () => {
     expect(times.length).toBeLessThanOrEqual(options.pointsMax)
   })
 
-  it('has no series of what is never more than 0, and no more than its bound', () => {
+  it('stores no all-zero series, and at most seriesMax series', () => {
     const line = new Timeline(options)
     line.add(1, values({ idle: 0, a: 1, b: 1, c: 1, d: 1 }))
     expect(line.seriesCount).toBe(3)
@@ -43,7 +43,7 @@ describe('a timeline', () => {
     expect(line.read(['d']).series.d).toEqual([0, 4])
   })
 
-  it('tells how fast a series moves, once it has points enough', () => {
+  it('gives the slope of a series once it has enough points', () => {
     const line = new Timeline(options)
     const add = (seconds: number, lag: number) => line.add(seconds * 1_000, values({ lag }))
     add(0, 600)

@@ -17,7 +17,7 @@ function watchOf(survey: () => Promise<Survey>) {
   return { watch, onFailure }
 }
 
-it('shows its last look, and a new one after a change by way of the console', async () => {
+it('returns the cached survey, and a new one after a change made in the console', async () => {
   let looks = 0
   const { watch } = watchOf(async () => surveyOf([`topic-${++looks}`]))
   const seen = async () => (await watch.latest()).partitions.map(({ topic }) => topic)
@@ -28,7 +28,7 @@ it('shows its last look, and a new one after a change by way of the console', as
   expect(await seen()).toEqual(['topic-2'])
 })
 
-it('does not take a look that began before the change for one that shows it', async () => {
+it('does not return a survey that began before the change', async () => {
   const looks: ((survey: Survey) => void)[] = []
   const { watch } = watchOf(() => new Promise((resolve) => looks.push(resolve)))
   watch.start()
@@ -41,7 +41,7 @@ it('does not take a look that began before the change for one that shows it', as
   expect(looks).toHaveLength(2)
 })
 
-it('tells once that it cannot look, and everybody who asks', async () => {
+it('reports a failing survey once, and rejects every caller', async () => {
   const { watch, onFailure } = watchOf(() => Promise.reject(new Error('refused')))
   await expect(watch.latest()).rejects.toThrow('refused')
   await expect(watch.latest()).rejects.toThrow('refused')

@@ -21,7 +21,7 @@ const names = new Set(['console.example.com'])
 const statusOf = (request: Partial<GuardedRequest>) =>
   refusalOf({ ...own, ...request }, names)?.status
 
-describe('the name that a browser asks for', () => {
+describe('the Host header', () => {
   it.each(['127.0.0.1:14092', 'localhost:14092', '[::1]:14092', '10.1.2.3', 'console.example.com'])(
     'may be %s',
     (host) => expect(statusOf({ host })).toBeUndefined(),
@@ -46,27 +46,27 @@ describe('the name that a browser asks for', () => {
   })
 })
 
-describe('requests of other pages', () => {
-  it('are refused by Sec-Fetch-Site, of this very site too', () => {
+describe('requests from other origins', () => {
+  it('are refused by Sec-Fetch-Site, even if same-site', () => {
     expect(statusOf({ site: 'cross-site' })).toBe(403)
     expect(statusOf({ site: 'same-site' })).toBe(403)
     expect(statusOf({ ...change, site: 'none' })).toBe(403)
   })
 
-  it('are refused by Origin, which older browsers send alone', () => {
+  it('are refused by Origin if an older browser sends no Sec-Fetch-Site', () => {
     const site = undefined
     expect(statusOf({ ...change, site, origin: 'https://evil.example' })).toBe(403)
     expect(statusOf({ ...change, site, origin: 'null' })).toBe(403)
     expect(statusOf({ ...change, site, origin: 'http://127.0.0.1:8080' })).toBe(403)
   })
 
-  it('may open a page, which they cannot look into', () => {
+  it('may navigate to a page, which they cannot read', () => {
     expect(statusOf({ site: 'cross-site', isOpening: true })).toBeUndefined()
   })
 })
 
 describe('changes', () => {
-  it('come from our own pages, also through a proxy with TLS', () => {
+  it("are accepted from the console's own pages, also through a TLS proxy", () => {
     expect(statusOf(change)).toBeUndefined()
     const host = 'console.example.com'
     expect(statusOf({ ...change, host, origin: `https://${host}` })).toBeUndefined()

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 describe('routes', () => {
   const all = [get('/api/topics', async () => 1), get('/api/topics/:topic/records', async () => 2)]
 
-  it('are found by method and path, with the names in it', () => {
+  it('are found by method and path, with decoded path parameters', () => {
     expect(findRoute(all, 'GET', '/api/topics')?.names).toEqual({})
     expect(findRoute(all, 'GET', '/api/topics/a%2Fb%20c/records')?.names).toEqual({
       topic: 'a/b c',
@@ -17,11 +17,11 @@ describe('routes', () => {
     expect(findRoute(all, 'GET', '/api/topics//records')).toBeUndefined()
   })
 
-  it('are not found by what is no text', () => {
+  it('are not found for a path that is not valid UTF-8', () => {
     expect(findRoute(all, 'GET', '/api/topics/%ff/records')).toBeUndefined()
   })
 
-  it('change nothing by GET, and are refused by a read-only console where they do', () => {
+  it('are marked as changing if DELETE or POST (but for two previews), never if GET', () => {
     expect(routes.filter(({ method, changes }) => method === 'GET' && changes)).toEqual([])
     expect(routes.filter(({ method, changes }) => method === 'DELETE' && !changes)).toEqual([])
     const harmless = routes.filter(({ method, changes }) => method === 'POST' && !changes)

@@ -3,7 +3,7 @@
 import { cookieOf, secretIn } from '@samsa/console/people/cookie'
 import { expect, it } from 'vitest'
 
-it('is found among others, and is nothing for scripts and other sites', () => {
+it('the session cookie is HttpOnly and SameSite=Strict, and is found among others', () => {
   const cookie = cookieOf('s3cret', false)
   expect(cookie).toMatch(/HttpOnly; SameSite=Strict/)
   expect(secretIn(`a=b; ${cookie.split(';')[0]}; c=d`, false)).toBe('s3cret')
@@ -11,13 +11,13 @@ it('is found among others, and is nothing for scripts and other sites', () => {
   expect(secretIn(undefined, false)).toBeUndefined()
 })
 
-it('is for https alone where the console is reached so', () => {
+it('the session cookie is Secure with a __Host- prefix over https', () => {
   const cookie = cookieOf('s3cret', true)
   expect(cookie).toMatch(/^__Host-.*; Secure/)
   expect(secretIn(cookie.split(';')[0], true)).toBe('s3cret')
 })
 
-it('is not taken from another host of the domain where it is for https alone', () => {
+it('over https, a cookie without the __Host- prefix is ignored', () => {
   const [planted] = cookieOf('theirs', false).split(';')
   const [own] = cookieOf('s3cret', true).split(';')
   expect(secretIn(`${planted}; ${own}`, true)).toBe('s3cret')

@@ -18,7 +18,7 @@ it('a listing begins when the one before has ended, also by an error', async () 
   expect(await all).toMatchObject([{ reason: { message: 'refused' } }, { value: 'next' }])
 })
 
-it('one that waits for a broker holds up the next for its turn only', async () => {
+it('a slow listing delays the next by at most listingTurnMs', async () => {
   const listings = new Listings()
   const slow = Promise.withResolvers<string>()
   const [first, next] = [listings.run(() => slow.promise), listings.run(async () => 'next')]

@@ -38,7 +38,7 @@ async function personIn(people: People, secret: string): Promise<Person> {
   return person
 }
 
-it('after a log-out a request that was still waiting does not connect with the password', async () => {
+it('after a log-out, a pending request does not connect with the password', async () => {
   const broker = createServer((socket) => socket.destroy())
   const connected = vi.fn()
   broker.on('connection', connected).listen(0, '127.0.0.1')
@@ -55,7 +55,7 @@ it('after a log-out a request that was still waiting does not connect with the p
   expect(refusal).toMatchObject({ status: 401 })
 })
 
-it('a user with all sessions gives up the least recently used one for another user', async () => {
+it('a user holding all sessions loses the least recently used one to another user', async () => {
   const people = peopleOf()
   const secrets: string[] = []
   while (secrets.length < peopleMax) secrets.push(await people.logIn('ann', 'secret', 0))
@@ -65,7 +65,7 @@ it('a user with all sessions gives up the least recently used one for another us
   expect(await endedOf(people, secrets, 3)).toEqual([secrets[1]])
 })
 
-it('nobody loses their only session, and nobody loses one to a wrong password', async () => {
+it("never evicts a user's only session, and evicts none for a failed log-in", async () => {
   const people = peopleOf()
   const secrets: string[] = []
   for (let n = 0; n < peopleMax; n++)
@@ -94,7 +94,7 @@ it('keeps a session if a broker breaks off the TLS handshake of its check', asyn
   expect(await endedOf(people, [secret], passwordCheckMs)).toEqual([])
 })
 
-it('gives all sessions of a user one limit of requests', async () => {
+it('shares one request limit among all sessions of a user', async () => {
   const people = peopleOf()
   const limitOf = async (name: string) =>
     (await personIn(people, await people.logIn(name, 'secret', 0))).requests

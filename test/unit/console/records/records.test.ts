@@ -6,7 +6,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 
 describe('a preview', () => {
-  it('is text where it is text, also where a character is cut', () => {
+  it('is text for UTF-8, even if truncation splits a character', () => {
     expect(previewOf(Buffer.from('Grüße'))).toEqual({ kind: 'text', text: 'Grüße', bytes: 7 })
     const long = Buffer.from('ü'.repeat(1_000))
     expect(previewOf(long.subarray(1))?.kind).toBe('binary')
@@ -16,7 +16,7 @@ describe('a preview', () => {
     })
   })
 
-  it('is digits where it is none', () => {
+  it('is hex for binary data', () => {
     expect(previewOf(Buffer.from([0, 255, 16]))).toEqual({
       kind: 'binary',
       text: '00 ff 10',
@@ -25,7 +25,7 @@ describe('a preview', () => {
     expect(previewOf(Buffer.alloc(50))?.kind).toBe('binary')
   })
 
-  it('tells null from empty', () => {
+  it('distinguishes null from empty', () => {
     expect(previewOf(null)).toBeNull()
     expect(previewOf(Buffer.alloc(0))).toEqual({ kind: 'text', text: '', bytes: 0 })
   })

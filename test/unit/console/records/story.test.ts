@@ -15,7 +15,7 @@ const given = {
   '__dlq.errors.reason': 'rejected',
 }
 
-it('leads from a dead letter to its record', () => {
+it('links a dead letter to its original record', () => {
   expect(storyOf(recordOf(given))).toEqual({
     kind: 'given up',
     group: 'mailers',
@@ -25,7 +25,7 @@ it('leads from a dead letter to its record', () => {
   })
 })
 
-it('leads to the topic where the place is none', () => {
+it('links only to the topic if the offset header is invalid', () => {
   const odd = { ...given, '__dlq.errors.offset': '<b>1</b>' }
   expect(storyOf(recordOf(odd))).toMatchObject({ topic: 'mails', place: null })
 })
@@ -35,7 +35,7 @@ it('says when a record is due', () => {
   expect(storyOf(recordOf({ 'x-deliver-at': '9000' }))).toEqual({ kind: 'due', atMs: 9_000 })
 })
 
-it('has nothing to say of other records, and of headers that mean nothing', () => {
+it('returns null for ordinary records and for invalid headers', () => {
   expect(storyOf(recordOf({ 'x-delay-ms': 'soon' }))).toBeNull()
   expect(storyOf(recordOf({}))).toBeNull()
 })

@@ -16,7 +16,7 @@ import { MemoryDisk } from '../../../../support/disk/memory-disk.ts'
 const afterKill = async (disk: MemoryDisk) =>
   openLog(await openManager(disk.afterCrash('process', () => 0)))
 
-it('knows a resent batch after retention has taken the active segment', async () => {
+it('detects a duplicate batch after retention has deleted the active segment', async () => {
   const disk = new MemoryDisk()
   const time = new FakeTime()
   const manager = await openManager(disk, { time })
@@ -30,7 +30,7 @@ it('knows a resent batch after retention has taken the active segment', async ()
   expect(again).toMatchObject({ duplicate: true, baseOffset: 0 })
 })
 
-it('has no transaction of the records that a follower was dropping', async () => {
+it('a crash during a full truncation leaves no open transaction behind', async () => {
   for (let at = 0, isCrashed = true; isCrashed; at++) {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk), { segmentBytes: 100 })

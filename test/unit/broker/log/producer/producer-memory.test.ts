@@ -29,7 +29,7 @@ function write(log: PartitionLog, producerId: number, sequence = 0, as: AppendOp
   return log.append(sequencedBatch({ producerId, sequence }), as)
 }
 
-it('refuses new producers in any log, and serves all others', async () => {
+it('at the limit, refuses new client producers in any log, and serves all others', async () => {
   const events = new RecordedEvents()
   const { one, other } = await open(2, { events })
   write(one, 1)
@@ -45,7 +45,7 @@ it('refuses new producers in any log, and serves all others', async () => {
   expect(warnings).toMatchObject([{ message: 'new producers are refused for lack of memory' }])
 })
 
-it('has room a minute after the expiry is lowered, and keeps the order of batches', async () => {
+it('admits producers a minute after the expiry is lowered, keeping batch order', async () => {
   const time = new FakeTime()
   const config = { producerIdExpirationMs: 86_400_000 }
   const { one } = await open(1, { time, config })
@@ -70,7 +70,7 @@ it('counts producers that it did not admit, such as those of a follower', async 
   expect(() => write(one, 100)).toThrow(refusal)
 })
 
-it('counts producers whose transaction is being verified, once', async () => {
+it('counts a producer whose transaction is being verified exactly once', async () => {
   const time = new FakeTime()
   const { one } = await open(2, { time })
   const guardOf = (producerId: number) => one.guardFor({ producerId, epoch: 0, sequence: 0 })
@@ -98,7 +98,7 @@ it('at the limit, forgets the verifications that no client retries', async () =>
   expect(guardOf(1)).toBe(retried)
 })
 
-it('loads more producers than it has room for', async () => {
+it('loads all producers at start-up, even beyond the limit', async () => {
   const disk = new MemoryDisk()
   const before = await open(3, {}, disk)
   for (const id of [1, 2, 3]) await write(before.one, id).written
@@ -108,7 +108,7 @@ it('loads more producers than it has room for', async () => {
   expect(() => write(one, 4)).toThrow(refusal)
 })
 
-it('lets no batch overtake one that was refused, when room comes and goes', async () => {
+it('lets no batch overtake a refused one while free memory fluctuates', async () => {
   const time = new FakeTime()
   const { one, other } = await open(100, { time })
   for (let id = 0; id < 99; id++) write(other, id)
@@ -122,7 +122,7 @@ it('lets no batch overtake one that was refused, when room comes and goes', asyn
   expect([write(one, 1, 0).baseOffset, write(one, 1, 1).baseOffset]).toEqual([0, 1])
 })
 
-it('at the limit, forgets idle producers of old records, as a new replica has them', async () => {
+it('at the limit, evicts idle producers with old records, as on a new replica', async () => {
   const time = new FakeTime()
   const { one } = await open(4, { time })
   const old = { sequence: 0, timestampMs: time.now - 2 * 86_400_000 }

@@ -45,7 +45,7 @@ describe('a producer snapshot', () => {
 
   // The bytes that Kafka 4.3.1 writes for one producer, without our extension for older batches.
   // Conversely, Kafka's DumpLogSegments reads our snapshots.
-  it('is read as Kafka writes it', () => {
+  it('written by Kafka is decoded', () => {
     const kafka = Buffer.from(
       '0001' +
         '00000000' +
@@ -76,7 +76,7 @@ describe('a producer snapshot', () => {
     ])
   })
 
-  it('begins exactly as Kafka writes it', () => {
+  it('begins with exactly the bytes that Kafka writes', () => {
     const only = entry(7, 1)
     const expected =
       '0001' +
@@ -102,7 +102,7 @@ describe('a producer snapshot', () => {
     }
   })
 
-  it('is refused whole when it is cut short', () => {
+  it('is refused whole when it is truncated', () => {
     const sound = encodeSnapshot([entry(1, 5), entry(2, 2)])
     for (let size = 0; size < sound.length; size++) {
       expect(() => decodeSnapshot(sound.subarray(0, size))).toThrow(SnapshotDamagedError)

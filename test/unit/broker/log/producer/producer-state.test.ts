@@ -59,7 +59,7 @@ const outOfOrder = expect.objectContaining({ kafkaError: 'OUT_OF_ORDER_SEQUENCE_
 const oldEpoch = expect.objectContaining({ kafkaError: 'INVALID_PRODUCER_EPOCH' })
 
 describe('sequences', () => {
-  it('begin again on a follower where the leader had expired the producer', () => {
+  it('restart at 0 on a follower if the leader had expired the producer', () => {
     const follower = new Appender()
     for (const sequence of [0, 1, 2]) follower.send({ producerId: 1, sequence })
     const again = sequencedBatch({ producerId: 1, sequence: 0 })
@@ -69,7 +69,7 @@ describe('sequences', () => {
     expect(follower.send({ producerId: 1, sequence: 1 })).toMatchObject({ baseOffset: 4 })
   })
 
-  it('are taken one after the other', () => {
+  it('are accepted when consecutive', () => {
     const log = new Appender()
     for (let sequence = 0; sequence < 30; sequence += 3) {
       expect(log.send({ producerId, sequence, count: 3 })).not.toHaveProperty('duplicateOf')
@@ -77,14 +77,14 @@ describe('sequences', () => {
     expect(log.next).toBe(30)
   })
 
-  it('of a producer that is not known may begin anywhere, when the first batch comes again', () => {
+  it('of an unknown producer may start anywhere once the first batch is resent', () => {
     const log = new Appender()
     log.goOn({ producerId, sequence: 77 })
     expect(() => log.send({ producerId, sequence: 77 + 2 })).toThrow(outOfOrder)
     log.send({ producerId, sequence: 78 })
   })
 
-  it('keep their order where the second batch reaches a new partition first', () => {
+  it('keep their order when the second batch reaches a new partition first', () => {
     const log = new Appender()
     expect(() => log.send({ producerId, sequence: 1 })).toThrow(sentBack)
     expect(() => log.send({ producerId, sequence: 2 })).toThrow(sentBack)
@@ -93,7 +93,7 @@ describe('sequences', () => {
     }
   })
 
-  it('keep their order where the lowest batch comes last, and is not the first', () => {
+  it('keep their order when the lowest batch arrives last and does not start at 0', () => {
     const log = new Appender()
     expect(() => log.send({ producerId, sequence: 8 })).toThrow(sentBack)
     expect(() => log.send({ producerId, sequence: 7 })).toThrow(sentBack)
@@ -102,7 +102,7 @@ describe('sequences', () => {
     log.send({ producerId, sequence: 8 })
   })
 
-  it('are asked for again of 1,000 producers at most, and all others get through as well', () => {
+  it('of 3,000 unknown producers all get through, though at most 1,000 are tracked', () => {
     const log = new Appender()
     const waiting = new Set(Array.from({ length: 3_000 }, (_, id) => id))
     const sendAll = () => {
@@ -121,7 +121,7 @@ describe('sequences', () => {
     expect(waiting.size).toBe(0)
   })
 
-  it('must not leave one out', () => {
+  it('must have no gap', () => {
     const log = new Appender()
     log.send({ producerId, sequence: 0 })
     expect(() => log.send({ producerId, sequence: 2 })).toThrow(outOfOrder)
@@ -142,7 +142,7 @@ describe('sequences', () => {
     expect(() => log.send({ producerId, sequence: 4 })).toThrow(outOfOrder)
   })
 
-  it('of two producers have nothing to do with each other', () => {
+  it('of two producers are independent', () => {
     const log = new Appender()
     log.send({ producerId: 1, sequence: 0, count: 5 })
     log.send({ producerId: 2, sequence: 0, count: 2 })
@@ -150,7 +150,7 @@ describe('sequences', () => {
     log.send({ producerId: 2, sequence: 2 })
   })
 
-  it('are not looked at without a producer id', () => {
+  it('are not tracked for batches without a producer id', () => {
     const log = new Appender()
     log.append(batchOf(['a']))
     log.append(batchOf(['b']))
@@ -185,7 +185,7 @@ describe('duplicates', () => {
     expect(() => log.send({ producerId, sequence: 1, count: 2 })).toThrow(outOfOrder)
   })
 
-  it('are told by epoch: the same sequences in a new one are new', () => {
+  it('are detected per epoch: the same sequence in a new epoch is no duplicate', () => {
     const log = new Appender()
     log.send({ producerId, sequence: 0 })
     expect(log.send({ producerId, producerEpoch: 1, sequence: 0 })).not.toHaveProperty(
@@ -222,7 +222,7 @@ describe('producer epochs', () => {
 })
 
 describe('expiry', () => {
-  it('forgets producers by when they last wrote, whatever times they give', () => {
+  it('uses the time of the last write, not the timestamps of the records', () => {
     const log = new Appender()
     log.nowMs = 1000
     log.send({ producerId: 1, sequence: 0, timestampMs: 10 ** 15 })
@@ -232,7 +232,7 @@ describe('expiry', () => {
     expect(Array.from(log.state.entries(), (entry) => entry.producerId)).toEqual([2])
   })
 
-  it('never forgets one whose transaction is open', () => {
+  it('never removes a producer with an open transaction', () => {
     const log = new Appender()
     log.send({ producerId, sequence: 0, isTransactional: true, timestampMs: 0 })
     log.state.expire(10 ** 12, 1)
@@ -244,7 +244,7 @@ describe('expiry', () => {
 })
 
 describe('transactions', () => {
-  it('hold the first unstable offset until they end, and until that is replicated', () => {
+  it('hold the first unstable offset until their marker is replicated', () => {
     const log = new Appender()
     log.append(batchOf(['plain', 'plain']))
     expect(log.state.firstUnstableOffset).toBeNull()
@@ -263,7 +263,7 @@ describe('transactions', () => {
     expect(log.state.firstUnstableOffset).toBeNull()
   })
 
-  it('that are aborted are told with the last stable offset behind them', () => {
+  it('that are aborted are reported with the last stable offset after the abort', () => {
     const log = new Appender()
     log.send({ producerId: 1, sequence: 0, isTransactional: true })
     log.send({ producerId: 2, sequence: 0, isTransactional: true })
@@ -275,7 +275,7 @@ describe('transactions', () => {
     })
   })
 
-  it('that are committed, or empty, are not', () => {
+  it('that are committed or empty are not reported as aborted', () => {
     const log = new Appender()
     log.send({ producerId: 1, sequence: 0, isTransactional: true })
     expect(log.end('commit', 1)).toMatchObject({ aborted: null })
@@ -283,14 +283,14 @@ describe('transactions', () => {
     expect(log.end('abort', 3)).toMatchObject({ aborted: null })
   })
 
-  it('take no batch from outside while they are open', () => {
+  it('refuse a non-transactional batch of their producer while open', () => {
     const log = new Appender()
     log.send({ producerId, sequence: 0, isTransactional: true })
     const invalid = expect.objectContaining({ kafkaError: 'INVALID_TXN_STATE' })
     expect(() => log.send({ producerId, sequence: 1 })).toThrow(invalid)
   })
 
-  it('are ended by no coordinator that has been replaced', () => {
+  it('are not ended by a marker with an old coordinator or producer epoch', () => {
     const log = new Appender()
     log.send({ producerId, sequence: 0, isTransactional: true })
     log.end('commit', producerId, { coordinatorEpoch: 5 })
@@ -334,21 +334,21 @@ describe('a batch that begins a transaction', () => {
     log.next++
   }
 
-  it('must hold the guard that was given when its transaction was looked up', () => {
+  it('needs the guard that was issued when its verification began', () => {
     const log = new Appender()
     expect(() => begin(log, null)).toThrow(refused)
     begin(log, guardOf(log))
     expect(log.state.hasOpenTransaction(producerId, 0)).toBe(true)
   })
 
-  it('needs none once the transaction is open', () => {
+  it('needs no guard once the transaction is open', () => {
     const log = new Appender()
     begin(log, guardOf(log))
     expect(guardOf(log, 1)).toBeNull()
     begin(log, null, 1)
   })
 
-  it('is refused when a marker came in between', () => {
+  it('is refused if a marker arrives between verification and append', () => {
     const log = new Appender()
     log.send({ producerId, sequence: 0 })
     const guard = guardOf(log, 1)
@@ -356,7 +356,7 @@ describe('a batch that begins a transaction', () => {
     expect(() => begin(log, guard, 1)).toThrow(refused)
   })
 
-  it('keeps its guard when the marker is that of the transaction before, which has its epoch', () => {
+  it("keeps its guard when the previous transaction's marker has the same epoch", () => {
     const log = new Appender()
     begin(log, guardOf(log))
     const guard = guardOf(log, 0, 1)
@@ -372,7 +372,7 @@ describe('a batch that begins a transaction', () => {
     expect(log.state.check(next, 'client', log.next, { guard })).toBeUndefined()
   })
 
-  it('is refused when a marker came in between that was written before', () => {
+  it('is refused if a repeated marker arrives between verification and append', () => {
     const log = new Appender()
     begin(log, guardOf(log))
     log.end('abort', producerId)
@@ -386,7 +386,7 @@ describe('a batch that begins a transaction', () => {
     expect(() => begin(log, guard, 1)).toThrow(refused)
   })
 
-  it('needs no guard where it was written before, in a transaction that is over', () => {
+  it('needs no guard if it is a duplicate from a finished transaction', () => {
     const log = new Appender()
     begin(log, guardOf(log))
     log.end('commit', producerId)
@@ -395,7 +395,7 @@ describe('a batch that begins a transaction', () => {
     expect(log.state.guardFor({ ...again, lastSequence: 1 }, 0)).not.toBeNull()
   })
 
-  it('waits for one with a lower sequence that was seen', () => {
+  it('is refused while a batch with a lower sequence is being verified', () => {
     const log = new Appender()
     guardOf(log, 0)
     const guard = guardOf(log, 1)
@@ -404,7 +404,7 @@ describe('a batch that begins a transaction', () => {
     begin(log, null, 1)
   })
 
-  it('of a new epoch does not wait for those of the one before', () => {
+  it('of a new epoch does not wait for batches of the previous epoch', () => {
     const log = new Appender()
     guardOf(log, 0, 0)
     guardOf(log, 5, 1)
@@ -414,7 +414,7 @@ describe('a batch that begins a transaction', () => {
     expect(check()).toBeUndefined()
   })
 
-  it('loses its guard when nobody used it for long', () => {
+  it('is refused after its unused guard has expired', () => {
     const log = new Appender()
     const guard = guardOf(log)
     log.state.expire(1000, 1000)
@@ -439,7 +439,7 @@ describe('a marker', () => {
     expect(log.state.isRepeatedMarker(marker(1))).toBe(false)
   })
 
-  it('of the transaction before does not end the next one, where each has an epoch', () => {
+  it('of the previous transaction does not end the next (transaction version 2)', () => {
     const log = new Appender()
     log.send({ producerId, sequence: 0, isTransactional: true })
     log.end('commit', producerId, { producerEpoch: 1 })

@@ -4,7 +4,7 @@ import { TokenFile } from '@samsa/broker/security/http/token-file'
 import { expect, it } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
 
-it('judges requests that arrive together by the current file', async () => {
+it('checks concurrent requests against the current token file', async () => {
   const clock = new FakeTime()
   let text = 'old\n'
   const disk = { readFile: async () => Buffer.from(text) }

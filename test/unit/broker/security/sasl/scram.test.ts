@@ -57,7 +57,7 @@ function logIn(name: string, password: string, header = 'n,,') {
 }
 
 describe('ScramExchange', () => {
-  it('goes through the example of RFC 7677', () => {
+  it('reproduces the example of RFC 7677', () => {
     const server = exchange()
     expect(say(server, 'n,,n=user,r=rOprNGfwEbeRWgbNEkqO')).toEqual({
       reply:
@@ -73,16 +73,16 @@ describe('ScramExchange', () => {
     })
   })
 
-  it('lets names with commas and equals signs in, escaped', () => {
+  it('accepts user names with escaped commas and equals signs', () => {
     expect(logIn('a=3Db=2Cc', 'pencil').user).toBe('a=b,c')
   })
 
-  it('lets a user act as themselves only', () => {
+  it('refuses an authorization id that differs from the user', () => {
     expect(logIn('user', 'pencil', 'n,a=user,').user).toBe('user')
     expect(() => logIn('user', 'pencil', 'n,a=admin,')).toThrow('invalid credentials')
   })
 
-  it('refuses a wrong password, an unknown user and too few iterations in the same words', () => {
+  it('gives one message for a wrong password, an unknown user and too few iterations', () => {
     const refusals = [
       ['user', 'pen'],
       ['nobody', 'pencil'],

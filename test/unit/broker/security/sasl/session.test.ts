@@ -27,7 +27,7 @@ function session(maxReauthMs = 0) {
 const token = (user: string, password: string) => Buffer.from(`\0${user}\0${password}`)
 
 describe('SaslSession', () => {
-  it('is open once the exchange is through', async () => {
+  it('is authenticated once the exchange is complete', async () => {
     const one = session()
     expect(one.isAuthenticated(0)).toBe(false)
     expect(one.handshake('PLAIN', 1)).toEqual({ type: 'agreed' })
@@ -40,7 +40,7 @@ describe('SaslSession', () => {
     expect(one.takesRawTokens).toBe(false)
   })
 
-  it('takes tokens as frames after the first version of the handshake', async () => {
+  it('expects raw tokens after SaslHandshake v0', async () => {
     const one = session()
     one.handshake('PLAIN', 0)
     expect(one.takesRawTokens).toBe(true)
@@ -55,7 +55,7 @@ describe('SaslSession', () => {
     [Buffer.from('\0alice'), 'expected 3 tokens, got 2'],
     [token('', 'x'), 'username not specified'],
     [token('alice', ''), 'password not specified'],
-  ])('stays closed for good after %j', async (bytes, message) => {
+  ])('stays unauthenticated for good after %j', async (bytes, message) => {
     const one = session()
     one.handshake('PLAIN', 1)
     const result = await one.step(bytes, () => 0)
@@ -65,13 +65,13 @@ describe('SaslSession', () => {
     expect(one.isAuthenticated(0)).toBe(false)
   })
 
-  it('does not know other mechanisms', async () => {
+  it('refuses a mechanism that is not enabled', async () => {
     const one = session()
     expect(one.handshake('GSSAPI', 1)).toEqual({ type: 'unsupported' })
     expect(one.handshake('PLAIN', 1)).toEqual({ type: 'illegal-state' })
   })
 
-  it('asks for a new log-in after the configured time, of the same user', async () => {
+  it('requires re-authentication as the same user after the configured time', async () => {
     const one = session(100)
     one.handshake('PLAIN', 1)
     const done = await one.step(token('alice', 'secret'), () => 1_000)
@@ -86,7 +86,7 @@ describe('SaslSession', () => {
     expect(one.isAuthenticated(1_260)).toBe(false)
   })
 
-  it('may not be begun again where it holds for ever', async () => {
+  it('refuses re-authentication if the session never expires', async () => {
     const one = session()
     one.handshake('PLAIN', 1)
     await one.step(token('alice', 'secret'), () => 0)

@@ -36,7 +36,7 @@ describe('a certificate names', () => {
     expect(await idsOf(commonName, hosts)).toEqual([])
   })
 
-  it('a node by the name that others look for', () => {
+  it('a node as samsa-node-<id>', () => {
     expect(nodeName(12)).toBe('samsa-node-12')
   })
 })

@@ -92,7 +92,7 @@ describe('PrincipalRules', () => {
     expect(new PrincipalRules(rules).userOf(name)).toBe(user)
   })
 
-  it('lets nobody in whom no rule takes', () => {
+  it('refuses a name that no rule matches', () => {
     expect(() => new PrincipalRules('RULE:^CN=bob$/bob/').userOf(name)).toThrow('no rule of')
   })
 

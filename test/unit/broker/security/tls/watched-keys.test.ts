@@ -36,7 +36,7 @@ function open(time: FakeTime, warn: (fields: object) => void = () => {}) {
   return WatchedKeys.open(options)
 }
 
-it('keeps whom it trusts while the truststore is being written', async () => {
+it('keeps the old trusted certificates while the truststore is being written', async () => {
   const time = new FakeTime()
   const warn = vi.fn()
   const trusted: unknown[] = []
@@ -60,7 +60,7 @@ it('keeps whom it trusts while the truststore is being written', async () => {
   keys.close()
 })
 
-it('does not start with an empty truststore, which Node takes for its own', async () => {
+it('refuses an empty truststore, for which Node would use its default CAs', async () => {
   writeFileSync(truststore, '')
   await expect(open(new FakeTime())).rejects.toThrow('has no certificate in PEM form')
 })

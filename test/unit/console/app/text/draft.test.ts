@@ -15,7 +15,7 @@ function again(record: Partial<WholeRecord>, edits: Partial<RecordForm> = {}) {
   return draft === null ? null : recordOf({ ...draft.form, ...edits }, draft)
 }
 
-it('keeps an empty key apart from none', () => {
+it('distinguishes an empty key from a null key', () => {
   expect(again({ key: part('') })?.key).toBe('')
   expect(again({ key: null })?.key).toBeNull()
   expect(again({ key: part('a') }, { key: '' })?.key).toBeNull()

@@ -9,7 +9,7 @@ it('decodes the names in a path', () => {
   expect(partsOf('/groups/a%2Fb%20c/members/')).toEqual(['groups', 'a/b c', 'members'])
 })
 
-it.each(['%', '100%', '%ff'])("takes '%s' as it is written", (name) => {
+it.each(['%', '100%', '%ff'])("keeps the undecodable name '%s' as it is", (name) => {
   expect(partsOf(`/topics/${name}`)).toEqual(['topics', name])
 })
 

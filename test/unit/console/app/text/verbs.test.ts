@@ -4,7 +4,7 @@ import { rightsOn } from '@samsa/console/access/rights'
 import { verbOf, verbs } from '@samsa/console/app/text/verbs'
 import { expect, it } from 'vitest'
 
-it('each right that a topic lists is asked about as that operation', () => {
+it('each right listed for a topic links to the check of the same operation', () => {
   const on = { resourceType: 'topic', resourceName: 'orders', patternType: 'literal' } as const
   const [rights] = rightsOn(
     [{ ...on, principal: 'User:ann', host: '*', permission: 'allow', operation: 'All' }],

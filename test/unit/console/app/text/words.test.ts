@@ -12,7 +12,7 @@ it.each([
   ['3600000', '1000000', '1 h or 1 MB'],
   ['-1', '-1', 'for ever'],
   ['9223372036854775807', '-1', 'for ever'],
-])('says of retention.ms=%s and retention.bytes=%s: %s', (ms, bytes, said) => {
+])('describes retention.ms=%s and retention.bytes=%s as %s', (ms, bytes, said) => {
   expect(keptFor({ policy: 'delete', ms, bytes })).toBe(said)
 })
 
@@ -21,7 +21,7 @@ it.each([
   [5, 3, '2 records will be read again.'],
   [5, 9, '4 will be passed over.'],
   [null, 9, '1 partition will get a first offset.'],
-])('says of a move from %s to %s: %s', (from, to, said) => {
+])('describes an offset change from %s to %s as: %s', (from, to, said) => {
   expect(effectOf([{ topic: 'orders', partition: 0, from, to }])).toBe(said)
 })
 

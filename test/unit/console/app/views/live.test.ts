@@ -42,7 +42,7 @@ it('shows each record once when it is turned on again', async () => {
   expect(shown).toEqual([0, 1, 2, 3])
 })
 
-it('takes back an error when a later poll is answered, and reports damaged batches', async () => {
+it('clears an error when a later poll succeeds, and reports damaged batches', async () => {
   const off = new AbortController()
   const [onError, onDamaged] = [vi.fn(), vi.fn()]
   const error = new Error('no answer')

@@ -21,16 +21,16 @@ describe('BearerExchange', () => {
     'n,,\x01auth=Bearer good.to.ken\x01\x01',
     'n,,\x01auth=bearer   good.to.ken \x01traceId=1 2\x01\x01',
     'n,a=al=2Cice,\x01host=x\x01auth=Bearer good.to.ken\x01\x01',
-  ])('lets in for as long as the token holds: %j', async (message) => {
+  ])('authenticates for the lifetime of the token: %j', async (message) => {
     expect(await say(message)).toMatchObject({ type: 'done', user: 'al,ice', lifetimeMs: 5_000 })
   })
 
-  it('has no time left where the token holds by the clock skew only', async () => {
+  it('gives a lifetime of 0 to a token that is valid only by clock skew', async () => {
     const message = 'n,,\x01auth=Bearer good.to.ken\x01\x01'
     expect(await say(message, exchange(nowMs + 9_000))).toMatchObject({ lifetimeMs: 0 })
   })
 
-  it('tells a status first, and fails with the next message', async () => {
+  it('answers a bad token with an error status, and fails on the next message', async () => {
     const one = exchange()
     const step = await say('n,,\x01auth=Bearer bad.to.ken\x01\x01', one)
     expect(step).toMatchObject({ type: 'refused', reason: 'not a good one' })
@@ -39,7 +39,7 @@ describe('BearerExchange', () => {
     await expect(say('n,,\x01auth=Bearer good.to.ken\x01\x01', one)).rejects.toThrow('Invalid')
   })
 
-  it('lets nobody speak for somebody else', async () => {
+  it("refuses an authorization id that differs from the token's user", async () => {
     await expect(say('n,a=bob,\x01auth=Bearer good.to.ken\x01\x01')).rejects.toThrow('different')
   })
 
@@ -55,7 +55,7 @@ describe('BearerExchange', () => {
     'n,,\x01auth=Bearer a b\x01\x01',
     'n,,\x01other=1\x01\x01',
     `n,,\x01auth=Bearer ${'x'.repeat(70_000)}\x01\x01`,
-  ])('refuses what is no such message: %j', async (message) => {
+  ])('refuses the malformed message %j', async (message) => {
     await expect(say(message)).rejects.toThrow('Invalid OAUTHBEARER message')
   })
 })

@@ -45,15 +45,15 @@ class Bed {
   }
 }
 
-describe('Jwks', () => {
-  it('are fetched once for all who log in meanwhile', async () => {
+describe('the keys of a JWKS endpoint', () => {
+  it('are fetched once for concurrent log-ins', async () => {
     const bed = new Bed(await jwksOf([first]))
     expect(await Promise.all([bed.has('first'), bed.has('first')])).toEqual([true, true])
     expect(await bed.has('first')).toBe(true)
     expect(bed.fetches).toBe(1)
   })
 
-  it('are fetched again when they are old, and a key that was taken away is gone', async () => {
+  it('are refreshed after refreshMs, which drops a removed key', async () => {
     const bed = new Bed(await jwksOf([first]))
     await bed.has('first')
     bed.document = await jwksOf([second])
@@ -63,7 +63,7 @@ describe('Jwks', () => {
     expect([await bed.has('first'), await bed.has('second')]).toEqual([false, true])
   })
 
-  it('are looked for anew where a key is not known, and no more often than allowed', async () => {
+  it('are fetched again for an unknown key id, at a limited rate', async () => {
     const bed = new Bed(await jwksOf([first]))
     await bed.has('first')
     bed.nowMs = 10_000
@@ -77,7 +77,7 @@ describe('Jwks', () => {
     expect(bed.fetches).toBe(3)
   })
 
-  it('are tried again after longer and longer pauses', async () => {
+  it('are fetched with exponential backoff after failures', async () => {
     const bed = new Bed(null)
     const triedAtMs: number[] = []
     for (; bed.nowMs < 40_000; bed.nowMs += 100) {
@@ -91,7 +91,7 @@ describe('Jwks', () => {
     expect(await bed.has('first')).toBe(true)
   })
 
-  it('stay for a day where the issuer is out of order, and no longer', async () => {
+  it('stay valid for at most a day while the issuer is down', async () => {
     const bed = new Bed(await jwksOf([first]))
     await bed.has('first')
     bed.document = null
@@ -101,7 +101,7 @@ describe('Jwks', () => {
     expect(await bed.has('first')).toBe(false)
   })
 
-  it('hold up no log-in but the first while the issuer does not answer', async () => {
+  it('delay only the first log-in while the issuer does not answer', async () => {
     const bed = new Bed(await jwksOf([first]))
     await bed.has('first')
     bed.nowMs = 3_600_000
@@ -124,7 +124,7 @@ describe('Jwks', () => {
     '{}',
     '{"keys":1}',
     JSON.stringify({ keys: Array.from({ length: 101 }, () => ({ kty: 'RSA' })) }),
-  ])('are not replaced by what is no set of keys: %s', async (text) => {
+  ])('are not replaced by an invalid key set: %s', async (text) => {
     const bed = new Bed(await jwksOf([first]))
     await bed.has('first')
     bed.document = text
@@ -133,7 +133,7 @@ describe('Jwks', () => {
     expect(bed.fetches).toBe(2)
   })
 
-  it('hold no secret keys, and none for encryption', async () => {
+  it('exclude symmetric keys and encryption keys', async () => {
     const [jwk] = JSON.parse(await jwksOf([first])).keys
     const secret = { kty: 'oct', kid: 'secret', alg: 'HS256', k: 'AAAA' }
     const bed = new Bed(JSON.stringify({ keys: [secret, { ...jwk, use: 'enc' }] }))

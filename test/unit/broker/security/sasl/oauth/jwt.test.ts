@@ -56,13 +56,13 @@ async function signedByPublicKey(): Promise<string> {
 }
 
 describe('a token', () => {
-  it('of a key of the issuer names the user and when it ends', async () => {
+  it('signed by a key of the issuer gives the user and the expiry time', async () => {
     const expected = { user: 'alice', expiresAtMs: (nowSeconds + 3600) * 1000 }
     expect(await verifying(await signed(rsa, claims))).toEqual(expected)
     expect(await verifying(await signed(ec, claims))).toEqual(expected)
   })
 
-  it('is held to the issuer and the audience that are expected', async () => {
+  it('is checked against the expected issuer and audience', async () => {
     const token = await signed(rsa, { ...claims, iss: 'us', aud: ['kafka', 'other'] })
     const expected = { expectedIssuer: 'us', expectedAudience: ['x', 'kafka'] }
     expect(await verifying(token, expected)).toMatchObject({ user: 'alice' })
@@ -85,12 +85,12 @@ describe('a token', () => {
     expect(await verifying(token, settings)).toMatchObject({ user: 'bob@us' })
   })
 
-  it('may end at a fraction of a second', async () => {
+  it('may expire at a fraction of a second', async () => {
     const token = await signed(rsa, { ...claims, exp: nowSeconds + 3600.25 })
     expect(await verifying(token)).toMatchObject({ expiresAtMs: (nowSeconds + 3600) * 1000 })
   })
 
-  it('may be off by the clock skew', async () => {
+  it('is accepted after its expiry within the clock skew', async () => {
     const late = await signed(rsa, { ...claims, exp: nowSeconds - 20 })
     expect(await verifying(late)).toMatchObject({ expiresAtMs: (nowSeconds - 20) * 1000 })
     await expect(verifying(late, { clockSkewSeconds: 10 })).rejects.toThrow('"exp"')
@@ -117,7 +117,7 @@ describe('a forged token is refused', () => {
   const forgeries: [string, () => Promise<string>][] = [
     ['without a signature', async () => new UnsecuredJWT(claims).encode()],
     [
-      'without a signature, in other letters',
+      'without a signature, with "none" in mixed case',
       async () => `${encoded({ alg: 'nOnE', kid: 'rsa' })}.${encoded(claims)}.`,
     ],
     ['with the public key as a secret', signedByPublicKey],
@@ -125,7 +125,7 @@ describe('a forged token is refused', () => {
       'with its signature cut off',
       async () => `${(await signed(rsa)).split('.').slice(0, 2).join('.')}.`,
     ],
-    ['signed by a stranger under a known name', () => signed(stranger)],
+    ['signed by an unknown key with a known key id', () => signed(stranger)],
     [
       'that brings its own key',
       async () => signed(stranger, {}, { jwk: JSON.parse(await jwksOf([stranger])).keys[0] }),
@@ -135,7 +135,7 @@ describe('a forged token is refused', () => {
       () => signed(stranger, {}, { kid: 'mine', jku: 'https://evil/keys', x5u: 'https://evil/x' }),
     ],
     ['that names a file as its key', () => signed(stranger, {}, { kid: '../../../dev/null' })],
-    ['with too long a name of a key', () => signed(rsa, {}, { kid: 'k'.repeat(101) })],
+    ['with a key id that is too long', () => signed(rsa, {}, { kid: 'k'.repeat(101) })],
     [
       'with changed claims',
       async () => {
@@ -165,7 +165,7 @@ describe('a forged token is refused', () => {
     await expect(verifying(await forge())).rejects.toBeInstanceOf(TokenError)
   })
 
-  it('and one that demands what is not known', async () => {
+  it('with an unknown critical header parameter', async () => {
     const header = encoded({ alg: 'RS256', kid: 'rsa', crit: ['x'], x: 1 })
     const [, payload, signature] = (await signed(rsa)).split('.')
     await expect(verifying(`${header}.${payload}.${signature}`)).rejects.toThrow('"x"')
