@@ -62,14 +62,14 @@ function expectNone(found: readonly unknown[]): void {
 }
 
 describe('files', () => {
-  it(`are advised to have at most ${fileLinesMax} lines, and functions ${functionLinesMax}`, () => {
+  it(`get a warning above ${fileLinesMax} lines, and functions above ${functionLinesMax}`, () => {
     const long = files.filter(({ lines }) => lines.length > fileLinesMax)
     const found = long.map(({ path, lines }) => `${path}: ${lines.length} lines`)
     const advice = [...found, ...longFunctions()]
     if (advice.length > 0) console.warn(`longer than most readers like:\n${advice.join('\n')}`)
   })
 
-  it(`have lines of at most ${lineColumnsMax} columns, but for a text that stands alone`, () => {
+  it(`have lines of at most ${lineColumnsMax} columns, except lone strings and titles`, () => {
     const title = /^\s*(?:it|describe)\((?:'|`).*(?:'|`), (?:async )?\(\) => \{$/
     const loneText =
       /^\s*(?:[\w.]+\s*[:=(]\s*|return |throw )?[`'"/].*[`'"/][gimsuy]*[,;)]*(?: \+)?$/
@@ -99,11 +99,11 @@ describe('files', () => {
     expectNone(unexcused('file name', found))
   })
 
-  it('export by name only', () => {
+  it('have no default exports', () => {
     expectNone(unexcused('default export', matches(/^export default\b/)))
   })
 
-  it('are more than a list of what others export', () => {
+  it('do not consist only of re-exports', () => {
     const barrels = files.filter(({ lines }) => {
       const code = lines.filter((line) => line.trim() !== '' && !line.startsWith('//'))
       return code.length > 0 && code.every((line) => /^export .* from '/.test(line))
@@ -122,20 +122,20 @@ describe('files', () => {
     expectNone(found.map(([path, where]) => `${path}${where}`))
   })
 
-  it('leave nothing unfinished', () => {
+  it('contain no markers of unfinished work', () => {
     const unfinished = new RegExp(['\\bTO', 'DO\\b|\\bFIX', 'ME\\b|\\bXX', 'X\\b'].join(''))
     const notThere = new RegExp(['not (yet ', ')?implemented'].join(''), 'i')
     const found = [...matches(unfinished), ...matches(notThere)]
     expectNone(unexcused('unfinished', found))
   })
 
-  it('read the environment in one place only', () => {
+  it('of the product do not read process.env, apart from the listed exceptions', () => {
     expectNone(unexcused('environment', matches(/\bprocess\.env\b(?! *})/, isProduct)))
   })
 })
 
 describe('tests', () => {
-  it('are neither singled out nor skipped', () => {
+  it('use no .only, .skip, .todo or .fails', () => {
     const pattern = /\b(?:it|test|describe|suite)\.(?:only|skip|todo|fails)\b/
     expectNone(unexcused('only or skip', matches(pattern, isTest)))
   })
@@ -152,7 +152,7 @@ describe('imports', () => {
     expectNone(found)
   })
 
-  it('find what they name', () => {
+  it('of project files resolve to existing files', () => {
     const found = files.flatMap(({ path, imports }) =>
       imports
         .filter(
@@ -163,18 +163,18 @@ describe('imports', () => {
     expectNone(found)
   })
 
-  it('make no circle', () => {
+  it('form no cycle', () => {
     expect(importCycle(files)).toBeUndefined()
   })
 
-  it('have rules for places that exist', () => {
+  it('have rules only for paths that exist', () => {
     const missing = layers.filter(
       ({ path }) => ![...paths].some((file) => file === path || file.startsWith(`${path}/`)),
     )
     expectNone(missing.map(({ path }) => path))
   })
 
-  it('name packages that package.json has, and it has none that nobody imports', () => {
+  it('of packages in product code match the dependencies in package.json exactly', () => {
     const product = files.filter(({ path }) => isProduct(path))
     const imported = new Set(
       product
@@ -187,16 +187,16 @@ describe('imports', () => {
   })
 })
 
-describe('pages', () => {
-  it('COMPATIBILITY.md is what npm run gen makes of the handlers', () => {
+describe('docs and generated files', () => {
+  it('COMPATIBILITY.md matches what npm run gen generates from the handlers', () => {
     expect(readText('docs/COMPATIBILITY.md')).toBe(compatibilityPage())
   })
 
-  it('CONFIGURATION.md is what npm run gen makes of the config tables', () => {
+  it('CONFIGURATION.md matches what npm run gen generates from the config tables', () => {
     expect(readText('docs/CONFIGURATION.md')).toBe(configurationPage())
   })
 
-  it('proto/grpc/gen is what npm run gen makes of the .proto files', async () => {
+  it('proto/grpc/gen matches what npm run gen generates from the .proto files', async () => {
     const made = await grpcFiles()
     const stale = made.filter(({ path, text }) => readFileSync(path, 'utf8') !== text)
     expectNone(stale.map(({ path }) => path))
@@ -204,7 +204,7 @@ describe('pages', () => {
     expect(names.toSorted()).toEqual(made.map(({ path }) => basename(path)).toSorted())
   })
 
-  it('the sixteen kinds of attack have tests that are there', () => {
+  it('hostile/README.md lists sixteen kinds of attack and links only to existing files', () => {
     const page = readText('test/conformance/hostile/README.md')
     const links = [...page.matchAll(/\]\(([^)]+)\)/g)].map(([, link = '']) => link)
     const missing = links.filter((link) => !paths.has(join('test/conformance/hostile', link)))
@@ -212,7 +212,7 @@ describe('pages', () => {
     expect(page.match(/^\| \d+ \|/gm)).toHaveLength(16)
   })
 
-  it('DEPENDENCIES.md tells of every package that ships', () => {
+  it('DEPENDENCIES.md lists every runtime dependency with its version', () => {
     const page = readText('docs/DEPENDENCIES.md')
     const missing = Object.entries(dependencies()).filter(
       ([name, version]) => !page.includes(`| ${name} | ${version} |`),
@@ -224,13 +224,13 @@ describe('pages', () => {
 describe('workspaces', () => {
   const { workspaces } = JSON.parse(readText('package.json')) as { workspaces: string[] }
 
-  it('are the folders that ship, for this test and for the build', () => {
+  it('equal the product folders of this test and are all in tsconfig.build.json', () => {
     expect([...workspaces].sort()).toEqual([...productFolders].sort())
     const build = readText('tsconfig.build.json')
     expectNone(workspaces.filter((folder) => !build.includes(`"${folder}"`)))
   })
 
-  it('go into the image', () => {
+  it('are all copied into the Docker image', () => {
     const [dockerfile, dockerignore] = [readText('Dockerfile'), readText('.dockerignore')]
     const isThere = (folder: string) =>
       dockerfile.split(`COPY ${folder}/package.json ${folder}/\n`).length === 2 &&

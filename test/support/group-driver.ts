@@ -56,7 +56,7 @@ export class GroupDriver {
   /** Writes that wait for endWrite; only while holdWrites is set. */
   readonly held: HeldWrite[] = []
   holdWrites = false
-  /** Requested pattern matches without a response yet. */
+  /** Pending requests to resolve regex subscriptions. */
   readonly resolving: (Effect & { type: 'resolveRegexes' })[] = []
   /** Pending requests to the share partition state store. */
   readonly stateJobs: StateJob[] = []
@@ -212,7 +212,7 @@ export class GroupDriver {
     })
   }
 
-  /** Commits 'topic-partition': offset for each. */
+  /** Sends OffsetCommit; `offsets` is keyed by 'topic-partition'. */
   commit(
     who: string,
     offsets: Readonly<Record<string, number | bigint>>,
@@ -494,7 +494,7 @@ function fetchedWords(response: FetchedOffsets): string[] {
   )
 }
 
-/** A record in words: 'write group 1 Stable a-1', 'remove offset t-0'. */
+/** A record as text: 'write group g 1 a-1:a!', 'remove offset g t-0'. */
 export function recordWords(record: KeyValueRecord): string {
   const decoded = readGroupRecord(record)
   if (decoded.type === 'offset') {

@@ -33,7 +33,7 @@ export interface KafkaClientOptions {
   readonly clientId?: string | null
 }
 
-/** A request with its size, as sent to the broker. */
+/** A request with its size prefix, as sent to the broker. */
 export function requestFrame<N extends ApiName>(
   name: N,
   version: number,
@@ -112,7 +112,7 @@ export class KafkaClient {
     })
   }
 
-  /** Sends bytes without adding a size, for tests of invalid input. */
+  /** Sends bytes without adding a size prefix, for tests of invalid input. */
   sendRaw(bytes: Buffer): void {
     this.#socket.write(bytes)
   }

@@ -111,7 +111,7 @@ export class TestPartition {
   readonly index = 0
   readonly log: PartitionLog
   isLeader = true
-  /** False while it is cut off from the controllers and its followers. */
+  /** False while the leader is cut off from the controllers and its followers. */
   mayWrite = true
   leaderEpoch = 0
   readonly #listeners = new Set<AdvanceListener>()

@@ -47,7 +47,7 @@ export class TransactionDriver {
   retries: string[] = []
   nextProducerId = 1000
   noProducerIds = false
-  /** transaction.version of clients, unless a call has another. */
+  /** The clients' transaction.version, unless a call overrides it. */
   clientVersion = 2
   readonly answers = new Map<number, unknown>()
   #nextToken = 1

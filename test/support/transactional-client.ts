@@ -1,5 +1,5 @@
-// A transactional producer and reader for tests. Only errors that ask for a retry are retried, so
-// that a test sees all others.
+// A transactional producer and reader for tests. Only retriable errors are retried, so that a test
+// sees all others.
 
 import { errorByCode, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'

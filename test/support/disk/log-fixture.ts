@@ -213,7 +213,7 @@ export function sequencedBatch(options: SequencedBatch): Buffer {
   })
 }
 
-/** Appends and waits, then counts everything as committed. */
+/** Appends and waits, then moves the high watermark to the log end. */
 export async function appendAll(
   log: PartitionLog,
   batches: readonly Buffer[],

@@ -28,9 +28,9 @@ export function seededRandom(seed: number): () => number {
 export interface Expectation {
   /** Value at each offset that was assigned and not deliberately truncated. */
   readonly values: ReadonlyMap<number, string>
-  /** Everything below was acknowledged. */
+  /** All offsets below this one were acknowledged. */
   readonly acknowledgedEnd: number
-  /** Everything below was acknowledged and forced to the device. */
+  /** All offsets below this one were acknowledged and synced to disk. */
   readonly durableEnd: number
   /** Range of valid log start offsets, since a deletion may have been in progress. */
   readonly startMin: number

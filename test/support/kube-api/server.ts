@@ -1,6 +1,6 @@
-// An API server in memory, behind real HTTP: list (paged), watch (with bookmarks), get, create,
-// replace, patches, server-side apply, delete. For fault injection, `fault` overrides a response,
-// and `dropWatches` and `compact` disrupt watches as real clusters do.
+// An API server in memory, behind real HTTP: list (paged), watch, get, create, replace, patches,
+// server-side apply, delete. For fault injection, `fault` overrides a response, and `dropWatches`
+// and `store.compact` disrupt watches as real clusters do.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'

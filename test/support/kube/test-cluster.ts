@@ -118,7 +118,7 @@ export class TestCluster {
     await kubeClient().merge(kinds.kafkaCluster, { metadata }, patch)
   }
 
-  /** Restarts everything, as `kubectl annotate` does. */
+  /** Requests a restart of all pods by setting the `samsa.io/restart-at` annotation. */
   async restart(): Promise<void> {
     await this.change({}, { 'samsa.io/restart-at': new Date().toISOString() })
   }
@@ -223,7 +223,7 @@ export class TestCluster {
     return others
   }
 
-  /** Waits until every replica of the topic is in sync, and returns them. */
+  /** Waits until every replica of the topic is in sync, and returns its partitions. */
   inSync(topic: string, timeoutMs = 60_000): Promise<readonly PartitionStatus[]> {
     return this.admin.partitionsWhere(topic, timeoutMs, (all) =>
       all.every(({ leader, isr, replicas }) => leader >= 0 && isr.length === replicas.length),

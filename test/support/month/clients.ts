@@ -1,4 +1,4 @@
-// Runs the everyday clients of four languages (librdkafka from Python, kafkajs, franz-go and Java)
+// Runs long-lived clients in four languages (librdkafka from Python, kafkajs, franz-go and Java)
 // on the same topics, and checks what they wrote and read.
 
 import { mkdtempSync, rmSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// The cluster that the everyday clients use: creates its topics and runs `samsa` commands on it.
+// The cluster for the clients of clients.ts: creates its topics and runs `samsa` commands on it.
 
 import { type Finished } from '../conformance/processes.ts'
 import { samsa } from '../conformance/samsa-cli.ts'

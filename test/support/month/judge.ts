@@ -4,7 +4,7 @@
 import type { ReadRecord } from '../conformance/records.ts'
 import type { EverydayClient } from './everyday-client.ts'
 
-/** Record n has key n modulo this. */
+/** The number of keys per writer: record n has key n modulo this number. */
 const keysOfCompacted = 7
 
 /** Faults in the records that a client wrote to a topic that keeps all records. */
@@ -24,8 +24,8 @@ export function faultsOfPlain(
 }
 
 /**
- * The same for a topic that keeps the newest record of each key. Partitions are judged one by one:
- * a key moves when the topic is expanded, and its older record stays in the former partition.
+ * The same for a compacted topic. Partitions are checked one by one: a key moves when partitions
+ * are added, and its older record stays in the former partition.
  */
 export function faultsOfCompacted(
   topic: string,

@@ -72,7 +72,7 @@ export class LoneBroker {
   readonly replicas: ReplicaManager
   readonly isrChanges: AlterPartition[] = []
   readonly leaderships: ('elected' | 'resigned')[] = []
-  /** The follow requests, and below the progress reports, that this broker sent to leaders. */
+  /** The follow requests that this broker sent to leaders; `progress` has its progress reports. */
   readonly follows: { subscriber: LinkSubscriber; follow: number; logEndOffset: number }[] = []
   readonly progress: number[] = []
   isRegistered = true

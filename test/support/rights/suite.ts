@@ -35,7 +35,7 @@ export function itAnswersAsKafka(target: () => RightsTarget): void {
   )
 
   it(
-    'a pattern of topics (KIP-848) matches those that the member may see',
+    'a regex subscription (KIP-848) matches only topics that the member may describe',
     async () => {
       expect(await topicsOfPattern(target(), 'all')).toEqual(['mine', 'theirs'])
       expect(await topicsOfPattern(target(), 'reader')).toEqual(['mine'])

@@ -168,7 +168,7 @@ export const broker: readonly Layer[] = [
     types: commonTypes,
     packages: ['node:crypto', 'node:fs', 'node:worker_threads'],
   },
-  // Coordinators see a PartitionWriter, and neither logs nor sockets.
+  // Coordinators use a PartitionWriter and have no access to logs or sockets.
   {
     path: 'broker/coordinator',
     values: ['proto/kafka', 'proto/wire', ...common],
@@ -176,7 +176,7 @@ export const broker: readonly Layer[] = [
   },
   // Events of traced records: pure.
   { path: 'broker/trace' },
-  // Share groups at the leaders of their partitions; the store of their state is an interface.
+  // The partition leader's side of share groups; the state store is behind an interface.
   {
     path: 'broker/share-partition',
     values: ['broker/partition-io', 'broker/trace', 'proto/record', ...common],

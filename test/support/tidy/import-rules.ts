@@ -53,7 +53,7 @@ const controller: readonly Layer[] = [
     values: ['controller', 'raft', 'proto/grpc'],
     packages: ['@grpc/grpc-js', 'node:zlib'],
   },
-  // Requests and answers as bytes; streams and sockets around the pure sessions.
+  // Encoding of requests and responses; streams and sockets around the pure session logic.
   { path: 'controller/remote', values: ['controller', 'proto/wire', 'proto/kafka/errors.ts'] },
   { path: 'controller/sessions', values: ['controller/assert.ts'], types: ['controller/image.ts'] },
   {

@@ -31,7 +31,7 @@ export const operator: readonly Layer[] = [
     types: ['operator/kube/objects.ts', 'operator/resources'],
     packages: ['node:crypto'],
   },
-  // The nodes define what a certificate must contain.
+  // The broker's code defines the names that a node's certificate must contain.
   {
     path: 'operator/desired/inner-security.ts',
     values: ['operator/desired', 'broker/security/tls/node-names.ts'],

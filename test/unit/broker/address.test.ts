@@ -28,8 +28,8 @@ async function isReached(host: string, port: number): Promise<boolean> {
 
 const everywhere = ['0.0.0.0', '', ...(hasIPv6 ? ['::'] : [])]
 
-describe.each(everywhere)("'%s' is every address", (host) => {
-  it('of a listener for clients, who are told apart by one text each', async () => {
+describe.each(everywhere)("host '%s' binds all interfaces", (host) => {
+  it('for a client listener, which reports each caller’s address in canonical form', async () => {
     const callers: string[] = []
     const onSocket = (socket: { readonly remoteAddress?: string | undefined }) =>
       void callers.push(callerHost(socket))
@@ -39,7 +39,7 @@ describe.each(everywhere)("'%s' is every address", (host) => {
     server.stop()
   })
 
-  it('of the HTTP port, and of that for other nodes', async () => {
+  it('for the HTTP and gRPC servers, and the gRPC port is detected as in use', async () => {
     const registry = new Registry()
     const http = await startHttpServer({ host, port: 0, registry, notReady: () => null })
     const grpc = new GrpcServer()
@@ -55,7 +55,7 @@ describe.each(everywhere)("'%s' is every address", (host) => {
   })
 })
 
-it('one address is only that', async () => {
+it('a listener on 127.0.0.1 accepts connections on that address only', async () => {
   expect(isEveryAddress('127.0.0.1')).toBe(false)
   const server = await listen({ host: '127.0.0.1', port: 0, backlog: 10, onSocket() {} })
   for (const one of loopbacks) {

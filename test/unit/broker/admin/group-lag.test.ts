@@ -23,7 +23,7 @@ async function lags(groups: readonly ReturnType<typeof committed>[]) {
   return { asked, found }
 }
 
-it('is the sum of a topic, and each topic is asked for once', async () => {
+it('sums the lag per group and topic, and requests each topic’s end offsets once', async () => {
   const { asked, found } = await lags([
     committed('billing', 'orders', [90, 70n]),
     committed('reports', 'orders', [0, 0, 0]),
@@ -38,12 +38,12 @@ it('is the sum of a topic, and each topic is asked for once', async () => {
   ])
 })
 
-it('leaves out topics that are gone, and is never below 0', async () => {
+it('omits deleted topics and never reports a negative lag', async () => {
   const { found } = await lags([committed('a', 'gone', [1]), committed('a', 'orders', [2n ** 62n])])
   expect(found).toEqual([{ group: 'a', topic: 'orders', records: 0 }])
 })
 
-it('has the 1,000 largest', async () => {
+it('reports only the 1,000 largest lags', async () => {
   const many = Array.from({ length: 1_200 }, (_, index) =>
     committed(`g${index}`, 'orders', [index]),
   )

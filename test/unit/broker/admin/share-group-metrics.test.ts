@@ -1,4 +1,4 @@
-// The metrics of share groups follow what members do.
+// Share group metrics reflect the members' fetches and acknowledgements.
 
 import { Registry } from '@samsa/broker/admin/prometheus'
 import {
@@ -11,7 +11,7 @@ import { ShareMetrics } from '@samsa/broker/share-partition/share-metrics'
 import { expect, it } from 'vitest'
 import { loaded, openSharePartitions, settled, takeFrom } from '../../../support/share-partition.ts'
 
-it('counts records by what became of them, and the writes of their state', async () => {
+it('counts records by delivery state, dead-letter writes and share state writes', async () => {
   const { partition, sharePartitions, deadLetters, persister, time } = await openSharePartitions({
     releaseBackoff: { isExponential: false, firstMs: 5_000, maxMs: 5_000 },
     deadLetters: { topic: 'dlq.a', copiesRecords: false, takesExpired: false, mayBeLost: false },
@@ -49,7 +49,7 @@ it('counts records by what became of them, and the writes of their state', async
   )
 })
 
-it('counts waiting fetches once and expired locks by group, and forgets a slow write', async () => {
+it('counts a waiting fetch once and lock timeouts by group; resets max write time', async () => {
   const { partition, sharePartitions, time } = await openSharePartitions()
   const registry = new Registry()
   registerShareGroupMetrics(registry, sharePartitions, () => time.now)
@@ -75,7 +75,7 @@ it('counts waiting fetches once and expired locks by group, and forgets a slow w
   expect(await registry.metrics()).toContain('samsa_share_state_write_seconds_max 0\n')
 })
 
-it('keeps the counters of the groups that were active last', () => {
+it('keeps counters only for the most recently active groups', () => {
   const metrics = new ShareMetrics()
   for (let group = 0; group < countedGroupsMax; group++) {
     metrics.of(`${group}`).deadLetters++
@@ -86,7 +86,7 @@ it('keeps the counters of the groups that were active last', () => {
   expect(metrics.of('busy').deadLetters).toBe(countedGroupsMax)
 })
 
-it('tells the rebalances of groups, and how far the state is pruned', async () => {
+it('reports rebalances per group and the pruned offset of the share state topic', async () => {
   const registry = new Registry()
   const group = Object.assign(new ShareGroup('mailers'), { groupEpoch: 4 })
   registerShareCoordinatorMetrics(registry, {

@@ -97,7 +97,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
 )
 
 describe('traffic metrics', () => {
-  test('are shown as by the Prometheus client, whatever is counted', async () => {
+  test('match the output of the Prometheus client for any sequence of events', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(event, { maxLength: 60 }), async (events) => {
         let nowMs = 0

@@ -37,7 +37,7 @@ function start(...kinds: AuditKind[]) {
 }
 
 describe('the audit log', () => {
-  it('tells an event at once, and its repetitions by their number', () => {
+  it('logs an event immediately, and its repetitions later as a count', () => {
     const { audit, time, lines } = start('denied')
     for (let i = 0; i < 1_000; i++) audit.record(denied)
     expect(lines).toEqual([{ ...denied, count: 1 }])
@@ -48,7 +48,7 @@ describe('the audit log', () => {
     ])
   })
 
-  it('forgets what does not come again, and then asks for no time', () => {
+  it('forgets an event that does not repeat, and leaves no timer pending', () => {
     const { audit, time, lines } = start('denied')
     audit.record(denied)
     time.advance(repeatMs)
@@ -57,7 +57,7 @@ describe('the audit log', () => {
     expect(lines.map(({ count }) => count)).toEqual([1, 1])
   })
 
-  it('tells changes that were made, whoever fails to make thousands', () => {
+  it('still logs a successful change after a flood of failed changes', () => {
     const { audit, lines } = start('change')
     const change: AuditEvent = { ...denied, event: 'change', error: 'UNKNOWN_TOPIC_ID' }
     for (let i = 0; i < distinctMax.change; i++) audit.record({ ...change, resource: `TOPIC:${i}` })
@@ -67,7 +67,7 @@ describe('the audit log', () => {
     expect(lines.at(-1)).toEqual({ ...made, count: 1 })
   })
 
-  it('tells a flood of different events by who makes it, and others apart from it', () => {
+  it('aggregates a flood of distinct events separately for each principal', () => {
     const { audit, lines, dropped } = start('denied')
     for (let i = 0; i < 10_000; i++) audit.record(ofTopic(i))
     expect(lines).toHaveLength(distinctMax.denied + 1)
@@ -80,14 +80,14 @@ describe('the audit log', () => {
     expect(dropped).toEqual([])
   })
 
-  it('counts what there is no room for', () => {
+  it('counts events beyond its limits as dropped', () => {
     const { audit, lines, dropped } = start('denied')
     for (let i = 0; i < 1_000; i++) audit.record({ ...ofTopic(i), host: `10.0.0.${i}` })
     expect(lines).toHaveLength(distinctMax.denied + roughMax)
     expect(dropped).toHaveLength(1_000 - lines.length)
   })
 
-  it('tells a flood of log-ins with made-up names by where it comes from', () => {
+  it('aggregates a flood of failed log-ins with made-up user names by host', () => {
     const { audit, lines, dropped } = start('failed-log-in')
     const { host, listener } = denied
     for (let i = 0; i < 10_000; i++) {
@@ -97,7 +97,7 @@ describe('the audit log', () => {
     expect(dropped).toEqual([])
   })
 
-  it('tells only what it is asked for, and long names cut', () => {
+  it('logs only the configured event kinds, and truncates long fields', () => {
     const { audit, lines } = start('denied')
     audit.record({ ...denied, event: 'allowed' })
     audit.record({ ...denied, resource: 'x'.repeat(32_000) })

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 const broker = { resourceType: 4, resourceName: '1' }
 const done = { errorCode: errorCodes.NONE, errorMessage: null }
 
-it('tells values of configs, but for passwords and what nobody knows', () => {
+it('logs config values, but hides those of passwords and unknown configs', () => {
   const set = (name: string, value: string) => ({ name, value, configOperation: 0 })
   const configs = [
     set('log.retention.ms', '5'),
@@ -23,7 +23,7 @@ it('tells values of configs, but for passwords and what nobody knows', () => {
   expect(made).toEqual([{ resource: 'BROKER:1', change, errorCode: errorCodes.NONE }])
 })
 
-it('tells whose credentials were set, and nothing of them', () => {
+it('logs the user whose SCRAM credentials were set, but not the credentials', () => {
   const canary = Buffer.from('canary')
   const secrets = { iterations: 4096, salt: canary, saltedPassword: canary }
   const request = { deletions: [], upsertions: [{ name: 'alice', mechanism: 1, ...secrets }] }
@@ -34,7 +34,7 @@ it('tells whose credentials were set, and nothing of them', () => {
   expect(made).toEqual([{ resource: 'USER:alice', change, errorCode: errorCodes.NONE }])
 })
 
-it('tells nothing of what was only tried out', () => {
+it('logs nothing for a validate-only request', () => {
   const request = { resources: [{ ...broker, configs: [] }], validateOnly: true }
   expect(changes.alterConfigs?.(request, { responses: [{ ...broker, ...done }] })).toEqual([])
 })

@@ -24,8 +24,8 @@ function start() {
   return { time, written, state, queue }
 }
 
-describe('the way to the audit topic', () => {
-  it('writes what could not be written later, in order, and tells of it once', async () => {
+describe('the queue for the audit topic', () => {
+  it('retries failed writes in order, and reports the failure once', async () => {
     const { time, written, state, queue } = start()
     state.isDown = true
     queue.push(record('a'))
@@ -41,7 +41,7 @@ describe('the way to the audit topic', () => {
     expect(time.pending).toBe(0)
   })
 
-  it('holds so many bytes and drops what comes then', async () => {
+  it('drops new records while it is at its byte limit', async () => {
     const { time, written, state, queue } = start()
     state.isDown = true
     const large = 'x'.repeat(queuedBytesMax / 4)
@@ -57,7 +57,7 @@ describe('the way to the audit topic', () => {
     expect(written.at(-1)).toBe('after')
   })
 
-  it('writes what waits before it closes, and gives up what it cannot write', async () => {
+  it('flushes on close, and drops the records that it cannot write', async () => {
     const { written, state, queue } = start()
     queue.push(record('last'))
     await queue.close()

@@ -41,7 +41,7 @@ const alice = { principal: 'User:alice', host: '10.0.0.1' }
 const deny = { permissionType: permissionTypes.DENY }
 
 describe('Authorizer', () => {
-  it('knows an IPv6 host however an entry has it', () => {
+  it('matches an IPv6 host that the ACL writes in another notation', () => {
     const entries = [{}, { ...deny, host: '2001:DB8:0:0:0:0:0:5' }]
     const reads = (host: string) =>
       authorizer(entries).allows({ ...alice, host }, 'READ', 'TOPIC', 'orders')
@@ -71,11 +71,11 @@ describe('Authorizer', () => {
       false,
     ],
     ['denied to everybody', [{}, { ...deny, principal: 'User:*' }], false],
-  ])('lets read or not: %s', (_, entries, allowed) => {
+  ])('allows or denies READ on a topic: %s', (_, entries, allowed) => {
     expect(authorizer(entries).allows(alice, 'READ', 'TOPIC', 'orders')).toBe(allowed)
   })
 
-  it.each(['READ', 'WRITE', 'DELETE', 'ALTER'] as const)('lets describe whoever may %s', (name) => {
+  it.each(['READ', 'WRITE', 'DELETE', 'ALTER'] as const)('allowing %s implies DESCRIBE', (name) => {
     const allowed = authorizer([{ operation: operations[name] }])
     expect(allowed.allows(alice, 'DESCRIBE', 'TOPIC', 'orders')).toBe(true)
     const denied = authorizer([
@@ -85,19 +85,19 @@ describe('Authorizer', () => {
     expect(denied.allows(alice, 'DESCRIBE', 'TOPIC', 'orders')).toBe(true)
   })
 
-  it('lets super users do everything, denials or not', () => {
+  it('allows a super user despite a DENY ACL', () => {
     const root = { principal: 'User:root', host: 'x' }
     const all = authorizer([{ ...deny, principal: 'User:*', operation: operations.ALL }])
     expect(all.allows(root, 'DELETE', 'TOPIC', 'orders')).toBe(true)
   })
 
-  it('opens what no entry is about, where it is told to', () => {
+  it('allows access to a resource without ACLs if allow.everyone.if.no.acl.found is set', () => {
     const open = authorizer([{ principal: 'User:bob' }], true)
     expect(open.allows(alice, 'READ', 'TOPIC', 'others')).toBe(true)
     expect(open.allows(alice, 'READ', 'TOPIC', 'orders')).toBe(false)
   })
 
-  it('keeps the denial when another entry of the topic goes (CVE-2024-27309)', () => {
+  it('keeps a DENY in force when another ACL of the topic is removed (CVE-2024-27309)', () => {
     const kept = entry(deny)
     const gone = entry({ principal: 'User:bob' })
     const third = entry({})
@@ -129,11 +129,11 @@ describe('Authorizer', () => {
     ],
     ['every topic, one denied', [{ resourceName: '*' }, deny], true],
     ['every topic, all denied', [{ resourceName: '*' }, { ...deny, resourceName: '*' }], false],
-  ])('knows whether there is any topic to read: %s', (_, entries, allowed) => {
+  ])('decides whether the user may read any topic: %s', (_, entries, allowed) => {
     expect(authorizer(entries).allowsAny(alice, 'READ', 'TOPIC')).toBe(allowed)
   })
 
-  it('agrees with a search through all entries', () => {
+  it('agrees with a linear search through all ACLs', () => {
     const name = fc.constantFrom('*', 'a', 'ab', 'abc', 'b')
     const part = fc.record({
       resourceName: name,
@@ -178,7 +178,7 @@ describe('Authorizer', () => {
 })
 
 describe('the table of guards', () => {
-  it('has one for each API that is served', () => {
+  it('has a guard for each served API', () => {
     expect(handlers.map(({ api }) => api).filter((api) => guards[api] === undefined)).toEqual([])
   })
 })

@@ -84,15 +84,15 @@ describe('setting a config', () => {
     [metrics, { match: 'foo=bar' }, 'INVALID_CONFIG'],
     [metrics, { 'no.such': '1' }, 'INVALID_REQUEST'],
     ['client-metrics:', { 'interval.ms': '500' }, 'INVALID_REQUEST'],
-  ])('of %s to %j ends with %s', (target, settings, error) => {
+  ])('of %s to %j returns %s', (target, settings, error) => {
     expect(errorOf(alter(target, 'set', settings))).toBe(error)
   })
 
-  it('that no broker knows is refused; Kafka would keep it for a plug-in', () => {
+  it('with an unknown name is refused; Kafka would keep it for a plug-in', () => {
     expect(errorOf(alter(cluster, 'set', { 'my.unknown': '1' }))).toBe('INVALID_REQUEST')
   })
 
-  it('of listeners is refused, as they are opened at the start; Kafka would open others', () => {
+  it('of listeners is refused, as they open only at startup; Kafka would open new ones', () => {
     expect(errorOf(alter(node, 'set', { listeners: 'PLAINTEXT://:1' }))).toBe('INVALID_REQUEST')
   })
 
@@ -100,7 +100,7 @@ describe('setting a config', () => {
     expect(errorOf(alter(cluster, 'set', { 'config.providers': 'file' }))).toBe('INVALID_REQUEST')
   })
 
-  it('that says what a node may fetch is refused, of a listener too', () => {
+  it('that lists the allowed OAUTHBEARER URLs is refused, also with a listener prefix', () => {
     for (const prefix of ['', 'listener.name.sasl_ssl.', 'listener.name.sasl_ssl.oauthbearer.']) {
       const name = `${prefix}samsa.sasl.oauthbearer.allowed.urls`
       expect(errorOf(alter(node, 'set', { [name]: 'file:///etc/passwd' }))).toBe('INVALID_REQUEST')
@@ -114,7 +114,7 @@ describe('setting a config', () => {
     ['listener.name.controller.ssl.keystore.location', '/renewed.pem'],
     ['listener.name.samsa_grpc.ssl.truststore.location', '/renewed.pem'],
     ['listener.name.samsa_http.ssl.keystore.location', '/renewed.pem'],
-  ])('%s is refused, as only the file counts; Kafka would store it', (name, value) => {
+  ])('%s is refused, as it is read only from the file; Kafka would store it', (name, value) => {
     const refused = { error: 'INVALID_REQUEST', message: expect.stringContaining(name) }
     expect(alter(node, 'set', { [name]: value })).toMatchObject(refused)
     expect(replaceOverrides(broker, resource(node), [{ name, value }])).toMatchObject(refused)
@@ -123,7 +123,7 @@ describe('setting a config', () => {
     expect(errorOf(alter(node, 'delete', { [name]: null }, stored))).toBe('NONE')
   })
 
-  it('of a logger is refused: there is one level for all', () => {
+  it('of a logger is refused: all loggers share one level', () => {
     expect(errorOf(alter('broker-logger:1', 'set', { kafka: 'DEBUG' }))).toBe('INVALID_REQUEST')
   })
 
@@ -133,7 +133,7 @@ describe('setting a config', () => {
     expect(errorOf(outcome)).toBe('INVALID_REQUEST')
   })
 
-  it('leaves the others and the given map as they were', () => {
+  it('keeps the other overrides and does not mutate the input map', () => {
     const current = new Map([['retention.bytes', '7']])
     const changes = [{ name: 'retention.ms', operation: 'set', value: '5' }] as const
     expect(applyChanges(broker, resource(topic), current, changes)).toEqual({
@@ -146,7 +146,7 @@ describe('setting a config', () => {
     expect(current.size).toBe(1)
   })
 
-  it('is judged together with what other layers say', () => {
+  it('is validated together with the values of the other config layers', () => {
     const withOverride = resolveBrokerConfig({
       ...broker.values.layers,
       dynamicDefault: new Map([['max.connections.per.ip.overrides', '127.0.0.1:5']]),
@@ -157,7 +157,7 @@ describe('setting a config', () => {
 })
 
 describe('deleting a config', () => {
-  it('takes it away', () => {
+  it('removes the override', () => {
     const outcome = alter(topic, 'delete', { 'retention.ms': null }, { 'retention.ms': '5' })
     expect(outcome).toEqual({ type: 'accepted', overrides: new Map() })
   })
@@ -180,7 +180,7 @@ describe('appending and subtracting', () => {
     ['subtract', 'compact', 'delete,compact', 'delete'],
     ['subtract', 'delete', 'delete,delete,compact', 'delete,compact'],
     ['subtract', 'delete', undefined, ''],
-  ])('%s %j to %j makes %j', (operation, value, before, after) => {
+  ])('%s %j on %j gives %j', (operation, value, before, after) => {
     const current: Record<string, string> = before === undefined ? {} : { 'cleanup.policy': before }
     const outcome = alter(topic, operation, { 'cleanup.policy': value }, current)
     expect(outcome).toEqual({ type: 'accepted', overrides: new Map([['cleanup.policy', after]]) })
@@ -199,8 +199,8 @@ describe('appending and subtracting', () => {
   })
 })
 
-describe('a change of another broker, at the active controller', () => {
-  it('is checked by its values, and not against the file of this node', () => {
+describe('a config change for another broker, on the active controller', () => {
+  it('is validated on its own, not against this node’s properties file', () => {
     const elsewhere = { 'cordoned.log.dirs': '/not/on/this/node' }
     expect(errorOf(alter(node, 'set', elsewhere))).toBe('INVALID_REQUEST')
     expect(errorOf(alter('broker:2', 'set', elsewhere))).toBe('NONE')
@@ -212,7 +212,7 @@ describe('a change of another broker, at the active controller', () => {
 })
 
 describe('replacing all configs', () => {
-  it('keeps only what is given', () => {
+  it('keeps only the configs in the request', () => {
     const entries = [{ name: 'retention.ms', value: '5' }]
     expect(replaceOverrides(broker, resource(topic), entries)).toEqual({
       type: 'accepted',
@@ -229,7 +229,7 @@ describe('replacing all configs', () => {
     expect(errorOf(outcome)).toBe(error)
   })
 
-  it('takes no null for a value', () => {
+  it('refuses a null value', () => {
     const outcome = replaceOverrides(broker, resource(topic), [
       { name: 'retention.ms', value: null },
     ])

@@ -26,7 +26,7 @@ class RecordingValues extends BrokerValues {
 }
 
 describe('BrokerConfig', () => {
-  it('reads every config that is said to have an effect, and no other', () => {
+  it('reads every config marked as effective, and otherwise only log.local.retention.*', () => {
     const values = new RecordingValues(
       fileLayer(
         new Map(
@@ -47,7 +47,7 @@ describe('BrokerConfig', () => {
     expect(others.toSorted()).toEqual(tiered)
   })
 
-  it('is made of plain numbers: "no limit" is the largest exact one', () => {
+  it('uses plain numbers: "no limit" is Number.MAX_SAFE_INTEGER', () => {
     expect(resolve().logFlushIntervalMs).toBe(Number.MAX_SAFE_INTEGER)
     expect(resolve({ 'log.flush.interval.ms': '5' }).logFlushIntervalMs).toBe(5)
   })
@@ -61,14 +61,14 @@ describe('BrokerConfig', () => {
     expect(resolve({ ...minutes, 'log.retention.ms': '-7' }).logRetentionMs).toBe(-1)
   })
 
-  it('takes log.dirs before log.dir, and the first of them for the metadata log', () => {
+  it('prefers log.dirs to log.dir, and defaults metadata.log.dir to the first directory', () => {
     expect(resolve({ 'log.dir': '/a' }).logDirs).toEqual(['/a'])
     const both = resolve({ 'log.dir': '/a', 'log.dirs': '/b, /c' })
     expect(both).toMatchObject({ logDirs: ['/b', '/c'], metadataLogDir: '/b' })
     expect(resolve({ 'metadata.log.dir': '/m' }).metadataLogDir).toBe('/m')
   })
 
-  it('has limits of connections by host, addresses of version 6 included', () => {
+  it('parses per-host connection limits, including IPv6 addresses', () => {
     const config = resolve({ 'max.connections.per.ip.overrides': '::1:5, localhost:6' })
     expect([...config.maxConnectionsPerIpOverrides]).toEqual([
       ['::1', 5],
@@ -76,7 +76,7 @@ describe('BrokerConfig', () => {
     ])
   })
 
-  it('has our own listeners as host and port', () => {
+  it('parses the HTTP and gRPC listeners as host and port', () => {
     const config = resolve({
       'samsa.http.listener': '127.0.0.1:29092',
       'samsa.grpc.listener': '[::1]:19092',
@@ -91,7 +91,7 @@ describe('BrokerConfig', () => {
 describe('dynamic configs', () => {
   const none = new Map<string, string>()
 
-  it('win over the file, those of the broker over those of the cluster', () => {
+  it('override the file, and per-broker values override cluster defaults', () => {
     const config = resolve({ 'message.max.bytes': '1', 'log.retention.hours': '5' })
     const clusterDefault = new Map([
       ['message.max.bytes', '2'],
@@ -104,14 +104,14 @@ describe('dynamic configs', () => {
     expect(config.messageMaxBytes).toBe(1)
   })
 
-  it('go when they are taken away', () => {
+  it('stop applying when they are deleted', () => {
     const clusterDefault = new Map([['message.max.bytes', '2']])
     const changed = withDynamicConfigs(resolve(), { broker: none, clusterDefault }).config
     const back = withDynamicConfigs(changed, { broker: none, clusterDefault: none }).config
     expect(back.messageMaxBytes).toBe(1_048_588)
   })
 
-  it('that cannot be used are left out and told, so that a node always starts', () => {
+  it('that are invalid are ignored with a warning, so that a node always starts', () => {
     const { config, warnings } = withDynamicConfigs(resolve(), {
       broker: new Map([
         ['message.max.bytes', 'many'],

@@ -100,11 +100,11 @@ function withOurDefault(row: OracleRow): OracleRow {
 }
 
 describe('DescribeConfigs', () => {
-  it('of a topic is Kafka’s', () => {
+  it('of a topic matches Kafka’s', () => {
     expect(ours(describeTopic(broker, map(oracle.topicOverrides)))).toEqual(byName(oracle.topic))
   })
 
-  it('of a topic names no source for what only log.retention.hours sets, as Kafka', () => {
+  it('of a topic omits log.retention.hours from the synonyms of retention.ms, like Kafka', () => {
     const before = resolveBrokerConfig(fileLayer(file))
     const overrides = map({ 'retention.ms': '1000' })
     const names = oracle.topicBefore.map(({ name }) => name)
@@ -112,20 +112,20 @@ describe('DescribeConfigs', () => {
     expect(rows).toEqual(byName(oracle.topicBefore))
   })
 
-  it('of a broker is Kafka’s', () => {
+  it('of a broker matches Kafka’s', () => {
     const expected = oracle.broker.map(asTheFileSays).map(withOurDefault).map(withFixedListeners)
     expect(ours(describeBroker(broker))).toEqual(byName(expected))
   })
 
-  it('of the cluster-wide broker default is Kafka’s', () => {
+  it('of the cluster-wide broker default matches Kafka’s', () => {
     expect(ours(describeBrokerDefaults(broker))).toEqual(byName(oracle.brokerDefault))
   })
 
-  it('of a group is Kafka’s', () => {
+  it('of a group matches Kafka’s', () => {
     expect(ours(describeGroup(broker, map(oracle.groupOverrides)))).toEqual(byName(oracle.group))
   })
 
-  it('of a client metrics subscription is Kafka’s', () => {
+  it('of a client metrics subscription matches Kafka’s', () => {
     const rows = describeClientMetrics(map(oracle.clientMetricsOverrides))
     expect(ours(rows)).toEqual(byName(oracle.clientMetrics))
   })
@@ -135,7 +135,7 @@ describe('DescribeConfigs', () => {
     expect(row).toMatchObject({ value: 'info', source: 5, readOnly: false, configType: 2 })
   })
 
-  it('never tells a secret, nor a setting that it knows nothing of', () => {
+  it('hides the values of secrets and of unknown configs', () => {
     const secretive = resolveBrokerConfig(
       fileLayer(map({ ...oracle.file, 'rsm.config.token': 'hush', 'sasl.jaas.config': 'hush' })),
     )

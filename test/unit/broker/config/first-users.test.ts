@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest'
 import { readFirstUsers } from '../../../../broker/config/first-users.ts'
 
-it('reads users as kafka-storage.sh takes them', () => {
+it('parses users in the format of kafka-storage.sh', () => {
   const text =
     'SCRAM-SHA-512=[name=admin,password="p=w"], SCRAM-SHA-256=[iterations=4096,name=b,password=c]'
   expect(readFirstUsers(text)).toEqual([

@@ -21,7 +21,7 @@ function validate(settings: Record<string, string>, brokerSettings: Record<strin
 }
 
 describe('a group’s configs', () => {
-  it('follow the broker until they are set', () => {
+  it('default to the broker’s values', () => {
     const name = 'consumer.session.timeout.ms'
     const server = broker({ 'group.consumer.session.timeout.ms': '50000' })
     expect(groupValue(server, new Map(), name)).toBe(50_000)
@@ -40,7 +40,7 @@ describe('a group’s configs', () => {
     expect(() => validate(settings)).toThrow(message)
   })
 
-  it('must heartbeat within the session', () => {
+  it('need a heartbeat interval below the session timeout', () => {
     const bounds = { 'group.consumer.max.heartbeat.interval.ms': '60000' }
     expect(() => validate({ 'consumer.heartbeat.interval.ms': '45000' }, bounds)).toThrow(
       'consumer.session.timeout.ms must be greater than consumer.heartbeat.interval.ms',
@@ -55,7 +55,7 @@ describe('a client metrics subscription', () => {
     { 'interval.ms': '3600000' },
     { metrics: 'org.apache.kafka.,*' },
     { match: 'client_id=foo.*, client_source_port=90[0-9]+' },
-  ])('takes %j', (settings) => {
+  ])('accepts %j', (settings) => {
     expect(() => validateClientMetrics(new Map(Object.entries(settings)))).not.toThrow()
   })
 

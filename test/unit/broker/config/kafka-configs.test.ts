@@ -36,7 +36,7 @@ interface Row {
 }
 
 interface SampleValues {
-  /** `broker`, `topic` or `group`, a blank, and the name. */
+  /** `broker`, `topic` or `group`, a space, and the name. */
   configs: string[]
   /** Maps an input text to the value that Kafka prints for it. */
   accepts: Record<string, string>
@@ -109,11 +109,11 @@ describe.each([
   { of: 'groups', table: groupConfigs, rows: oracle.group },
   { of: 'client metrics', table: clientMetricsConfigs, rows: oracle.clientMetrics },
 ])('the configs of $of', ({ table, rows }) => {
-  it.each(rows)('have $name as Kafka has it', (row) => {
+  it.each(rows)('define $name as Kafka does', (row) => {
     expect(ourRow(table, row.name)).toEqual(expected(row))
   })
 
-  it('have no others but our own', () => {
+  it('add only Samsa’s own configs and the authorizer’s to Kafka’s', () => {
     const known = new Set(rows.map(({ name }) => name))
     const others = table.definitions.map(({ name }) => name).filter((name) => !known.has(name))
     // Kafka's authorizer reads these directly; they are in none of Kafka's tables.
@@ -124,12 +124,12 @@ describe.each([
     expect(foreign.filter((name) => !ofAuthorizer.includes(name))).toEqual([])
   })
 
-  it('have each name once', () => {
+  it('have unique names', () => {
     const names = table.definitions.map(({ name }) => name)
     expect(new Set(names).size).toBe(names.length)
   })
 
-  it('have a doc of one sentence or a few', () => {
+  it('each have a short description that ends in a period', () => {
     for (const { name, doc } of table.definitions) {
       expect(doc, name).toMatch(/^\S.{8,118}\.$/)
     }
@@ -142,7 +142,7 @@ describe('the synonyms', () => {
     expect(brokerSynonyms(server)).toEqual(names.map((synonym) => synonym.name))
   })
 
-  it('leave the same topic configs without a broker default', () => {
+  it('give a broker default to the same topic configs as in Kafka', () => {
     expect(Object.keys(topicServerDefaults).toSorted()).toEqual(
       Object.keys(oracle.topicSynonyms).toSorted(),
     )
@@ -161,7 +161,7 @@ describe('the synonyms', () => {
     }
   })
 
-  it('keep what only a running broker takes apart', () => {
+  it('have the same dynamic-only broker configs as Kafka', () => {
     expect(dynamicOnlyConfigs.toSorted()).toEqual(
       oracle.dynamicOnly.map(({ name }) => name).toSorted(),
     )
@@ -181,7 +181,7 @@ describe('sample values', () => {
       .map((config) => ({ config, accepts, refuses })),
   )
 
-  it.each(samples)('are taken by $config as by Kafka', ({ config, accepts, refuses }) => {
+  it.each(samples)('of $config parse as in Kafka', ({ config, accepts, refuses }) => {
     const [kind = '', name = ''] = config.split(' ')
     const definition = tables[kind]?.expect(name)
     if (definition === undefined) throw new Error(`no table of ${kind}`)

@@ -15,7 +15,7 @@ const pkcs12 = ['ssl.keystore.type=PKCS12', 'ssl.keystore.location=/keys/all.p12
 const trusted = ['ssl.truststore.type=PEM', 'ssl.truststore.location=/keys/ca.pem']
 
 describe('TLS settings', () => {
-  it('are the listener’s own before those of all', () => {
+  it('with a listener prefix override the unprefixed ones', () => {
     const { config, warnings } = load(
       'listeners=SSL://127.0.0.1:1,INSIDE://127.0.0.1:2',
       'listener.security.protocol.map=SSL:SSL,INSIDE:SSL',
@@ -41,7 +41,7 @@ describe('TLS settings', () => {
     })
   })
 
-  it('ask for certificates beside a log-in only where the listener itself says so', () => {
+  it('ask for client certificates on SASL_SSL only if ssl.client.auth is set per listener', () => {
     const { config } = load(
       'listeners=SSL://127.0.0.1:1,SASL_SSL://127.0.0.1:2,BOTH://127.0.0.1:3',
       'listener.security.protocol.map=SSL:SSL,SASL_SSL:SASL_SSL,BOTH:SASL_SSL',
@@ -57,12 +57,12 @@ describe('TLS settings', () => {
     expect(asked).toEqual(['required', 'none', 'requested'])
   })
 
-  it('take PKCS12 where no client shows a certificate', () => {
+  it('accept a PKCS12 keystore if client authentication is off', () => {
     const { config } = load(ssl, ...pkcs12, ...trusted)
     expect(config.listenerSecurity('SSL').tls?.key).toMatchObject({ format: 'pkcs12' })
   })
 
-  it('know Java’s names of cipher suites', () => {
+  it('translate Java’s cipher suite names to OpenSSL’s', () => {
     const suites = 'TLS_AES_256_GCM_SHA384,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'
     const { config } = load(ssl, ...pem, `ssl.cipher.suites=${suites}`)
     expect(config.listenerSecurity('SSL').tls?.ciphers).toBe(
@@ -148,7 +148,7 @@ describe('OAUTHBEARER settings', () => {
 })
 
 describe('JAAS', () => {
-  it('names the users of PLAIN, whatever is in their passwords', () => {
+  it('defines PLAIN users, including passwords with special characters', () => {
     const module = 'org.apache.kafka.common.security.plain.PlainLoginModule'
     const { config } = load(
       'listeners=SASL_PLAINTEXT://127.0.0.1:1',

@@ -15,23 +15,23 @@ function plain(listener: string, host: string, port: number) {
 const twoNames = 'listener.security.protocol.map=INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT'
 
 describe('listeners', () => {
-  it('are every address on 9092 when none is given', () => {
+  it('default to port 9092 on all interfaces', () => {
     expect(load().listeners).toEqual([plain('PLAINTEXT', '', 9092)])
   })
 
-  it('are advertised themselves when nothing else is', () => {
+  it('are advertised as they are if advertised.listeners is not set', () => {
     expect(load('listeners=PLAINTEXT://127.0.0.1:9092').advertisedListeners).toEqual([
       plain('PLAINTEXT', '127.0.0.1', 9092),
     ])
   })
 
-  it('have names without case, and hosts of version 6 without brackets', () => {
+  it('are parsed to upper-case names and IPv6 hosts without brackets', () => {
     expect(load('listeners=plaintext://[::1]:9092').listeners).toEqual([
       plain('PLAINTEXT', '::1', 9092),
     ])
   })
 
-  it('may have names of their own', () => {
+  it('may have custom names', () => {
     const config = load(
       twoNames,
       'listeners=INSIDE://:9092,OUTSIDE://:9094',
@@ -45,7 +45,7 @@ describe('listeners', () => {
     expect(config.interBrokerListenerName).toBe('INSIDE')
   })
 
-  it('of the controller are set apart, and never advertised to clients', () => {
+  it('of the controller are kept separate, and never advertised to clients', () => {
     const { config, warnings } = loadBrokerConfig({
       text: `node.id=1
         process.roles=broker,controller
@@ -100,7 +100,7 @@ describe('listeners', () => {
     [[twoNames, 'listeners=INSIDE://:0,OUTSIDE://:0']],
     [['listeners=PLAINTEXT://0.0.0.0:9092', 'advertised.listeners=PLAINTEXT://h:9092']],
     [[twoNames, 'listeners=INSIDE://:1,OUTSIDE://:2', 'advertised.listeners=INSIDE://h:1']],
-  ])('are taken when %j', (settings) => {
+  ])('are accepted when %j', (settings) => {
     expect(() => load(...settings)).not.toThrow()
   })
 })

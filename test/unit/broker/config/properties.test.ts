@@ -34,7 +34,7 @@ describe('properties', () => {
     expect(entries('# a=1\n\n  ! b=2\n \t\nc=3\n')).toEqual([['c', '3']])
   })
 
-  it('join lines that end in a backslash, without the blanks that the next one starts with', () => {
+  it('join lines that end in a backslash, dropping the next line’s leading whitespace', () => {
     expect(entries('a=1,\\\n   2,\\\r\n\t3\nb=4')).toEqual([
       ['a', '1,2,3'],
       ['b', '4'],
@@ -48,15 +48,15 @@ describe('properties', () => {
     ])
   })
 
-  it('take a line that looks like a comment as the rest of a joined one', () => {
+  it('do not treat a continuation line that starts with # as a comment', () => {
     expect(entries('a=1\\\n#2')).toEqual([['a', '1#2']])
   })
 
-  it('end a file in the middle of a joined line without complaint', () => {
+  it('accept a file that ends in a continuation backslash', () => {
     expect(entries('a=1\\')).toEqual([['a', '1']])
   })
 
-  it('know line ends of all three kinds', () => {
+  it('accept CR, CRLF and LF line endings', () => {
     expect(entries('a=1\rb=2\r\nc=3\n')).toEqual([
       ['a', '1'],
       ['b', '2'],
@@ -64,15 +64,15 @@ describe('properties', () => {
     ])
   })
 
-  it('tell the line that each one starts on', () => {
+  it('report the line number on which each entry starts', () => {
     expect(parseProperties('#\na=1\\\n2\nb=3').map(({ line }) => line)).toEqual([2, 4])
   })
 
-  it('refuse a broken unicode escape, with its line', () => {
+  it('refuse a malformed unicode escape, with its line number', () => {
     expect(() => parseProperties('a=1\nb=\\u12g4')).toThrow('line 2')
   })
 
-  it('are written so that they are read back', () => {
+  it('round-trip through formatting and parsing', () => {
     const all: [string, string][] = [
       ['a', ' x '],
       ['b=c:d e', 'C:\\logs'],

@@ -25,7 +25,7 @@ describe('a server.properties', () => {
     )
   })
 
-  it('may say broker.id for node.id, but not another number', () => {
+  it('may set broker.id instead of node.id, but the two must not differ', () => {
     const text = 'broker.id=7\nprocess.roles=broker,controller'
     expect(loadBrokerConfig({ text }).config.nodeId).toBe(7)
     expect(() => load('broker.id=2')).toThrow('You must set `node.id` to the same value')
@@ -45,14 +45,14 @@ describe('a server.properties', () => {
     ['broker.session.timeout.ms=600', 200, 600],
     ['broker.heartbeat.interval.ms=100', 100, 1_000],
     ['listeners=PLAINTEXT://:9092,C://127.0.0.1:9093\ncontroller.listener.names=C', 200, 1_000],
-  ])('has rare heartbeats only where no other node can join: %j', (text, intervalMs, timeoutMs) => {
+  ])('has slow heartbeats only if no other node can join: %j', (text, intervalMs, timeoutMs) => {
     expect(load(text).config).toMatchObject({
       brokerHeartbeatIntervalMs: intervalMs,
       brokerSessionTimeoutMs: timeoutMs,
     })
   })
 
-  it('gives way to overrides, the last of them first', () => {
+  it('has lower precedence than overrides, of which the last wins', () => {
     const { config } = load('num.partitions=2', ['num.partitions=3', 'num.partitions=4'])
     expect(config.numPartitions).toBe(4)
   })
@@ -61,7 +61,7 @@ describe('a server.properties', () => {
     expect(() => load('', ['num.partitions'])).toThrow('Expected key=value')
   })
 
-  it('tells of a key given twice and takes the later one', () => {
+  it('warns about a duplicate key and uses the later value', () => {
     const { config, warnings } = load('num.partitions=2\nnum.partitions=3')
     expect(config.numPartitions).toBe(3)
     expect(warnings).toEqual(['num.partitions is given again on line 4, which wins'])
@@ -69,18 +69,18 @@ describe('a server.properties', () => {
 })
 
 describe('a key', () => {
-  it('that is a megabyte long is refused, and not repeated', () => {
+  it('that is a megabyte long is refused with a short error message', () => {
     expect(() => load('', [`${'x'.repeat(2 ** 20)}=1`])).toThrow(/^.{200,400}$/)
   })
 
   // Comparing a megabyte with every known key would take a minute.
-  it('that is long is compared with the known ones by its start only', () => {
+  it('that is long is compared with the known keys by its prefix only', () => {
     const start = '?'.repeat(1_000)
     expect(nearestName(`${start}log.retention.hours`)).toBe(nearestName(start))
     expect(nearestName(`${start}ssl.keystore.location`)).toBe(nearestName(start))
   })
 
-  it('that goes on for a megabyte of lines is joined', () => {
+  it('with 300,000 continuation lines is parsed quickly', () => {
     const startedUs = process.threadCpuUsage().user
     const text = `num.partitions=\\\n${'2\\\n'.repeat(300_000)}`
     expect(() => load(text)).toThrow(/num.partitions/)
@@ -89,18 +89,18 @@ describe('a key', () => {
     expectFigure(cpuMs, 1_000, 'CPU-ms to join the lines')
   })
 
-  it('that is unknown stops the start and gets its nearest neighbour named', () => {
+  it('that is unknown fails startup, and the error suggests the nearest known key', () => {
     expect(() => load('log.retention.hour=5')).toThrow(
       'Unknown configuration log.retention.hour: no such config; ' +
         'the nearest one is log.retention.hours',
     )
   })
 
-  it('that is unknown stops the start as an override too', () => {
+  it('that is unknown also fails startup as an override', () => {
     expect(() => load('', ['num.partition=5'])).toThrow('the nearest one is num.partitions')
   })
 
-  it('of a listener is judged by what follows the prefix', () => {
+  it('with a listener prefix is validated by the name after the prefix', () => {
     const { warnings } = load('listener.name.plaintext.message.max.bytes=5')
     expect(warnings).toHaveLength(1)
     expect(load('listener.name.plaintext.max.connections=5').warnings).toEqual([])
@@ -111,22 +111,22 @@ describe('a key', () => {
     expect(() => load('listener.name.plaintext.max.connections=x')).toThrow('Not a number')
   })
 
-  it('of a mechanism of a listener is known', () => {
+  it('with a listener and SASL mechanism prefix is accepted', () => {
     const { warnings } = load('listener.name.plaintext.plain.sasl.jaas.config=x;')
     expect(warnings).toEqual([])
   })
 
-  it('that Kafka 4 removed is told to be so', () => {
+  it('that Kafka 4 removed is refused with an error that says so', () => {
     expect(() => load('zookeeper.connect=h:2181')).toThrow('it was removed in Kafka 4')
   })
 
-  it('without effect here is a warning', () => {
+  it('that has no effect in Samsa causes a warning', () => {
     const { warnings } = load('num.network.threads=8\nrsm.config.a=1')
     expect(warnings).toHaveLength(2)
     expect(warnings[0]).toContain('num.network.threads has no effect here')
   })
 
-  it('without effect here must have a good value all the same', () => {
+  it('that has no effect in Samsa must still have a valid value', () => {
     expect(() => load('num.network.threads=0')).toThrow('Value must be at least 1')
   })
 
@@ -136,18 +136,18 @@ describe('a key', () => {
     'alter.config.policy.class.name=a.B',
     'remote.log.storage.system.enable=true',
     'config.providers=file',
-  ])('that safety depends on stops the start: %s', (setting) => {
+  ])('that is unsupported and unsafe to ignore fails startup: %s', (setting) => {
     expect(() => load(setting)).toThrow('to run without it is not safe')
   })
 
   it.each(['authorizer.class.name=', 'remote.log.storage.system.enable=false'])(
-    'that safety depends on may be at its default: %s',
+    'that is unsupported and unsafe to ignore may be set to its default: %s',
     (setting) => {
       expect(load(setting).warnings).toEqual([])
     },
   )
 
-  it('that only a running broker takes is a warning', () => {
+  it('that can only be set dynamically causes a warning', () => {
     const { warnings } = load('leader.replication.throttled.rate=5')
     expect(warnings).toEqual([
       'leader.replication.throttled.rate has no effect in a file: it is set on a running broker',
@@ -170,7 +170,7 @@ const secured = `${controllerAt('', 'SSL')}
   ssl.truststore.type=PEM
   ssl.truststore.location=/ca.pem`
 
-describe('settings that concern each other', () => {
+describe('checks across settings', () => {
   it.each([
     ['log.roll.ms=0', 'log.roll.ms must be greater than or equal to 1'],
     ['log.roll.jitter.ms=-1', 'log.roll.jitter.ms must be greater than or equal to 0'],

@@ -34,7 +34,7 @@ describe('the settings of a share group', () => {
     })
   })
 
-  it('have dead letters once they have a topic', () => {
+  it('enable dead letters when a dead-letter topic is set', () => {
     const topic = { 'errors.deadletterqueue.topic.name': 'dlq.orders' }
     const usual = { topic: 'dlq.orders', copiesRecords: false, takesExpired: false }
     expect(settingsOf(topic).deadLetters).toEqual({ ...usual, mayBeLost: false })
@@ -42,7 +42,7 @@ describe('the settings of a share group', () => {
     expect(settingsOf(own).deadLetters).toEqual({ ...usual, mayBeLost: true })
   })
 
-  it('hold a release backoff to the broker’s bound', () => {
+  it('cap the release backoff at the broker’s maximum', () => {
     const mode = { 'share.release.backoff.mode': 'exponential' }
     const backoff = { isExponential: true, firstMs: 2_000, maxMs: 60_000 }
     expect(settingsOf(mode).releaseBackoff).toEqual(backoff)
@@ -50,7 +50,7 @@ describe('the settings of a share group', () => {
     expect(settingsOf(mode, bound).releaseBackoff).toEqual({ ...backoff, maxMs: 10_000 })
   })
 
-  it('follow the broker, and the group before it', () => {
+  it('use the group’s overrides first, then the broker’s values', () => {
     const ofBroker = { 'group.share.record.lock.duration.ms': '20000' }
     expect(settingsOf({}, ofBroker).recordLockDurationMs).toBe(20_000)
     const own = {
@@ -73,7 +73,7 @@ describe('the settings of a share group', () => {
     ['by_duration:PT2H30M', { type: 'duration', agoMs: 9_000_000 }],
     ['by_duration:P1DT1.5S', { type: 'duration', agoMs: 86_401_500 }],
     ['by_duration:pt0.0009s', { type: 'duration', agoMs: 0 }],
-  ])('begin where %s says', (text, expected) => {
+  ])('parse share.auto.offset.reset=%s', (text, expected) => {
     expect(settingsOf({ 'share.auto.offset.reset': text }).offsetReset).toEqual(expected)
   })
 })
@@ -83,11 +83,11 @@ it.each([
   ['errors.deadletterqueue.topic.name', '__group', 'must not begin with __'],
   ['errors.deadletterqueue.topic.name', 'dlq.a b', 'Topic name is invalid'],
   ['share.release.backoff.max.ms', '60001', 'less than or equal to group.share.max.release'],
-])('a group is refused %s=%s', (name, value, message) => {
+])('refuses the group config %s=%s', (name, value, message) => {
   expect(() => validateGroupOverrides(broker(), new Map([[name, value]]))).toThrow(message)
 })
 
-it('a broker has room for the sessions of its largest group', () => {
+it('raises a broker’s share session limit to the maximum group size', () => {
   const { shareGroups } = broker({ 'group.share.max.share.sessions': '10' })
   expect(shareGroups.maxShareSessions).toBe(200)
 })

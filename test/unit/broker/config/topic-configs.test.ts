@@ -73,7 +73,7 @@ describe('a topic’s overrides', () => {
     })
   })
 
-  it('keep each digit in what is answered', () => {
+  it('report 64-bit values without losing precision', () => {
     const topic = overrides({ 'retention.bytes': '9223372036854775807' })
     expect(topicText(broker(), topic, 'retention.bytes')).toBe('9223372036854775807')
     const server = broker({ 'log.retention.ms': '9007199254740993' })
@@ -81,7 +81,7 @@ describe('a topic’s overrides', () => {
   })
 
   it.each([{ 'queue.enable': 'true' }, { 'queue.enable': 'false' }, { 'delivery.target': 'b' }])(
-    'keep what waits in a topic with %j from the broker’s default of compaction',
+    'ignore the broker’s default of compaction in a topic with %j',
     (settings) => {
       const server = broker({ 'log.cleanup.policy': 'compact,delete' })
       expect(resolveTopicConfig(server, overrides(settings)).cleanupPolicy).toEqual({
@@ -91,7 +91,7 @@ describe('a topic’s overrides', () => {
     },
   )
 
-  it('may ask for no clean-up at all', () => {
+  it('may set an empty cleanup.policy', () => {
     const topic = overrides({ 'cleanup.policy': '' })
     expect(resolveTopicConfig(broker(), topic).cleanupPolicy).toEqual({
       compact: false,
@@ -99,7 +99,7 @@ describe('a topic’s overrides', () => {
     })
   })
 
-  it('may ask for segments smaller than users may have, for tests', () => {
+  it('may go below the minimum segment size with internal.segment.bytes, for tests', () => {
     const topic = overrides({ 'internal.segment.bytes': '500', 'segment.bytes': '2000000' })
     expect(resolveTopicConfig(broker(), topic).segmentBytes).toBe(500)
   })
@@ -123,7 +123,7 @@ describe('validation', () => {
     expect(() => validateTopicOverrides(broker(), overrides(settings))).toThrow(message)
   })
 
-  it('sees the broker’s half of a conflict', () => {
+  it('detects a conflict between a topic override and a broker default', () => {
     const server = broker({ 'log.cleaner.max.compaction.lag.ms': '5' })
     const topic = overrides({ 'min.compaction.lag.ms': '9007199254740993' })
     expect(() => validateTopicOverrides(server, topic)).toThrow('(9007199254740993) >')

@@ -10,7 +10,7 @@ describe('a long', () => {
     expect(parseValue('x', 'long', '-9223372036854775808')).toBe(-9223372036854775808n)
   })
 
-  it('keeps each digit of Kafka’s "no limit"', () => {
+  it('round-trips Long.MAX_VALUE, Kafka’s "no limit", exactly', () => {
     const value = parseValue('x', 'long', '9223372036854775807')
     expect(formatValue('long', value)).toBe('9223372036854775807')
   })
@@ -42,7 +42,7 @@ describe('a double', () => {
 })
 
 describe('a list', () => {
-  it('drops blanks around commas and is empty for an empty text', () => {
+  it('drops whitespace around commas and is empty for a blank string', () => {
     expect(parseValue('x', 'list', ' a , b,c ')).toEqual(['a', 'b', 'c'])
     expect(parseValue('x', 'list', '  ')).toEqual([])
     expect(formatValue('list', ['a', 'b'])).toBe('a,b')
@@ -50,14 +50,14 @@ describe('a list', () => {
 })
 
 describe('white space', () => {
-  it('is trimmed as Java does it: control characters go, a no-break space stays', () => {
+  it('is trimmed as in Java: control characters are removed, a no-break space is kept', () => {
     expect(parseValue('x', 'string', '\u0000\t a\u0001')).toBe('a')
     expect(parseValue('x', 'string', '\u00a0a')).toBe('\u00a0a')
   })
 })
 
-describe('a value that cannot be taken', () => {
-  it('is named with its config, in Kafka’s words', () => {
+describe('an invalid value', () => {
+  it('is refused with Kafka’s message, which names the value and the config', () => {
     expect(() => parseValue('retention.ms', 'long', 'abc')).toThrow(
       'Invalid value abc for configuration retention.ms: Not a number of type LONG',
     )

@@ -33,7 +33,7 @@ const targets = [
 ] as const
 
 describe('delivery.target', () => {
-  it('of a new topic', () => {
+  it('needs WRITE on the target topic in CreateTopics', () => {
     const topics = targets.map(([name, value]) => ({
       name,
       numPartitions: 1,
@@ -51,7 +51,7 @@ describe('delivery.target', () => {
   it.each([
     ['AlterConfigs', alterConfigs],
     ['IncrementalAlterConfigs', incrementalAlterConfigs],
-  ])('by %s', (_, guard) => {
+  ])('needs WRITE on the target topic in %s, unless it is unchanged', (_, guard) => {
     const resources = targets.map(([resourceName, value]) => ({
       resourceType: 2,
       resourceName,

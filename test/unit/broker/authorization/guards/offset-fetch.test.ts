@@ -44,7 +44,7 @@ it('returns no offsets of topics that the caller may not describe', () => {
   expect(fetched({ names: null }, { names: [] })).toEqual([['orders 7'], []])
 })
 
-it('refuses each topic of each row once', () => {
+it('refuses each unauthorized topic once when a group is named several times', () => {
   const rows = fetched({ names: ['a'] }, { names: ['orders'] }, { names: ['b', 'c'] })
   expect(rows.flat().sort()).toEqual(['a -1', 'b -1', 'c -1', 'orders 7'])
 })

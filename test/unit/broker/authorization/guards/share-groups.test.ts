@@ -54,19 +54,19 @@ const fetch = {
   forgottenTopicsData: [],
 }
 
-it('refuses those who may not read the group', () => {
+it('refuses ShareFetch and ShareAcknowledge without READ on the group', () => {
   const rights = rightsOf('READ TOPIC orders')
   const refused = { response: { errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED } }
   expect(shareFetch(fetch, rights, context)).toMatchObject(refused)
   expect(shareAcknowledge(member, rights, context)).toMatchObject(refused)
 })
 
-it('marks the topics of a fetch that may not be read, and keeps them', () => {
+it('marks unauthorized topics of a ShareFetch as refused, but keeps them in the request', () => {
   const guarded = shareFetch(fetch, rightsOf('READ GROUP g', 'READ TOPIC orders'), context)
   expect(guarded).toMatchObject({ request: { topics, refusedTopics: [bills] } })
 })
 
-it('answers for the topics whose records may not be acknowledged', () => {
+it('returns TOPIC_AUTHORIZATION_FAILED for unauthorized topics of a ShareAcknowledge', () => {
   const rights = rightsOf('READ GROUP g', 'READ TOPIC orders')
   const guarded = shareAcknowledge(member, rights, context)
   if (!('request' in guarded)) throw new Error('the handler is not asked')
@@ -105,7 +105,7 @@ describe('DescribeShareGroupOffsets that names a group several times', () => {
     expect(described(null, [])).toEqual([['orders 7'], []])
   })
 
-  it('refuses each topic of each row once', () => {
+  it('refuses each unauthorized topic once', () => {
     expect(described(['a'], ['orders'], ['b', 'c']).flat().sort()).toEqual([
       'a -1',
       'b -1',

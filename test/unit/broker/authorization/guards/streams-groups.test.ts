@@ -40,17 +40,17 @@ function join(allowed: readonly string[], topology: typeof wordCount | null = wo
 }
 
 describe('a heartbeat of a streams group', () => {
-  it('is for those who may read the group', () => {
+  it('needs READ on the group', () => {
     expect(join([...everything, counts])).toBe(errorCodes.NONE)
     expect(join([...everything.slice(1), counts])).toBe(errorCodes.GROUP_AUTHORIZATION_FAILED)
   })
 
-  it.each(['words', 'by-word', 'counts'])('is not for those who may not see %s', (hidden) => {
+  it.each(['words', 'by-word', 'counts'])('needs DESCRIBE on topic %s', (hidden) => {
     const allowed = [...everything, counts].filter((right) => !right.endsWith(` ${hidden}`))
     expect(join(allowed)).toBe(errorCodes.TOPIC_AUTHORIZATION_FAILED)
   })
 
-  it('is not for those who may not see what is only written', () => {
+  it('needs DESCRIBE on a repartition topic that is only a sink', () => {
     const [first, ...others] = wordCount.subtopologies
     if (first === undefined) throw new Error('no subtopology')
     const writes = { ...first, repartitionSinkTopics: ['by-word', 'elsewhere'] }
@@ -65,7 +65,7 @@ describe('a heartbeat of a streams group', () => {
     ['stateChangelogTopics', 'delivery.target'],
     ['repartitionSourceTopics', 'delivery.target'],
     ['repartitionSourceTopics', 'delivery.questions.topic'],
-  ])('needs WRITE on what one of its %s names by %s', (kind, config) => {
+  ])('needs WRITE on the topic that one of its %s names in %s', (kind, config) => {
     const topics = { [kind]: [internalTopic('counts', { [config]: 'payments' })] }
     const subtopologies = wordCount.subtopologies.map((one) => ({ ...one, ...topics }))
     const topology = { ...wordCount, subtopologies }
@@ -73,7 +73,7 @@ describe('a heartbeat of a streams group', () => {
     expect(join([...everything, counts, 'WRITE TOPIC payments'], topology)).toBe(errorCodes.NONE)
   })
 
-  it('needs no topic where it brings no topology', () => {
+  it('needs no topic ACLs if it has no topology', () => {
     expect(join(['READ GROUP g'], null)).toBe(errorCodes.NONE)
   })
 })

@@ -35,7 +35,7 @@ describe('DeleteTopics', () => {
     timeoutMs: 1_000,
   }
 
-  it('gets to the controller, which may know more, for what the caller may delete', () => {
+  it('forwards a locally unknown topic to the controller only if the caller may delete it', () => {
     const rights = rightsTo('DESCRIBE TOPIC seen', 'DESCRIBE TOPIC own', 'DELETE TOPIC own')
     const guarded = deleteTopics(request, rights, context)
     if ('response' in guarded) throw new Error('nothing was asked')
@@ -53,7 +53,7 @@ describe('Metadata', () => {
   it.each([
     [true, []],
     [false, ['later']],
-  ])('needs CREATE for a missing topic where one would be made: %s', (isMade, passedOn) => {
+  ])('needs CREATE for a missing topic only if auto-creation is on: %s', (isMade, passedOn) => {
     const request = {
       topics: [{ name: 'later', topicId: zeroUuid }],
       allowAutoTopicCreation: true,
