@@ -89,7 +89,7 @@ async function trace(...args: string[]): Promise<string> {
 const until = { timeout: 10_000, interval: 20 }
 
 describe('a topic with delivery.target', () => {
-  it('delivers at once, or when it is due and not earlier, in the order of due times', async () => {
+  it('delivers undelayed records at once, and delayed ones when due, in due order', async () => {
     const { target, later } = await createPair()
     const dueMs = Date.now() + 2_700
     await produce(later, [
@@ -129,7 +129,7 @@ describe('a topic with delivery.target', () => {
     await vi.waitFor(async () => expect(await values(target)).toEqual(['other', 'new']), until)
   })
 
-  it('tells what waits, and cancels it, by `samsa topic held` and metrics', async () => {
+  it('lists and cancels held records with `samsa topic held`, and has metrics', async () => {
     const { target, later } = await createPair()
     await produce(later, [
       record('a', { 'x-delay-ms': 3_600_000, 'x-delay-id': 'one' }),
@@ -164,7 +164,7 @@ describe('a topic with delivery.target', () => {
     expect(metrics).toContain(`samsa_held_late_seconds{topic="${later}"} 0`)
   })
 
-  it('tells by `samsa message trace` what became of records', async () => {
+  it('shows the history of each record in `samsa message trace`', async () => {
     await create('questions')
     const { target, later } = await createPair({
       'queue.trace.sample': '1',
@@ -201,7 +201,7 @@ describe('a topic with delivery.target', () => {
     expect(await trace(`${later}:0:5`)).toMatch(/held .* until 20.*\n.*due .* as orders-\d+:0:1\n$/)
   })
 
-  it('refuses delays that it cannot follow', async () => {
+  it('refuses a malformed or too long delay, and a cancel without x-delay-id', async () => {
     const { later } = await createPair({ 'delivery.delay.max.ms': '60000' })
     const refused = { errorCode: errorCodes.INVALID_RECORD }
     expect(await produce(later, [record('a', { 'x-delay-ms': '1h' })])).toMatchObject(refused)
@@ -212,7 +212,7 @@ describe('a topic with delivery.target', () => {
     })
   })
 
-  it('refuses a target that does not exist, or that would send the records back', async () => {
+  it('refuses a target that does not exist or would form a loop', async () => {
     const { target, later } = await createPair()
     expect(await create('x', { 'delivery.target': 'nowhere' })).toMatchObject({
       errorCode: errorCodes.INVALID_CONFIG,
@@ -252,7 +252,7 @@ describe('a topic with delivery.target', () => {
     )
   })
 
-  it('delivers after a restart what was due meanwhile, and nothing twice', async () => {
+  it('delivers pending records after a restart, and none twice', async () => {
     const { target, later } = await createPair()
     await produce(later, [record('now'), record('soon', { 'x-delay-ms': 1_500 })])
     await vi.waitFor(async () => expect(await values(target)).toEqual(['now']), until)
@@ -270,7 +270,7 @@ describe('a topic with delivery.target', () => {
 })
 
 describe('a topic with queue.enable', () => {
-  it('traces a record that consumers cannot read to the one that they get', async () => {
+  it('traces a delayed record to the copy that is delivered', async () => {
     const topic = `queue-${topicCount++}`
     await create(topic, { 'queue.enable': 'true', 'queue.trace.sample': '1' })
     await produce(topic, [record('later', { 'x-delay-ms': 1 })])
@@ -282,7 +282,7 @@ describe('a topic with queue.enable', () => {
     )
   })
 
-  it('replaces what waits by a record of the same name that is due at once', async () => {
+  it('replaces a held record by an undelayed one with the same x-delay-id', async () => {
     const topic = `queue-${topicCount++}`
     expect(await create(topic, { 'queue.enable': 'true' })).toMatchObject({ errorCode: 0 })
     await produce(topic, [record('old', { 'x-delay-ms': 2_000, 'x-delay-id': 'a' })])
@@ -292,7 +292,7 @@ describe('a topic with queue.enable', () => {
     expect(await values(topic)).toEqual(['new', 'last'])
   })
 
-  it('delivers what is delayed later, in its partition, also after a restart', async () => {
+  it('delivers delayed records to their own partition, also after a restart', async () => {
     const topic = `queue-${topicCount++}`
     expect(await create(topic, { 'queue.enable': 'true' }, 2)).toMatchObject({ errorCode: 0 })
     const dueMs = Date.now() + 1_500

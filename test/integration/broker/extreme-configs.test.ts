@@ -95,7 +95,7 @@ async function work(client: KafkaClient, topics: readonly string[]): Promise<voi
     .toBeGreaterThan(6)
 }
 
-it('topics take any value that their configs allow', slow, async () => {
+it('topics work with every extreme value that their configs allow', slow, async () => {
   const client = await start(busy)
   const usual = [
     { name: 'cleanup.policy', value: 'compact' },
@@ -159,7 +159,7 @@ function settingsAt(end: keyof typeof extremes): string[] {
 }
 
 it.each(['greatest', 'least'] as const)(
-  'a node runs with its configs at their %s',
+  'a node runs with its duration and long configs at their %s values',
   slow,
   async (end) => {
     const settings = settingsAt(end)

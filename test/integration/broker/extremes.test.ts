@@ -110,7 +110,7 @@ function* extremes() {
 
 type Request = ReturnType<typeof extremes> extends Generator<infer One> ? One : never
 
-it('an extreme value is answered, and harms nobody else', { timeout: 1_800_000 }, async () => {
+it('extreme values are answered and harm no other client', { timeout: 1_800_000 }, async () => {
   const witness = new Witness(await node.connect(), 'witness')
   await witness.begin()
   const findings: string[] = []

@@ -1,4 +1,4 @@
-// A fault of the controller ends the start of its node, which would otherwise wait for a quorum.
+// A controller fault fails the node's start-up, which would otherwise wait for a quorum.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -80,7 +80,7 @@ async function produce(topic: string, partition: number): Promise<void> {
 
 const all = ['one-0', 'one-1', 'other-0', 'other-1']
 
-it('names only what has changed', async () => {
+it('an incremental fetch returns only the partitions that have changed', async () => {
   const { id, rows } = await fetch({ epoch: 0, topics: names })
   expect([id > 0, rows]).toEqual([true, all])
   expect(await fetch({ id, epoch: 1 })).toEqual({ error: 'NONE', id, rows: [] })
@@ -101,7 +101,7 @@ it('names only what has changed', async () => {
   expect((await fetch({ id, epoch: 7 })).error).toBe('FETCH_SESSION_ID_NOT_FOUND')
 })
 
-it('refuses what does not belong to the session', async () => {
+it('refuses a wrong session epoch, id or version, and a closed session', async () => {
   const { id } = await fetch({ epoch: 0, topics: ['one'] })
   expect((await fetch({ id, epoch: 2 })).error).toBe('INVALID_FETCH_SESSION_EPOCH')
   expect((await fetch({ id, epoch: 1, version: byName })).error).toBe(
@@ -113,13 +113,13 @@ it('refuses what does not belong to the session', async () => {
   expect((await fetch({ id, epoch: 1 })).error).toBe('FETCH_SESSION_ID_NOT_FOUND')
 })
 
-it('tells of a topic without an id each time', async () => {
+it('reports UNKNOWN_TOPIC_ID in every fetch of the session', async () => {
   const { id, rows } = await fetch({ epoch: 0, topics: ['gone'] })
   expect(rows).toEqual(['undefined-0 UNKNOWN_TOPIC_ID', 'undefined-1 UNKNOWN_TOPIC_ID'])
   expect((await fetch({ id, epoch: 1 })).rows).toEqual(rows)
 })
 
-it.each([byId, byName])('goes by the rights of the moment (version %i)', async (version) => {
+it.each([byId, byName])('applies current ACLs to each fetch (version %i)', async (version) => {
   const { id } = await fetch({ epoch: 0, version, topics: names })
   const entry = {
     resourceType: 2,
@@ -154,7 +154,7 @@ it.each([byId, byName])('goes by the rights of the moment (version %i)', async (
   expect(rows.join()).not.toContain('FAILED')
 })
 
-it('is counted', async () => {
+it('reports sessions and their partitions in the metrics', async () => {
   const metrics = await (await globalThis.fetch(`http://127.0.0.1:${node.httpPort}/metrics`)).text()
   expect(metrics).toMatch(/^samsa_fetch_sessions [1-9]/m)
   expect(metrics).toMatch(/^samsa_fetch_session_partitions [1-9]/m)

@@ -53,7 +53,7 @@ it.each([
   { 'cleanup.policy': 'compact' },
   { 'compression.type': 'zstd' },
   { 'cleanup.policy': 'compact', 'message.timestamp.type': 'LogAppendTime' },
-])('keep the order of their producer with %j', async (configs) => {
+])('large and small batches of a producer stay in order with %j', async (configs) => {
   const name = `of-${Object.values(configs).join('-')}`
   await create(name, configs)
   const answers = await Promise.all(
@@ -63,7 +63,7 @@ it.each([
   expect(await sizesOf(name)).toEqual(sizes)
 })
 
-it('are refused as small ones are, and others go on', async () => {
+it('invalid large batches get the usual errors, and a valid one is accepted', async () => {
   await create('strict', { 'cleanup.policy': 'compact' })
   const value = Buffer.alloc(2 * MiB)
   const keyless = encodeBatch([{ key: null, value }], { compression: 'gzip' })

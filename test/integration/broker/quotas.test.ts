@@ -79,7 +79,7 @@ afterAll(async () => {
 })
 
 describe('byte quotas', () => {
-  it('answer first, then keep the client waiting, and nobody else', async () => {
+  it('respond first, then throttle only the client that exceeded them', async () => {
     await alter({ 'client-id': 'slow' }, { producer_byte_rate: 10_000 })
     const [slow, free] = [await connect('slow'), await connect('free')]
     const startedAtMs = performance.now()
@@ -114,7 +114,7 @@ describe('byte quotas', () => {
     expect(bytes / rate).toBeLessThan(seconds + 3)
   }, 30_000)
 
-  it('bound what one fetch gives, and count what it gave', async () => {
+  it('limit the size of a fetch response, and charge the bytes returned', async () => {
     await produce(await connect('free'), 30_000)
     await alter({ user: 'ANONYMOUS', 'client-id': 'reader' }, { consumer_byte_rate: 10_000 })
     const reader = await connect('reader')
@@ -137,7 +137,7 @@ describe('byte quotas', () => {
     expect((await produce(brief, 5_000)).throttleTimeMs).toBe(0)
   })
 
-  it('hold back a producer that gets no answers', async () => {
+  it('throttle a producer with acks=0', async () => {
     await alter({ 'client-id': 'mute' }, { producer_byte_rate: 10_000 })
     const mute = await connect('mute')
     const startedAtMs = performance.now()
@@ -151,7 +151,7 @@ describe('byte quotas', () => {
     expect(performance.now() - startedAtMs).toBeGreaterThan(290)
   })
 
-  it('are told by the metrics', async () => {
+  it('appear in the metrics', async () => {
     const text = await (await globalThis.fetch(`http://127.0.0.1:${node.httpPort}/metrics`)).text()
     expect(text).toMatch(/samsa_quota_throttled_responses_total\{type="Produce"\} [1-9]/)
     expect(text).toContain('samsa_quota_limit{type="Produce",user="",client_id="slow"} 10000')
@@ -162,7 +162,7 @@ describe('byte quotas', () => {
 })
 
 describe('request_percentage (KIP-124)', () => {
-  it('counts all that a long request takes, turn by turn', async () => {
+  it('charges the whole time of a request that spans several event loop turns', async () => {
     await alter({ 'client-id': 'curious' }, { request_percentage: 1 })
     const resources = Array.from({ length: 3_000 }, (_, group) => {
       return { resourceType: 32, resourceName: `g${group}`, configurationKeys: null }
@@ -176,7 +176,7 @@ describe('request_percentage (KIP-124)', () => {
 })
 
 describe('controller_mutation_rate (KIP-599)', () => {
-  it('refuses new clients item by item, and lets older ones wait', async () => {
+  it('refuses single topics in new API versions, and only throttles older ones', async () => {
     await alter({ 'client-id': 'maker' }, { controller_mutation_rate: 0.5 })
     const maker = await connect('maker')
     const startedAtMs = performance.now()
@@ -203,7 +203,7 @@ describe('controller_mutation_rate (KIP-599)', () => {
   })
 })
 
-it('takes nothing for topics and partitions that are refused for another reason', async () => {
+it('charges no mutation quota for requests that are refused for another reason', async () => {
   await alter({ 'client-id': 'typist' }, { controller_mutation_rate: 1 })
   const typist = await connect('typist')
   const typo = await create(typist, 7, newTopic('typo', 1_000_000_000))
@@ -255,7 +255,7 @@ describe('DescribeClientQuotas', () => {
     expect(await find([], true)).toEqual([])
   })
 
-  it("refuses filters that mean nothing, in Kafka's words", async () => {
+  it("refuses invalid filters with Kafka's errors", async () => {
     expect(await find([['group', 2, null]])).toEqual({
       errorCode: code('UNSUPPORTED_VERSION'),
       errorMessage: 'Unsupported entity type group',

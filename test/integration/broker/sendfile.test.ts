@@ -88,7 +88,7 @@ function expectStored(topic: string, frames: readonly Buffer[]): void {
   expect(areStored).toEqual(partitions.map(() => true))
 }
 
-it.each([1, 2])('come as stored with fetch.min.bytes=%i', { timeout }, async (minBytes) => {
+it.each([1, 2])('sends the stored bytes (minBytes %i)', { timeout }, async (minBytes) => {
   const topic = `stored-${minBytes}`
   await fill(topic)
   sendFile?.mockClear()
@@ -96,7 +96,7 @@ it.each([1, 2])('come as stored with fetch.min.bytes=%i', { timeout }, async (mi
   expect((sendFile?.mock.calls.length ?? 0) > 0).toBe(isSent)
 })
 
-it('come whole when they leave the page cache meanwhile', { timeout }, async () => {
+it('sends all records despite a page cache eviction', { timeout }, async () => {
   await fill('evicted')
   const socket = await beginFetch('evicted')
   for (const partition of partitions) {
@@ -107,7 +107,7 @@ it('come whole when they leave the page cache meanwhile', { timeout }, async () 
   expectStored('evicted', await framesOf(socket))
 })
 
-it('keep no file of a deleted topic for a client that does not read', { timeout }, async () => {
+it('a stalled client keeps no file of a deleted topic open', { timeout }, async () => {
   await fill('deleted')
   const socket = await beginFetch('deleted')
   await client.send('deleteTopics', 4, { topicNames: ['deleted'], timeoutMs: 30_000 })

@@ -24,7 +24,7 @@ async function produce(baseSequence: number): Promise<string> {
   return (await produceRaw(client, { topic: name, partition: 1, records })).error
 }
 
-it('get a retriable error, and OUT_OF_ORDER_SEQUENCE_NUMBER only if the gap stays', async () => {
+it('a sequence gap gets a retriable error, then OUT_OF_ORDER_SEQUENCE_NUMBER', async () => {
   const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
   await client.send('createTopics', 7, { topics: [topic], timeoutMs })
   expect(await produce(1)).toBe('UNKNOWN_TOPIC_OR_PARTITION')

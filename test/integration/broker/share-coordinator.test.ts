@@ -24,7 +24,7 @@ async function find(version: number, coordinatorKeys: readonly string[]) {
   return coordinators.map(({ errorCode, port }) => ({ errorCode, port }))
 }
 
-it('is found from version 6 on, by keys that name a share partition', async () => {
+it('FindCoordinator finds a share coordinator from version 6, for valid keys only', async () => {
   const refused = { errorCode: errorCodes.INVALID_REQUEST, port: -1 }
   expect(await find(5, [sharePartition])).toEqual([refused])
   expect(await find(6, ['orders'])).toEqual([refused])
@@ -34,7 +34,7 @@ it('is found from version 6 on, by keys that name a share partition', async () =
   ])
 })
 
-it('keeps its topic for ever, but for what it deletes itself', async () => {
+it('creates __share_group_state with cleanup.policy=delete and retention.ms=-1', async () => {
   await find(6, [sharePartition])
   const { results } = await client.send('describeConfigs', 4, {
     resources: [{ resourceType: 2, resourceName: '__share_group_state', configurationKeys: null }],

@@ -9,7 +9,7 @@ import { nameOf, TransactionalClient } from '../../support/transactional-client.
 const topic = 'orders'
 const transactionalId = 'shop'
 
-it('are retried in order when the coordinator was not available for the first', async () => {
+it('transactional batches stay in order if the first finds no coordinator', async () => {
   const node = await startTestNode([
     'transaction.state.log.replication.factor=1',
     'transaction.state.log.min.isr=1',

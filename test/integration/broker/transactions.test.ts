@@ -49,8 +49,8 @@ async function producer(id = `tx-${names++}`): Promise<TransactionalClient> {
 
 const patience = { timeout: 20_000, interval: 20 }
 
-describe('readers of what is committed', () => {
-  it('see neither aborted nor open records, and commits whole', async () => {
+describe('read_committed consumers', () => {
+  it('see committed transactions whole, and no aborted or open ones', async () => {
     const topic = await createTopic()
     const one = await producer()
     const other = await producer()
@@ -111,7 +111,7 @@ describe('readers of what is committed', () => {
 })
 
 describe('a producer', () => {
-  it('that dies between EndTxn and the markers has committed', async () => {
+  it('that disconnects during EndTxn has all or none of its records committed', async () => {
     const topic = await createTopic()
     const dying = await producer()
     await dying.produce(topic, 0, 'a')
@@ -151,7 +151,7 @@ describe('a producer', () => {
     await vi.waitFor(async () => expect(await one.read(topic, 0)).toEqual(['a']), patience)
   })
 
-  it('is fenced by the next one of its id, and what it left open is aborted', async () => {
+  it('is fenced by a new one with its id, and its open transaction is aborted', async () => {
     const topic = await createTopic()
     const old = await producer('fenced')
     await old.produce(topic, 0, 'a')
@@ -163,7 +163,7 @@ describe('a producer', () => {
     await vi.waitFor(async () => expect(await next.read(topic, 0)).toEqual(['c']), patience)
   })
 
-  it('that takes longer than it said is aborted, hears of it, and goes on', async () => {
+  it('whose transaction times out gets TRANSACTION_ABORTABLE, and can continue', async () => {
     const topic = await createTopic()
     const slow = new TransactionalClient('slow', cluster, client)
     expect(await slow.init({ timeoutMs: 1 })).toBe('NONE')
@@ -180,7 +180,7 @@ describe('a producer', () => {
     await vi.waitFor(async () => expect(await other.read(topic, 0)).toEqual(['b', 'c']), patience)
   })
 
-  it('of the first protocol writes only where it said that it would', async () => {
+  it('with transaction version 1 writes only to partitions that it has added', async () => {
     const topic = await createTopic()
     const one = await producer()
     const { transactionalId, producerId, producerEpoch } = one
@@ -222,7 +222,7 @@ describe('a producer', () => {
     expect(await one.read(topic, 0)).toEqual(['a'])
   })
 
-  it('of the first protocol may name a topic twice when it adds partitions', async () => {
+  it('with transaction version 1 may list a topic twice in AddPartitionsToTxn', async () => {
     const topic = await createTopic()
     const one = await producer()
     const coordinator = await one.coordinator()
@@ -238,7 +238,7 @@ describe('a producer', () => {
     expect(transactionStates[0]?.topics).toEqual([{ topic, partitions: [0, 1] }])
   })
 
-  it('of the first protocol cannot add an internal topic, which would take no marker', async () => {
+  it('with transaction version 1 cannot add an internal topic to a transaction', async () => {
     const topic = await createTopic()
     const one = await producer()
     const added = await (await one.coordinator()).send('addPartitionsToTxn', 3, {
@@ -274,7 +274,7 @@ describe('a coordinator that moves in mid-commit', () => {
     return from
   }
 
-  it('carries every transaction through, whole', async () => {
+  it('completes every commit and abort on all partitions', async () => {
     const topic = await createTopic()
     const one = await producer('moving')
     const index = keyPartition('moving', 3)
@@ -325,8 +325,8 @@ describe("a group's offsets", () => {
   })
 })
 
-describe('tools', () => {
-  it('list and describe transactions, and tell who has one open', async () => {
+describe('admin APIs', () => {
+  it('list and describe open transactions and their producers', async () => {
     const topic = await createTopic()
     const one = await producer('shown')
     await one.produce(topic, 1, 'a')

@@ -16,7 +16,7 @@ function frameOf(apiKey: number, version: number, clientId: string): Buffer {
   return frame
 }
 
-it('tells once of each client that speaks another version', async () => {
+it('logs an unsupported API or version once per client', async () => {
   const told: object[] = []
   const info = (fields: object, message: string) => {
     if (message.includes('asked for what is not served')) told.push(fields)

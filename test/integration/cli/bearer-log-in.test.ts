@@ -79,7 +79,7 @@ function run(args: readonly string[], lines: readonly string[], options: CliOpti
   return runSamsa([...args, '--bootstrap-server', bootstrap, '--command-config', config], options)
 }
 
-describe('samsa by OAUTHBEARER', () => {
+describe('samsa with OAUTHBEARER', () => {
   it('asks the issuer for one token, and uses it for every connection', async () => {
     const lines = [...byIssuer(), `sasl.login.callback.handler.class=${handler}`]
     expect(await run(['topic', 'create', 'mine'], lines)).toMatchObject({ code: 0, stderr: '' })
@@ -103,7 +103,7 @@ describe('samsa by OAUTHBEARER', () => {
     expect(answer).toMatchObject({ code: 0, stderr: '' })
   })
 
-  it('logs in again before a token ends, on the same connection', async () => {
+  it('re-authenticates on the same connection before the token expires', async () => {
     let tokens = 0
     const short = () => {
       tokens++

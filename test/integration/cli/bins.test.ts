@@ -35,7 +35,7 @@ function run(program: string, args: readonly string[], env: NodeJS.ProcessEnv = 
 
 describe.each(Object.entries(bin))('%s', (name, file) => {
   // Without the shebang line a shell would run the file as a shell script.
-  it('says that Node runs it', () => {
+  it('has a shebang line for node', () => {
     expect(readFileSync(file, 'utf8').split('\n')[0]).toBe('#!/usr/bin/env node')
   })
 
@@ -64,7 +64,7 @@ describe('npx samsa', () => {
 })
 
 describe('a copy of the source in node_modules', () => {
-  it('says what to install in its place', () => {
+  it('fails and says to install the .tgz package instead', () => {
     const copy = join(folder, 'node_modules/samsa/cli')
     cpSync('cli', copy, { recursive: true })
     const { status, stderr } = run(process.execPath, [join(copy, 'from-source.js'), '--version'])

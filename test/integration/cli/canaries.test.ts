@@ -208,14 +208,14 @@ function leaks(text: string): string[] {
 }
 
 describe('secrets', () => {
-  it('are in nothing that clients and scrapers are told', () => {
+  it('appear in no response to clients or metrics scrapers', () => {
     const all = heard.join('\n')
     expect(all).toContain('samsa_request_latency_seconds')
     expect(all).toContain('delegation.token.secret.key')
     expect(leaks(all.replaceAll(dir, ''))).toEqual([])
   })
 
-  it('are in no line of the log, nor in the arguments of the process', async () => {
+  it('appear neither in the log nor in the process arguments', async () => {
     const hasTold = () =>
       ['log-in', 'failed-log-in', 'change'].every((event) => {
         return node.stderr.includes(`"event":"${event}"`)
@@ -238,7 +238,7 @@ describe('a configuration that cannot be read', () => {
     'a first user without a mechanism': ['samsa.bootstrap.scram=[name=root,password=canary]'],
     'a password in an unknown key': ['ssl.key.pasword=canary'],
   }
-  it('takes no secret as an argument', async () => {
+  it('refuses a secret as a command-line argument', async () => {
     const config = file('sound.properties', formatProperties(Object.entries(settings())))
     const secret = 'ssl.key.password=canary'
     const node = await runSamsa(['node', '--config', config, '--override', secret])
@@ -251,7 +251,7 @@ describe('a configuration that cannot be read', () => {
   })
 
   it.each(Object.keys(broken))(
-    'keeps %s to itself',
+    'leaks no secret in the error for %s',
     async (what) => {
       const elsewhere = { 'log.dirs': join(dir, 'other'), 'samsa.http.listener': '127.0.0.1:0' }
       const listeners = 'PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0'

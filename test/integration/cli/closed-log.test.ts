@@ -8,7 +8,7 @@ import { expect, it } from 'vitest'
 import { writeNodeConfig } from '../../support/cli/node-config.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 
-it('serves and stops in order on a full disk of its log', { timeout: 60_000 }, async () => {
+it('serves and stops cleanly with stderr on a full disk', { timeout: 60_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-closed-log-'))
   const config = writeNodeConfig(folder, 'samsa.log.level=debug')
   const full = openSync('/dev/full', 'w')

@@ -28,11 +28,11 @@ afterAll(async () => {
 })
 
 it.each(['topic list', 'partition directories', 'consume -t orders --from-beginning --quiet'])(
-  'is no failure of %s',
+  'a closed stdout does not fail %s',
   async (line) => expect(await samsa(line, closed)).toMatchObject({ code: 0, stderr: '' }),
 )
 
-it('does not keep a plan from being carried out, as an output that fails does', async () => {
+it('executes a plan if stdout is closed, but not if it fails with ENOSPC', async () => {
   const line = 'partition directories orders --to disk2'
   expect(await samsa(`${line} --execute`, { outputError: 'ENOSPC' })).toMatchObject({ code: 1 })
   expect((await samsa(line)).stdout).not.toContain('nothing to move')
@@ -40,14 +40,14 @@ it('does not keep a plan from being carried out, as an output that fails does', 
   expect((await samsa(line)).stdout).toContain('nothing to move')
 })
 
-it('does not end a command after the first of its names', async () => {
+it('deletes all named groups although stdout is closed', async () => {
   for (const group of ['one', 'two']) await samsa(`group reset ${group} --topic orders --to latest`)
   expect((await samsa('group list')).stdout).toContain('two')
   expect(await samsa('group delete one two', closed)).toMatchObject({ code: 0 })
   expect((await samsa('group list')).stdout).not.toContain('two')
 })
 
-it('does not hide that a part of a change has failed', async () => {
+it('exits with 1 on a partial failure although stdout is closed', async () => {
   expect(await samsa('topic create fresh orders', closed)).toMatchObject({ code: 1 })
   expect(await samsa('topic delete fresh unknown', closed)).toMatchObject({ code: 1 })
 })

@@ -99,7 +99,7 @@ describe('samsa --command-config', () => {
         ],
       },
     ],
-  ])('connects by %s: a topic, records in and out', async (topic, how) => {
+  ])('connects with %s, and creates a topic, produces and consumes', async (topic, how) => {
     const made = await run(['topic', 'create', topic], how)
     expect(made).toMatchObject({ code: 0, stderr: '' })
     expect(await run(['produce', '--topic', topic], how, { input: 'one\ntwo\n' })).toMatchObject({
@@ -168,7 +168,7 @@ describe('samsa --command-config', () => {
     expect(stdout + stderr).not.toContain('canary')
   })
 
-  it('holds the broker to its name, unless told otherwise', async () => {
+  it("verifies the broker's host name unless that is turned off", async () => {
     const how = { lines: ['security.protocol=SSL', ...trusted], listener: 'OTHER' }
     const wrong = await run(['topic', 'list'], { ...how, host: '127.0.0.2' })
     expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('127.0.0.2 is not in') })

@@ -1,5 +1,5 @@
-// `samsa dev --nodes 3` as a user runs it: processes, files, signals, and the commands that look
-// after a cluster.
+// `samsa dev --nodes 3` as a user runs it: processes, files, signals, and the commands that
+// administer a cluster.
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
@@ -92,7 +92,7 @@ interface Quorum {
 const statesOf = async () => (await json<Status>('cluster', 'status')).nodes.map((n) => n.state)
 
 describe('samsa dev --nodes 3', () => {
-  it('says one line when all serve, and passes on what the nodes say', async () => {
+  it('prints a ready line once all nodes serve, and forwards their output', async () => {
     const addresses = ids.map((id) => `127.0.0.1:${port + id - 1}`).join(',')
     const lines = [
       `samsa ready: 3 nodes at ${addresses}, in .* s`,
@@ -124,14 +124,14 @@ describe('samsa dev --nodes 3', () => {
     expect(members.filter(({ isVoter }) => isVoter).map(({ id }) => id)).toEqual(ids)
   })
 
-  it('hands the lead of the controllers on when it is told to', async () => {
+  it('transfers the quorum leadership with samsa quorum transfer', async () => {
     const { leaderId } = await json<Quorum>('quorum', 'status')
     const next = ids.find((id) => id !== leaderId) ?? 0
     await samsa('quorum', 'transfer', String(next))
     expect(await json('quorum', 'status')).toMatchObject({ leaderId: next })
   })
 
-  it('has a controller removed that leads, shows it as an observer, and adds it again', async () => {
+  it('removes the leading controller, shows it as an observer, and adds it again', async () => {
     const { leaderId } = await json<Quorum>('quorum', 'status')
     const leader = String(leaderId)
     await samsa('quorum', 'remove', leader)
@@ -145,7 +145,7 @@ describe('samsa dev --nodes 3', () => {
     expect(members.filter(({ isVoter }) => isVoter).map(({ id }) => id)).toEqual(ids)
   })
 
-  it('spreads partitions evenly, moves them and takes moves back', async () => {
+  it('rebalances and reassigns partitions, and cancels a reassignment', async () => {
     const lines = Array.from({ length: 20_000 }, (_, index) => `${index % 997}:${index}\n`).join('')
     await samsa('topic', 'create', 'moved', '--replica-assignment', '1:2,1:2,1:2,1:2,1:2,1:2')
     await produce('moved', lines)
@@ -185,7 +185,7 @@ describe('samsa dev --nodes 3', () => {
     expect(read.sort((a, b) => a - b)).toEqual(Array.from({ length: 20_000 }, (_, index) => index))
   })
 
-  it('gives no missing replicas to partitions that somebody moves just now', async () => {
+  it('leaves partitions that are being reassigned out of --missing-replicas', async () => {
     const lines = Array.from({ length: 20_000 }, (_, index) => `${index % 997}:${index}\n`).join('')
     await samsa('topic', 'create', 'single', '--replica-assignment', '1,1,1,1,1,1')
     await produce('single', lines)
@@ -210,7 +210,7 @@ describe('samsa dev --nodes 3', () => {
       .toMatchObject([{ value: '3' }, { value: '2' }, { value: '3' }])
   })
 
-  it('goes on when a node is killed, and takes it back by samsa node', async () => {
+  it('keeps running when a node is killed, and samsa node brings that node back', async () => {
     const victim = pidOf(2)
     process.kill(victim, 'SIGKILL')
     const told = () => /^samsa: node 2 has stopped, killed by SIGKILL; .*--config/m.test(dev.stderr)
@@ -228,7 +228,7 @@ describe('samsa dev --nodes 3', () => {
     await expect.poll(statesOf, { timeout: waitTimeoutMs }).toEqual(['up', 'up', 'up'])
   })
 
-  it('stops its nodes in order on SIGTERM, and nobody else', async () => {
+  it('stops its own nodes cleanly on SIGTERM, but not one started separately', async () => {
     expect(await dev.stop('SIGTERM')).toBe(0)
     expect(ids.map((id) => existsSync(pidFileOf(id)))).toEqual([false, true, false])
     expect(dev.stderr).toMatch(/^node-1 \| .*"msg":"stopped"/m)
@@ -239,14 +239,14 @@ describe('samsa dev --nodes 3', () => {
 
 // Each test starts one or two clusters, on a machine that may be busy.
 describe('samsa dev', { timeout: 90_000 }, () => {
-  it('starts no fewer nodes than a directory holds', async () => {
+  it('refuses to start fewer nodes than the data directory holds', async () => {
     const args = ['--port', String(port), '--data-dir', dataDir]
     const { code, stderr } = await runSamsa(['dev', '--nodes', '2', ...args])
     expect(code).toBe(2)
     expect(stderr).toContain('holds 3 nodes: start it with --nodes 3')
   })
 
-  it('grows a directory of one node to three, with all that it held', async () => {
+  it('grows a data directory from one node to three, and keeps its data', async () => {
     const first = await choosePort()
     const grownDir = mkdtempSync(join(tmpdir(), 'samsa-dev-grown-'))
     const args = ['--port', String(first), '--data-dir', grownDir]
@@ -290,7 +290,7 @@ describe('samsa dev', { timeout: 90_000 }, () => {
     rmSync(grownDir, { recursive: true })
   })
 
-  it('stops all nodes and tells why when one of them does not start', async () => {
+  it('stops all nodes and prints the reason if one of them does not start', async () => {
     const taken = await choosePort()
     const blocker = await listenAt(taken + 1)
     const otherDir = mkdtempSync(join(tmpdir(), 'samsa-dev-blocked-'))

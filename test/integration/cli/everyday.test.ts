@@ -38,8 +38,8 @@ async function samsa(args: readonly string[], options: CliOptions = {}): Promise
 }
 const consume = (...args: string[]) => samsa(['consume', '--quiet', ...args])
 
-describe('reading', () => {
-  it('takes patterns, times and a template', async () => {
+describe('samsa consume', () => {
+  it('accepts topic patterns, time ranges and an output template', async () => {
     const timestamp = Date.now() - 2 * 3_600_000
     const input = JSON.stringify([
       { key: 'old', value: 'a', timestamp, partition: 0 },
@@ -71,7 +71,7 @@ describe('reading', () => {
 })
 
 describe('schemas', () => {
-  it('turn JSON into bytes and back, by subject and by what records name', async () => {
+  it('encode JSON by subject, and decode records by their schema id', async () => {
     const registry = await MockRegistry.start()
     const schema = '{"type":"record","name":"Sale","fields":[{"name":"cents","type":"long"}]}'
     registry.schemas.push({ id: 4, subject: 'sales-value', version: 1, schema })
@@ -123,7 +123,7 @@ describe('topics', () => {
   })
 })
 
-describe('a file with a mistake', () => {
+describe('samsa produce with an invalid record in its file', () => {
   it('sends nothing', async () => {
     await samsa(['topic', 'create', 'whole'])
     const file = join(folder, 'records.json')
@@ -150,8 +150,8 @@ describe('the lag of a group', () => {
   })
 })
 
-describe('a group that is watched', () => {
-  it('is shown again and again, until the command is stopped', async () => {
+describe('samsa group describe --watch', () => {
+  it('prints the group repeatedly until it is interrupted', async () => {
     await consume('-t', 'orders-eu', '-o', 'beginning', '--to', 'now', '-g', 'watched')
     const watch = SamsaProcess.fromSource('group', 'describe', 'watched', '--watch', '-b', server)
     const shown = () => watch.stdout.split('group watched: Empty').length - 1

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
 import { startCluster } from '../../support/conformance/cluster.ts'
 
-it('moves each partition to its own end', { timeout: 180_000 }, async () => {
+it('resets each partition to its own end offset', { timeout: 180_000 }, async () => {
   const configs = { 'offsets.topic.num.partitions': '1' }
   const cluster = await startCluster({ kind: 'samsa', nodes: 3, configs })
   onTestFinished(() => cluster.close())

@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(dataDir, { recursive: true, force: true }))
 
 describe('npm start', () => {
-  it.each(['SIGTERM', 'SIGINT'] as const)('passes %s on and ends with 0', async (signal) => {
+  it.each(['SIGTERM', 'SIGINT'] as const)('forwards %s and exits with 0', async (signal) => {
     const port = String(await freePort([10_000, 20_000]))
     const args = ['start', '--', '--port', port, '--data-dir', dataDir]
     const start = new SamsaProcess('npm', ...args)

@@ -34,7 +34,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-it('is not well, says samsa cluster status', async () => {
+it('samsa cluster status --check fails for a partition offline at its leader', async () => {
   const problem = '1 partition offline at the leader, whose log says why'
   expect(await run(['cluster', 'status', '--check'])).toMatchObject({
     code: 1,
@@ -43,7 +43,7 @@ it('is not well, says samsa cluster status', async () => {
   })
 })
 
-it('is shown by samsa topic describe, and the only one that is unavailable', async () => {
+it('samsa topic describe marks only the offline partition as unavailable', async () => {
   const { code, stdout } = await run(['topic', 'describe'])
   expect(code).toBe(0)
   expect(stdout).toMatch(/topic locked.*\n.*\n *0 +1 \(offline\) +1 +1 +- +- +- +-\n/)

@@ -35,7 +35,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true })
 })
 
-it('runs, leads, answers its probes, and stops in order', async () => {
+it('takes the lease, answers its readiness probe, and stops cleanly', async () => {
   const args = ['--image', 'samsa:test', '--http-host', '127.0.0.1', '--http-port', '0']
   const operator = SamsaProcess.fromSource('operator', ...args)
   try {
@@ -57,7 +57,7 @@ it('runs, leads, answers its probes, and stops in order', async () => {
   }
 }, 40_000)
 
-it('shows its metrics to other machines only by a token', async () => {
+it('requires a token for metrics when it listens on all interfaces', async () => {
   const tokenFile = join(dir, 'tokens')
   writeFileSync(tokenFile, 'right\n')
   const open = ['--http-host', '0.0.0.0', '--http-port', '0', '--image', 'samsa:test']

@@ -18,11 +18,11 @@ describe('a command', () => {
     expect(status).toBe(1)
   })
 
-  it('does its work where nobody can be told of it', { timeout }, () => {
+  it('succeeds when stderr is on a full disk', { timeout }, () => {
     expect(shell('--help 2> /dev/full').status).toBe(0)
   })
 
-  it('ends well when its reader has seen enough', { timeout }, () => {
+  it('exits with 0 when the reader closes the pipe', { timeout }, () => {
     const { stdout, stderr } = shell('--help | true; echo ${PIPESTATUS[0]}')
     expect([stdout, stderr]).toEqual(['0\n', ''])
   })

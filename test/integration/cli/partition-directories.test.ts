@@ -61,7 +61,7 @@ it('shows the directories, and where replicas are', async () => {
   expect(text).toMatch(/orders-5 +1 +\S+disk\d/)
 })
 
-it('moves what is named to a directory, by the end of its path', async () => {
+it('moves the named partitions to a directory given by the end of its path', async () => {
   const args = ['partition', 'directories', 'orders:0-2', '--to', 'disk2']
   expect(await samsa(args)).toMatch(/to move, .* to copy/)
   expect(new Set(await pathsOf('orders')).size).toBe(3)
@@ -89,7 +89,7 @@ it('empties a directory, and spreads replicas over all of them', async () => {
   expect(read.split('\n').filter((line) => line.endsWith(value)).length).toBe(300)
 })
 
-it('shows what moves, and takes it back', async () => {
+it('shows a move in progress, and cancels it', async () => {
   const [before] = await pathsOf('orders:0')
   const target = directories.find((path) => path !== before) ?? ''
   const args = ['partition', 'directories', 'orders:0', '--to', target]
@@ -101,7 +101,7 @@ it('shows what moves, and takes it back', async () => {
   expect(await pathsOf('orders:0')).toEqual([before])
 })
 
-it('says that the limit stays when nobody watches the moves any more', async () => {
+it('warns that the throttle stays when the command is interrupted', async () => {
   const [before] = await pathsOf('orders:1')
   const target = directories.find((path) => path !== before) ?? ''
   const args = ['partition', 'directories', 'orders:1', '--to', target, '--execute']
@@ -120,7 +120,7 @@ it('says that the limit stays when nobody watches the moves any more', async () 
   await samsa(['partition', 'directories', 'orders', '--cancel'])
 })
 
-it('names what there is where something is not there', async () => {
+it('explains an unknown directory, topic or broker, and a missing action', async () => {
   const unknown = await failing(['partition', 'directories', '--to', 'disk9'])
   expect(unknown).toContain(`broker 1 has no log directory disk9: there is ${directories[0]}`)
   expect(await failing(['partition', 'directories', '--execute'])).toContain('say what to do')

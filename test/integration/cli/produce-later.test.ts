@@ -33,7 +33,7 @@ it('sends records that are delivered later, unless they are replaced or cancelle
   expect((await samsa([...read, '--timeout', '30s'])).stdout).toBe('new\nlast\n')
 })
 
-it('says what the topic needs for that', async () => {
+it('says that --delay and --expire need queue.enable, and sets the queue headers', async () => {
   const mails = ['produce', '--topic', 'mails']
   const delayed = await samsa([...mails, '--delay', '1h'], { input: 'x\n' })
   expect(delayed.code).not.toBe(0)

@@ -71,7 +71,7 @@ const patience = (what: string) => ({ what, timeoutMs: 60_000 })
 
 const redrive = (...args: string[]) => samsa(['group', 'redrive', group, '--json', ...args])
 
-it('go to their topic, and back to where they came from once', async () => {
+it('rejected records reach the dead-letter topic, and are redriven once', async () => {
   const config = [
     'share.auto.offset.reset=earliest',
     'errors.deadletterqueue.topic.name=dlq.mails',
@@ -120,7 +120,7 @@ it('go to their topic, and back to where they came from once', async () => {
   await finish(client, 3, 'accept')
 }, 120_000)
 
-it.each([[[]], [['--json']]])('fail the command %j when their records are gone', async (format) => {
+it.each([[[]], [['--json']]])('redrive %j fails if the records are gone', async (format) => {
   const [source, letters] = [`source-${format.length}`, `letters-${format.length}`]
   await samsa(['topic', 'create', source, letters])
   const headers = Object.entries({ topic: source, partition: 0, offset: 0, group }).flatMap(

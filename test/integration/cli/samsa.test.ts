@@ -62,7 +62,7 @@ const readAll = (topic: string, ...more: string[]) =>
 
 describe('records', () => {
   it.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'])(
-    'go in and come out byte for byte, a partition at a time, with %s',
+    'are produced and consumed byte for byte with compression %s',
     async (compression) => {
       const topic = `stanzas-${compression}`
       await samsa(['topic', 'create', topic, '--partitions', '3'])
@@ -95,7 +95,7 @@ describe('records', () => {
   )
 
   it.each(['json', 'length-prefixed'])(
-    'keep null, empty and binary parts in the form %s',
+    'keep null, empty and binary fields in the format %s',
     async (format) => {
       const source = `forms-${format}`
       const copy = `copy-${format}`
@@ -140,7 +140,7 @@ describe('records', () => {
     expect(await from('end')).toBe('')
   })
 
-  it('that are too large for the topic are refused with what to do', async () => {
+  it('that are too large for the topic are refused, naming max.message.bytes', async () => {
     await samsa(['topic', 'create', 'small', '--config', 'max.message.bytes=1000'])
     const args = ['produce', '--topic', 'small', '--bootstrap-server', `127.0.0.1:${port}`]
     const { code, stderr } = await runSamsa(args, { input: 'x'.repeat(2_000) })
@@ -154,7 +154,7 @@ describe('records', () => {
 })
 
 describe('topics and configs', () => {
-  it('are made, shown, changed and deleted', async () => {
+  it('are created, described, altered and deleted', async () => {
     await samsa(['topic', 'create', 'life', '--partitions', '2', '--config', 'retention.ms=5000'])
     expect(await failing(['topic', 'create', 'life'])).toContain('--if-not-exists')
     await samsa(['topic', 'create', 'life', '--if-not-exists'])
@@ -193,7 +193,7 @@ describe('groups', () => {
     Array.from({ length: to - from }, (_, index) => `${from + index}`)
   const asInput = (list: readonly string[]) => list.map((one) => `${one}:${one}\n`).join('')
 
-  it('share a topic between their members, each record once, and go on where they left off', async () => {
+  it('give each record to one member, and resume from their committed offsets', async () => {
     await samsa(['topic', 'create', 'work', '--partitions', '4'])
     const produce = ['produce', '--topic', 'work', '--key-separator', ':']
     await samsa(produce, { input: asInput(numbers(0, 1_000)) })
@@ -218,7 +218,7 @@ describe('groups', () => {
     expect(rest.stdout.trimEnd().split('\n').sort()).toEqual(numbers(1_500, 1_510).sort())
   })
 
-  it('go on where they began in a partition that they have read nothing of', async () => {
+  it('resume at their start offset in a partition where they read nothing', async () => {
     await samsa(['topic', 'create', 'quiet'])
     await samsa(['produce', '--topic', 'quiet'], { input: 'before\n' })
     const consume = ['consume', '--topic', 'quiet', '--group', 'patient', '--until-end']
@@ -243,7 +243,7 @@ describe('groups', () => {
     expect(await failing(['group', 'describe', 'readers'])).toContain('GROUP_ID_NOT_FOUND')
   })
 
-  it('have configs of their own, and forget the offsets of one topic', async () => {
+  it('have their own configs, and can delete the offsets of one topic', async () => {
     for (const topic of ['kept', 'forgotten']) {
       await samsa(['topic', 'create', topic])
       await samsa(['produce', '--topic', topic], { input: 'a\n' })
@@ -325,7 +325,7 @@ describe('dev and node', () => {
     rmSync(other, { recursive: true })
   })
 
-  it('refuse a configuration that they do not know, and name the nearest key', async () => {
+  it('refuse an unknown config key, and suggest the nearest one', async () => {
     const config = join(nodeDir(), 'server.properties')
     const second = SamsaProcess.fromSource(
       'node',
@@ -338,7 +338,7 @@ describe('dev and node', () => {
     expect(second.stderr).toContain('the nearest one is num.partitions')
   })
 
-  it('come back after kill -9 with all that was acknowledged, by samsa node', async () => {
+  it('keep all acknowledged records after kill -9 and a restart with samsa node', async () => {
     await samsa(['produce', '--topic', 'survivors'], { input: 'a\nb\nc\n' })
     expect(await node?.stop('SIGKILL')).toBeNull()
     expect(existsSync(join(nodeDir(), 'pid'))).toBe(true)
@@ -348,20 +348,17 @@ describe('dev and node', () => {
     expect((await readAll('survivors')).stdout).toBe('a\nb\nc\n')
   })
 
-  it.each(['SIGTERM', 'SIGINT'] as const)(
-    'stop in order on %s, and start again',
-    async (signal) => {
-      expect(await node?.stop(signal)).toBe(0)
-      expect(existsSync(join(nodeDir(), 'pid'))).toBe(false)
-      node = SamsaProcess.fromSource(...devArgs())
-      await node.ready()
-      expect((await readAll('survivors')).stdout).toBe('a\nb\nc\n')
-    },
-  )
+  it.each(['SIGTERM', 'SIGINT'] as const)('stop cleanly on %s, and start again', async (signal) => {
+    expect(await node?.stop(signal)).toBe(0)
+    expect(existsSync(join(nodeDir(), 'pid'))).toBe(false)
+    node = SamsaProcess.fromSource(...devArgs())
+    await node.ready()
+    expect((await readAll('survivors')).stdout).toBe('a\nb\nc\n')
+  })
 })
 
 describe('a pipeline', () => {
-  it('leaves the group when its reader has seen enough, though no more records come', async () => {
+  it('leaves the group when the pipe closes, even if no more records arrive', async () => {
     await samsa(['produce', '--topic', 'few'], { input: 'a\nb\n' })
     expect(await shell('samsa consume -t few -g few --from-beginning AT | head -1')).toBe('a\n')
     const [group] = (await json(['group', 'describe', 'few'])) as { members: unknown[] }[]

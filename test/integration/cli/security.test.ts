@@ -74,7 +74,7 @@ describe('samsa user', () => {
     expect(await failing('user', 'remove', 'alice')).toContain('has no SCRAM password')
   })
 
-  it('takes no password as an argument, and no empty one', async () => {
+  it('refuses a password that is an argument, empty, unreadable or too long', async () => {
     expect(await failing('user', 'add', 'alice', 'secret')).toContain(
       "unexpected argument 'secret'",
     )
@@ -88,11 +88,11 @@ describe('samsa user', () => {
     expect(() => secretOf('x'.repeat(5000), 'it')).toThrow('longer than')
   })
 
-  it('takes a name, and no principal', async () => {
+  it('refuses a principal in place of a user name', async () => {
     expect(await failing('user', 'add', 'User:alice')).toContain("write 'alice'")
   })
 
-  it('asks a person twice, without showing what is typed', async () => {
+  it('prompts twice for the password on a terminal, without echo', async () => {
     const ask = async (...typed: string[]) => {
       const stdin = Object.assign(new PassThrough(), { isTTY: true, setRawMode: () => {} })
       const stderr = new PassThrough()
@@ -155,7 +155,7 @@ describe('samsa acl', () => {
     expect(await json('acl', 'list')).toEqual([])
   })
 
-  it('refuses what says too little, or too much', async () => {
+  it('refuses missing, conflicting and invalid options', async () => {
     expect(await failing('acl', 'add', '--topic', 'a', '--operation', 'Read')).toContain(
       'give --principal',
     )
@@ -181,13 +181,13 @@ describe('samsa acl', () => {
     ['a host name', ['--topic', '*', '--host', 'localhost'], 'is no IP address'],
     ['a user in small letters', ['--topic', '*', '--principal', 'user:a'], 'begins with User:'],
     ['a user alone', ['--topic', '*', '--principal', 'alice'], 'begins with User:'],
-  ])('refuses a denial that no client would ever meet: %s', async (_, args, fix) => {
+  ])('refuses a deny ACL that could never match: %s', async (_, args, fix) => {
     const who = args.includes('--principal') ? [] : ['--principal', 'User:a']
     const denial = ['--operation', 'All', '--deny', ...who, ...args]
     expect(await failing('acl', 'add', ...denial)).toContain(fix)
   })
 
-  it('removes what another tool has added for such a name', async () => {
+  it('removes an ACL that can never match if another tool added it', async () => {
     const client = await node.connect()
     const creation = {
       resourceType: 2,
@@ -235,7 +235,7 @@ describe('samsa quota', () => {
     ).toContain('has no quota request_percentage')
   })
 
-  it('refuses what makes no sense', async () => {
+  it('refuses missing, conflicting and invalid entities and values', async () => {
     const set = (...args: string[]) => failing('quota', 'set', ...args)
     expect(await set('producer_byte_rate=1')).toContain('give --user')
     expect(await set('--user', 'a', '--default-user', 'producer_byte_rate=1')).toContain('exclude')

@@ -33,7 +33,7 @@ const shared = (topic: string, ...more: string[]) => {
 }
 
 describe('samsa consume --share', () => {
-  it('takes as many records as it is asked for, once, and leaves the others', async () => {
+  it('consumes only the number of records given by -n, each once', async () => {
     await fill('mails', 'a', 'b', 'c')
     expect(await samsa(shared('mails', '-n', '2'))).toMatchObject({ code: 0, stdout: 'a\nb\n' })
     expect(await samsa(shared('mails', '-n', '1'))).toMatchObject({ code: 0, stdout: 'c\n' })
@@ -41,7 +41,7 @@ describe('samsa consume --share', () => {
     expect(JSON.parse(described.stdout)).toMatchObject([{ partitions: [{ lag: 0 }] }])
   })
 
-  it('gives back what it only looks at, and delivers nothing that was rejected', async () => {
+  it('redelivers released records, but not rejected ones', async () => {
     await fill('jobs', 'a', 'b')
     const show = ['--show', 'deliveries']
     const looked = await samsa(shared('jobs', '-n', '2', '--ack', 'release', ...show))
@@ -53,7 +53,7 @@ describe('samsa consume --share', () => {
     )
   })
 
-  it('asks for each, until nobody answers', async () => {
+  it('prompts for each record with --ack ask, until the input ends', async () => {
     await fill('asked', 'a', 'b', 'c')
     const input = 'what?\na\nx\n'
     const { stdout, stderr } = await samsa(shared('asked', '--ack', 'ask'), { input })

@@ -68,9 +68,9 @@ async function runAll(commands: readonly string[], tenant: string): Promise<stri
   return said
 }
 
-describe('tenants, as ACCESS.md has them', () => {
+describe('tenants set up as in ACCESS.md', () => {
   it(
-    'make their topics and see no others',
+    'create their own topics and see no others',
     async () => {
       const [administrators = [], tenants = []] = blocks()
       for (const tenant of ['shop', 'bank']) {
@@ -84,7 +84,7 @@ describe('tenants, as ACCESS.md has them', () => {
   )
 
   it(
-    'write and read what is theirs, and are refused what is not',
+    'can use their own topics and groups, and are denied the others',
     async () => {
       const asBank = '--command-config bank.properties'
       expect(await run(`samsa produce --topic bank.orders ${asBank}`)).toMatchObject({ code: 0 })
@@ -111,7 +111,7 @@ describe('tenants, as ACCESS.md has them', () => {
   )
 
   it(
-    'are let go with all that they had',
+    'are removed with their users, ACLs, topics and quotas',
     async () => {
       await runAll(blocks()[2] ?? [], 'shop')
       const lists = ['user list', 'acl list', 'topic list', 'quota list']

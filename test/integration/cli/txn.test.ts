@@ -67,7 +67,7 @@ describe('samsa txn', () => {
     expect(await open.abort()).toBe('NONE')
   })
 
-  it('lists those that have been open for long', async () => {
+  it('lists only transactions open for longer than --longer-than', async () => {
     const open = await producer('list-long')
     await open.produce(topic, 0, 'a')
     expect((await txn('list', '--longer-than', '1h')).stdout).not.toContain('list-long')
@@ -98,7 +98,7 @@ describe('samsa txn', () => {
     expect(unknown.stderr).toContain('nobody')
   })
 
-  it('aborts a transaction that hangs, and only where one begins', async () => {
+  it('aborts a hanging transaction, but only given its start offset', async () => {
     const reader = await producer('reader')
     const before = await reader.read(topic, 1)
     const startOffset = await endOf(1)

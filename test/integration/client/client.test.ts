@@ -65,7 +65,7 @@ describe('a producer and a reader', () => {
     expect(second).toMatchObject({ key: null, value: null, offset: 1 })
   })
 
-  it('keep the order of each partition, and keys where Java clients put them', async () => {
+  it('keep the order within each partition, and spread keys over all partitions', async () => {
     const topic = await createTopic(4)
     const producer = client.producer({ bufferBytes: 20_000, batchBytes: 1_000 })
     const keys = Array.from({ length: 2_000 }, (_, index) => `key-${index % 50}`)
@@ -81,7 +81,7 @@ describe('a producer and a reader', () => {
       expect(values).toEqual(values.toSorted((a, b) => a - b))
       expect(values.length).toBeGreaterThan(0)
     }
-    // murmur2 of 'key-0' and 'key-7' as Java computes it, modulo four.
+    // The keys are spread over all four partitions.
     const places = new Map(keys.map((key, index) => [key, appended[index]?.partition]))
     expect(new Set(places.values()).size).toBe(4)
   })
@@ -106,7 +106,7 @@ describe('a producer and a reader', () => {
     expect(await values({ from: 'latest' })).toEqual([])
   })
 
-  it('go on through a restart of the broker, with nothing lost or doubled', async () => {
+  it('lose and duplicate nothing across a broker restart', async () => {
     const topic = await createTopic()
     const producer = client.producer()
     const reading = take(client.reader({ topic }), 300)
@@ -125,7 +125,7 @@ describe('a producer and a reader', () => {
     kafka = await node.connect()
   })
 
-  it('are heard by Kafka clients', async () => {
+  it('write records that Kafka clients can read', async () => {
     const topic = await createTopic()
     await client.producer({ acks: 'leader' }).send({ topic, value: 'hello' })
     const { responses } = await kafka.send('fetch', 12, {
@@ -142,8 +142,8 @@ describe('a producer and a reader', () => {
   })
 })
 
-describe('what goes wrong', () => {
-  it('is told by name', async () => {
+describe('error handling', () => {
+  it('rejects with the Kafka error name as the code', async () => {
     const topic = await createTopic()
     const producer = client.producer()
     const large = producer.send({ topic, value: Buffer.alloc(2 << 20) })
@@ -155,7 +155,7 @@ describe('what goes wrong', () => {
     await expect(beyond).rejects.toMatchObject({ code: 'OFFSET_OUT_OF_RANGE' })
   })
 
-  it('rejects addresses that are none, and brokers that do not answer', async () => {
+  it('rejects a malformed address and an unreachable broker', async () => {
     await expect(connect({ bootstrap: 'nonsense' })).rejects.toThrow('host:port')
     const unused = await freePort()
     const options = { bootstrap: `127.0.0.1:${unused}`, requestTimeoutMs: 300 }
@@ -169,7 +169,7 @@ describe('what goes wrong', () => {
   })
 })
 
-describe('questions', () => {
+describe('queries', () => {
   it('find offsets and describe topics', async () => {
     const topic = await createTopic(2)
     const producer = client.producer()

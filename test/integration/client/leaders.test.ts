@@ -24,7 +24,7 @@ async function withCluster(work: (cluster: Cluster) => Promise<void>): Promise<v
 
 const timeoutMs = 120_000
 
-describe('nothing is lost or doubled under appends and a reader', () => {
+describe('a producer and a reader lose and duplicate nothing', () => {
   it('while one node after another is killed', { timeout: timeoutMs }, () =>
     withCluster((cluster) =>
       appendAndRead(cluster, async ([first, ...others], whileGone) => {
@@ -36,7 +36,7 @@ describe('nothing is lost or doubled under appends and a reader', () => {
     ),
   )
 
-  it('while a node stops in order, and comes back', { timeout: timeoutMs }, () =>
+  it('while a node stops cleanly and restarts', { timeout: timeoutMs }, () =>
     withCluster((cluster) =>
       appendAndRead(cluster, async ([first], whileGone) => {
         await Promise.all([whileGone(), first?.stop()])

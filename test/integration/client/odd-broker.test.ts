@@ -99,7 +99,7 @@ it('reads each record once, in order, when a stream breaks before a slow reader'
   expect(offsets).toEqual(Array.from({ length: recordsInAll }, (_, offset) => offset))
 })
 
-it('flushes what has no room yet, too', async () => {
+it('flush also waits for records that are waiting for buffer space', async () => {
   const producer = client.producer({ bufferBytes: 2_000, batchBytes: 500 })
   appended = 0
   let acknowledged = 0
@@ -112,7 +112,7 @@ it('flushes what has no room yet, too', async () => {
   await producer.close()
 })
 
-it('flushes while others go on sending', async () => {
+it('flush returns although new records keep being sent', async () => {
   const producer = client.producer()
   const sending = setInterval(() => void producer.send({ topic: 't', value: 'x' }), 1)
   try {
@@ -131,7 +131,7 @@ it('does not reuse the sequence of an append whose stream the broker has ended',
   const failure = await producer.send(record).catch((error: unknown) => error)
   isStopping = false
   expect(failure).toMatchObject({ isAmbiguous: true })
-  // The first may be in the log, and the broker would take this one for its duplicate.
+  // The first append may be in the log, so the same sequence would count as a duplicate.
   const before = producerIds
   await producer.send(record).catch(() => undefined)
   expect(producerIds).toBeGreaterThan(before)

@@ -50,7 +50,7 @@ async function startBroker(
   })
 }
 
-it('appends at the next leader what a silent one was sent', async () => {
+it('resends to the new leader an append that a frozen leader never answered', async () => {
   const nodes: { nodeId: number; port: number }[] = []
   let silent = 0
   const leader = () => (silent === 0 ? 1 : 2)

@@ -74,7 +74,7 @@ async function take(
 
 const acknowledge = (record: WorkRecord) => record.acknowledge()
 
-it('gives back what is released, and neither what is done nor what is rejected', async () => {
+it('redelivers released records, but not acknowledged or rejected ones', async () => {
   const topic = await fill(['a', 'b', 'c'])
   const treated = await take(topic, 4, async (record) => {
     if (String(record.value) === 'a') await record.reject()
@@ -86,7 +86,7 @@ it('gives back what is released, and neither what is done nor what is rejected',
   expect(await take(topic, 1, acknowledge)).toEqual(['last:1'])
 })
 
-it('releases a record for later, and keeps it where the delay is refused', async () => {
+it('releases a record with a delay, and keeps holding it if the delay is invalid', async () => {
   const topic = await fill(['late', 'soon'])
   const treated = await take(topic, 3, async (record) => {
     for (const ms of [-1, Number.NaN, 60_001, 2 ** 32]) {
@@ -136,7 +136,7 @@ it('shares the records of all partitions among workers, each record once', async
   expect(Math.min(...shares)).toBeGreaterThan(0)
 })
 
-it('has a record for longer when it renews, and loses it otherwise', async () => {
+it('keeps a record while it renews the lock, and loses it otherwise', async () => {
   const lockMs = 2_000
   const configs = { 'share.record.lock.duration.ms': String(lockMs) }
   const topic = await fill(['kept', 'lost'], 1, configs)
@@ -159,7 +159,7 @@ it('has a record for longer when it renews, and loses it otherwise', async () =>
   expect(others).toEqual(['lost'])
 })
 
-it('refuses what is said too late, and a topic that does not exist is no reason to end', async () => {
+it('refuses an acknowledgement after close, and tolerates an unknown topic', async () => {
   const topic = await fill(['a'])
   let first: WorkRecord | undefined
   await take(topic, 1, async (record) => {
@@ -169,7 +169,7 @@ it('refuses what is said too late, and a topic that does not exist is no reason 
   expect(await take(topic, 1, acknowledge, { topics: [topic, 'not-there'] })).toEqual(['a:2'])
 })
 
-it('stores what was said before it closes, and refuses what is said while it does', async () => {
+it('stores acknowledgements made before close, and refuses those made during it', async () => {
   const topic = await fill(['a', 'b'])
   const worker = client.worker({ group: topic, topics: [topic] })
   const records = worker[Symbol.asyncIterator]()
@@ -187,7 +187,7 @@ it('stores what was said before it closes, and refuses what is said while it doe
   expect(await take(topic, 1, acknowledge)).toEqual(['b:2'])
 })
 
-it('goes on after the broker was started again', async () => {
+it('continues after a broker restart', async () => {
   const topic = await fill(['a'])
   const values: string[] = []
   for await (const record of client.worker({ group: topic, topics: [topic] })) {
@@ -200,7 +200,7 @@ it('goes on after the broker was started again', async () => {
   expect(values).toEqual(['a', 'b'])
 })
 
-it('is refused without the name of a group', async () => {
+it('refuses an empty group id', async () => {
   const worker = client.worker({ group: '', topics: ['x'] })
   const iterating = worker[Symbol.asyncIterator]().next()
   await expect(iterating).rejects.toMatchObject({ code: 'INVALID_GROUP_ID' })

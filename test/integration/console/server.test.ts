@@ -65,7 +65,7 @@ async function create(name: string, partitions = 1, configs: object[] = []): Pro
 
 const record = { key: null, value: 'a', headers: [], partition: 0 }
 
-it('shows who reads what in a streams group, and moves its offsets once it is empty', async () => {
+it("shows a streams group's assignment, and resets its offsets only once it is empty", async () => {
   await create('wide', 2)
   await create('narrow')
   await post('/topics/wide/records', record)
@@ -94,7 +94,7 @@ it('shows who reads what in a streams group, and moves its offsets once it is em
   })
 })
 
-it('lists held messages, and cancels those of a name', async () => {
+it('lists held messages, and cancels them by delay id', async () => {
   await create('due')
   await create('later', 2, [{ name: 'delivery.target', value: 'due' }])
   for (const [index, name] of ['stays', 'goes', 'goes'].entries()) {
@@ -136,7 +136,7 @@ it('sends bytes, an empty key and a header without a value as they are given', a
   })
 })
 
-it('writes one line to the audit log for each change, made or not, and none for a check', async () => {
+it('audits each successful or failed change once, and no validation request', async () => {
   audit.length = 0
   const topic = { name: 'logged', partitions: 1, replicationFactor: 1, configs: [] }
   await post('/topics', topic)

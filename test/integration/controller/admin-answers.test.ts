@@ -23,7 +23,7 @@ afterAll(async () => {
 })
 
 describe('a node', () => {
-  it('answers admins as Apache Kafka does', async () => {
+  it('answers admin requests as Apache Kafka does', async () => {
     const ask: Ask = (api, version, request) => client.send(api, version, request as never)
     const answers = await play(ask, { brokerPort: cluster.port })
     for (const [index, { title, api, version, answer }] of recorded.entries()) {

@@ -118,14 +118,14 @@ it('every metric of a node is explained in MONITORING.md, once', async () => {
   expect(notExplainedOnce(served, 'docs/MONITORING.md')).toEqual([])
 })
 
-it('are in blocks that say so', () => {
+it('every code block in the docs has a known language', () => {
   const unknown = blocks.filter(
     ({ language }) => language !== 'sh' && !languages.includes(language),
   )
   expect(unknown.map(({ page, line }) => `${page}:${line}`)).toEqual([])
 })
 
-it('are run by the tests that are named instead', () => {
+it('every test file that a skipped code block refers to exists', () => {
   const named = blocks.flatMap(({ notRun = '' }) => notRun.match(/test\/[\w/.-]+\w/g) ?? [])
   expect(named.filter((path) => !existsSync(join(checkout, path)))).toEqual([])
 })

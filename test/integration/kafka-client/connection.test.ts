@@ -26,7 +26,7 @@ async function connectTo(handlers: FakeHandlers, options: FakeBrokerOptions = {}
 }
 
 describe('Connection', () => {
-  it('speaks the newest version that both sides know', async () => {
+  it('uses the newest version that both sides support', async () => {
     const { connection } = await connectTo(groups, { versions: { listGroups: { min: 1, max: 3 } } })
     const { version } = await connection.request('listGroups', {}, { timeoutMs: 1_000 })
     expect(version).toBe(3)
@@ -34,7 +34,7 @@ describe('Connection', () => {
     expect(connection.versionOf('listGroups', 0)).toBeUndefined()
   })
 
-  it('asks a broker that refuses ApiVersions again in a version that it names', async () => {
+  it('retries ApiVersions in the version that a refusing broker names', async () => {
     const { broker, connection } = await connectTo(groups, { apiVersionsMax: 0 })
     expect(connection.versionOf('listGroups')).toBe(5)
     expect(broker.count('apiVersions')).toBe(2)
@@ -47,7 +47,7 @@ describe('Connection', () => {
     await expect(request).rejects.toThrow('does not serve Heartbeat')
   })
 
-  it('matches answers to requests that are under way together', async () => {
+  it('matches responses to concurrent requests', async () => {
     const names = ['a', 'b', 'c']
     const { connection } = await connectTo({
       deleteGroups: ({ groupsNames }) => ({
@@ -61,7 +61,7 @@ describe('Connection', () => {
     expect(answered.map(({ response }) => response.results[0]?.groupId)).toEqual(names)
   })
 
-  it('fails every request under way when an answer does not come in time', async () => {
+  it('fails all requests in flight when one times out', async () => {
     const { connection } = await connectTo({ listGroups: () => 'silent' })
     const [first, second] = [
       connection.request('listGroups', {}, { timeoutMs: 50 }),
@@ -73,20 +73,20 @@ describe('Connection', () => {
     await expect(connection.request('listGroups', {}, { timeoutMs: 50 })).rejects.toThrow()
   })
 
-  it('fails requests under way when the broker closes the connection', async () => {
+  it('fails requests in flight when the broker closes the connection', async () => {
     const { connection } = await connectTo({ listGroups: () => 'close' })
     const request = connection.request('listGroups', {}, { timeoutMs: 1_000 })
     await expect(request).rejects.toThrow(ConnectionError)
   })
 
-  it('says what to do when nothing listens', async () => {
+  it('suggests samsa dev when the connection is refused', async () => {
     const { broker } = await connectTo(groups)
     const port = broker.port
     await broker.close()
     await expect(Connection.open({ host: '127.0.0.1', port })).rejects.toThrow("'samsa dev'")
   })
 
-  it('says so when something else than a broker answers', async () => {
+  it('reports a server that does not speak the Kafka protocol', async () => {
     const http = createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))
     await new Promise<void>((resolve) => {
       http.listen(0, '127.0.0.1', resolve)

@@ -116,7 +116,7 @@ describe('Consumer', () => {
     expect(await readToEnd(consumer)).toEqual(['1/0', '1/1'])
   })
 
-  it('goes on after a leader moved, and after a connection broke', async () => {
+  it('continues after a leader change and after a broken connection', async () => {
     const topic = new FakeTopic(1)
     fill(topic, 4)
     const fetch = topic.handlers().fetch
@@ -151,7 +151,7 @@ describe('Consumer', () => {
     expect(broker.count('metadata')).toBeGreaterThanOrEqual(3)
   })
 
-  it('tells of records that are gone and reads on behind them', async () => {
+  it('reports deleted records as a gap, and continues after them', async () => {
     const topic = new FakeTopic(1)
     fill(topic, 3)
     const listOffsets = topic.handlers().listOffsets
@@ -169,7 +169,7 @@ describe('Consumer', () => {
     expect(gaps).toEqual([{ topic: fakeTopicName, partition: 0, from: 0, to: 4 }])
   })
 
-  it('reads a topic that was deleted and made anew from its start', async () => {
+  it('reads a deleted and recreated topic from its start', async () => {
     const old = new FakeTopic(1)
     fill(old, 3)
     const made = new FakeTopic(1)
@@ -203,7 +203,7 @@ describe('Consumer', () => {
     expect(news).toEqual([fakeTopicName])
   })
 
-  it('ends where everything up to the end is gone', async () => {
+  it('ends if all records up to its end offset were deleted', async () => {
     const topic = new FakeTopic(1)
     fill(topic, 2)
     const { fetch } = topic.handlers()
@@ -217,7 +217,7 @@ describe('Consumer', () => {
     expect(gaps).toEqual([{ topic: fakeTopicName, partition: 0, from: 0, to: 4 }])
   })
 
-  it('fails where the end that it reads to is gone with the topic', async () => {
+  it('fails if the topic is recreated before the end offset is reached', async () => {
     const topic = new FakeTopic(1)
     fill(topic, 2)
     const { metadata } = topic.handlers()
@@ -236,7 +236,7 @@ describe('Consumer', () => {
     await expect(readToEnd(consumer)).rejects.toThrow('its end is gone')
   })
 
-  it('fails for a topic that is not there, and says how to find one', async () => {
+  it('fails for an unknown topic, and suggests samsa topic list', async () => {
     const { consumer } = await setUp(new FakeTopic(1), {}, { topics: ['nothing'] })
     await expect(consumer.next(10_000)).rejects.toThrow("'samsa topic list'")
   })

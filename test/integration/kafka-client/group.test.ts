@@ -86,7 +86,7 @@ async function setUp(change: (handlers: FakeHandlers) => FakeHandlers) {
 }
 
 describe('a consumer of a group', () => {
-  it('keeps its place when the coordinator moves', async () => {
+  it('does not rejoin when the coordinator moves', async () => {
     const refused = { heartbeats: 0, commits: 0 }
     const { broker, consumer } = await setUp((handlers) => ({
       ...handlers,
@@ -108,7 +108,7 @@ describe('a consumer of a group', () => {
     expect(broker.count('leaveGroup')).toBe(1)
   })
 
-  it('fails to close when its last commit is not stored', async () => {
+  it('rejects close if the final commit fails, but still leaves the group', async () => {
     const partitions = [{ partitionIndex: 0, errorCode: coordinatorNotAvailable }]
     const { broker, consumer } = await setUp((handlers) => ({
       ...handlers,
@@ -120,7 +120,7 @@ describe('a consumer of a group', () => {
     expect(broker.count('leaveGroup')).toBe(1)
   }, 30_000)
 
-  it('waits no longer than it is told for a group that waits for others, and leaves it', async () => {
+  it('returns from next at its timeout during a rebalance, and leaves on close', async () => {
     const { broker, consumer } = await setUp((handlers) => ({
       ...handlers,
       joinGroup: async (request, version) =>

@@ -16,7 +16,7 @@ beforeAll(async () => {
 })
 afterAll(() => node?.close())
 
-it('has other requests wait until the last step of SCRAM', async () => {
+it('holds other requests until SCRAM re-authentication has finished', async () => {
   const address = { host: '127.0.0.1', port: node.portOf('SASL_PLAINTEXT') }
   const user = { mechanism: 'SCRAM-SHA-256', username: 'ada', password: 'secret' } as const
   const security = { tls: null, logIn: { ...user, isToken: false } }

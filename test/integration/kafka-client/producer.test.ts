@@ -80,7 +80,7 @@ describe('Producer', () => {
     },
   )
 
-  it('writes everything once and in order while answers get lost and leaders refuse', async () => {
+  it('writes each record once and in order despite lost responses and errors', async () => {
     const topic = new FakeTopic(3)
     const produce = topic.handlers().produce
     let requests = 0
@@ -108,7 +108,7 @@ describe('Producer', () => {
     expect(producer.sent.records).toBe(8 * keys.length)
   })
 
-  it('says what it waits for when a broker goes on refusing, and delivers once it does not', async () => {
+  it('reports a persistent retriable error once, and delivers when it clears', async () => {
     const topic = new FakeTopic(1)
     const produce = topic.handlers().produce
     const told: string[] = []
@@ -134,7 +134,7 @@ describe('Producer', () => {
     expect(valuesOf(topic, 0)).toEqual(['kept'])
   })
 
-  it('retries although a partition that it has no records for has no leader', async () => {
+  it('retries although an unrelated partition has no leader', async () => {
     const topic = new FakeTopic(2)
     const { produce, metadata } = topic.handlers()
     let requests = 0
@@ -154,7 +154,7 @@ describe('Producer', () => {
     expect(valuesOf(topic, 0)).toEqual(['x'])
   })
 
-  it('sends records without a key past partitions without a leader, while they have none', async () => {
+  it('sends keyless records only to partitions that currently have a leader', async () => {
     const topic = new FakeTopic(50)
     const { metadata } = topic.handlers()
     let hasLeader = (index: number): boolean => index === 7
@@ -182,7 +182,7 @@ describe('Producer', () => {
     await expect.poll(sendBatch, { timeout: 10_000 }).toBeGreaterThan(0)
   })
 
-  it('cuts a batch that the broker finds too large until it fits', async () => {
+  it('splits a batch that the broker finds too large until it fits', async () => {
     const topic = new FakeTopic(1)
     const produce = topic.handlers().produce
     const { producer } = await setUp(topic, {
@@ -198,14 +198,14 @@ describe('Producer', () => {
     expect(valuesOf(topic, 0)).toEqual(numbered(95))
   })
 
-  it('fails with what to do when a single record is too large', async () => {
+  it('fails and names max.message.bytes when a single record is too large', async () => {
     const { producer } = await setUp(new FakeTopic(1), { produce: refusal(10) })
     producer.add(record('x'))
     await expect(producer.flush()).rejects.toThrow('max.message.bytes')
     expect(() => producer.add(record('y'))).toThrow(KafkaError)
   })
 
-  it('gives up on what does not pass within the delivery timeout', async () => {
+  it('stops retrying at the delivery timeout', async () => {
     const { producer, broker } = await setUp(
       new FakeTopic(1),
       { produce: refusal(19) },
@@ -216,14 +216,14 @@ describe('Producer', () => {
     expect(broker.count('produce')).toBeGreaterThan(1)
   })
 
-  it('does not retry what cannot pass', async () => {
+  it('does not retry a non-retriable error', async () => {
     const { producer, broker } = await setUp(new FakeTopic(1), { produce: refusal(87) })
     producer.add(record('x'))
     await expect(producer.flush()).rejects.toThrow('INVALID_RECORD')
     expect(broker.count('produce')).toBe(1)
   })
 
-  it('goes on after the broker has been away', async () => {
+  it('continues after a broker restart', async () => {
     const topic = new FakeTopic(1)
     const { producer, broker } = await setUp(topic)
     producer.add(record('before'))
@@ -237,7 +237,7 @@ describe('Producer', () => {
     expect(valuesOf(topic, 0)).toEqual(['before', 'meanwhile'])
   })
 
-  it('holds no more than its bound while the broker does not answer', async () => {
+  it('buffers no more than its limit while the broker does not answer', async () => {
     let answer: () => void = () => undefined
     const asked = new Promise<void>((resolve) => {
       answer = resolve
@@ -265,7 +265,7 @@ describe('Producer', () => {
     expect(topic.end(0)).toBe(added)
   })
 
-  it.each(['none', 'leader'] as const)('takes no producer id with acks=%s', async (acks) => {
+  it.each(['none', 'leader'] as const)('requests no producer id with acks=%s', async (acks) => {
     const topic = new FakeTopic(1)
     const produce = topic.handlers().produce
     const seen: number[] = []
@@ -293,7 +293,7 @@ describe('Producer', () => {
     expect(() => producer.add(own)).toThrow('its partitions are 0 to 1')
   })
 
-  it('names the topic by its id where the version asks for that', async () => {
+  it('sends the topic id in Produce version 13', async () => {
     const ids: string[] = []
     const topic = new FakeTopic(1)
     const produce = topic.handlers().produce

@@ -50,7 +50,7 @@ const topicRow = (leaderId: number) => ({
 })
 
 describe('a silent broker', () => {
-  it('has the next one asked', async () => {
+  it('is skipped for the next bootstrap broker', async () => {
     const topic = new FakeTopic(1)
     const frozen = await startBroker({ metadata: () => 'silent' })
     const other = await startBroker(topic.handlers())
@@ -60,7 +60,7 @@ describe('a silent broker', () => {
     expect(frozen.count('metadata')).toBe(1)
   })
 
-  it('is read from no more once another leads', async () => {
+  it('is no longer fetched from once another broker leads', async () => {
     const topic = new FakeTopic(1)
     topic.append(0, encodeBatch([{ key: null, value: Buffer.from('read') }]))
     const row = (nodeId: number, { port }: FakeBroker) => ({ nodeId, host: '127.0.0.1', port })
@@ -95,7 +95,7 @@ describe('a silent broker', () => {
     await consumer.close()
   })
 
-  it('is not waited for when it is not in its cluster yet', async () => {
+  it('is skipped if it has not joined its cluster yet', async () => {
     const topic = new FakeTopic(1)
     const starting = await startBroker({
       metadata: () => ({ brokers: [], clusterId: 'fake', controllerId: -1, topics: [] }),
@@ -108,7 +108,7 @@ describe('a silent broker', () => {
   })
 })
 
-it('a broker that has gone meanwhile is not needed to tell how many copies topics get', async () => {
+it('defaultCopies skips a broker that has left the cluster', async () => {
   const topic = new FakeTopic(1)
   const configs = [
     {
@@ -132,7 +132,7 @@ it('a broker that has gone meanwhile is not needed to tell how many copies topic
 })
 
 describe('a quota', () => {
-  it('is waited for, and only what it has put off is asked for again', async () => {
+  it('delays the retry by the throttle time, and only throttled topics are retried', async () => {
     const asked: string[][] = []
     const topic = new FakeTopic(1)
     const broker = await startBroker({

@@ -14,7 +14,7 @@ import {
 
 const portOffsets = [0, 10_000, 15_000, 20_000]
 
-describe('data of released programs', () => {
+describe('data written by released versions', () => {
   let node: SamsaProcess | undefined
   let folder = ''
 
@@ -23,7 +23,7 @@ describe('data of released programs', () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  it.each(allReleasedData())('$name opens whole', { timeout: 120_000 }, async (data) => {
+  it.each(allReleasedData())('$name opens intact', { timeout: 120_000 }, async (data) => {
     const { dataDir, nodes } = unpack(data)
     folder = folderOf(dataDir)
     const ports = portOffsets.flatMap((offset) =>

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest'
 import { freePort } from '../../support/conformance/ports.ts'
 
-it('differ from each other', async () => {
+it('freePort returns distinct ports', async () => {
   for (let round = 0; round < 50; round++) {
     const ports = new Set<number>()
     for (let count = 0; count < 16; count++) ports.add(await freePort())

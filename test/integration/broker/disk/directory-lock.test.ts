@@ -18,7 +18,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true })
 })
 
-it('has one holder at a time, whatever name the directory is given', async () => {
+it('allows one holder at a time per directory', async () => {
   const unlock = await lockDirectory(folder)
   await expect(lockDirectory(join(folder, '.'))).rejects.toBeInstanceOf(DirectoryLockedError)
   const other = await mkdtemp(join(tmpdir(), 'samsa-lock-'))
@@ -28,7 +28,7 @@ it('has one holder at a time, whatever name the directory is given', async () =>
   await (await lockDirectory(folder))()
 })
 
-it('is freed by kill -9 of the process that has it', async () => {
+it('releases the lock when its process is killed with SIGKILL', async () => {
   const module = new URL('../../../../broker/disk/directory-lock.ts', import.meta.url).href
   const code = `
     const { lockDirectory } = await import(${JSON.stringify(module)})

@@ -22,8 +22,8 @@ afterEach(async () => {
   await rm(folder, { recursive: true })
 })
 
-describe.runIf(native.readFolders)('folders that a start reads ahead', () => {
-  it('have the last file with each suffix, whole or not at all', async () => {
+describe.runIf(native.readFolders)('readFolders', () => {
+  it('returns the content of the last file with each suffix, if it is small', async () => {
     const small = { '2.a': 0, '2.größe-€': 100, '2.b': 4095 }
     const others = { '1.a': 10, '10.b': 10, '1.c': 10, '2.c': 4096, '3.a.tmp': 10 }
     const sizes = Object.entries({ ...small, ...others })
@@ -36,14 +36,14 @@ describe.runIf(native.readFolders)('folders that a start reads ahead', () => {
     expect(read?.contents).toEqual(new Map(written.slice(0, 3)))
   })
 
-  it.each([0, 500])('have all of %i names', async (count) => {
+  it.each([0, 500])('lists all %i names of a folder', async (count) => {
     const names = Array.from({ length: count }, (_, index) => `${index}.`.padEnd(255, 'x'))
     for (const name of names) await writeFile(at(name), '')
     const [read] = await nodeDisk.readFolders([folder], ['x'])
     expect(read?.names.toSorted()).toEqual(names.sort())
   })
 
-  it('are left out one by one if they cannot be listed', async () => {
+  it('returns null for each folder that cannot be listed, and reads the others', async () => {
     await writeFile(at('file'), 'text')
     const good = { names: ['file'], contents: new Map([['file', Buffer.from('text')]]) }
     const paths = [at('missing'), folder, at('file'), '', folder + '/.'.repeat(3000), folder]
@@ -70,7 +70,7 @@ describe('a file', () => {
     await file.close()
   })
 
-  it.each([0, 64 * 1024])('is read whole where the page cache ends at %i', async (cachedBytes) => {
+  it.each([0, 64 * 1024])('is read whole with only %i bytes cached', async (cachedBytes) => {
     const content = randomBytes(200_000)
     const file = await nodeDisk.open(at('f'), 'create')
     await file.write([content.subarray(0, cachedBytes)], 0)
@@ -90,7 +90,7 @@ describe('a file', () => {
     await directory.close()
   })
 
-  it('takes more buffers at once than the kernel does', async () => {
+  it('writes more buffers in one call than the kernel limit (IOV_MAX)', async () => {
     const file = await nodeDisk.open(at('f'), 'create')
     const buffers = Array.from({ length: 3000 }, (_, index) => Buffer.from(`${index},`))
     await file.write(buffers, 0)
@@ -98,7 +98,7 @@ describe('a file', () => {
     expect((await readFile(at('f'))).equals(Buffer.concat(buffers))).toBe(true)
   })
 
-  it('is written at once by small buffers, and not by large ones', async () => {
+  it('accepts small writes, but refuses a large one in writeNow', async () => {
     const file = await nodeDisk.open(at('f'), 'create')
     await file.write([Buffer.from('0123456789')], 0)
     // Whether writeNow succeeds depends on the speed of the machine's disk.
@@ -109,7 +109,7 @@ describe('a file', () => {
     expect((await readFile(at('f'))).toString()).toBe('0123abcd89')
   })
 
-  it('fails on a full disk, also where it is written at once', async () => {
+  it('reports ENOSPC on a full disk, also when writeNow is tried first', async () => {
     const full = await nodeDisk.open('/dev/full', 'update')
     const write = async () =>
       full.writeNow([Buffer.from('x')], 0) || full.write([Buffer.from('x')], 0)
@@ -117,7 +117,7 @@ describe('a file', () => {
     await full.close()
   })
 
-  it('takes no buffers, and empty ones', async () => {
+  it('accepts an empty list of buffers, and empty buffers', async () => {
     const file = await nodeDisk.open(at('f'), 'create')
     await file.write([], 0)
     await file.write([Buffer.alloc(0)], 0)
@@ -126,7 +126,7 @@ describe('a file', () => {
     expect((await nodeDisk.status(at('f')))?.sizeBytes).toBe(1)
   })
 
-  it('is cut and grown', async () => {
+  it('is shortened and extended by truncate', async () => {
     const file = await nodeDisk.open(at('f'), 'create')
     await file.write([Buffer.from('0123456789')], 0)
     await file.truncate(4)
@@ -135,7 +135,7 @@ describe('a file', () => {
     expect(await nodeDisk.readFile(at('f'))).toEqual(Buffer.from('0123\0\0'))
   })
 
-  it('is only made where that is asked for', async () => {
+  it('is created only in create mode, and is not writable in read mode', async () => {
     for (const mode of ['read', 'update'] as const) {
       await expect(nodeDisk.open(at('absent'), mode)).rejects.toSatisfy(isNotFound)
     }
@@ -145,7 +145,7 @@ describe('a file', () => {
     await again.close()
   })
 
-  it('tells a full disk from other errors', async () => {
+  it('distinguishes a full disk from other errors', async () => {
     const full = await nodeDisk.open('/dev/full', 'update')
     await expect(full.write([Buffer.from('x')], 0)).rejects.toSatisfy(isDiskFull)
     await full.close()
@@ -159,7 +159,7 @@ describe('a file', () => {
 })
 
 describe('a folder', () => {
-  it('is made with its parents, listed, synced, and removed with all it holds', async () => {
+  it('is created with its parents, listed, synced, and removed recursively', async () => {
     await nodeDisk.makeDirectory(at('a/b/c'))
     await nodeDisk.makeDirectory(at('a/b/c'))
     await (await nodeDisk.open(at('a/b/f'), 'create')).close()
@@ -179,7 +179,7 @@ describe('a folder', () => {
   })
 })
 
-it('status tells kinds, and nothing where a link leads nowhere', async () => {
+it('status reports the kind of file, and null for a dangling symlink', async () => {
   await nodeDisk.makeDirectory(at('d'))
   await symlink(at('gone'), at('l'))
   expect((await nodeDisk.status(at('d')))?.kind).toBe('directory')
@@ -187,13 +187,13 @@ it('status tells kinds, and nothing where a link leads nowhere', async () => {
   expect((await nodeDisk.status('/dev/null'))?.kind).toBe('other')
 })
 
-it('space is told in bytes', async () => {
+it('space reports usable and total bytes', async () => {
   const { totalBytes, usableBytes } = await nodeDisk.space(folder)
   expect(usableBytes).toBeGreaterThan(0)
   expect(totalBytes).toBeGreaterThanOrEqual(usableBytes)
 })
 
-it('a file is replaced whole, whatever was left beside it', async () => {
+it('replaceFile replaces the whole file, despite a leftover temporary file', async () => {
   expect(await readFileIfExists(nodeDisk, at('f'))).toBeNull()
   await replaceFile(nodeDisk, at('f'), Buffer.from('old and long'), 'durable')
   const left = await nodeDisk.open(at('f.tmp'), 'create')

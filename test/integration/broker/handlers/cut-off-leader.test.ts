@@ -90,14 +90,14 @@ async function endOf(leaderEpoch: number) {
 }
 
 describe('a leader', () => {
-  it('says what is out of its range', async () => {
+  it('answers OFFSET_OUT_OF_RANGE for an offset or epoch beyond its log', async () => {
     expect(await fetchError(3)).toBe('NONE')
     expect(await fetchError(4)).toBe('OFFSET_OUT_OF_RANGE')
     expect(await fetchError(3, 7)).toBe('OFFSET_OUT_OF_RANGE')
     expect(await endOf(7)).toEqual({ error: 'NONE', endOffset: -1 })
   })
 
-  it('says that it may not lead while it is cut off, of what only a successor knows', async () => {
+  it('answers NOT_LEADER_OR_FOLLOWER beyond its log without controller contact', async () => {
     broker.inContact = false
     expect(await fetchError(3)).toBe('NONE')
     expect(await fetchError(4)).toBe('NOT_LEADER_OR_FOLLOWER')

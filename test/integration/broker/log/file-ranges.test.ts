@@ -81,7 +81,7 @@ const steps = {
   cut: (log: PartitionLog) => log.truncateTo(Math.max(0, log.logEndOffset - 9)),
 }
 
-it("are the start of what a consumer's read returns", { timeout: 120_000 }, async () => {
+it("a file range is a prefix of a consumer's read", { timeout: 120_000 }, async () => {
   const names = fc.constantFrom('large', 'large', 'large', ...Object.keys(steps))
   let found = 0
   const holds = async (history: string[], committed: boolean, unseen: number) => {
@@ -108,7 +108,7 @@ it("are the start of what a consumer's read returns", { timeout: 120_000 }, asyn
   expect(found > 0).toBe(await sendsFromFiles(folder))
 })
 
-it('are found for a second consumer at the same place', async () => {
+it('a second consumer at the same offset gets the same file range', async () => {
   const log = await newLog()
   await addPlain(log, 40)
   const options = { maxBytes, upTo: log.logEndOffset, abortedTransactions: false }
@@ -119,7 +119,7 @@ it('are found for a second consumer at the same place', async () => {
   expect(other !== null).toBe(await sendsFromFiles(folder))
 })
 
-it('outlast a truncation behind them, and fail after one that replaces their bytes', async () => {
+it('a file range survives a truncation unless that removes its bytes', async () => {
   const log = await newLog()
   await addPlain(log, 20)
   const range = await firstRange(log)

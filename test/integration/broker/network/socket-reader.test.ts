@@ -9,7 +9,7 @@ import { SocketReader } from '@samsa/broker/network/socket-reader'
 import { expect, it } from 'vitest'
 import { certificatePath } from '../../../support/tls/certificates.ts'
 
-it('an encrypted connection gives all bytes in order, and then its end, however often it is stopped', async () => {
+it('a TLS reader that keeps pausing gets all bytes in order before the end event', async () => {
   const pem = readFileSync(certificatePath('server'))
   const sent = randomBytes(3_000_001)
   const hash = createHash('sha256')

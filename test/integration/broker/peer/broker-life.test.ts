@@ -76,7 +76,7 @@ function fencingOf(id: number, startMs: number): Promise<{ afterMs: number; reas
 }
 
 describe('a broker whose process is killed', () => {
-  it('is fenced by its refused connections, and comes back', async () => {
+  it('is fenced because its connections are refused, and rejoins after a restart', async () => {
     await waitForAll()
     const controller = await activeController()
     const victim = ids.find((id) => id !== controller) ?? 0
@@ -91,8 +91,8 @@ describe('a broker whose process is killed', () => {
   }, 90_000)
 })
 
-describe('a broker whose process stands still', () => {
-  it('is fenced after a session, and taken in again when it goes on', async () => {
+describe('a broker whose process is frozen', () => {
+  it('is fenced when its session times out, and unfenced when it resumes', async () => {
     await waitForAll()
     const controller = await activeController()
     const victim = ids.find((id) => id !== controller) ?? 0
@@ -108,7 +108,7 @@ describe('a broker whose process stands still', () => {
 })
 
 describe('the active controller', () => {
-  it('is succeeded when its process is killed, and no broker but its own is fenced', async () => {
+  it('fails over when it is killed, and only the broker on its node is fenced', async () => {
     await waitForAll()
     const controller = await activeController()
     const startMs = Date.now()
@@ -122,7 +122,7 @@ describe('the active controller', () => {
     expect(fencingsSince(startMs).map(({ broker }) => broker)).toEqual([controller])
   }, 90_000)
 
-  it('hands over and lets its broker go when it is stopped in order', async () => {
+  it('shuts down cleanly, and only the broker on its node is fenced', async () => {
     await waitForAll()
     const controller = await activeController()
     const startMs = Date.now()

@@ -47,20 +47,20 @@ afterAll(async () => {
 })
 
 describe("a broker's link to the controllers", () => {
-  it('has the metadata when it has started, and is in once it has registered', () => {
+  it('has the metadata after start-up, and is unfenced after registration', () => {
     const { client, session } = broker
     expect(client.image().clusterId).not.toBe('')
     expect(client.image().brokers.get(10)).toMatchObject({ epoch: session.epoch, fenced: false })
     expect(session.isFencedFromCluster()).toBe(false)
   })
 
-  it('shows what was decided before the answer comes', async () => {
+  it('has a new topic in its metadata by the time createTopics returns', async () => {
     const [created] = await broker.client.createTopics(newTopic('seen'))
     expect(created).toMatchObject({ name: 'seen', error: 'NONE' })
     expect(broker.client.image().topicsByName.get('seen')?.id).toBe(created?.topicId)
   })
 
-  it('has the refusal of the controller as its own', async () => {
+  it('rejects with the error that the controller returned', async () => {
     const asked = broker.client.fenceBroker(10, broker.session.epoch + 1)
     await expect(asked).rejects.toThrow(ControllerError)
     await expect(asked).rejects.toMatchObject({ kafkaError: 'STALE_BROKER_EPOCH' })
@@ -75,7 +75,7 @@ describe("a broker's link to the controllers", () => {
     }
   })
 
-  it('keeps another process with its id out while it is heard of', async () => {
+  it('refuses another process with the same broker id while the session is live', async () => {
     const other = await controllers.startBroker(10, alivePort)
     other.session.start()
     await until('the other one to be refused', () => {
@@ -85,7 +85,7 @@ describe("a broker's link to the controllers", () => {
     expect(broker.session.isFencedFromCluster()).toBe(false)
   })
 
-  it('keeps its place and its epoch when the active controller stops, and asks the next', async () => {
+  it('keeps its registration and epoch when the active controller stops', async () => {
     const { client, session } = broker
     const { epoch } = session
     const [first] = [controllers.active() ?? 0]
@@ -102,7 +102,7 @@ describe("a broker's link to the controllers", () => {
     await controllers.startController(first)
   })
 
-  it('stays in while the active controller hands over, and knows the next at once', async () => {
+  it('keeps its epoch and reaches the next controller after leadership transfers', async () => {
     const { client, session } = broker
     const { epoch } = session
     const from = controllers.events.logged.length
@@ -120,7 +120,7 @@ describe("a broker's link to the controllers", () => {
     expect(session.epoch).toBe(epoch)
   })
 
-  it('has the active controller removed by the next, and added again by its id', async () => {
+  it('removes the active controller as a voter, and adds it again by its id', async () => {
     const { client, session } = broker
     const before = await client.describeQuorum()
     const leader = before.voters.find(({ replicaId }) => replicaId === before.leaderId)
@@ -135,7 +135,7 @@ describe("a broker's link to the controllers", () => {
     await until('the session to go on', () => !session.isFencedFromCluster())
   })
 
-  it('takes itself for fenced when nobody of the quorum answers', async () => {
+  it('considers the broker fenced while the quorum has no majority', async () => {
     const [left = 0, ...stopped] = controllers.ids
     await Promise.all(stopped.map((id) => controllers.stopController(id)))
     expect(left).toBe(1)
@@ -144,7 +144,7 @@ describe("a broker's link to the controllers", () => {
     await until('the broker to be back', () => !broker.session.isFencedFromCluster())
   })
 
-  it('may stop when it asks to, and is fenced for it when it goes', async () => {
+  it('completes a controlled shutdown, after which the broker is fenced as stopped', async () => {
     const second = await controllers.startBroker(11, alivePort)
     second.session.start()
     await second.session.unfenced()

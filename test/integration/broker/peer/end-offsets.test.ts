@@ -11,7 +11,7 @@ const configs = {
   'offsets.topic.num.partitions': '1',
 }
 
-it('has the lag of partitions that other brokers lead', { timeout: 180_000 }, async () => {
+it('reports the lag of partitions led by other brokers', { timeout: 180_000 }, async () => {
   const cluster = await startCluster({ kind: 'samsa', nodes: 3, configs })
   onTestFinished(() => cluster.close())
   const samsa = async (args: string[], input = '') => {

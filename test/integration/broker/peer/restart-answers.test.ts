@@ -43,7 +43,7 @@ class Asker {
   }
 }
 
-it('a node that is alone names itself and leads, in every answer around a restart', async () => {
+it('a single node is broker and leader in every Metadata response around a restart', async () => {
   const port = await freePort()
   const node = await startTestNode([`listeners=PLAINTEXT://127.0.0.1:${port}`])
   const asker = new Asker()

@@ -68,7 +68,7 @@ async function whyNotReady(): Promise<string | undefined> {
 }
 
 describe('a node', () => {
-  it('may be a broker alone, which waits for its controller and says so', async () => {
+  it('with only the broker role waits for its controller and says so in /readyz', async () => {
     const starting = startNode({ config: brokerConfig(), events: silent })
     const reason = await waitFor(whyNotReady, { what: 'a reason', timeoutMs })
     expect(reason).toBe('no controller can be reached')
@@ -83,7 +83,7 @@ describe('a node', () => {
     expect(await ready(controller.httpPort ?? 0)).toBe('ok')
   }, 60_000)
 
-  it('that waits for others can be stopped, and leaves its directories free', async () => {
+  it('can be aborted while it waits for a controller, and releases its directories', async () => {
     const giveUp = new AbortController()
     const starting = startNode({ config: brokerConfig(), events: silent, signal: giveUp.signal })
     await waitFor(whyNotReady, { what: 'a reason', timeoutMs })
@@ -94,13 +94,13 @@ describe('a node', () => {
     expect(await ready(httpPort)).toBe('ok')
   }, 60_000)
 
-  it('refuses the log of a controller that runs already', async () => {
+  it('refuses the log directory of a running controller', async () => {
     nodes.push(await startNode({ config: controllerConfig(), events: silent }))
     const second = startNode({ config: controllerConfig(), events: silent })
     await expect(second).rejects.toThrow('in use by another process')
   }, 60_000)
 
-  it('tells which address is taken', async () => {
+  it('reports which address is already in use', async () => {
     nodes.push(await startNode({ config: controllerConfig(), events: silent }))
     const text = [
       'process.roles=broker,controller',

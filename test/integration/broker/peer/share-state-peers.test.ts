@@ -54,7 +54,7 @@ afterAll(async () => {
   await server.close(0)
 })
 
-it('come through as they were, in one call', async () => {
+it('share state requests and responses arrive unchanged', async () => {
   expect(await askShareStatePeer(clients, 2, questions)).toEqual(answers)
   expect(asked).toEqual(questions)
 })

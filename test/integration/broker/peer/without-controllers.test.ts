@@ -88,7 +88,7 @@ afterAll(async () => {
 }, 60_000)
 
 describe('a cluster without controllers', () => {
-  it('takes records as before, is ready, and goes on when they are back', async () => {
+  it('accepts records, stays ready, and creates topics once a controller is back', async () => {
     expect(await createTopic('three', brokerIds)).toBe('created')
     expect(await createTopic('alone', [1])).toBe('created')
     await accepts('three')

@@ -53,7 +53,7 @@ async function contents({ partition }: TestBroker): Promise<[number, string][]> 
   return partition.log === null ? [] : readAll(partition.log)
 }
 
-/** Makes the controller keep replicas eligible that leave an ISR of this size. */
+/** Enables eligible leader replicas (ELR) and sets min.insync.replicas. */
 function requireInSync(count: number): void {
   const minIsr = { name: 'min.insync.replicas', value: `${count}` }
   cluster.controller.apply([
@@ -66,7 +66,7 @@ function isHealed({ replicas }: TestBroker): boolean {
   return replicas.metrics.healedLogs === 1
 }
 
-describe('a log that is damaged when its broker comes back', () => {
+describe('a log that is found damaged when its broker restarts', () => {
   it('is fetched again from the leader', async () => {
     const first = await startWith(10)
     const third = cluster.broker(3)
@@ -80,7 +80,7 @@ describe('a log that is damaged when its broker comes back', () => {
     expect(await contents(third)).toEqual(await contents(first))
   })
 
-  it('is fetched again although it is eligible, if another replica leads', async () => {
+  it('is fetched again although the replica is in the ELR, if another one leads', async () => {
     const first = await startWith(10, { minInsyncReplicas: 3 })
     const third = cluster.broker(3)
     requireInSync(3)
@@ -114,7 +114,7 @@ describe('a batch that is damaged in the log of the leader', () => {
   it.each([
     ['records', inRecords],
     ['header', inHeader],
-  ])('(in its %s) is sent to nobody; another one leads, and has it', async (_, where) => {
+  ])('(in its %s) is not replicated, and is restored from a new leader', async (_, where) => {
     const first = await startWith(10)
     const [second, third] = [cluster.broker(2), cluster.broker(3)]
     const expected = await contents(first)
@@ -135,7 +135,7 @@ describe('a batch that is damaged in the log of the leader', () => {
   })
 })
 
-it('a last batch that reads cannot find is damage, and is not taken for a gap', async () => {
+it('a last batch with a damaged length counts as damage, not as a gap', async () => {
   const first = await startWith(2)
   const [second, third] = [cluster.broker(2), cluster.broker(3)]
   const expected = await contents(first)
@@ -229,7 +229,7 @@ describe('damage at a follower that the leader has asked to add to the ISR', () 
     return { first, third, arrive }
   }
 
-  it('is healed only once that request cannot be granted any more', async () => {
+  it('is healed only after that request can no longer be granted', async () => {
     const { first, third, arrive } = await damagedWhileJoining()
     await until('the log is dropped', () => isHealed(third))
     await arrive()
@@ -250,7 +250,7 @@ describe('damage at a follower that the leader has asked to add to the ISR', () 
 })
 
 describe('a bit that flips while the log is in use', () => {
-  it('at a follower is healed at once: it leaves the ISR and fetches all of it again', async () => {
+  it('on a follower is healed: it leaves the ISR and fetches the whole log again', async () => {
     const first = await startWith(10)
     const third = cluster.broker(3)
     damage(third)
@@ -262,7 +262,7 @@ describe('a bit that flips while the log is in use', () => {
     await scrubber.close()
   })
 
-  it('at a leader moves the leadership, and is healed then', async () => {
+  it('on a leader moves the leadership, and is then healed', async () => {
     const first = await startWith(10)
     const expected = await contents(first)
     damage(first)
@@ -281,7 +281,7 @@ describe('a bit that flips while the log is in use', () => {
     await scrubber.close()
   })
 
-  it('at a leader and a follower at once is healed from the third', async () => {
+  it('on the leader and a follower at once is healed from the third replica', async () => {
     const first = await startWith(10, { minInsyncReplicas: 2 })
     const [second, third] = [cluster.broker(2), cluster.broker(3)]
     const expected = await contents(first)
@@ -296,7 +296,7 @@ describe('a bit that flips while the log is in use', () => {
     for (const scrubber of scrubbers) await scrubber.close()
   })
 
-  it('at a follower that asks to leave, and is needed after all, stops no writes', async () => {
+  it('on a follower blocks no writes if the ISR turns out to need that follower', async () => {
     const first = await startWith(10, { minInsyncReplicas: 2 })
     const { controller } = cluster
     requireInSync(2)
@@ -314,7 +314,7 @@ describe('a bit that flips while the log is in use', () => {
     expect(first.leading.isr).toEqual([1, 3])
   })
 
-  it('at a leader that no other can stand in for is told, and nothing is dropped', async () => {
+  it('on the only in-sync replica is logged, and the log is kept', async () => {
     const first = await startWith(10)
     cluster.controller.fence(2)
     cluster.controller.fence(3)
@@ -333,7 +333,7 @@ describe('a bit that flips while the log is in use', () => {
     await scrubber.close()
   })
 
-  it('is not found where there is none', async () => {
+  it('is not reported for an intact log', async () => {
     const first = await startWith(10)
     const scrubber = first.scrub()
     await produce(first, 'one more')

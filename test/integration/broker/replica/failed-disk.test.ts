@@ -18,7 +18,7 @@ async function produce({ leading }: TestBroker, value: string): Promise<unknown>
   return leading.committed(append, 5_000)
 }
 
-it('does not come back into the ISR by a log that it cannot write to', async () => {
+it('a broker whose disk failed stays out of the ISR after it registers again', async () => {
   const cluster = await startReplicaCluster(3, { minInsyncReplicas: 2 })
   const { controller } = cluster
   const partition = () => {

@@ -50,7 +50,7 @@ async function values(broker: TestBroker): Promise<string[]> {
 }
 
 describe('a producer whose leader dies', () => {
-  it('is answered with the first offset of each of its last five batches', async () => {
+  it('gets the original offset when it resends one of its last five batches', async () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     const offsets: number[] = []
@@ -71,7 +71,7 @@ describe('a producer whose leader dies', () => {
     expect(await values(second)).toHaveLength(13)
   })
 
-  it('may not leave out what the dead leader alone had', async () => {
+  it('must resend a batch that only the dead leader had before sending the next', async () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     await produce(first, 0)
@@ -96,7 +96,7 @@ describe('a producer whose leader dies', () => {
     for (const broker of cluster.brokers) expect(await values(broker)).toEqual(['0', '1', '2'])
   })
 
-  it('goes on past the last sequence there is, and is recognised there too', async () => {
+  it('has duplicates detected across a wrap-around of the sequence number', async () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     const produceFirst = () => produce(first, sequenceMax - 1, { count: 4 })
@@ -111,7 +111,7 @@ describe('a producer whose leader dies', () => {
     expect((await produce(second, 2)).baseOffset).toBe(4)
   })
 
-  it('begins anew with its next epoch, and its old one is refused', async () => {
+  it('restarts at sequence 0 in a new epoch, and is refused with the old epoch', async () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     await produce(first, 0)
@@ -125,7 +125,7 @@ describe('a producer whose leader dies', () => {
     expect((await produce(second, 0, { producerEpoch: 2 })).duplicate).toBe(false)
   })
 
-  it('is known to a leader that was killed itself, and came back from its files', async () => {
+  it('has duplicates detected by a leader that itself restarted after a crash', async () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     for (let sequence = 0; sequence < 3; sequence++) await produce(first, sequence)

@@ -45,7 +45,7 @@ async function contents(broker: TestBroker): Promise<[number, string][]> {
 }
 
 describe('a partition of three replicas', () => {
-  it('has its records on all of them, byte by byte, and commits them', async () => {
+  it('replicates its records to all of them, and commits them', async () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     const results = await Promise.all(
@@ -61,7 +61,7 @@ describe('a partition of three replicas', () => {
     )
   })
 
-  it('takes large batches, and many more bytes than may be under way', async () => {
+  it('replicates large batches that together exceed the in-flight limit', async () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     const value = 'x'.repeat(900_000)
@@ -70,7 +70,7 @@ describe('a partition of three replicas', () => {
     expect(ends()).toEqual([30, 30, 30])
   })
 
-  it('takes a batch that is larger than other messages of gRPC may be', async () => {
+  it('replicates a batch that exceeds the usual gRPC message limit', async () => {
     cluster = await startReplicaCluster(2, { maxMessageBytes: 2 * messageBytesMax })
     const first = await leader(1)
     expect(await produce(first, 'x'.repeat(messageBytesMax), 20_000)).toBeNull()
@@ -78,7 +78,7 @@ describe('a partition of three replicas', () => {
     expect(ends()).toEqual([2, 2])
   }, 60_000)
 
-  it('goes on without a member that stopped, once it is out of the ISR', async () => {
+  it('commits without a stopped follower once it is out of the ISR', async () => {
     cluster = await startReplicaCluster(3, { lagTimeMaxMs: 1000 })
     const first = await leader(1)
     await produce(first, 'before')
@@ -91,7 +91,7 @@ describe('a partition of three replicas', () => {
     expect(await contents(cluster.broker(3))).toEqual(await contents(first))
   })
 
-  it('answers nothing as committed while too few are in sync', async () => {
+  it('commits nothing while the ISR is below min.insync.replicas', async () => {
     cluster = await startReplicaCluster(3, { minInsyncReplicas: 3, lagTimeMaxMs: 1000 })
     const first = await leader(1)
     await produce(first, 'before')
@@ -120,7 +120,7 @@ describe('a partition of three replicas', () => {
     expect(await contents(first)).toEqual([...kept, [20, 'new']])
   })
 
-  it('cuts what a former leader alone had', async () => {
+  it('truncates records that only the former leader had', async () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     await produce(first, 'kept')
@@ -147,7 +147,7 @@ describe('a partition of three replicas', () => {
     expect(first.replicas.metrics.truncations).toBe(1)
   })
 
-  it('has followers in sync with a leader whose log ends in a gap of compaction', async () => {
+  it('gets followers in sync with a leader whose log ends in a compaction gap', async () => {
     cluster = await startReplicaCluster(2)
     const [first, second] = [await leader(1), cluster.broker(2)]
     const { topicId, log } = first.leading
@@ -175,7 +175,7 @@ describe('a partition of three replicas', () => {
     expect((await second.leading.log.check().next(1 << 20)).damage).toBeNull()
   })
 
-  it('sends across gaps of compaction without checking the whole log', async () => {
+  it('replicates across compaction gaps without checking the whole log', async () => {
     cluster = await startReplicaCluster(2)
     const first = await leader(1)
     const { topicId, log } = first.leading
@@ -193,7 +193,7 @@ describe('a partition of three replicas', () => {
     expect(check).not.toHaveBeenCalled()
   })
 
-  it('ends the waits of producers when leadership moves', async () => {
+  it('fails waiting produces with NOT_LEADER_OR_FOLLOWER when leadership moves', async () => {
     cluster = await startReplicaCluster(3)
     const first = await leader(1)
     await cluster.broker(2).stop()
@@ -218,7 +218,7 @@ describe('a partition of three replicas', () => {
     expect(await contents(cluster.broker(3))).toEqual(await contents(first))
   })
 
-  it('begins anew on a replica whose records were all deleted at the leader', async () => {
+  it("restarts a follower at the leader's log start offset if it is behind that", async () => {
     cluster = await startReplicaCluster(3, { lagTimeMaxMs: 1000 })
     const first = await leader(1)
     for (let index = 0; index < 5; index++) await produce(first, `record ${index}`)

@@ -99,7 +99,7 @@ async function fetch(id: number, topicId: string, name: string, options: Fetch =
 }
 
 describe('a broker that does not lead the partition', () => {
-  it('says in its answer to Produce who does, and where', async () => {
+  it('returns the leader and its endpoint in the Produce response', async () => {
     await createTopic('hinted', [2, 3])
     const { row, nodeEndpoints } = await produce(3, 'hinted', ['a'])
     expect(row?.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
@@ -110,7 +110,7 @@ describe('a broker that does not lead the partition', () => {
     expect((await produce(2, 'hinted', ['a'])).row?.errorCode).toBe(errorCodes.NONE)
   })
 
-  it('says so in its answer to Fetch where it has no replica', async () => {
+  it('returns the leader and its endpoint in a Fetch response if it has no replica', async () => {
     const topicId = await createTopic('hinted-fetch', [2, 3])
     const { row, nodeEndpoints } = await fetch(1, topicId, 'hinted-fetch')
     expect(row.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
@@ -118,7 +118,7 @@ describe('a broker that does not lead the partition', () => {
     expect(nodeEndpoints.map(({ nodeId, port }) => [nodeId, port])).toEqual([[2, nodes.port(2)]])
   })
 
-  it('says nothing of it to older clients', async () => {
+  it('returns no leader endpoint in Produce version 9', async () => {
     await createTopic('older', [2])
     const { row, nodeEndpoints } = await produce(1, 'older', ['a'], 9)
     expect(row?.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
@@ -126,8 +126,8 @@ describe('a broker that does not lead the partition', () => {
   })
 })
 
-describe('a consumer in the rack of a follower', () => {
-  it('is sent there, and reads there what is committed', async () => {
+describe('a rack-aware consumer', () => {
+  it('is redirected to the follower in its rack, and reads committed records there', async () => {
     const topicId = await createTopic('racks', [1, 2, 3])
     expect((await produce(1, 'racks', ['a', 'b'])).row?.errorCode).toBe(errorCodes.NONE)
     const sent = await fetch(1, topicId, 'racks', { rackId: 'rack-3' })
@@ -138,7 +138,7 @@ describe('a consumer in the rack of a follower', () => {
     expect(read.values).toEqual(['a', 'b'])
   })
 
-  it('stays with a leader of its own rack, or of none', async () => {
+  it('stays with the leader if no follower is in its rack', async () => {
     const topicId = await createTopic('stays', [1, 2])
     await produce(1, 'stays', ['a'])
     for (const rackId of ['rack-1', 'rack-3', '']) {
@@ -148,7 +148,7 @@ describe('a consumer in the rack of a follower', () => {
     }
   })
 
-  it('is told by the follower that an offset is not there yet, and of other epochs', async () => {
+  it('gets errors from a follower for a future offset or epoch, or an old version', async () => {
     const topicId = await createTopic('ahead', [1, 2])
     await produce(1, 'ahead', ['a'])
     const ahead = await fetch(2, topicId, 'ahead', { fetchOffset: 100 })
@@ -160,12 +160,12 @@ describe('a consumer in the rack of a follower', () => {
   })
 })
 
-it('a write to fewer replicas than min.insync.replicas goes through with all there are', async () => {
+it('accepts a write if min.insync.replicas exceeds the replication factor', async () => {
   await createTopic('few', [1, 2], { 'min.insync.replicas': '3' })
   expect((await produce(1, 'few', ['a'])).row?.errorCode).toBe(errorCodes.NONE)
 })
 
-it('what replication does is in the metrics', async () => {
+it('reports replication in the metrics', async () => {
   await createTopic('measured', [1, 2, 3])
   await produce(1, 'measured', ['x'.repeat(1000)])
   const answer = await globalThis.fetch(`http://127.0.0.1:${nodes.httpPort(1)}/metrics`)

@@ -115,7 +115,7 @@ describe('ACLs', () => {
     expect(await sends('admin', 'secrets')).toBe('done')
   })
 
-  it('show a user only what they may see', async () => {
+  it('list only the topics that a user may describe', async () => {
     const seen = async (user: string) => {
       const admin = as(user).admin()
       await admin.connect()
@@ -129,7 +129,7 @@ describe('ACLs', () => {
     expect((await seen('admin')).toSorted()).toEqual(['orders', 'secrets'])
   })
 
-  it('keep everything of the cluster from others than its administrators', async () => {
+  it('refuse topic and ACL administration to an ordinary user', async () => {
     const admin = as('alice').admin()
     await admin.connect()
     const refused = await Promise.all([
@@ -143,7 +143,7 @@ describe('ACLs', () => {
     expect(refused.every((answer) => answer !== 'done')).toBe(true)
   })
 
-  it('go as they came', async () => {
+  it('can be described and deleted, which revokes the access', async () => {
     const admin = as('admin').admin()
     await admin.connect()
     const { resources } = await admin.describeAcls({

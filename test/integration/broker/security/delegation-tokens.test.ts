@@ -82,7 +82,7 @@ async function seenBy(client: KafkaClient): Promise<string[]> {
 }
 
 describe('a delegation token', () => {
-  it('logs in as its owner for as long as it is valid, and makes no other', async () => {
+  it('logs in until it expires, and cannot create or renew tokens', async () => {
     const token = await tokenOf(await as('ada'))
     expect(token).toMatchObject({
       principalName: 'ada',
@@ -100,7 +100,7 @@ describe('a delegation token', () => {
     expect(await client.send('renewDelegationToken', 2, renewal)).toMatchObject(refused)
   })
 
-  it('is made and described in every version', async () => {
+  it('is created and described in versions 1 and 2', async () => {
     const ada = await as('ada')
     for (const version of [1, 2]) {
       const { renewers } = plainRequest
@@ -115,7 +115,7 @@ describe('a delegation token', () => {
     }
   })
 
-  it('logs nobody in without its secret, or without being named as one', async () => {
+  it('fails to log in with a wrong HMAC, an unknown id or a wrong tokenauth flag', async () => {
     const { tokenId, hmac } = await tokenOf(await as('ada'))
     const failed = { errorCode: errorCodes.SASL_AUTHENTICATION_FAILED }
     const wrong = await byToken({ tokenId, hmac: Buffer.from('wrong') })
@@ -128,7 +128,7 @@ describe('a delegation token', () => {
     expect(await logInByScram(await stranger(), user)).toMatchObject(failed)
   })
 
-  it('is not given to who has not said who they are', async () => {
+  it('is neither created nor described for an unauthenticated client', async () => {
     const refused = { errorCode: errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED }
     const client = await node.connect()
     expect(await client.send('createDelegationToken', 3, plainRequest)).toMatchObject(refused)
@@ -138,7 +138,7 @@ describe('a delegation token', () => {
     })
   })
 
-  it('is seen and renewed by its owner and renewers only', async () => {
+  it('is renewed only by its owner and renewers, and hidden from ordinary users', async () => {
     const [ada, bob, eve, root] = await Promise.all(['ada', 'bob', 'eve', 'root'].map(as))
     if (!ada || !bob || !eve || !root) throw new Error('not all are logged in')
     const { tokenId, hmac, maxTimestampMs } = await tokenOf(ada)
@@ -159,7 +159,7 @@ describe('a delegation token', () => {
     })
   })
 
-  it('is made for others by who may, and for users only', async () => {
+  it('needs authorization to be created for another user, and User renewers', async () => {
     const forBob = { ...plainRequest, ownerPrincipalType: 'User', ownerPrincipalName: 'bob' }
     const eve = await as('eve')
     expect(await eve.send('createDelegationToken', 3, forBob)).toMatchObject({
@@ -177,7 +177,7 @@ describe('a delegation token', () => {
     })
   })
 
-  it('ends at once, or when its time is over, and is gone then', async () => {
+  it('can be expired at once or after a period, and is then removed', async () => {
     const ada = await as('ada')
     const now = await tokenOf(ada)
     expect(

@@ -48,13 +48,13 @@ it('demands certificates once ssl.client.auth says so', async () => {
   await vi.waitFor(async () => expect(await isServed()).toBe(true), 10_000)
 })
 
-it('starts with the key of its file if the one that was set cannot be read', async () => {
+it('starts with the static keystore if the dynamic one cannot be read', async () => {
   await set('ssl.keystore.location', '/no/such.pem')
   await node.restart()
   expect(await isServed()).toBe(true)
 })
 
-it('starts and demands certificates if the trust store that was set cannot be read', async () => {
+it('starts and demands certificates if the dynamic truststore cannot be read', async () => {
   await set('ssl.client.auth', 'required')
   await set('ssl.truststore.location', '/no/such.pem')
   await node.restart()

@@ -20,7 +20,7 @@ beforeAll(async () => {
 })
 afterAll(() => node.close())
 
-it('logs in, makes others, and is there after a restart', async () => {
+it('the users of samsa.bootstrap.scram exist and can log in, also after a restart', async () => {
   for (const life of ['first', 'second']) {
     const client = await KafkaClient.connect({ port: node.portOf('SASL_PLAINTEXT') })
     const { errorCode } = await logInByScram(client, { name: 'admin', password: 'a=b' })

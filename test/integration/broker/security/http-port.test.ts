@@ -102,7 +102,7 @@ const basic = (user: string, password: string) => ({
 const status = async (...asked: Parameters<typeof ask>) => (await ask(...asked)).status
 
 describe('the HTTP port', () => {
-  it('is open on loopback, and beyond it says what would open it', async () => {
+  it('serves metrics on loopback, and elsewhere answers 403 with the config to set', async () => {
     expect((await ask(await open(here), '/metrics')).text).toContain('samsa_test 1')
     const port = await open(everywhere)
     expect([await status(port, '/healthz'), await status(port, '/readyz')]).toEqual([200, 200])
@@ -113,7 +113,7 @@ describe('the HTTP port', () => {
     expect(await status(opened, '/metrics')).toBe(200)
   })
 
-  it('takes the tokens that are in its file now', async () => {
+  it('accepts the bearer tokens in its token file, and reloads the file', async () => {
     writeFileSync(tokenFile, 'first\nsecond\n')
     const port = await open(here, `samsa.http.bearer.token.file=${tokenFile}`)
     const refused = await ask(port, '/metrics')
@@ -137,7 +137,7 @@ describe('the HTTP port', () => {
     await expect(open(here, `${setting}.none`)).rejects.toThrow(/ENOENT/)
   })
 
-  it('takes passwords of users who may describe the cluster', async () => {
+  it('accepts Basic credentials only of users who may describe the cluster', async () => {
     const port = await open(here, 'samsa.http.basic.auth.enable=true', ...withRights)
     const right = basic('prometheus', 'canary of prometheus')
     expect(await status(port, '/metrics', right)).toBe(200)
@@ -157,7 +157,7 @@ describe('the HTTP port', () => {
     ).toThrow(/sent in clear/)
   })
 
-  it('speaks TLS by its own keys, and takes certificates', async () => {
+  it('serves TLS with its own keystore, and accepts client certificates', async () => {
     const asked = 'listener.name.samsa_http.ssl.client.auth=requested'
     const port = await open(everywhere, ...withTls, asked)
     const ca = readFileSync(certificatePath('ca'))
@@ -168,7 +168,7 @@ describe('the HTTP port', () => {
     expect(await status(port, '/metrics', { ...tls, cert: alice, key: alice })).toBe(200)
   })
 
-  it('answers probes while somebody holds hundreds of connections', async () => {
+  it('answers probes while a client holds hundreds of connections', async () => {
     const port = await open(here)
     const sockets = await idle(port, 300)
     expect(await status(port, '/healthz')).toBe(200)
@@ -177,7 +177,7 @@ describe('the HTTP port', () => {
     for (const socket of sockets) socket.destroy()
   })
 
-  it('works on one request of a connection at a time', async () => {
+  it('handles at most one of many pipelined requests', async () => {
     const port = await open(here, 'samsa.http.basic.auth.enable=true', ...withRights)
     const { headers } = basic('nobody', 'x')
     const lines = ['GET /metrics HTTP/1.1', 'Host: x', `Authorization: ${headers.Authorization}`]
@@ -187,7 +187,7 @@ describe('the HTTP port', () => {
     expect(told.length - before).toBeLessThanOrEqual(1)
   })
 
-  it('gives browsers nothing to work with, and takes no body', async () => {
+  it('sets security headers, and refuses DELETE, long headers and request bodies', async () => {
     const port = await open(here)
     const { headers } = await ask(port, '/healthz')
     expect(headers).toMatchObject({

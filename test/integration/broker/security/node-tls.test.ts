@@ -161,7 +161,7 @@ describe('a node', () => {
     await expect(nodes.start(4)).rejects.toThrow(/no samsa-node-4 .* samsa certs node 4/)
   })
 
-  it('does not come in with a certificate of another authority', async () => {
+  it('cannot join with a certificate from another CA', async () => {
     const others = await Authority.make('others')
     nodes.files(5).show(await others.sign('samsa-node-5'))
     nodes.files(5).trust(nodes.authority)
@@ -176,7 +176,7 @@ describe('a node', () => {
     expect(brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)).toEqual(nodeIds)
   }, 60_000)
 
-  it('follows nobody whose certificate is for another node', async () => {
+  it('refuses a server whose certificate is for another node', async () => {
     const ofNode2 = await nodes.callerOf(2)
     try {
       expect(await codeOfDescribe(ofNode2.open(2))).toBe(status.OK)
@@ -187,13 +187,13 @@ describe('a node', () => {
   })
 })
 
-describe('a port of nodes', () => {
+describe('an inter-node port', () => {
   it('serves a node of the cluster', async () => {
     const shown = await nodes.authority.sign('samsa-node-3')
     expect(await codeOfDescribe(caller(nodes.controllerPort(1), shown))).toBe(status.OK)
   })
 
-  it('refuses whoever shows no certificate, or speaks in the clear', async () => {
+  it('refuses a client without a certificate or without TLS', async () => {
     expect(await codeOfDescribe(caller(nodes.controllerPort(1), null))).toBe(status.UNAVAILABLE)
     const target = `127.0.0.1:${nodes.controllerPort(1)}`
     const plain = new Client(target, credentials.createInsecure())
@@ -201,7 +201,7 @@ describe('a port of nodes', () => {
     expect(await codeOfDescribe(plain)).toBe(status.UNAVAILABLE)
   })
 
-  it('refuses a certificate of another authority, whatever it is for', async () => {
+  it('refuses a certificate from another CA, even with a node name', async () => {
     const clients = await Authority.make('clients')
     const shown = await clients.sign('samsa-node-3')
     for (const port of [nodes.controllerPort(2), nodes.grpcPort(2)]) {
@@ -209,7 +209,7 @@ describe('a port of nodes', () => {
     }
   })
 
-  it('serves the storage API, and no more, to a certificate that is for no node', async () => {
+  it('serves only the storage API to a certificate without a node name', async () => {
     const shown = await nodes.authority.sign('alice', [])
     expect(await codeOfDescribe(caller(nodes.controllerPort(3), shown))).toBe(status.UNAVAILABLE)
     const client = caller(nodes.grpcPort(3), shown)
@@ -228,7 +228,7 @@ describe('a port of nodes', () => {
     expect(await codeOfStream(client, Replication.follow, first)).toBe(status.PERMISSION_DENIED)
   })
 
-  it('refuses a node that speaks for another one', async () => {
+  it('refuses a node that claims the id of another node', async () => {
     const shown = await nodes.authority.sign('samsa-node-3')
     const { clusterId } = nodes.node(1)
     const controller = caller(nodes.controllerPort(1), shown)
@@ -254,7 +254,7 @@ describe('a port of nodes', () => {
   })
 })
 
-describe('nodes with certificates of one authority', () => {
+describe('nodes with certificates from one CA', () => {
   it('form a cluster and replicate', async () => {
     await createTopic('replicated', [1, 2, 3])
     const send = await producer(1, 'replicated')
@@ -262,7 +262,7 @@ describe('nodes with certificates of one authority', () => {
     await vi.waitFor(async () => expect(await inSync(1, 'replicated')).toEqual([1, 2, 3]), within)
   }, 60_000)
 
-  it('change authority and keys under load, with no failed request and no restart', async () => {
+  it('rotate CA and keys under load, with no failed request and no restart', async () => {
     await createTopic('rotated', [2, 3, 1])
     const send = await producer(2, 'rotated')
     // Retry until the metadata has reached the partition's leader.
@@ -300,7 +300,7 @@ describe('nodes with certificates of one authority', () => {
     await vi.waitFor(async () => expect(await inSync(2, 'rotated')).toEqual([1, 2, 3]), within)
   }, 120_000)
 
-  it('hand the quorum over to whom a command names that shows a certificate of theirs', async () => {
+  it('transfer the quorum leadership only for a command with a node certificate', async () => {
     const leader = async () => {
       const { code, stdout } = await quorum(['status', '--json'])
       expect(code).toBe(0)
@@ -318,7 +318,7 @@ describe('nodes with certificates of one authority', () => {
     expect(await leader()).toBe(to)
   }, 60_000)
 
-  it('go on without the one that leads the partition and the quorum', async () => {
+  it('fail over when the partition leader stops', async () => {
     await createTopic('failed-over', [1, 2, 3])
     const send = await producer(1, 'failed-over')
     await vi.waitFor(async () => expect(await send('before')).toBe(errorCodes.NONE), within)

@@ -70,7 +70,7 @@ async function logIn(client: KafkaClient, token: string) {
 }
 
 describe('OAUTHBEARER', () => {
-  it('lets in who has a token of the issuer, by kafkajs', async () => {
+  it('accepts kafkajs with a token from the issuer', async () => {
     const admin = kafka(() => signed(first, ours)).admin()
     await admin.connect()
     await admin.createTopics({ topics: [{ topic: 'by-token' }], waitForLeaders: true })
@@ -79,7 +79,7 @@ describe('OAUTHBEARER', () => {
     expect(issuer.requests).toBe(1)
   })
 
-  it('answers another token with a status, and then with a failure', async () => {
+  it('answers a token for another audience with invalid_token, then fails', async () => {
     const client = await KafkaClient.connect({ port: node.portOf('OPEN') })
     const answer = await logIn(client, await signed(first, { ...ours, aud: 'somebody' }))
     expect(answer).toMatchObject({ errorCode: 0 })
@@ -89,7 +89,7 @@ describe('OAUTHBEARER', () => {
     await client.close()
   })
 
-  it('takes the tokens of a key that the issuer has just begun to use', async () => {
+  it('accepts tokens signed with a key that the issuer has just added', async () => {
     const second = await signingKey('second', 'ES256')
     issuer.serve(await jwksOf([first, second]))
     const token = await signed(second, ours)
@@ -104,7 +104,7 @@ describe('OAUTHBEARER', () => {
     )
   })
 
-  it('ends a session with its token, unless the same user logs in again', async () => {
+  it('ends a session when its token expires, unless the same user re-authenticates', async () => {
     const renewing = await KafkaClient.connect({ port: node.portOf('OPEN') })
     const idle = await KafkaClient.connect({ port: node.portOf('OPEN') })
     // Token timestamps are whole seconds.

@@ -90,7 +90,7 @@ async function addScramUser(name: string, mechanism: 1 | 2, password: string): P
 }
 
 describe('an SSL listener', () => {
-  it('serves a client that trusts its authority, and no other', async () => {
+  it('serves a client that trusts its CA, and no other', async () => {
     expect(await roundTrip(kafka('SSL'), 'over-tls')).toBe('over-tls')
     const distrusting = kafka('SSL', { ssl: { ca: [readFileSync(certificatePath('ca2'))] } })
     await expect(distrusting.admin().connect()).rejects.toThrow(/self.signed|unable to verify/)
@@ -104,14 +104,14 @@ describe('an SSL listener', () => {
     await new Promise((resolve) => socket.once('close', resolve))
   })
 
-  it('negotiates once: a client that begins anew is disconnected', async () => {
+  it('disconnects a client that renegotiates', async () => {
     const socket = await securely('SSL', { maxVersion: 'TLSv1.2' })
     const closed = new Promise((resolve) => socket.once('close', resolve))
     socket.renegotiate({}, () => {})
     await closed
   })
 
-  it('has one certificate, whatever name a client asks for', async () => {
+  it('presents the same certificate for any SNI name', async () => {
     for (const servername of ['nobody', 'x'.repeat(63), '_._', '--']) {
       const socket = await securely('SSL', { servername })
       expect(socket.getPeerCertificate().subject.CN).toMatch(/^server/)
@@ -119,7 +119,7 @@ describe('an SSL listener', () => {
     }
   })
 
-  it('demands a trusted certificate where it is told to', async () => {
+  it('demands a trusted certificate with ssl.client.auth=required', async () => {
     const alice = readFileSync(certificatePath('alice'), 'utf8')
     const known = kafka('MTLS', { ssl: { ca: [ca], key: alice, cert: alice } })
     expect(await roundTrip(known, 'over-mtls')).toBe('over-mtls')
@@ -143,7 +143,7 @@ async function tried(ssl: object): Promise<string> {
 }
 
 describe('a SASL_SSL listener', () => {
-  it('lets in who knows the password, by each mechanism', async () => {
+  it('accepts the right password with each mechanism', async () => {
     await addScramUser('carol', 1, 'pencil')
     await addScramUser('dave', 2, 'eraser')
     const logIns: [string, SASLOptions][] = [
@@ -166,7 +166,7 @@ describe('a SASL_SSL listener', () => {
     )
   })
 
-  it('closes a connection that asks before its log-in, or too much at once', async () => {
+  it('closes a connection that sends Metadata or an oversized frame before log-in', async () => {
     const metadata = Buffer.from('0003000000000001ffffffffffff', 'hex')
     for (const [size, body] of [
       [metadata.length, metadata],
@@ -196,7 +196,7 @@ async function securely(listener: string, options: ConnectionOptions = {}): Prom
 }
 
 describe('certificates that are replaced', () => {
-  it('are used for new connections, and old connections go on', async () => {
+  it('are used for new connections, and existing clients keep working', async () => {
     // A client may ask for metadata over a new connection at any time: it trusts both authorities.
     const old = kafka('SSL', { ssl: { ca: [ca, readFileSync(certificatePath('ca2'))] } }).admin()
     await old.connect()

@@ -91,7 +91,7 @@ const valuesOf = (
 ) => responses.flatMap(({ records }) => records.map(({ value }) => value?.toString()))
 
 describe('append', () => {
-  it('takes records and batches; a Kafka client reads them', async () => {
+  it('accepts records and batches, which a Kafka client can read', async () => {
     const topic = await createTopic()
     const first = await storage.append({ topic, records: recordsOf('a', 'b') })
     expect(first).toMatchObject({ baseOffset: 0, logAppendTimeMs: -1 })
@@ -99,7 +99,7 @@ describe('append', () => {
     expect(await fetchByKafka(topic)).toEqual(['a', 'b', 'c'])
   })
 
-  it('keeps keys, headers and times; now is the time of a record without one', async () => {
+  it('keeps keys, headers and timestamps, and defaults the timestamp to now', async () => {
     const topic = await createTopic()
     const before = Date.now()
     const headers = [{ key: 'h', value: Buffer.from('1') }, { key: 'none' }]
@@ -144,7 +144,7 @@ describe('append', () => {
     await vi.waitFor(async () => expect(await fetchByKafka(topic)).toEqual(['a']))
   })
 
-  it('names what is wrong', async () => {
+  it('rejects each invalid request with its error name and gRPC status', async () => {
     const topic = await createTopic()
     const damaged = batchOf(['x'])
     damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1)
@@ -171,7 +171,7 @@ describe('append', () => {
 })
 
 describe('a stream of appends', () => {
-  it('keeps the order, answers each, and goes on after one that fails', async () => {
+  it('keeps the order, answers each append, and continues after a failed one', async () => {
     const topic = await createTopic({}, 2)
     const call = storage.appendStream()
     const results = await Promise.all([
@@ -191,7 +191,7 @@ describe('a stream of appends', () => {
     await ended
   })
 
-  it('ends with INVALID_ARGUMENT over bytes that are no message', async () => {
+  it('ends with INVALID_REQUEST on a message that cannot be decoded', async () => {
     const stream = openBidiStream(storage.client, {
       ...Storage.appendStream,
       requestSerialize: () => Buffer.from([0x0a, 0xff, 0xff]),
@@ -219,7 +219,7 @@ describe('cancel', () => {
     expect(JSON.parse(held.stdout).records).toMatchObject([{ name: 'b' }])
   })
 
-  it('is refused without a name, and where consumers would get it as a record', async () => {
+  it('is refused without a delay id, and on a topic without delayed delivery', async () => {
     const [queue, plain] = [await createTopic({ 'queue.enable': 'true' }), await createTopic()]
     for (const request of [{ topic: queue }, { topic: plain, delayId: 'a' }]) {
       const refused = await failureOf(storage.call(Storage.cancel, request))
@@ -230,7 +230,7 @@ describe('cancel', () => {
 })
 
 describe('read', () => {
-  it('gives what Kafka clients appended, as records or as batches', async () => {
+  it('returns what Kafka clients produced, as records or as batches', async () => {
     const topic = await createTopic()
     await produceByKafka(topic, batchOf(['a', 'b', 'c'], { compression: 'gzip' }))
     await produceByKafka(topic, batchOf(['d']))
@@ -244,7 +244,7 @@ describe('read', () => {
     expect(values).toEqual(['a', 'b', 'c', 'd'])
   })
 
-  it('stops before the end that was asked for', async () => {
+  it('stops before endOffset', async () => {
     const topic = await createTopic()
     await storage.append({ topic, records: recordsOf('a', 'b', 'c') })
     const responses = await storage.read({ topic, endOffset: 2 }).all()
@@ -252,7 +252,7 @@ describe('read', () => {
     expect(responses.at(-1)?.nextOffset).toBe(2)
   })
 
-  it('follows what is appended until the caller leaves', async () => {
+  it('streams records as they are appended', async () => {
     const topic = await createTopic()
     const read = storage.read({ topic, position: Position.POSITION_LATEST })
     const started = Promise.withResolvers<void>()
@@ -266,7 +266,7 @@ describe('read', () => {
     expect(valuesOf(await taken)).toEqual(['one', 'two'])
   })
 
-  it('starts at a time, and at the end where nothing is that late', async () => {
+  it('starts at a timestamp, or at the log end if no record is that late', async () => {
     const topic = await createTopic()
     for (const timestampMs of [100, 200, 300]) {
       const value = Buffer.from(String(timestampMs))
@@ -278,7 +278,7 @@ describe('read', () => {
     expect(late?.nextOffset).toBe(3)
   })
 
-  it('starts where a group has got to', async () => {
+  it("starts at a group's committed offset, or at the fallback position", async () => {
     const topic = await createTopic()
     await storage.append({ topic, records: recordsOf('a', 'b', 'c') })
     const group = { groupId: 'readers', otherwise: Position.POSITION_LATEST }
@@ -305,7 +305,7 @@ describe('read', () => {
     expect(committed.offsets).toMatchObject([{ topic, partition: 0, offset: 1 }])
   })
 
-  it('refuses what cannot be read', async () => {
+  it('rejects each invalid request with its error name', async () => {
     const topic = await createTopic()
     const cases = [
       [{ topic: 'no-such' }, 'UNKNOWN_TOPIC_OR_PARTITION'],
@@ -332,7 +332,7 @@ describe('read', () => {
     expect((await ended).failure?.name).toBe('UNKNOWN_TOPIC_ID')
   })
 
-  it('holds little for a reader that takes nothing, and loses nothing', async () => {
+  it('buffers little for a stalled reader, which still gets every record', async () => {
     const topic = await createTopic()
     const value = Buffer.alloc(100_000, 'x')
     const call = storage.appendStream()
@@ -368,7 +368,7 @@ describe('read', () => {
 })
 
 describe('offsets and topics', () => {
-  it('lists ends, times, and errors of single partitions', async () => {
+  it('lists offsets by position and timestamp, with errors per partition', async () => {
     const topic = await createTopic()
     for (const timestampMs of [100, 300, 200]) {
       await storage.append({ topic, records: { records: [{ timestampMs }] } })
@@ -409,7 +409,7 @@ describe('offsets and topics', () => {
     expect(paged).toEqual(expect.arrayContaining(names))
   })
 
-  it('refuses a plain request that is too large to be one', async () => {
+  it('refuses an oversized describeTopics request', async () => {
     const topics = Array.from({ length: 40_000 }, (_, index) => `topic-${index}`)
     const { failure } = await failureOf(storage.call(Storage.describeTopics, { topics }))
     expect(failure?.name).toBe('INVALID_REQUEST')
@@ -417,7 +417,7 @@ describe('offsets and topics', () => {
 })
 
 describe('health', () => {
-  it('says that the node serves, by service, and knows no others', async () => {
+  it('reports SERVING for the node and its service, and NOT_FOUND for others', async () => {
     const serving = { status: Serving.SERVING }
     const service = 'samsa.storage.v1.Storage'
     // The node is not ready while a log is being opened or deleted.
@@ -429,7 +429,7 @@ describe('health', () => {
     expect(unknown.code).toBe(status.NOT_FOUND)
   })
 
-  it('tells a watcher when the node stops, and ends its readers', async () => {
+  it('sends NOT_SERVING to a watcher when the node stops, and ends the watch', async () => {
     const stopping = await startTestNode(['samsa.grpc.listener=127.0.0.1:0'])
     const client = new StorageClient(stopping.grpcPort)
     const seen: number[] = []
@@ -451,7 +451,7 @@ describe('reflection', () => {
   const v1alpha = ServerReflection.serverReflectionInfo.path.replace('.v1.', '.v1alpha.')
 
   it.each([ServerReflection.serverReflectionInfo.path, v1alpha])(
-    'lists and describes: %s',
+    'lists services and returns file descriptors: %s',
     async (path) => {
       const stream = openBidiStream(storage.client, {
         ...ServerReflection.serverReflectionInfo,

@@ -48,7 +48,7 @@ async function topicsAfterRestart(): Promise<Map<string, number>> {
 }
 
 describe('a controller killed in the middle of its work', () => {
-  it('has every topic that it acknowledged, whole, each time', async () => {
+  it('keeps every acknowledged topic with all its partitions after each kill', async () => {
     const acknowledged = new Set<string>()
     let clusterFiles = 0
     for (let round = 0; round < 4; round++) {

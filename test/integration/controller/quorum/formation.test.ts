@@ -30,7 +30,7 @@ function isVoter(quorum: QuorumCluster, { nodeId, directoryId }: Member): boolea
 }
 
 describe('a quorum is founded', () => {
-  it('only when every configured voter has said that it has none', async () => {
+  it('only after every configured voter has reported that it has no quorum', async () => {
     const quorum = await create(3)
     const [one, two, three] = [quorum.member(1), quorum.member(2), quorum.member(3)]
     await quorum.start(one)
@@ -42,7 +42,7 @@ describe('a quorum is founded', () => {
     expect(founders(quorum)).toEqual([1])
   })
 
-  it('and completed by the founder after it had died in between', async () => {
+  it('and completed by a founder that crashed before adding the other voters', async () => {
     const quorum = await create(3)
     const founder = quorum.member(1)
     // The founder's state when it died: the only voter of its own quorum.
@@ -58,7 +58,7 @@ describe('a quorum is founded', () => {
 })
 
 describe('a node whose disk was lost', () => {
-  it('founds nothing beside a quorum that is there, though it has the lowest id', async () => {
+  it('does not found a second quorum, although it has the lowest id', async () => {
     const quorum = await create(3)
     await quorum.form()
     await quorum.append('kept')
@@ -72,7 +72,7 @@ describe('a node whose disk was lost', () => {
     await quorum.append('after')
   })
 
-  it('waits for the others where none answers', async () => {
+  it('does not found a quorum when a peer has a log but there is no leader', async () => {
     const quorum = await create(3)
     await quorum.form()
     for (const member of quorum.members) await member.kill()
@@ -85,7 +85,7 @@ describe('a node whose disk was lost', () => {
     expect(wiped.events).not.toContain('founding')
   })
 
-  it('replaces its former self when it may join by itself', async () => {
+  it('replaces its old voter entry with auto-join', async () => {
     const quorum = await create(3)
     await quorum.form()
     await quorum.append('kept')
@@ -101,7 +101,7 @@ describe('a node whose disk was lost', () => {
 })
 
 describe('a voter that was removed while it was down', () => {
-  it('comes back as a voter when it may join by itself', async () => {
+  it('becomes a voter again with auto-join', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
     const absent = quorum.members.find((member) => member !== leader) ?? leader
@@ -117,7 +117,7 @@ describe('a voter that was removed while it was down', () => {
 })
 
 describe('the quorum refuses', () => {
-  it('a second voter of a node, one that is none to remove, and to lose its last', async () => {
+  it('a duplicate voter, removal of an unknown or last voter, a transfer to no one', async () => {
     const quorum = await create(1)
     const { running } = await quorum.form()
     const [nodeId, directoryId, endpoints] = [1, 'b', []]
@@ -131,7 +131,7 @@ describe('the quorum refuses', () => {
     await expect(nobody).rejects.toMatchObject({ kafkaError: 'ELIGIBLE_LEADERS_NOT_AVAILABLE' })
   })
 
-  it('a change by one that does not lead', async () => {
+  it('a voter change on a follower', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
     const follower = quorum.members.find((member) => member !== leader) ?? leader
@@ -141,7 +141,7 @@ describe('the quorum refuses', () => {
 })
 
 describe('leadership', () => {
-  it('is handed to whom it is wanted at, in one step', async () => {
+  it('is transferred to the requested voter in one election', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
     await quorum.append('before')
@@ -153,7 +153,7 @@ describe('leadership', () => {
     expect(heir.recorder.leader.epoch).toBe(2)
   })
 
-  it('is described with what each voter has, and when it had it', async () => {
+  it('status has the log end offset, fetch time and catch-up time of each voter', async () => {
     const startMs = Date.now()
     const quorum = await create(3)
     const leader = await quorum.form()
@@ -171,7 +171,7 @@ describe('leadership', () => {
 })
 
 describe('a snapshot', () => {
-  it('takes the place of the log, here and on a voter that was away for long', async () => {
+  it('restores a voter that was down for long, and the leader after a restart', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
     const away = quorum.members.find((member) => member !== leader) ?? leader

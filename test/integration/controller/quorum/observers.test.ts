@@ -58,7 +58,7 @@ async function remove(log: RaftMetadataLog, { nodeId, directoryId }: Member): Pr
 }
 
 describe('a controller that waits to be added', { timeout: timeoutMs }, () => {
-  it('follows as an observer, with how far it has come, and is added by its id', async () => {
+  it('replicates as an observer, reports its offset, and is added by its id', async () => {
     const quorum = await create(1)
     await quorum.form()
     await quorum.append('before')
@@ -76,7 +76,7 @@ describe('a controller that waits to be added', { timeout: timeoutMs }, () => {
     expect(isObserver(quorum, two)).toBe(false)
   })
 
-  it('takes the place of an observer of the same node on another disk', async () => {
+  it('replaces an observer with the same node id and another directory id', async () => {
     const quorum = await create(1)
     await quorum.form()
     const former = await newcomer(quorum, 2)
@@ -89,7 +89,7 @@ describe('a controller that waits to be added', { timeout: timeoutMs }, () => {
 })
 
 describe('a voter that is removed', { timeout: timeoutMs }, () => {
-  it('goes on following, and can be added again', async () => {
+  it('keeps replicating as an observer, and can be added again', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
     const other = quorum.members.find((member) => member !== leader) ?? leader
@@ -102,7 +102,7 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
     expect(voterIds(quorum)).toEqual([1, 2, 3])
   })
 
-  it('while it is down follows again when it comes back', async () => {
+  it('while it is down becomes an observer after its restart', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
     const other = quorum.members.find((member) => member !== leader) ?? leader
@@ -119,7 +119,7 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
     await until('it follows', () => isObserver(quorum, other) && follows(other, 'meanwhile'))
   })
 
-  it('stays a voter where the others that answer would be no majority', async () => {
+  it('stays a voter if the remaining live voters would be no majority', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
     const [down = leader, other = leader] = quorum.members.filter((member) => member !== leader)
@@ -137,7 +137,7 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
     expect(voterIds(quorum)).toEqual([1, 2, 3])
   })
 
-  it('stays a voter if a new leader has never heard the one that would be needed', async () => {
+  it('stays a voter if the majority would need one the new leader never heard from', async () => {
     const quorum = await create(3)
     const former = await quorum.form()
     await former.kill()
@@ -150,7 +150,7 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
     expect(voterIds(quorum)).toEqual([1, 2, 3])
   })
 
-  it.each(['log', 'snapshot'])('is not added again by a founder left with a %s', async (kept) => {
+  it.each(['log', 'snapshot'])('is not re-added by a founder restarted from a %s', async (kept) => {
     const quorum = await create(2)
     await quorum.form()
     const [founder, removed] = [quorum.member(1), quorum.member(2)]
@@ -172,7 +172,7 @@ describe('a voter that is removed', { timeout: timeoutMs }, () => {
     expect(voterIds(quorum)).toEqual([1])
   })
 
-  it('and leads hands over before it leaves, and follows whoever leads next', async () => {
+  it('while it leads hands over first, then follows the next leader', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
     // The caller is told to retry at the next leader, and the handover loses nothing.

@@ -44,7 +44,7 @@ describe('a quorum of one', () => {
 })
 
 describe('three voters', () => {
-  it('found a quorum together, and each delivers what any commits', async () => {
+  it('found one quorum, and all apply the committed records', async () => {
     const quorum = await create(3)
     await quorum.form()
     expect(quorum.members.filter(({ events }) => events.includes('founding'))).toHaveLength(1)
@@ -103,7 +103,7 @@ describe('a quorum under load', () => {
     }
   })
 
-  it('takes back a voter whose disk was lost, as another voter', async () => {
+  it('re-adds a voter whose disk was lost, under a new directory id', async () => {
     const quorum = await create(3)
     const load = new Load(quorum)
     await quorum.form()
@@ -155,7 +155,7 @@ describe('a quorum under load', () => {
 })
 
 describe('a damaged disk', () => {
-  it('of one of three is seen at its start and heals from the others', async () => {
+  it('of one of three voters is detected at start-up and healed from the others', async () => {
     const quorum = await create(3)
     const leader = await quorum.form()
     for (let count = 0; count < 30; count++) await quorum.append(`text ${count}`)
@@ -169,7 +169,7 @@ describe('a damaged disk', () => {
     expect(victim.recorder.texts).toEqual(leader.recorder.texts)
   })
 
-  it('of the only voter keeps it from starting, with a text that says why', async () => {
+  it('of the only voter fails its start-up with the reason', async () => {
     const quorum = await create(1)
     const only = await quorum.form()
     for (let count = 0; count < 30; count++) await quorum.append(`text ${count}`)

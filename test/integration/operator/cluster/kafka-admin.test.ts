@@ -31,7 +31,7 @@ const newTopic = (name: string, config: Record<string, string> = {}) =>
   admin.createTopic({ name, partitions: 2, replicas: 1, config }, signal)
 
 describe('a cluster', () => {
-  it('is told with its broker, its quorum, and what its partitions need in sync', async () => {
+  it('is described with its brokers, quorum, and the min ISR of each partition', async () => {
     await newTopic('t', { 'min.insync.replicas': '2' })
     await newTopic('u')
     const facts = await admin.describe(signal)
@@ -49,7 +49,7 @@ describe('a cluster', () => {
     ])
   })
 
-  it('has what was just changed by the operator in the next look', async () => {
+  it('shows a config change in the next describe', async () => {
     await newTopic('t')
     await admin.describe(signal)
     await admin.setTopicConfig('t', { 'min.insync.replicas': '3' }, signal)
@@ -57,7 +57,7 @@ describe('a cluster', () => {
     expect(partitions.map(({ minInsyncReplicas }) => minInsyncReplicas)).toEqual([3, 3])
   })
 
-  it('takes defaults for all brokers, and gives them up', async () => {
+  it('has its cluster-wide broker defaults set and removed', async () => {
     const changes = { 'log.retention.ms': '1000', 'message.max.bytes': '2000000' }
     await admin.setBrokerDefaults(changes, signal)
     expect(await admin.brokerDefaults(signal)).toEqual(changes)
@@ -80,7 +80,7 @@ describe('a group', () => {
 })
 
 describe('a topic', () => {
-  it('is made, grown and configured as wanted, and then left alone', async () => {
+  it('is created, grown and reconfigured to match its spec', async () => {
     const wanted = { name: 't', partitions: 3, replicas: 1, config: { 'retention.ms': 60_000 } }
     expect(await admin.topic('t', signal)).toBeNull()
     await keepTopic(admin, wanted, signal)
@@ -93,7 +93,7 @@ describe('a topic', () => {
     expect(kept?.topicId).toMatch(/^[\w-]{22}$/)
   })
 
-  it('that is there already, or gone already, is no error', async () => {
+  it('can be created or deleted twice without an error', async () => {
     await newTopic('t')
     await newTopic('t')
     await admin.deleteTopic('t', signal)
@@ -101,7 +101,7 @@ describe('a topic', () => {
     expect(await admin.topic('t', signal)).toBeNull()
   })
 
-  it('that cannot be is refused by the word of Kafka', async () => {
+  it("with too many replicas is refused with Kafka's error name", async () => {
     const refused = admin.createTopic({ name: 't', partitions: 1, replicas: 3, config: {} }, signal)
     await expect(refused).rejects.toMatchObject({
       name: 'AdminError',
@@ -109,7 +109,7 @@ describe('a topic', () => {
     })
   })
 
-  it('keeps its limits of a reassignment out of what people have set', async () => {
+  it('shows no reassignment throttles among its configs or the broker defaults', async () => {
     await newTopic('t')
     const moves = [{ topic: 't', partition: 0, replicas: [1] }]
     await admin.reassign(moves, 1_000_000, signal)
@@ -121,13 +121,13 @@ describe('a topic', () => {
 })
 
 describe('a connection', () => {
-  it('that broke is opened anew', async () => {
+  it('is reopened after a node restart', async () => {
     await admin.describe(signal)
     await node.restart()
     expect((await admin.describe(signal)).quorum.voters).toEqual([1])
   }, 30_000)
 
-  it('to nobody ends as unreachable', async () => {
+  it('to a closed port fails with UNREACHABLE', async () => {
     const nobody = new KafkaAdmin({
       bootstrap: `127.0.0.1:${await freePort()}`,
       timeoutMs: 1_000,
@@ -137,7 +137,7 @@ describe('a connection', () => {
     nobody.close()
   })
 
-  it('is not waited for by who gave up', async () => {
+  it('is not waited for if the signal is already aborted', async () => {
     const stopped = AbortSignal.abort(new Error('no more'))
     await expect(admin.describe(stopped)).rejects.toThrow('no more')
   })

@@ -126,7 +126,7 @@ async function get(operator: Operator, path: string): Promise<{ status: number; 
 }
 
 describe('the operator', () => {
-  it('brings up a cluster and its topics, and tells how they stand', async () => {
+  it('brings up a cluster and its topics, and reports their status', async () => {
     const { operator } = await start('a')
     await until(() => operator.isLeader, 'the operator leads')
     await createByHttp()
@@ -149,7 +149,7 @@ describe('the operator', () => {
     expect(text).toMatch(/reconciliations_total\{kind="KafkaCluster",result="successful"\} \d/)
   })
 
-  it('that is killed in the middle of a roll has its work finished, and none done twice', async () => {
+  it('killed during a rolling restart has a successor finish it, each pod once', async () => {
     const first = await start('a')
     await createByHttp()
     await until(() => isReady(clusters, 1), 'the cluster is ready')
@@ -171,7 +171,7 @@ describe('the operator', () => {
     expect(first.operator.isLeader).toBe(false)
   })
 
-  it('does not let clusters that do not answer hold up another one, or its topics', async () => {
+  it('does not let unresponsive clusters delay another cluster or its topics', async () => {
     let givenUp = 0
     const never = (...args: unknown[]) =>
       new Promise<never>((_resolve, reject) => {
@@ -216,7 +216,7 @@ describe('the operator', () => {
     await until(() => server.watchCount === 0, 'its watches are closed')
   })
 
-  it('looks after its own namespaces only', async () => {
+  it('reconciles only its own namespaces', async () => {
     const { operator } = await start('a', ['other'])
     await until(() => operator.isLeader, 'the operator leads')
     server.store.create(clusters, kafkaCluster())
@@ -226,7 +226,7 @@ describe('the operator', () => {
     expect(server.store.get(clusters)['status']).toBeUndefined()
   })
 
-  it('goes on when every watch breaks and all that was known is forgotten', async () => {
+  it('recovers when all watches break and the watch history is compacted', async () => {
     const { operator } = await start('a')
     await until(() => operator.isLeader, 'the operator leads')
     server.store.compact()

@@ -103,7 +103,7 @@ function terms(peer: Peer): number[] {
 }
 
 describe('a stream between two voters', () => {
-  it('carries messages in order, those too that were sent while it was opened', async () => {
+  it('delivers messages in order, including those sent while it was opening', async () => {
     const [sender, receiver] = [await start(one), await start(two)]
     for (let term = 1; term <= 100; term++) sender.transport.send(two, ping(term))
     await until('all are there', () => receiver.received.length === 100)
@@ -112,7 +112,7 @@ describe('a stream between two voters', () => {
     expect(receiver.heard.get(one)).toEqual({ host: '127.0.0.1', port: sender.port })
   })
 
-  it('carries entries and chunks of snapshots as large as they come', async () => {
+  it('delivers an entry of 8 MiB', async () => {
     const [sender, receiver] = [await start(one), await start(two)]
     const data = Buffer.alloc(8 * 1024 * 1024, 7)
     const entries = [{ type: 'data', index: 5, term: 3, data }] as const
@@ -131,7 +131,7 @@ describe('a stream between two voters', () => {
     expect(entry?.type === 'data' && entry.data.equals(data)).toBe(true)
   })
 
-  it('drops what is sent to nowhere, and comes back when the peer does', async () => {
+  it('drops messages to a peer without an address, and reconnects after a restart', async () => {
     const sender = await start(one)
     sender.transport.send(two, ping(1))
     const receiver = await start(two)
@@ -162,8 +162,8 @@ describe('a stream between two voters', () => {
   })
 })
 
-describe('the end of a voter', () => {
-  it('is told at once when its sockets close and nobody listens any more', async () => {
+describe('peerDown', () => {
+  it('is reported at once when a voter closes its sockets and stops listening', async () => {
     const [left, right] = [await start(one), await start(two)]
     left.transport.send(two, ping(1))
     right.transport.send(one, ping(1))
@@ -173,7 +173,7 @@ describe('the end of a voter', () => {
     await until('it is told', () => left.down.includes(two), 2_000)
   })
 
-  it('is not told of one that closes its streams and still listens', async () => {
+  it('is not reported for a voter that closes its streams but still listens', async () => {
     const [left, right] = [await start(one), await start(two)]
     left.transport.send(two, ping(1))
     right.transport.send(one, ping(1))
@@ -186,7 +186,7 @@ describe('the end of a voter', () => {
     expect(left.down).toEqual([])
   })
 
-  it('is not told of one that never answered: silence is no proof', async () => {
+  it('is not reported for a voter that never answered', async () => {
     const silent = createServer(() => undefined)
     silent.listen(0, '127.0.0.1')
     await once(silent, 'listening')
@@ -202,8 +202,8 @@ describe('the end of a voter', () => {
   })
 })
 
-describe('a voter does not take part with', () => {
-  it('one that means another directory', async () => {
+describe('a voter refuses', () => {
+  it('a stream addressed to another directory id', async () => {
     const [sender, receiver] = [await start(one), await start(two)]
     const former = voterId(2, 'former')
     book.set(former, book.get(two) ?? [])
@@ -213,7 +213,7 @@ describe('a voter does not take part with', () => {
     expect(receiver.received).toEqual([])
   })
 
-  it('one of another cluster', async () => {
+  it('a stream from another cluster', async () => {
     const [sender, receiver] = [await start(one, 'this'), await start(two, 'that')]
     sender.transport.send(two, ping(1))
     await until('it is refused', () => sender.refused.length > 0)
@@ -221,7 +221,7 @@ describe('a voter does not take part with', () => {
     expect(receiver.received).toEqual([])
   })
 
-  it('more of them than a quorum ever has', async () => {
+  it('streams from more than 100 peers', async () => {
     const receiver = await start(two)
     const address = `127.0.0.1:${receiver.port}`
     const client = new Client(address, credentials.createInsecure(), channelOptions)
@@ -240,9 +240,9 @@ describe('a voter does not take part with', () => {
   })
 
   it.each<[string, PeerMessageInit[]]>([
-    ['one that does not say who it is', [{ laterTerm: { term: 9 } }]],
-    ['one that says nothing', [{}]],
-    ['one that says what no voter says', [{ hello: { from: '1@a', to: '2@a' } }, {}]],
+    ['a stream that does not begin with a hello', [{ laterTerm: { term: 9 } }]],
+    ['a stream that begins with an empty message', [{}]],
+    ['a stream with an empty message after the hello', [{ hello: { from: '1@a', to: '2@a' } }, {}]],
   ])('%s', async (_, messages) => {
     const receiver = await start(two)
     const address = `127.0.0.1:${receiver.port}`

@@ -68,7 +68,7 @@ function exactly(one: AclBinding) {
 }
 
 describe('Authorizer', () => {
-  it('follows every change of the entries', () => {
+  it('agrees with a linear search after every ACL change', () => {
     fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 12 }), (changes) => {
         let image: MetadataImage = emptyImage

@@ -9,7 +9,7 @@ const text = fc.string({ unit: 'binary', maxLength: 40 })
 const hostile = fc.string({ unit: fc.constantFrom('\\', '\n', '\r', ' ', '=', '#', 'u', 'a', '0') })
 
 describe('properties', () => {
-  it('come back as they were written', () => {
+  it('survive formatting and parsing', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(text, text)), (entries) => {
         const back = parseProperties(formatProperties(entries))
@@ -18,7 +18,7 @@ describe('properties', () => {
     )
   })
 
-  it('are read or refused, whatever the text', () => {
+  it('are parsed or refused with a ConfigError, for any text', () => {
     fc.assert(
       fc.property(hostile, (file) => {
         try {

@@ -60,7 +60,7 @@ class Writer {
   }
 }
 
-it('lose nothing when one stands still for longer than its lease', async () => {
+it('loses no acknowledged record when a process freezes for longer than its lease', async () => {
   const first = new Writer('first')
   await first.writes(50)
   first.signal('SIGSTOP')
@@ -80,7 +80,7 @@ it('lose nothing when one stands still for longer than its lease', async () => {
   expect(values.filter((value) => value.startsWith('second'))).toEqual(second.acknowledged)
 }, 120_000)
 
-it('are told apart while both live: the second is refused', async () => {
+it('refuses a second process while the first holds the lease', async () => {
   const first = new Writer('first')
   await first.writes(1)
   const second = new Writer('second')

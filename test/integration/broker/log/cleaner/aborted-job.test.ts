@@ -37,7 +37,7 @@ function jobIn(directory: string): CleanJob {
   }
 }
 
-it('takes the answer to its swap, though an abort arrives first', async () => {
+it('a job waits for the answer to its swap even if an abort arrives first', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-aborted-'))
   const time = new FakeTime()
   const thread = new CleanerThread(time, { keys: null, isOn: false })

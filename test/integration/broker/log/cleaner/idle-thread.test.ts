@@ -41,7 +41,7 @@ async function fill(log: PartitionLog, count: number): Promise<void> {
 const keysOf = async (log: PartitionLog) =>
   new Set((await recordsOf(log)).map(({ key }) => key)).size
 
-it('loses no log to one that ends as the next job begins', async () => {
+it('loses no key when the compaction thread exits as the next job begins', async () => {
   const encryption = { keys: null, isOn: false }
   const thread = new CleanerThread(systemTimers, encryption)
   const events = new RecordedEvents()

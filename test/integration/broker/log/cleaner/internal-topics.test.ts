@@ -82,7 +82,7 @@ async function recordsWritten(topic: string): Promise<number> {
   return topics[0]?.partitions[0]?.offset ?? -1
 }
 
-it('offsets that are committed again and again take the place of the earlier ones', async () => {
+it('__consumer_offsets is compacted and keeps the latest offsets', async () => {
   await client.send('createTopics', 4, {
     topics: [
       {
@@ -134,7 +134,7 @@ it('offsets that are committed again and again take the place of the earlier one
   await waitFor(isBack, { what: 'the last offsets to be back', timeoutMs })
 }, 60_000)
 
-it('so do the states of a transactional id', async () => {
+it('__transaction_state is compacted and keeps the latest producer id and epoch', async () => {
   const begin = () =>
     client.send('initProducerId', 1, { transactionalId: 'id', transactionTimeoutMs: 60_000 })
   await client.send('findCoordinator', 1, { key: 'id', keyType: 1 })

@@ -189,7 +189,7 @@ function projection({ shard }: GroupDriver): unknown {
   }
 }
 
-it.each(['uniform', 'range'])('one owner at a time, and everything assigned: %s', (assignor) => {
+it.each(['uniform', 'range'])('keeps one owner per partition and converges: %s', (assignor) => {
   const moves = fc.array(move, { maxLength: 60 })
   fc.assert(
     fc.property(moves, (made) => {

@@ -340,8 +340,8 @@ function checkReload(driver: GroupDriver): void {
 /** Set the variable for more runs; each is random. A failing run prints how to replay it. */
 const runs = Number(process.env['SAMSA_SIMULATION_RUNS'] ?? 150)
 
-describe('a group under random joins, deaths, refused writes and crashes', () => {
-  it('keeps its promises, and comes to rest when everybody behaves', () => {
+describe('a group under random joins, member failures, refused writes and crashes', () => {
+  it('keeps its invariants, and stabilizes once the faults stop', () => {
     assert(
       property(array(move, { maxLength: 150, size: 'max' }), (moves) => {
         const simulation = new Simulation()
