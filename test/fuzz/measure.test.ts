@@ -15,7 +15,7 @@ afterEach(() => {
   vi.unstubAllEnvs()
 })
 
-it('fails an input for its cost only on request', async () => {
+it('fails an input for its cost only with SAMSA_TEST_FIGURES=check', async () => {
   const target = targetOf(() => undefined)
   vi.stubEnv('SAMSA_TEST_FIGURES', undefined)
   await expect(judge(target, input, alwaysExceeded)).resolves.toHaveProperty('cpuMs')
@@ -23,7 +23,7 @@ it('fails an input for its cost only on request', async () => {
   await expect(judge(target, input, alwaysExceeded)).rejects.toThrow(BrokenPromiseError)
 })
 
-it('fails an input that throws, without a request', async () => {
+it('fails an input that throws, even without SAMSA_TEST_FIGURES=check', async () => {
   const target = targetOf(() => {
     throw new RangeError('out of bounds')
   })

@@ -34,13 +34,13 @@ function kindsOf(text: string, kind: string): string[] {
 }
 
 describe('the chart', () => {
-  it('is what helm lint finds nothing wrong with', () => {
+  it('passes helm lint --strict', () => {
     const { status, stdout } = helm(['lint', '--strict', ...kubeVersion, 'charts/samsa'])
     expect(stdout).toContain('0 chart(s) failed')
     expect(status).toBe(0)
   })
 
-  it('installs for the whole cluster: definitions, rights, two replicas', () => {
+  it('renders a cluster-wide install: CRDs, a ClusterRole and two replicas', () => {
     const { stdout } = render()
     expect(kindsOf(stdout, 'CustomResourceDefinition')).toHaveLength(3)
     expect(kindsOf(stdout, 'CustomResourceDefinition')[0]).toContain(
@@ -57,7 +57,7 @@ describe('the chart', () => {
     expect(kindsOf(stdout, 'PodMonitor')).toHaveLength(0)
   })
 
-  it('installs for some namespaces with nothing of the cluster', () => {
+  it('renders an install for some namespaces without cluster-scoped objects', () => {
     const { stdout } = render('clusterWide=false', 'namespaces={a,b}', 'crds.install=false')
     expect(kindsOf(stdout, 'ClusterRole')).toEqual([])
     expect(kindsOf(stdout, 'ClusterRoleBinding')).toEqual([])
@@ -69,7 +69,7 @@ describe('the chart', () => {
     expect(kindsOf(own, 'Deployment')[0]).toContain('--namespace=streams')
   })
 
-  it('has the pods of nodes pull their image as its own', () => {
+  it('passes its image pull policy and pull secrets on to the node pods', () => {
     const text = render('image.pullPolicy=Always', 'imagePullSecrets[0].name=mine').stdout
     const [deployment = ''] = kindsOf(text, 'Deployment')
     expect(deployment).toContain('imagePullPolicy: Always')
@@ -79,7 +79,7 @@ describe('the chart', () => {
     expect(render('imagePullSecrets[0]=mine').status).not.toBe(0)
   })
 
-  it('has its definitions each time that it is rendered: what is gone is pruned', () => {
+  it('renders the CRDs even if they are installed, so that Argo CD does not prune them', () => {
     for (const set of [[], ['clusterWide=false']]) {
       expect(kindsOf(renderAgain(...set).stdout, 'CustomResourceDefinition')).toHaveLength(3)
     }
@@ -89,11 +89,11 @@ describe('the chart', () => {
     expect(renderAgain('namespaces={a,b}').status).toBe(0)
   })
 
-  it('lets definitions go with the release where that is wanted', () => {
+  it('omits the keep policy of the CRDs with crds.keep=false', () => {
     expect(render('crds.keep=false').stdout).not.toContain('resource-policy')
   })
 
-  it('brings what Prometheus and Grafana look for', () => {
+  it('renders a PodMonitor with its token, and a Grafana dashboard', () => {
     const { stdout } = render('podMonitor.enabled=true', 'dashboard.enabled=true')
     expect(kindsOf(stdout, 'PodMonitor')[0]).toContain('port: http')
     const tokenSecret = 'name: samsa-operator-metrics'
@@ -105,14 +105,14 @@ describe('the chart', () => {
     expect(JSON.parse(json)).toMatchObject({ title: 'Samsa' })
   })
 
-  it('brings alerts, whose texts are left to Prometheus', () => {
+  it('renders alert rules and leaves their templates for Prometheus to expand', () => {
     const { stdout } = render('alerts.enabled=true', 'alerts.labels.release=prometheus')
     const [rules = ''] = kindsOf(stdout, 'PrometheusRule')
     expect(rules).toContain('release: prometheus')
     expect(rules).toContain('summary: A disk of {{ $labels.pod }} is full')
   })
 
-  it('opens the metrics by a token that is given, and by nothing where none is', () => {
+  it('uses the given metrics token Secret, and sets no token by default', () => {
     const { stdout } = render('podMonitor.enabled=true', 'metrics.tokenSecret=mine')
     expect(kindsOf(stdout, 'PodMonitor')[0]).toContain('name: mine')
     expect(kindsOf(stdout, 'Secret')).toEqual([])
@@ -120,7 +120,7 @@ describe('the chart', () => {
     expect(kindsOf(render().stdout, 'Deployment')[0]).not.toContain('--metrics-token-file')
   })
 
-  it('has definitions for administrators, and roles that let people use and install it', () => {
+  it('aggregates roles to view and edit, and to admin only if not cluster-wide', () => {
     const rolesFor = (...set: string[]) => {
       const roles = kindsOf(render('createAggregateRoles=true', ...set).stdout, 'ClusterRole')
       const label = (role: string) => `rbac.authorization.k8s.io/aggregate-to-${role}: "true"`
@@ -141,7 +141,7 @@ describe('the chart', () => {
     expect(others.stderr).toContain('crds.keep has no effect on definitions that are not')
   })
 
-  it('refuses values that it does not know', () => {
+  it('refuses unknown and invalid values', () => {
     for (const wrong of ['replica=3', 'replicas=-1', 'logLevel=loud', 'image.repository=']) {
       expect(render(wrong).status).not.toBe(0)
     }
@@ -149,7 +149,7 @@ describe('the chart', () => {
 })
 
 describe('the plain manifests', () => {
-  it('are what the chart makes', () => {
+  it('match the output of the chart', () => {
     for (const { path, text } of manifests()) expect(readFileSync(path, 'utf8')).toBe(text)
   })
 })

@@ -25,7 +25,7 @@ conformanceSuite('confluent-kafka', ['python'], () => {
   })
   afterAll(() => cluster?.close())
 
-  it('has steps', () => {
+  it('finds the steps in matrix.py', () => {
     expect(steps.length).toBeGreaterThan(12)
   })
 

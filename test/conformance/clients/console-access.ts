@@ -15,7 +15,7 @@ import { inspect } from './console-pages.ts'
 const plain = (text: string) => ({ text, shown: text })
 
 export function accessTests(stage: Stage): void {
-  it('answers whether a user may do something, and by which entry', async () => {
+  it('shows whether a user may perform an operation, and which ACL decides', async () => {
     const { browser } = stage
     const page = await stage.open('/access')
     const ask = async (user: string, operation: string) => {
@@ -34,7 +34,7 @@ export function accessTests(stage: Stage): void {
     await browser.shows('No. Entries about this resource allow others')
   })
 
-  it('adds an entry, and removes that one alone', async () => {
+  it('adds an ACL, and removes only that ACL', async () => {
     const { browser, client } = stage
     const user = hostile('entitled')
     const before = await listAcls(client, {})
@@ -121,7 +121,7 @@ function logInTests(stage: Stage): void {
     return (await fetch(new URL('/api/session', url), { method: 'POST', headers, body })).status
   }
 
-  it('asks who is there, and lets each see and do what the brokers allow', async () => {
+  it('requires a log-in, and lets the user see and do only what the ACLs allow', async () => {
     const { browser } = stage
     const page = await browser.load(new URL('/topics', url))
     await page.getByLabel('User').fill('billing')
@@ -149,7 +149,7 @@ function logInTests(stage: Stage): void {
     expect(await page.evaluate('fetch("/api/topics").then(({ status }) => status)')).toBe(401)
   })
 
-  it('says so if a log-out fails, and logs out at the next try', async () => {
+  it('reports a failed log-out, and logs out on the next try', async () => {
     const { browser } = stage
     const page = await browser.load(new URL('/topics', url))
     await page.getByLabel('User').fill('billing')
@@ -164,7 +164,7 @@ function logInTests(stage: Stage): void {
     await page.getByLabel('Password').waitFor()
   })
 
-  it('lets in a new user, then by its new password alone, and not once it is removed', async () => {
+  it('accepts a new user, rejects its replaced password, and rejects it once removed', async () => {
     const { browser, client } = stage
     // Apache Kafka accepts log-ins only for ASCII user names.
     const name = '<img src=x onerror=alert(1)>'

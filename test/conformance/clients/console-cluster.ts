@@ -15,7 +15,7 @@ import { consoleUrlOf, eventually, type Stage } from '../../support/console/stag
 import { inspect } from './console-pages.ts'
 
 export function clusterTests(stage: Stage): void {
-  it('of samsa dev gets its first record through the address that it prints', async () => {
+  it('of samsa dev receives a first record from the console at the printed URL', async () => {
     const { browser } = stage
     const folder = mkdtempSync(join(tmpdir(), 'samsa-console-'))
     const port = await freePort([5_000, 10_000, 20_000])
@@ -38,7 +38,7 @@ export function clusterTests(stage: Stage): void {
     await browser.shows('Yes. The brokers check no rights')
   })
 
-  it('has a transaction that hangs aborted, and one that is under way left alone', async () => {
+  it('lets a hanging transaction be aborted, but not an ongoing one', async () => {
     const { browser } = stage
     expect(await stage.recordsOf('stuck')).toEqual([])
     await stage.open('/transactions')
@@ -54,7 +54,7 @@ export function clusterTests(stage: Stage): void {
     await browser.rows('Transactional ids', hostile('payer').shown).getByText('Ongoing').waitFor()
   })
 
-  it('is shown with its nodes and charts, and leads to the settings of a broker', async () => {
+  it("is shown with nodes and charts, and a node's page changes its broker config", async () => {
     const { browser } = stage
     const page = await stage.open('/')
     await browser.shows(/^3 brokers · [\d,]+ topics/)
@@ -70,7 +70,7 @@ export function clusterTests(stage: Stage): void {
     expect(await stage.configOf({ type: 'broker', name: '1' }, name)).toBe('15000')
   })
 
-  it('says what is wrong, since when and what mends it, when a node has gone', async () => {
+  it('shows the problem, its duration and the remedy when a node is down', async () => {
     const { browser, client } = stage
     await stage.cluster.node(3).stop()
     const brokers = async () => {

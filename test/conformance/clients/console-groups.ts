@@ -20,7 +20,7 @@ export function groupTests(stage: Stage): void {
     return committed.toSorted((a, b) => a.partition - b.partition).map(({ offset }) => offset)
   }
 
-  it('are all in the list, the furthest behind first, and found by a part of the name', async () => {
+  it('are all listed, highest lag first, and can be filtered by name', async () => {
     const { browser } = stage
     const page = await stage.open('/groups')
     const first = browser.rows('Groups').first().getByRole('cell')
@@ -42,7 +42,7 @@ export function groupTests(stage: Stage): void {
   })
 
   it.each(['classic', 'consumer', 'share', 'streams'])(
-    'of the kind %s show who reads what, and cannot be deleted or moved meanwhile',
+    'of type %s show their assignments, and cannot be deleted or reset while they have members',
     async (kind) => {
       const { browser } = stage
       const page = await stage.open(`/groups?find=${kind}`)
@@ -61,7 +61,7 @@ export function groupTests(stage: Stage): void {
     },
   )
 
-  it('have their offsets moved to each kind of place, after a preview', async () => {
+  it('have their offsets reset to end, time, offset or beginning, after a preview', async () => {
     const { browser } = stage
     const groupId = hostile('moved').text
     await commitOrders(stage.client, groupId, 5)
@@ -100,7 +100,7 @@ export function groupTests(stage: Stage): void {
     await eventually(() => stage.configOf({ type: 'group', name: text }, name)).toBe('6000')
   })
 
-  it('are deleted when nobody reads', async () => {
+  it('can be deleted when they have no members', async () => {
     const { browser, client } = stage
     const groupId = hostile('deleted').text
     await commitOrders(client, groupId, 5)
@@ -119,7 +119,7 @@ export function groupTests(stage: Stage): void {
 }
 
 function queueTests(stage: Stage): void {
-  it('find their held messages listed, and one of them cancelled by its name', async () => {
+  it('list the held messages of a topic, and cancel one by its x-delay-id', async () => {
     const { browser, client } = stage
     const { text, shown } = hostile('reminder')
     const headers = { 'x-delay-id': text, 'x-delay-ms': '7200000' }
@@ -142,7 +142,7 @@ function queueTests(stage: Stage): void {
     await page.getByRole('complementary').getByText('Please pay.').waitFor()
   })
 
-  it('lead to their dead letters, and these to the record that was given up', async () => {
+  it('link to their dead letters, and each dead letter to its original record', async () => {
     const { browser } = stage
     const page = await stage.open('/groups/mailers')
     await eventually(() => browser.figure('Dead letters').textContent()).toBe('dlq.mails 1')

@@ -9,7 +9,7 @@ import { commitOrders } from '../../support/console/contents.ts'
 import { eventually, type Stage } from '../../support/console/stage.ts'
 import { groupPath } from './console-pages.ts'
 
-/** Runs `act`, and returns its request to `url`, which waits until the test lets it go. */
+/** Runs `act`, and returns its request to `url`, which is held until the test releases it. */
 async function hold(page: Page, url: string, act: () => Promise<void>): Promise<Route> {
   const held = Promise.withResolvers<Route>()
   await page.route(url, held.resolve)
@@ -82,7 +82,7 @@ export function mistakeTests(stage: Stage): void {
     await browser.dialog.waitFor({ state: 'detached' })
   })
 
-  it('does not make an entry for the cluster a prefixed one', async () => {
+  it('creates a literal ACL for the cluster even if prefixed was selected before', async () => {
     const { browser, client } = stage
     await stage.open('/access')
     await browser.press('Add an entry')

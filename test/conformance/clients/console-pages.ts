@@ -77,7 +77,7 @@ export function pageTests(stage: Stage): void {
     await inspect(browser, name)
   })
 
-  it('lead to a topic or group that is searched for, by keyboard alone', async () => {
+  it('let the user search for and open a topic or group by keyboard alone', async () => {
     const page = await stage.open('/transactions')
     await page.getByRole('heading', { name: 'Transactions' }).waitFor()
     await page.keyboard.press('/')
@@ -94,12 +94,12 @@ export function pageTests(stage: Stage): void {
     await page.getByRole('heading', { name: 'hostile' }).waitFor()
   })
 
-  it('take a stray % in the address for a name', async () => {
+  it('treat a stray % in the URL as a topic name', async () => {
     const page = await stage.open('/topics/%')
     await page.getByRole('link', { name: 'All topics' }).waitFor()
   })
 
-  it('begin with a link that takes the keyboard past the navigation', async () => {
+  it('begin with a link that skips the navigation', async () => {
     const page = await stage.browser.load(new URL('/access', stage.url))
     await stage.browser.settled()
     await page.keyboard.press('Tab')

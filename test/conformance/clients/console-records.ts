@@ -61,7 +61,7 @@ export function recordTests(stage: Stage): void {
     await eventually(values).toEqual(orders(112, 115, 118))
   })
 
-  it('are found by text and by key, and what is found is given as a file', async () => {
+  it('are searched by text and by key, and the results can be downloaded', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/orders')
     await page.getByLabel('Text in the record').fill('order-4')
@@ -97,7 +97,7 @@ export function recordTests(stage: Stage): void {
     await eventually(values).toEqual(['third', 'second', 'first'])
   })
 
-  it('are skipped by Live when they come too fast, and are then found as older ones', async () => {
+  it('are skipped by Live if they come too fast, and can be loaded as older ones', async () => {
     const { browser, client } = stage
     const burst = async (name: string, length: number) => {
       const records = Array.from({ length }, (_, index) => ({ value: `${name}-${index}` }))
@@ -130,7 +130,7 @@ export function recordTests(stage: Stage): void {
     await eventually(() => page.evaluate('navigator.clipboard.readText()')).toBe('{"id":"order-0"}')
   })
 
-  it('are gone through by J and K, Next and Previous, and closed by Escape', async () => {
+  it('are navigated with J, K, Next and Previous, and closed with Escape', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/orders')
     await browser.rows('Records', 'order-119').click()
@@ -147,7 +147,7 @@ export function recordTests(stage: Stage): void {
     await panel().waitFor({ state: 'detached' })
   })
 
-  it('leave the focus on Next and Previous, so that Enter goes on', async () => {
+  it('keep the focus on Next and Previous after Enter is pressed on them', async () => {
     const page = await stage.open('/topics/orders')
     await stage.browser.rows('Records', 'order-117').click()
     for (const [name, order] of [
@@ -170,7 +170,7 @@ export function recordTests(stage: Stage): void {
     }
   })
 
-  it('show the beginning of a large value, and give all of it as a file', async () => {
+  it('show the beginning of a large value, and offer all of it for download', async () => {
     await stage.open('/topics/hostile?record=0-2')
     await stage.browser.shows(/^The first .* of 5 MB/)
     const file = await download(value().getByRole('link', { name: 'Download' }))
@@ -205,7 +205,7 @@ export function recordTests(stage: Stage): void {
     expect(await stage.recordsOf('sent')).toMatchObject([first, first, tombstone])
   })
 
-  it('are read by their Avro, Protobuf or JSON schema, or say why not', async () => {
+  it('are decoded with their Avro, Protobuf or JSON schema, or show why not', async () => {
     const { browser } = stage
     await stage.open('/topics/sales')
     const items = { Avro: '<b id=injected>tea', Protobuf: 'coffee', 'JSON Schema': 'cocoa' }
@@ -218,7 +218,7 @@ export function recordTests(stage: Stage): void {
     await browser.shows('Shown as it is stored: the schema registry has no schema 99')
   })
 
-  it('are written by a schema, and refused if they do not fit it', async () => {
+  it('are encoded with a schema, and refused if they do not match it', async () => {
     const { browser } = stage
     await addTopics(stage.client, ['typed'])
     await stage.open('/topics/typed')

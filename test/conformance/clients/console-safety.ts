@@ -15,7 +15,7 @@ async function tokenOf(url: string): Promise<{ 'x-samsa-token': string }> {
 }
 
 export function safetyTests(stage: Stage): void {
-  it('refuses changes without the token of the session, and requests of other pages', async () => {
+  it('refuses changes without the session token, and cross-site requests', async () => {
     const url = new URL('/api/groups/billing/moves', stage.url)
     const post = async (headers: Record<string, string>) => {
       const body = '{"to":"earliest"}'
@@ -48,14 +48,14 @@ export function safetyTests(stage: Stage): void {
     )
   })
 
-  it('has the browser refuse text that is assigned as markup', async () => {
+  it('makes the browser reject a string assigned to innerHTML', async () => {
     const page = await stage.open('/nowhere')
     const assigned = page.evaluate('document.body.innerHTML = "<b id=injected>"')
     await expect(assigned).rejects.toThrow('TrustedHTML')
     await eventually(() => stage.browser.faults.splice(0).join()).toContain('TrustedHTML')
   })
 
-  it('with --read-only offers no change, and refuses each', async () => {
+  it('with --read-only shows no change button and refuses every changing request', async () => {
     const { browser } = stage
     const url = await stage.serve('-b', stage.cluster.bootstrap, '--read-only')
     const changes = /^(New |Add |Delete|Send |Change |Move |Abort|Remove|Set |Cancel )/

@@ -9,7 +9,7 @@ export function topicTests(stage: Stage): void {
   const partitionsOf = async (name: string) =>
     (await stage.client.listTopics([name]))[0]?.partitions
 
-  it('are all in the list, which renders only those in sight', async () => {
+  it('are all in the list, which renders only the visible rows', async () => {
     const { browser } = stage
     const page = await stage.open('/topics?find=topic-')
     const table = page.getByRole('table', { name: 'Topics' })
@@ -59,13 +59,13 @@ export function topicTests(stage: Stage): void {
     await browser.shows('User:billing is allowed to Read topic orders')
   })
 
-  it('say so if there is none of that name', async () => {
+  it('show an error for a topic that does not exist', async () => {
     const page = await stage.open('/topics/missing')
     await page.getByRole('link', { name: 'All topics' }).waitFor()
     expect(await page.getByRole('alert').textContent()).toContain('missing')
   })
 
-  it('are created, and a name that the cluster refuses stays in the dialog', async () => {
+  it('are created, and an invalid name keeps the dialog open with an error', async () => {
     const { browser } = stage
     const page = await stage.open('/topics')
     await browser.press('New topic')
@@ -91,7 +91,7 @@ export function topicTests(stage: Stage): void {
     await eventually(() => browser.rows('Partitions').count()).toBe(4)
   })
 
-  it('have a setting checked, changed, and put back to its default', async () => {
+  it('have a config validated, changed and reset to its default', async () => {
     const { browser } = stage
     await addTopics(stage.client, ['tuned'])
     const retention = () => stage.configOf({ type: 'topic', name: 'tuned' }, 'retention.ms')

@@ -61,7 +61,7 @@ conformanceSuite('delays on the topic itself', ['kcat', 'java', 'python', 'go'],
     },
   }
 
-  it.each(Object.keys(producers))('wait for %s, and reach every client once', async (name) => {
+  it.each(Object.keys(producers))('from %s reach every client after the delay', async (name) => {
     const { bootstrap } = cluster
     const topic = `delays-${name}`
     await createTopic(bootstrap, topic, 1, { 'queue.enable': 'true' })
@@ -74,7 +74,7 @@ conformanceSuite('delays on the topic itself', ['kcat', 'java', 'python', 'go'],
     )
   })
 
-  it('are sent and read by @platformatic/kafka', async () => {
+  it('work with @platformatic/kafka', async () => {
     const { bootstrap } = cluster
     const topic = 'delays-platformatic'
     await createTopic(bootstrap, topic, 1, { 'queue.enable': 'true' })
@@ -93,7 +93,7 @@ conformanceSuite('delays on the topic itself', ['kcat', 'java', 'python', 'go'],
     expect(read.map(({ value }) => String(value))).toEqual(['now', 'later'])
   })
 
-  it('are sent and read by Sarama and franz-go; by kafka-go with delivery.target', async () => {
+  it('work with Sarama and franz-go, and with kafka-go through delivery.target', async () => {
     const { bootstrap } = cluster
     const clients = ['sarama', 'kafka-go', 'franz-go']
     for (const name of ['sarama', 'franz-go']) {

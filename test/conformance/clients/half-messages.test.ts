@@ -1,6 +1,6 @@
 // A service stores orders in its own table and sends a message for each with an ordinary Kafka
 // client. It first sends a half message and often dies before reporting the order's outcome, so the
-// broker asks for it. Table and topic agree in the end, although the node is killed meanwhile.
+// broker checks back. Table and topic agree in the end, although the node is killed meanwhile.
 
 import { DatabaseSync } from 'node:sqlite'
 import type { Consumer, Producer } from 'kafkajs'
@@ -116,7 +116,7 @@ conformanceSuite('half messages', [], () => {
     if (number % 2 === 0) await decide(id, isPaid)
   }
 
-  it('agree with the local transactions of their producer, through kill -9', async () => {
+  it('match the local transactions of their producer, despite kill -9', async () => {
     for (let round = 0; round < rounds; round++) {
       const numbers = Array.from({ length: ordersPerRound }, (_, at) => round * ordersPerRound + at)
       const ordering = Promise.all(numbers.map(order))

@@ -99,7 +99,7 @@ conformanceSuite('kafkajs', [], () => {
       await expect.poll(describeRetention, { timeout: 10_000 }).toEqual(['7000'])
     })
 
-    it('finds offsets by time and at the ends, and deletes records', async () => {
+    it('lists earliest, latest and timestamp offsets, and deletes records', async () => {
       await createTopic(cluster.bootstrap, 'timed', 1)
       await produce('timed', ['a', 'b', 'c', 'd'])
       expect(await admin.fetchTopicOffsets('timed')).toEqual([
@@ -140,7 +140,7 @@ conformanceSuite('kafkajs', [], () => {
       expect((await admin.listGroups()).groups.map((group) => group.groupId)).not.toContain(groupId)
     })
 
-    it('tells ACLs or that it serves none, and never anything else', async () => {
+    it('fails to describe ACLs without an authorizer', async () => {
       const asked = admin.describeAcls({
         resourceType: AclResourceTypes.TOPIC,
         resourceName: 'x',
@@ -226,7 +226,7 @@ conformanceSuite('kafkajs', [], () => {
       ])
     })
 
-    it('is refused a record larger than the topic takes', async () => {
+    it('gets an error for a record above max.message.bytes', async () => {
       await createTopic(cluster.bootstrap, 'small', 1, { 'max.message.bytes': '1000' })
       const producer = kafkaJs(cluster.bootstrap).producer({ retry: { retries: 0 } })
       await producer.connect()
@@ -235,7 +235,7 @@ conformanceSuite('kafkajs', [], () => {
       await producer.disconnect()
     })
 
-    it('creates the topic it writes to', async () => {
+    it('auto-creates the topic it writes to', async () => {
       expect(await produce('made-on-the-way', ['first'])).toBe('0')
       expect(await admin.listTopics()).toContain('made-on-the-way')
     })
@@ -276,7 +276,7 @@ conformanceSuite('kafkajs', [], () => {
       await producer.disconnect()
     }
 
-    it('shares the partitions among members, and again when one leaves', async () => {
+    it('shares the partitions among members, and rebalances when one leaves', async () => {
       const seen = new Map<string, number>()
       const first = await member('sharing', seen)
       const second = await member('sharing', seen)
@@ -302,7 +302,7 @@ conformanceSuite('kafkajs', [], () => {
       expect(fetched?.partitions.map(({ offset }) => offset)).toEqual(['100', '100', '100', '100'])
     })
 
-    it('goes on where the group had committed', async () => {
+    it('resumes from the committed offsets', async () => {
       const seen = new Map<string, number>()
       const again = await member('sharing', seen)
       await waitFor(() => again.partitions.length === 4, { what: 'a join', timeoutMs: 60_000 })
@@ -312,7 +312,7 @@ conformanceSuite('kafkajs', [], () => {
       expect([...seen.keys()].sort()).toEqual(['0@100', '1@100', '2@100', '3@100'])
     })
 
-    it('describes the group with its member and refuses to delete it while it lives', async () => {
+    it('describes a group, and refuses to delete it while it has a member', async () => {
       const live = await member('described', new Map())
       await waitFor(() => live.partitions.length === 4, { what: 'a join', timeoutMs: 60_000 })
       const { groups } = await admin.describeGroups(['described'])
@@ -325,7 +325,7 @@ conformanceSuite('kafkajs', [], () => {
       expect(await admin.deleteGroups(['described'])).toMatchObject([{ errorCode: 0 }])
     })
 
-    it('hands over the partitions of a member that dies without a word', async () => {
+    it('reassigns the partitions of a member that stops sending heartbeats', async () => {
       const seen = new Map<string, number>()
       const dying = kafka.consumer({ groupId: 'orphaned', sessionTimeout: 6_000 })
       await joinAndGoSilent(dying, topic)

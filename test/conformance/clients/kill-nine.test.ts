@@ -49,7 +49,7 @@ conformanceSuite('kill -9 in the middle of a produce', ['python'], () => {
     },
   )
 
-  it('holds exactly what the producer sent once it has ended', async () => {
+  it('leaves exactly the acknowledged records in the log once the producer ends', async () => {
     await work.finish()
     const log = await readNumbers(cluster.bootstrap)
     expectHolds(log, work.offsets)

@@ -17,7 +17,7 @@ import {
 import { SecuredCluster } from '../../support/conformance/secured-cluster.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 
-conformanceSuite('Clients by every way to log in', ['python'], () => {
+conformanceSuite('Clients with every authentication method', ['python'], () => {
   let cluster: SecuredCluster
 
   beforeAll(async () => {
@@ -41,7 +41,7 @@ conformanceSuite('Clients by every way to log in', ['python'], () => {
     expect(await attemptWithSamsa(cluster, logIn)).toEqual(attempts)
   })
 
-  it('confluent-kafka: all of them', async () => {
+  it('confluent-kafka: all methods', async () => {
     const configs = logIns.map((logIn) => [
       logIn.name,
       librdkafkaOf(logIn, cluster.credentialsOf(logIn)),

@@ -54,7 +54,7 @@ conformanceSuite('the Debian package index', ['kcat', 'python', 'java', 'apt-cac
       await produceWithKcat({ bootstrap: cluster.bootstrap, topic, compression, records: index })
     })
 
-    it('holds as many offsets as records, in every partition some', async () => {
+    it('has one offset per record, and records in every partition', async () => {
       const ends = [...(await endOffsets(cluster.bootstrap, topic)).values()]
       expect(ends).toHaveLength(partitions)
       expect(Math.min(...ends)).toBeGreaterThan(0)

@@ -52,7 +52,7 @@ conformanceSuite('@platformatic/kafka', [], () => {
   }
 
   describe('admin', () => {
-    it('creates, lists, widens and deletes topics', async () => {
+    it('creates, lists and deletes topics, and adds partitions', async () => {
       const [made] = await create('made', 3)
       expect(made).toMatchObject({
         name: 'made',
@@ -77,12 +77,12 @@ conformanceSuite('@platformatic/kafka', [], () => {
       expect(await admin.listTopics()).not.toContain('made')
     })
 
-    it('refuses a topic that exists', async () => {
+    it('fails to create a topic that exists', async () => {
       await create('once', 1)
       await expect(create('once', 1)).rejects.toThrow()
     })
 
-    it('describes and alters configs, whole and by increments', async () => {
+    it('describes configs, and alters them incrementally and with AlterConfigs', async () => {
       await create('configured', 1)
       const resource = { resourceType: ConfigResourceTypes.TOPIC, resourceName: 'configured' }
       const value = async (name: string) => {
@@ -247,7 +247,7 @@ conformanceSuite('@platformatic/kafka', [], () => {
       return { consumer, partitions }
     }
 
-    it('shares the partitions among members, commits and goes on', async () => {
+    it('shares the partitions among members, and resumes from committed offsets', async () => {
       const seen = new Map<string, number>()
       const first = await member('sharing', seen)
       const second = await member('sharing', seen)
@@ -287,7 +287,7 @@ conformanceSuite('@platformatic/kafka', [], () => {
       return { consumer, memberId, generation: consumer.generationId }
     }
 
-    it('lets a static member take the place that it had before', async () => {
+    it('lets a static member rejoin without a rebalance', async () => {
       const first = await joinStatic()
       const second = await joinStatic()
       expect(second.memberId).not.toBe(first.memberId)

@@ -14,7 +14,7 @@ const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
 const nowMs = Date.now()
 const dayMs = 86_400_000
 
-conformanceSuite('batches of producers', [], () => {
+conformanceSuite('produced batches', [], () => {
   let cluster: Cluster
   let client: KafkaClient
 
@@ -60,7 +60,7 @@ conformanceSuite('batches of producers', [], () => {
     timestampMs,
   })
 
-  it.each(codecs)('name the records that are refused (%s)', async (compression) => {
+  it.each(codecs)('are rejected with the invalid records named (%s)', async (compression) => {
     const keyless = [record(nowMs), record(nowMs, null), record(nowMs), record(nowMs, null)]
     const late = [record(nowMs), record(-1), record(nowMs + 2 * dayMs)]
     for (const [topic, records, errorCode, indexes] of [
@@ -78,7 +78,7 @@ conformanceSuite('batches of producers', [], () => {
     }
   })
 
-  it.each(codecs)('are found by the times of their records (%s)', async (compression) => {
+  it.each(codecs)('are found by time despite a wrong maxTimestamp (%s)', async (compression) => {
     for (const claimed of [-1, 200]) {
       const base = nowMs + codecs.indexOf(compression) * 1000 + (claimed > 0 ? 500 : 0)
       const bytes = encodeBatch(
@@ -94,7 +94,7 @@ conformanceSuite('batches of producers', [], () => {
     }
   })
 
-  it('keep times in nanoseconds', async () => {
+  it('keep nanosecond timestamps exact', async () => {
     const now = BigInt(nowMs) * 1_000_000n + 123_457n
     const times = [now, now + 3n, now + 1n]
     const { errorCode } = await produce('nanoseconds', encodeBatch(times.map((at) => record(at))))

@@ -64,7 +64,7 @@ conformanceSuite('Byte quotas', [], () => {
     return bytes / (elapsedMs() / 1000)
   }
 
-  it('hold a client within 5 % over 30 s, while another keeps its rate', async () => {
+  it('keep a client within 5 % of its quota over 30 s, without slowing another', async () => {
     const [held, free] = await Promise.all([
       produce('held', 0, Number.POSITIVE_INFINITY),
       produce('free', 1, freeBytesPerSecond),

@@ -24,7 +24,7 @@ type Authorities = readonly Authority[]
 const authorities = (name: string): Promise<Authorities> =>
   Promise.all(listeners.map((listener) => Authority.make(`${name}, ${listener}`)))
 
-conformanceSuite('Certificates that are replaced', [], () => {
+conformanceSuite('Replacing all certificates', [], () => {
   const dir = mkdtempSync(join(tmpdir(), 'samsa-replaced-'))
   const files = nodeIds.map((id) =>
     listeners.map((listener) => new NodeFiles(join(dir, `${id}-${listener}`))),
@@ -117,7 +117,7 @@ conformanceSuite('Certificates that are replaced', [], () => {
     return sent
   }
 
-  it('leave no request unanswered, restart nothing, and end the old ones', async () => {
+  it('fails no request, restarts no node, and ends trust in the old CA', async () => {
     const pids = cluster.nodes.map(({ pid }) => pid)
     let signing = old
     const over = new AbortController()

@@ -49,24 +49,24 @@ conformanceSuite('the samsa command', ['kcat', 'python', 'java', 'apt-cache'], (
       records = compression === 'lz4' ? index : index.slice(0, sampleRecords)
     })
 
-    it('produces what it reads back itself', async () => {
+    it('reads back the records that it produced', async () => {
       await createTopic(cluster.bootstrap, topic, partitions)
       await produceWithSamsa(cluster.bootstrap, topic, compression, records)
       assertSameRecords(records, await readWithSamsa(cluster.bootstrap, topic))
     })
 
-    it('reads it as a member of a group too', async () => {
+    it('reads the same records as a member of a group', async () => {
       assertSameRecords(
         records,
         await readWithSamsa(cluster.bootstrap, topic, `group-${compression}`),
       )
     })
 
-    it.each(Object.entries(otherReaders))('produces what is read whole by %s', async (_n, read) => {
+    it.each(Object.entries(otherReaders))('produces records that %s can read', async (_n, read) => {
       assertSameRecords(records, await read(cluster.bootstrap, topic, records.length))
     })
 
-    it('reads whole what kcat produced', async () => {
+    it('reads all records that kcat produced', async () => {
       const byKcat = `by-kcat-${compression}`
       await createTopic(cluster.bootstrap, byKcat, partitions)
       const { bootstrap } = cluster

@@ -102,7 +102,7 @@ conformanceSuite('our share consumer', [], () => {
     return records
   }
 
-  it('accepts with the next poll what the last one returned', async () => {
+  it('accepts polled records automatically in implicit mode', async () => {
     const { topic, groupId } = await fresh(100, 3)
     const first = open(groupId, topic, { acknowledgement: 'implicit' })
     expect(numbersOf(await collect(first, 100))).toEqual(upTo(100))
@@ -115,7 +115,7 @@ conformanceSuite('our share consumer', [], () => {
     expect(refused).toEqual([])
   })
 
-  it('gives back what is released, and neither what is accepted nor what is rejected', async () => {
+  it('receives released records again, but not accepted or rejected ones', async () => {
     const { topic, groupId } = await fresh(9)
     const consumer = open(groupId, topic)
     for (const record of await collect(consumer, 9)) {
@@ -133,7 +133,7 @@ conformanceSuite('our share consumer', [], () => {
     expect(refused).toEqual([])
   })
 
-  it('gives everything back that it has when it closes', async () => {
+  it('releases its unacknowledged records when it closes', async () => {
     const { topic, groupId } = await fresh(5)
     const first = open(groupId, topic)
     const [accepted] = await collect(first, 5)
@@ -143,7 +143,7 @@ conformanceSuite('our share consumer', [], () => {
     expect(numbersOf(await collect(second, 4))).toEqual([1, 2, 3, 4])
   })
 
-  it('takes no more records than it is asked for, so that others get the rest', async () => {
+  it('acquires no more records than requested, so that others get the rest', async () => {
     const { topic, groupId } = await fresh(10)
     const [one, other] = [open(groupId, topic), open(groupId, topic)]
     const few = async (consumer: ShareConsumer) => {
@@ -157,7 +157,7 @@ conformanceSuite('our share consumer', [], () => {
     expect(numbersOf([...first, ...second])).toEqual(upTo(6))
   })
 
-  it('keeps a record for longer when it says so, and loses it otherwise', async () => {
+  it('keeps a record whose lock it renews, and loses one whose lock expires', async () => {
     const short = { 'share.record.lock.duration.ms': String(lockMs) }
     const { topic, groupId } = await fresh(2, 1, short)
     const first = open(groupId, topic)
@@ -183,7 +183,7 @@ conformanceSuite('our share consumer', [], () => {
     expect(refused).toEqual([])
   })
 
-  it('goes on after the cluster was started again', async () => {
+  it('resumes after a restart of the cluster', async () => {
     const { topic, groupId } = await fresh(3)
     const consumer = open(groupId, topic, { acknowledgement: 'implicit' })
     expect(numbersOf(await collect(consumer, 3))).toEqual(upTo(3))

@@ -48,11 +48,11 @@ conformanceSuite('the storage API', ['grpcurl', 'python'], () => {
     expect(record.toString()).toContain('optional bytes key = 3;')
   })
 
-  it('says that it serves', async () => {
+  it('reports SERVING to a health check', async () => {
     expect(await call('grpc.health.v1.Health/Check', { service })).toEqual({ status: 'SERVING' })
   })
 
-  it('appends and reads by grpcurl', async () => {
+  it('appends and reads with grpcurl', async () => {
     const topic = await createTopic(cluster.port, 'by-grpcurl')
     const value = Buffer.from('hello').toString('base64')
     const headers = [{ key: 'h', value }]
@@ -72,7 +72,7 @@ conformanceSuite('the storage API', ['grpcurl', 'python'], () => {
     })
   })
 
-  it('tells grpcurl what is wrong, in words and in details', async () => {
+  it('returns a status code and error details to grpcurl', async () => {
     const request = JSON.stringify({ topic: 'no-such-topic' })
     const failed = await grpcurl(['-d', request, address, `${service}/Append`], true)
     expect(failed.text).toContain('Code: NotFound')
@@ -80,7 +80,7 @@ conformanceSuite('the storage API', ['grpcurl', 'python'], () => {
     expect(failed.text).toContain('"name": "UNKNOWN_TOPIC_OR_PARTITION"')
   })
 
-  it('appends idempotently, reads, lists and fails by grpcio', async () => {
+  it('serves grpcio: idempotent appends, reads, offsets and errors', async () => {
     const topic = await createTopic(cluster.port, 'by-grpcio')
     const proto = join(repositoryDir, 'proto/grpc/storage.proto')
     const { stdout } = await python('storage.py', [address, proto, topic])

@@ -15,7 +15,7 @@ const firstProtocol = ['--feature', 'transaction.version=1']
 const isKafka = targetKind() === 'kafka'
 const all = ['abort', 'commit', 'send', 'offsets']
 
-conformanceSuite('transactions that take too long', ['python', 'java', 'go'], () => {
+conformanceSuite('recovery from a transaction timeout', ['python', 'java', 'go'], () => {
   let cluster: Cluster
 
   beforeAll(async () => {
@@ -35,21 +35,21 @@ conformanceSuite('transactions that take too long', ['python', 'java', 'go'], ()
     expect(records.map(({ value }) => value.toString())).toEqual(ways)
   }
 
-  it('of the Java client', async () => {
+  it('with the Java client', async () => {
     const ways = isKafka ? ['abort', 'send'] : all
     await expectOthersOnly('late-java', ways, (args) => java(program, args))
   })
 
-  it('of franz-go', async () => {
+  it('with franz-go', async () => {
     const ways = isKafka ? ['abort', 'send'] : ['abort', 'commit', 'send']
     await expectOthersOnly('late-franz-go', ways, (args) => goRun('timedout', { args }))
   })
 
-  it.skipIf(isKafka)('of librdkafka', async () => {
+  it.skipIf(isKafka)('with librdkafka', async () => {
     await expectOthersOnly('late-librdkafka', all, (args) => python('timed_out.py', args))
   })
 
-  it.skipIf(isKafka)('of the Java client by the first protocol', async () => {
+  it.skipIf(isKafka)('with the Java client and transaction.version=1', async () => {
     const server = ['--bootstrap-server', cluster.bootstrap]
     const features = 'org.apache.kafka.tools.FeatureCommand'
     await java(features, [...server, 'downgrade', ...firstProtocol])

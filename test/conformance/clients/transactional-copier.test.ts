@@ -76,7 +76,7 @@ conformanceSuite("Kafka's transactional copier under kills", ['java'], () => {
     }
   }
 
-  it('leaves each record once, in the order of its key', async () => {
+  it('copies each record exactly once, in order per key', async () => {
     const kills = new NodeKills(cluster, { everyMs: killEveryMs, awayMs })
     try {
       const partitions = Array.from({ length: inputPartitions }, (_, index) => index)

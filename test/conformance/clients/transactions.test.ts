@@ -46,7 +46,7 @@ conformanceSuite('transactions', ['python', 'java'], () => {
     }
   }
 
-  it('of librdkafka', async () => {
+  it('copy each record exactly once with librdkafka', async () => {
     const topic = 'transactions-of-librdkafka'
     await createTopic(cluster.bootstrap, topic, 3)
     await python('transact.py', [cluster.bootstrap, input, topic, String(count)], {
@@ -55,7 +55,7 @@ conformanceSuite('transactions', ['python', 'java'], () => {
     await expectAllOnce(topic)
   })
 
-  it('of the Java client', async () => {
+  it('copy each record exactly once with the Java client', async () => {
     const topic = 'transactions-of-java'
     await createTopic(cluster.bootstrap, topic, 3)
     const options = {
@@ -77,7 +77,7 @@ conformanceSuite('transactions', ['python', 'java'], () => {
     await expectAllOnce(topic)
   })
 
-  it('of kafkajs', async () => {
+  it('copy each record exactly once with kafkajs', async () => {
     const topic = 'transactions-of-kafkajs'
     const groupId = 'kafkajs-transactions'
     await createTopic(cluster.bootstrap, topic, 3)

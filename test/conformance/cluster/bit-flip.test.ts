@@ -16,7 +16,7 @@ import { waitFor } from '../../support/conformance/wait.ts'
 const recordsBefore = 2_000
 const seed = 20_261_121
 
-conformanceSuite('a flipped bit of one copy', [], () => {
+conformanceSuite('a flipped bit in one replica', [], () => {
   let load: UnderLoad
   const random = new SeededRandom(seed)
 
@@ -40,7 +40,7 @@ conformanceSuite('a flipped bit of one copy', [], () => {
     const lines = (await answer.text()).split('\n').filter((line) => name.test(line))
     return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0)
   }
-  /** Kills the node, damages the largest file of that kind in a directory, and starts it again. */
+  /** Kills the node, damages the largest .log file in a directory, and starts it again. */
   const damage = async (node: ClusterNode, dir: string) => {
     await load.during('bit-flip', dir, async () => {
       await node.kill9()
@@ -54,7 +54,7 @@ conformanceSuite('a flipped bit of one copy', [], () => {
     await load.inSync()
   }
 
-  it('in the log of a follower is healed by the leader', async () => {
+  it('in the log of a follower is repaired from the leader', async () => {
     const partitions = await load.bed.admin.partitions(load.topic)
     const { leader = 0 } = partitions[0] ?? {}
     const follower = load.bed.cluster.node((leader % 3) + 1)
@@ -64,7 +64,7 @@ conformanceSuite('a flipped bit of one copy', [], () => {
     expect(await load.judge()).toEqual([])
   })
 
-  it('in the log of a controller is healed by the quorum', async () => {
+  it('in the metadata log of a controller is repaired from the quorum', async () => {
     const { admin, cluster } = load.bed
     const { leader } = await admin.quorum()
     const voter = cluster.node((leader % 3) + 1)

@@ -1,5 +1,5 @@
 // Three nodes, three replicas, acks=all, load on six partitions: nodes are killed in turn, the
-// active controller among them, restarted in order, frozen and cut off one way. Nothing
+// active controller among them, restarted cleanly, frozen and cut off one way. Nothing
 // acknowledged is lost, repeated or moved, and the producers wait no longer than promised.
 
 import { setTimeout as delay } from 'node:timers/promises'
@@ -80,7 +80,7 @@ conformanceSuite('failover of three nodes under load', [], () => {
     expectWithin(rows, 0.99, killGapMs)
   })
 
-  it(`survives ${restarts} restarts in order`, async () => {
+  it(`survives ${restarts} graceful restarts`, async () => {
     const rows = await repeat(restarts, async (index) => {
       const what = `restart of ${node(index).id}`
       await load.during('restart', what, async () => {
@@ -112,7 +112,7 @@ conformanceSuite('failover of three nodes under load', [], () => {
     expectWithin(rows, 1, freezeGapMs)
   })
 
-  it.runIf(isInSandbox())('survives nodes that nobody hears', async () => {
+  it.runIf(isInSandbox())('survives nodes whose outgoing traffic is dropped', async () => {
     const { network } = load.bed
     const rows = await repeat(freezes, async (index) => {
       const { victim, name } = await victimOf(index)

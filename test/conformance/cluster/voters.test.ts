@@ -77,7 +77,7 @@ conformanceSuite('voters of the controller quorum under load', [], () => {
     return code === 0 || stderr.includes('is a voter already')
   }
 
-  it('changes them 1 -> 3 -> 5 -> 3 and replaces each once', async () => {
+  it('go from 1 to 3 to 5 to 3, and each is replaced once', async () => {
     const { admin, cluster } = load.bed
     const add = (id: number) => step(`add ${id}`, () => admin.addVoter(cluster.node(id)))
     const remove = (id: number) => step(`remove ${id}`, () => admin.removeVoter(cluster.node(id)))

@@ -7,7 +7,7 @@ import { attemptsOfAll, franzGoOf, logIns, passwordOf } from '../../support/conf
 import { administrator, SecuredCluster } from '../../support/conformance/secured-cluster.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 
-conformanceSuite('franz-go by every way to log in', ['go'], () => {
+conformanceSuite('franz-go with every authentication method', ['go'], () => {
   let cluster: SecuredCluster
 
   beforeAll(async () => {
@@ -15,7 +15,7 @@ conformanceSuite('franz-go by every way to log in', ['go'], () => {
   })
   afterAll(() => cluster?.close())
 
-  it('does what its user may do, and no more', async () => {
+  it('may perform only the operations that its ACLs allow', async () => {
     const configs = logIns.map(async (logIn) => [
       logIn.name,
       franzGoOf(logIn, cluster.credentialsOf(logIn), await cluster.token(logIn.name)),
@@ -26,7 +26,7 @@ conformanceSuite('franz-go by every way to log in', ['go'], () => {
   })
 
   it.each(logIns.filter(({ mechanism }) => mechanism?.startsWith('SCRAM')))(
-    'passes its own tests by certificates and $mechanism',
+    'passes its own tests with certificates and $mechanism',
     async (logIn) => {
       const { bootstrap, trustedPath, keyPath } = cluster.credentialsOf(administrator)
       const hash = logIn.mechanism === 'SCRAM-SHA-512' ? '512' : '256'

@@ -32,7 +32,7 @@ conformanceSuite('1. frames', [], () => {
   })
   afterAll(() => node?.close())
 
-  it('are forged from requests of both generations of most APIs', () => {
+  it('are forged from at least 40 recorded requests of at least 23 APIs', () => {
     const apis = new Set(seeds.map((frame) => frame.readInt16BE(4)))
     expect(apis.size).toBeGreaterThanOrEqual(23)
     expect(seeds.length).toBeGreaterThanOrEqual(40)
@@ -45,7 +45,7 @@ conformanceSuite('1. frames', [], () => {
     ['a frame of 2^31 - 1 bytes', Buffer.from('7fffffff00120000', 'hex')],
     ['an unknown API key', frame('03e8 0000 00000001 ffff')],
     ['an API that Kafka 4 has removed', frame('0006 0000 00000001 ffff')],
-    ['a version of Metadata that nobody knows', frame('0003 0063 00000001 ffff 00')],
+    ['an unknown version of Metadata', frame('0003 0063 00000001 ffff 00')],
     ['a request without a body', frame('0000 0009 00000001 ffff 00')],
     ['a header that ends early', frame('0003 00')],
     ['an empty frame', Buffer.from('00000000', 'hex')],
@@ -53,7 +53,7 @@ conformanceSuite('1. frames', [], () => {
     expect(await exchangeRaw(node.port, bytes, 1)).toEqual(Buffer.alloc(0))
   })
 
-  it('answers an unknown version of ApiVersions by the range it knows, in version 0', async () => {
+  it('of an unknown ApiVersions version get the supported range, in version 0', async () => {
     const answer = await exchangeRaw(node.port, frame('0012 007f 0000002a ffff 00 00'), 20)
     // Size, correlation id, error 35, an array of one: key 18 and its versions (KIP-511).
     expect(answer.subarray(4, 20)).toEqual(
@@ -61,7 +61,7 @@ conformanceSuite('1. frames', [], () => {
     )
   })
 
-  it('are withstood by the hundred thousand', async () => {
+  it('that are forged in bulk leave the node serving, with bounded memory', async () => {
     console.log(`seed ${seed}, ${frames} frames forged from ${seeds.length} recorded requests`)
     const random = new SeededRandom(seed)
     await node.withstands({
@@ -74,7 +74,7 @@ conformanceSuite('1. frames', [], () => {
     await honestSession(node.cluster.bootstrap, 'afterwards')
   })
 
-  it('take no memory for what they promise', async () => {
+  it('take no memory for bytes that are announced but not sent', async () => {
     // Each frame announces 100 MB and sends ten bytes.
     const promising = Buffer.concat([Buffer.from('063fffff', 'hex'), Buffer.alloc(10)])
     await node.withstands({

@@ -24,7 +24,7 @@ conformanceSuite('11. the HTTP port', [], () => {
   const isHealthy = async (at = port) =>
     (await fetch(`http://127.0.0.1:${at}/healthz`)).status === 200
 
-  it('a body without end', async () => {
+  it('stays healthy while it receives a huge request body', async () => {
     await node.withstands({
       name: 'a body of 1 GiB to the HTTP port',
       async run(target) {
@@ -47,18 +47,18 @@ conformanceSuite('11. the HTTP port', [], () => {
   })
 
   it.each<[string, string]>([
-    ['headers larger than they may be', `GET / HTTP/1.1\r\nHost: a\r\nX: ${'x'.repeat(100_000)}`],
-    ['a negative length', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: -1\r\n\r\n'],
+    ['oversized headers', `GET / HTTP/1.1\r\nHost: a\r\nX: ${'x'.repeat(100_000)}`],
+    ['a negative Content-Length', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: -1\r\n\r\n'],
     ['two lengths', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n'],
-    ['a path that is none', 'GET http://[ HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'],
+    ['an invalid URL', 'GET http://[ HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'],
     ['a Kafka request', '\0\0\0\x0a\0\x12\0\0\0\0\0\x01\xff\xff'],
-  ])('%s', async (_name, text) => {
+  ])('rejects %s and stays healthy', async (_name, text) => {
     const answer = await exchangeRaw(port, Buffer.from(text, 'latin1'), MiB)
     expect(answer.toString('latin1')).toMatch(/^(HTTP\/1\.1 4\d\d |$)/)
     expect(await isHealthy()).toBe(true)
   })
 
-  it('headers that never end, on more connections than there may be', async () => {
+  it('recovers from unfinished headers on more connections than its limit', async () => {
     await node.withstands({
       name: '500 connections to the HTTP port that send half a header',
       async run(target) {

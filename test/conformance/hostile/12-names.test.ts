@@ -50,7 +50,7 @@ conformanceSuite('12. names', [], () => {
     return (await admin.send('createTopics', 7, request)).topics[0]?.errorCode
   }
 
-  it.each(names)('%j is no topic, and reaches no path', async (name) => {
+  it.each(names)('%j is rejected as a topic name and creates no file', async (name) => {
     expect(await create(name)).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
     const { dataDir } = node.cluster
     expect(readdirSync(dataDir).every((entry) => /^[\w.-]+$/.test(entry))).toBe(true)
@@ -78,7 +78,7 @@ conformanceSuite('12. names', [], () => {
     expect(topics).toMatchObject([{ errorCode: errorCodes.NONE, name }])
   })
 
-  it('are taken as they are where any will do', async () => {
+  it('of any form get a response when used as client, group or transactional ids', async () => {
     await node.withstands({
       name: 'names of clients, groups and transactions',
       async run({ port }) {
@@ -100,7 +100,7 @@ conformanceSuite('12. names', [], () => {
     })
   })
 
-  it('are matched in linear time', async () => {
+  it('are matched against a pathological pattern without stalling the node', async () => {
     await node.prepare(async ({ port }) => {
       const admin = await KafkaClient.connect({ port })
       expect(await create('a'.repeat(200), admin)).toBe(errorCodes.NONE)

@@ -18,7 +18,7 @@ const canaries = [11, 22, 33, 44, 55, 66, 77, 88]
 const rounds = sizeFromEnvironment('SAMSA_HOSTILE_ROUNDS', 150)
 const topicOf = (canary: number) => `canary-${canary}`
 
-conformanceSuite('13. memory that is used again', [], () => {
+conformanceSuite('13. reused memory', [], () => {
   let node: AttackedNode
 
   beforeAll(async () => {
@@ -29,7 +29,7 @@ conformanceSuite('13. memory that is used again', [], () => {
   })
   afterAll(() => node?.close())
 
-  it('keeps each topic to its own bytes', async () => {
+  it('never leaks the bytes of one topic into another', async () => {
     const random = new SeededRandom(20_261_218)
     let read = 0
     await node.withstands({

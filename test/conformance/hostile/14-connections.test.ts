@@ -26,7 +26,7 @@ conformanceSuite('14. connections', [], () => {
   })
   afterAll(() => node?.close())
 
-  it('half frames of a megabyte, on 500 connections', async () => {
+  it('withstands incomplete 1 MiB frames on 500 connections', async () => {
     const half = Buffer.alloc(MiB)
     half.writeInt32BE(MiB + 1, 0)
     const name = '500 half frames of 1 MiB'
@@ -42,7 +42,7 @@ conformanceSuite('14. connections', [], () => {
     })
   })
 
-  it('frames that come byte by byte, on 500 connections', async () => {
+  it('withstands frames sent byte by byte on 500 connections', async () => {
     await node.withstands({
       name: '500 connections that send a byte at a time',
       async run({ port }) {
@@ -56,7 +56,7 @@ conformanceSuite('14. connections', [], () => {
     })
   })
 
-  it('requests without end on one connection, a million of them if there is time', async () => {
+  it('withstands up to a million pipelined requests on one connection', async () => {
     const many = Buffer.concat(Array.from({ length: 10_000 }, () => apiVersions))
     let answered = 0
     await node.withstands({
@@ -83,7 +83,7 @@ conformanceSuite('14. connections', [], () => {
     expect(answered).toBeGreaterThan(1_000)
   })
 
-  it('answers of 50 MiB that nobody takes, on 100 connections', async () => {
+  it('withstands unread 50 MiB responses on 100 connections', async () => {
     const partitions = 60
     await node.prepare(async ({ bootstrap, port }) => {
       await createTopic(bootstrap, 'large', partitions)

@@ -29,7 +29,7 @@ conformanceSuite('14. ten thousand connections', [], () => {
   })
   afterAll(() => node?.close())
 
-  it(`${idle} that do nothing`, async () => {
+  it(`holds ${idle} idle connections within the memory limit`, async () => {
     await node.withstands({
       name: `${idle} idle connections`,
       totalMiBMax: memoryMiBMax,
@@ -42,7 +42,7 @@ conformanceSuite('14. ten thousand connections', [], () => {
     })
   })
 
-  it(`${busy} that produce besides`, async () => {
+  it(`serves ${busy} producing connections beside the idle ones`, async () => {
     let produced = 0
     await node.withstands({
       name: `${idle} idle and ${busy} busy connections`,

@@ -1,5 +1,5 @@
-// Well-formed but malicious requests: one item requested 100,000 times, names special to
-// JavaScript, millions of fields. Malformed requests are in 01-frames.
+// Well-formed but malicious requests: one item requested 100,000 times. Malformed requests are in
+// 01-frames.
 
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import { afterAll, beforeAll, it } from 'vitest'
@@ -13,7 +13,7 @@ const count = 100_000
 const many = <T>(one: T): T[] => Array.from({ length: count }, () => one)
 const anyOf = { partition: 0, partitionIndex: 0, fetchOffset: 0, partitionMaxBytes: 1_048_576 }
 
-/** Requests that name one existing resource many times. */
+/** Requests with 100,000 items, mostly the same one repeated. */
 const requests: readonly (readonly [ApiName, number, object])[] = [
   ['metadata', 9, { topics: many({ name: 'wide' }), allowAutoTopicCreation: false }],
   ['describeConfigs', 4, describedConfigs(many({ resourceType: 4, resourceName: '1' }))],
@@ -77,7 +77,7 @@ conformanceSuite('15. protocol confusion', [], () => {
   })
   afterAll(() => node?.close())
 
-  it.each(requests)('a hundred thousand times the same in %s', async (api, version, request) => {
+  it.each(requests)('withstands 100,000 repeated items in %s', async (api, version, request) => {
     const frame = requestFrame(api, version, request as never)
     let answered = 0
     await node.withstands({

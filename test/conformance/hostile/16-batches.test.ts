@@ -34,25 +34,25 @@ const int32 =
 
 /** Corruptions of a valid batch; the checksum is recomputed afterwards. */
 const lies: readonly (readonly [string, Lie, BatchOptions?])[] = [
-  ['a record more than there are', int32(4, field.recordCount)],
+  ['one record too many', int32(4, field.recordCount)],
   ['2^31 - 1 records', int32(0x7fff_ffff, field.recordCount)],
   ['no records', int32(0, field.recordCount)],
   ['a last offset of 2^31 - 1', int32(0x7fff_ffff, field.lastOffsetDelta)],
   ['a negative last offset', int32(-1, field.lastOffsetDelta)],
-  ['a base offset of its own', (bytes) => batch.setBaseOffset(bytes, 0, 2 ** 52)],
-  ['a length that goes on behind it', int32(0x7fff_ffff, field.batchLength)],
-  ['a length of nothing', int32(0, field.batchLength)],
-  ['times before all times', (bytes) => bytes.writeBigInt64BE(-(2n ** 63n), field.baseTimestamp)],
-  ['times far ahead', (bytes) => batch.writeInt64(bytes, 2 ** 52, field.baseTimestamp)],
-  ['that it is a control batch', attributes(attribute.control)],
-  ['a compression that there is not', attributes(7)],
-  ['a compression that it has not', attributes(1)],
-  ['the broker’s own time', attributes(attribute.logAppendTime)],
+  ['a base offset of 2^52', (bytes) => batch.setBaseOffset(bytes, 0, 2 ** 52)],
+  ['a length beyond their end', int32(0x7fff_ffff, field.batchLength)],
+  ['a length of 0', int32(0, field.batchLength)],
+  ['a timestamp of -2^63', (bytes) => bytes.writeBigInt64BE(-(2n ** 63n), field.baseTimestamp)],
+  ['a far-future timestamp', (bytes) => batch.writeInt64(bytes, 2 ** 52, field.baseTimestamp)],
+  ['to be control batches', attributes(attribute.control)],
+  ['an unknown codec', attributes(7)],
+  ['gzip for uncompressed records', attributes(1)],
+  ['LogAppendTime', attributes(attribute.logAppendTime)],
   ['a transaction without a producer', attributes(attribute.transactional)],
-  ['the format of old, with batches in batches', (bytes) => bytes.writeInt8(1, field.magic)],
-  ['an epoch that is over', (bytes) => bytes.writeInt16BE(2, field.producerEpoch), producer],
-  ['a sequence that is not its turn', int32(7, field.baseSequence), producer],
-  ['records that are cut off', int32(2, field.recordCount), { compression: 'gzip' }],
+  ['the legacy format (magic 1)', (bytes) => bytes.writeInt8(1, field.magic)],
+  ['a stale producer epoch', (bytes) => bytes.writeInt16BE(2, field.producerEpoch), producer],
+  ['an out-of-order sequence', int32(7, field.baseSequence), producer],
+  ['fewer records than they hold compressed', int32(2, field.recordCount), { compression: 'gzip' }],
 ]
 
 conformanceSuite('16. record batches', [], () => {
@@ -88,7 +88,7 @@ conformanceSuite('16. record batches', [], () => {
     })
   }
 
-  it('that were changed on the way are refused whole', async () => {
+  it('with a wrong checksum get CORRUPT_MESSAGE', async () => {
     const bytes = Buffer.from(encodeBatch(records))
     bytes[bytes.length - 1] = 0xff
     expect(await produceRaw(client, { topic, records: bytes })).toMatchObject({

@@ -41,7 +41,7 @@ conformanceSuite('telemetry of Java clients', ['java'], () => {
     return values.length === 0 ? undefined : Math.max(...values)
   }
 
-  it('takes, lists, describes and deletes subscriptions', async () => {
+  it('creates, lists, describes, alters and deletes subscriptions', async () => {
     await subscriptions(
       '--alter',
       '--name',
@@ -67,7 +67,7 @@ conformanceSuite('telemetry of Java clients', ['java'], () => {
     expect(lines(await subscriptions('--list'))).not.toContain('fleeting')
   })
 
-  it('refuses a subscription with an interval or a pattern that cannot be', async () => {
+  it('refuses a subscription with an invalid interval or match pattern', async () => {
     const refused = (...args: string[]) =>
       tools('clientMetrics', ['--alter', '--name', 'wrong', ...args], { allowFailure: true })
     expect((await refused('--interval', '1')).text).toContain('InvalidRequestException')

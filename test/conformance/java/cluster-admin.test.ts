@@ -27,7 +27,7 @@ interface Reassignment {
   }[]
 }
 
-conformanceSuite('the tools of a cluster', ['java'], () => {
+conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
   let cluster: Cluster
   let tools: RunTool
   let dir = ''
@@ -70,7 +70,7 @@ conformanceSuite('the tools of a cluster', ['java'], () => {
     return file
   }
 
-  it('has the preferred leader elected once its broker is back', async () => {
+  it('elects the preferred leader once its broker is back', async () => {
     await create('elected', '2:1:3,1:2:3')
     await cluster.node(2).stop()
     expect((await placesOf('elected'))[0]?.leader).not.toBe('2')
@@ -87,14 +87,14 @@ conformanceSuite('the tools of a cluster', ['java'], () => {
     expect((await tools('leaderElection', unclean)).text).toContain('Valid replica already elected')
   })
 
-  it('refuses an election of a partition that is not there', async () => {
+  it('refuses an election for an unknown partition', async () => {
     const unknown = ['--election-type', 'preferred', '--topic', 'nobody', '--partition', '0']
     const refused = await tools('leaderElection', unknown, { allowFailure: true })
     expect(refused.code).toBe(1)
     expect(refused.text).toContain('UnknownTopicOrPartitionException')
   })
 
-  it('moves partitions to other brokers, throttled, and verifies that they are there', async () => {
+  it('reassigns partitions with a throttle, and verifies the reassignment', async () => {
     await create('moved', '1:2,1:2')
     const topics = jsonFile('topics.json', { version: 1, topics: [{ topic: 'moved' }] })
     const wish = ['--topics-to-move-json-file', topics, '--broker-list', '2,3']
@@ -122,7 +122,7 @@ conformanceSuite('the tools of a cluster', ['java'], () => {
     expect(described.text).not.toContain('throttled')
   })
 
-  it('lists a move that cannot end, and takes it back', async () => {
+  it('leaves no reassignment to a stopped broker: it is refused or cancelled', async () => {
     await create('stuck', '1:2')
     await cluster.node(3).stop()
     const partitions = [{ topic: 'stuck', partition: 0, replicas: [1, 3] }]
@@ -193,7 +193,7 @@ conformanceSuite('the tools of a cluster', ['java'], () => {
     expect(await voterIds()).toEqual([1, 2, 3])
   })
 
-  it('tells of a broker that is gone, and unregisters it', async () => {
+  it('lists a stopped broker as fenced, and unregisters it', async () => {
     const endpoints = async () =>
       tableRows(await tools('cluster', ['list-endpoints', '--include-fenced-brokers']))
     const { stdout } = await tools('cluster', ['cluster-id'])
@@ -212,7 +212,7 @@ conformanceSuite('the tools of a cluster', ['java'], () => {
     expect(again.text).toContain('Broker ID 4 is not currently registered')
   })
 
-  it('describes features, and refuses levels that there are not', async () => {
+  it('describes features, and refuses unknown features and unsupported levels', async () => {
     const described = lines(await tools('features', ['describe']))
     expect(described.find((line) => line.startsWith('Feature: metadata.version'))).toMatch(
       /SupportedMaxVersion: 4\.3-IV0\s+FinalizedVersionLevel: 4\.3-IV0\s/,

@@ -10,7 +10,7 @@ import { conformanceSuite } from '../../support/conformance/suite.ts'
 
 const verifiableRecords = 100_000
 
-conformanceSuite('the cluster in the eyes of the Java client', ['java'], () => {
+conformanceSuite('the cluster as the Java client sees it', ['java'], () => {
   let cluster: Cluster
   let tools: RunTool
 
@@ -32,7 +32,7 @@ conformanceSuite('the cluster in the eyes of the Java client', ['java'], () => {
     )
   }
 
-  it("advertises the reference release's version ranges and all that clients need", async () => {
+  it("advertises the reference release's version ranges and all required APIs", async () => {
     const ranges = await advertised()
     for (const [name, range] of ranges)
       expect(`${name} ${range}`).toBe(`${name} ${kafkaApiVersions[name]}`)

@@ -79,7 +79,7 @@ conformanceSuite('Kafka Connect', ['java'], () => {
       ]),
     )
 
-  it('takes a file through a topic into another file', async () => {
+  it('copies a file through a topic into another file', async () => {
     write()
     await worker.put('source', source(200))
     await worker.put('sink', sink('sink.txt'))
@@ -99,7 +99,7 @@ conformanceSuite('Kafka Connect', ['java'], () => {
     }
   })
 
-  it('goes on where it was after a restart', async () => {
+  it('resumes from its offsets after a restart', async () => {
     await worker.stop()
     write()
     await worker.start()
@@ -108,7 +108,7 @@ conformanceSuite('Kafka Connect', ['java'], () => {
     expect(read('sink.txt')).toEqual(written)
   })
 
-  it('has each line once in the topic after kill -9 in the middle of them', async () => {
+  it('writes each line to the topic exactly once despite kill -9 of the worker', async () => {
     write()
     await waitFor(() => read('sink.txt').length > written.length - linesAtOnce, {
       what: 'the first of the new lines',
@@ -123,7 +123,7 @@ conformanceSuite('Kafka Connect', ['java'], () => {
     expect(await inTopic()).toEqual(written)
   })
 
-  it('takes a changed connector, a second sink, and a deletion', async () => {
+  it('handles a reconfigured source, a second sink, and the deletion of that sink', async () => {
     await worker.put('source', source(50))
     await worker.put('second', sink('second.txt'))
     await worker.running('source')

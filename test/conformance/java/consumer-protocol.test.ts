@@ -91,7 +91,7 @@ conformanceSuite('groups of three members while nodes are killed', ['java'], () 
   }
   const coordinator = async () => cluster.node(await admin.coordinator(group, patienceMs))
 
-  it.each(['CONSUMER', 'CLASSIC'] as const)('%s: keep what is promised', async (protocol) => {
+  it.each(['CONSUMER', 'CLASSIC'] as const)('%s: lose no record or commit', async (protocol) => {
     for (let count = 0; count < 3; count++) join(protocol)
     await allOwned()
     for (let round = 0; round < rounds; round++) {

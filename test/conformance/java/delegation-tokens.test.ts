@@ -63,7 +63,7 @@ conformanceSuite('Delegation tokens with Java tools', ['java'], () => {
   // Without an owner the tool requests an empty list of owners.
   const describe = ['--describe', '--owner-principal', 'User:ada']
 
-  it('are made, described, renewed and expired; a client logs in by one', async () => {
+  it('are created, described, renewed and expired, and authenticate a client', async () => {
     const renewer = ['--renewer-principal', 'User:bob']
     const made = await asAda('--create', '--max-life-time-period', '-1', ...renewer)
     const [token] = tokensOf(tableRows(made))

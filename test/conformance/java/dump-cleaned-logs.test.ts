@@ -53,7 +53,7 @@ conformanceSuite('DumpLogSegments of cleaned logs', ['java'], () => {
     const filesOf = (...endings: string[]) =>
       logFiles(cluster.dataDir, (name) => name === topic, endings)
 
-    it('has for each key what was committed last, in segments without fault', async () => {
+    it('holds the last committed value of each key, in valid segments', async () => {
       const { last, recordCount } = written.get(topic) ?? { last: new Map(), recordCount: 0 }
       const files = filesOf('.log')
       expect(files.length).toBeGreaterThan(2)
@@ -68,7 +68,7 @@ conformanceSuite('DumpLogSegments of cleaned logs', ['java'], () => {
       expect(dump.output).toMatch(/deleteHorizonMs: OptionalLong\[\d+\]/)
     })
 
-    it('has indexes in keeping with the logs, and sane', async () => {
+    it('has indexes that match the segments and pass the sanity check', async () => {
       const files = filesOf('.index', '.timeindex', '.txnindex')
       expect(totalSize(filesOf('.index'))).toBeGreaterThan(0)
       expect(faultsOf(await dumpLogSegments(files))).toEqual([])
@@ -78,7 +78,7 @@ conformanceSuite('DumpLogSegments of cleaned logs', ['java'], () => {
       expect(sanity.complaints).toEqual([])
     })
 
-    it('has snapshots of its producers', async () => {
+    it('has valid producer snapshots', async () => {
       const dump = await dumpLogSegments(filesOf('.snapshot'))
       expect(dump.complaints).toEqual([])
       expect(dump.output).toMatch(/producerId: \d+ producerEpoch: \d+/)

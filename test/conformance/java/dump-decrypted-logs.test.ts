@@ -45,13 +45,13 @@ conformanceSuite('DumpLogSegments of decrypted logs', ['java'], () => {
   const filesOf = (...endings: string[]) =>
     logFiles(cluster.dataDir, (name) => name === topic, endings)
 
-  it('reads no record before', async () => {
+  it('reads no record from the encrypted segments', async () => {
     const dump = await dumpLogSegments(filesOf('.log'), { printData: true })
     expect(dump.output).not.toContain('what nobody else may read')
     expect(dump.records).toBe(0)
   })
 
-  it('reads every record after, and finds that the indexes fit', async () => {
+  it('reads every record after decryption, and finds that the indexes match', async () => {
     const segments = filesOf('.log')
     expect(segments.length).toBeGreaterThan(2)
     const plain = (file: string) => join(dir, basename(file))

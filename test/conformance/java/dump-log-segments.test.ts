@@ -36,7 +36,7 @@ conformanceSuite('DumpLogSegments', ['java', 'kcat', 'python'], () => {
   })
   afterAll(() => cluster?.close())
 
-  describe('after an ordered stop', () => {
+  describe('after a clean shutdown', () => {
     beforeAll(async () => {
       for (const compression of compressions) {
         const topic = `dumped-${compression}`
@@ -58,13 +58,13 @@ conformanceSuite('DumpLogSegments', ['java', 'kcat', 'python'], () => {
       expect(dump.records).toBe(recordsPerTopic * compressions.length)
     })
 
-    it('finds the indexes in keeping with the logs', async () => {
+    it('finds that the indexes match the segments', async () => {
       const files = logFiles(cluster.dataDir, isData, ['.index', '.timeindex', '.txnindex'])
       expect(totalSize(files)).toBeGreaterThan(0)
       expect((await dumpLogSegments(files)).complaints).toEqual([])
     })
 
-    it('finds the indexes sane', async () => {
+    it('finds that the indexes pass the sanity check', async () => {
       const files = logFiles(cluster.dataDir, isData, ['.index', '.timeindex'])
       const dump = await dumpLogSegments(files, { indexSanityCheck: true })
       expect(dump.complaints).toEqual([])
@@ -127,14 +127,14 @@ conformanceSuite('DumpLogSegments', ['java', 'kcat', 'python'], () => {
       expect(dump.records).toBe(recordsPerTopic * compressions.length + acknowledgedRecords)
     })
 
-    it('finds the indexes sane and in keeping with the logs', async () => {
+    it('finds that the indexes match the segments and pass the sanity check', async () => {
       const files = logFiles(cluster.dataDir, isData, ['.index', '.timeindex'])
       expect((await dumpLogSegments(files)).complaints).toEqual([])
       const sanity = await dumpLogSegments(files, { indexSanityCheck: true })
       expect(sanity.complaints).toEqual([])
     })
 
-    it('decodes the offsets that were committed before and after', async () => {
+    it('decodes the committed offsets of the old and the new group', async () => {
       const files = logFiles(cluster.dataDir, isOffsets, ['.log'])
       const dump = await dumpLogSegments(files, { offsetsDecoder: true })
       expect(dump.complaints).toEqual([])

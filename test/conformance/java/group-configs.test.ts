@@ -20,7 +20,7 @@ const group = 'new-kind'
 const recordsPerPartition = 10
 const patienceMs = 60_000
 
-conformanceSuite('groups of the consumer protocol by tools', ['java'], () => {
+conformanceSuite("consumer protocol groups with Kafka's tools", ['java'], () => {
   let cluster: Cluster
   let tools: RunTool
   const members: VerifiableMember[] = []
@@ -54,7 +54,7 @@ conformanceSuite('groups of the consumer protocol by tools', ['java'], () => {
   const alter = (...args: string[]) =>
     tools('configs', ['--alter', ...entity, ...args], { allowFailure: true })
 
-  it('have configs, within the bounds of the brokers', async () => {
+  it("have configs, which must be within the brokers' limits", async () => {
     await alter('--add-config', 'consumer.session.timeout.ms=50000')
     expect(await described()).toContain('consumer.session.timeout.ms=50000')
     // Without a name the tool asks which groups have configs (KIP-1142).
@@ -92,7 +92,7 @@ conformanceSuite('groups of the consumer protocol by tools', ['java'], () => {
       )
     })
 
-    it('are listed by kind and state', async () => {
+    it('are listed by type and state', async () => {
       expect(lines(await groups('--list', '--type', 'consumer'))).toEqual(
         expect.arrayContaining([expect.stringMatching(new RegExp(`^${group}\\b`))]),
       )
@@ -124,7 +124,7 @@ conformanceSuite('groups of the consumer protocol by tools', ['java'], () => {
       expect(shown.filter((row) => row.includes(`${topic}:1`))).toHaveLength(1)
     })
 
-    it('refuse what would harm their members', async () => {
+    it('cannot be deleted, and their offsets cannot be reset or deleted', async () => {
       expect(await failing('--delete', '--group', group)).toContain('GroupNotEmptyException')
       const reset = ['--reset-offsets', '--group', group, '--topic', topic, '--to-earliest']
       expect(await failing(...reset, '--execute')).toMatch(/current state is Stable/)
@@ -133,7 +133,7 @@ conformanceSuite('groups of the consumer protocol by tools', ['java'], () => {
     })
   })
 
-  it('are reset, forget offsets and are deleted once their members have left', async () => {
+  it('allow offset reset, offset deletion and deletion once their members leave', async () => {
     await Promise.all(members.splice(0).map((member) => member.end('leaves')))
     const committed = async () =>
       tableRows(await groups('--describe', '--group', group))

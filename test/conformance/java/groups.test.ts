@@ -63,7 +63,7 @@ conformanceSuite('ConsumerGroupCommand and GroupsCommand', ['java'], () => {
     groups('--reset-offsets', '--group', 'resettable', '--topic', topic, ...args)
   const committed = async () => (await offsetsOf('resettable')).map((row) => row[2])
 
-  it('lists and describes a group that has read all and left', async () => {
+  it('lists and describes an empty group that has consumed all records', async () => {
     await consume('reader')
     expect(lines(await groups('--list'))).toContain('reader')
     expect(await offsetsOf('reader')).toEqual([
@@ -120,7 +120,7 @@ conformanceSuite('ConsumerGroupCommand and GroupsCommand', ['java'], () => {
       expect(memberId).toMatch(/^conformance-[0-9a-f-]{36}$/)
     })
 
-    it('refuses to delete the group and to reset its offsets while it lives', async () => {
+    it('refuses to delete the group or reset its offsets', async () => {
       const deleted = await tools('consumerGroups', ['--delete', '--group', 'live'], {
         allowFailure: true,
       })
@@ -139,7 +139,7 @@ conformanceSuite('ConsumerGroupCommand and GroupsCommand', ['java'], () => {
     })
   })
 
-  it('resets offsets to the earliest, to an offset, by a shift, and only shows it when asked', async () => {
+  it('resets offsets by each strategy, and changes nothing with --dry-run', async () => {
     await consume('resettable')
     await reset('--to-earliest', '--dry-run')
     expect(await committed()).toEqual(['10', '10'])
@@ -164,7 +164,7 @@ conformanceSuite('ConsumerGroupCommand and GroupsCommand', ['java'], () => {
     expect(await offsetsOf('forgetful')).toEqual([[topic, '0', '10', '10', '0']])
   })
 
-  it('deletes a group, and then knows it no more', async () => {
+  it('deletes a group, and refuses to delete it again', async () => {
     await consume('doomed')
     const deleted = lines(await groups('--delete', '--group', 'doomed')).join('\n')
     expect(deleted).toContain("Deletion of requested consumer groups ('doomed') was successful.")

@@ -98,7 +98,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     expect((await readWithJava(cluster.bootstrap, 'moved', recordCount)).length).toBe(recordCount)
   })
 
-  it('holds moves to their throttle, shows how far they are, and ends them', async () => {
+  it('throttles a move, shows its progress, and cancels it', async () => {
     // Kafka copies a megabyte before it checks the throttle, and again every ten seconds.
     const before = await makeTopic('throttled', 10_000)
     const target = directories.find((path) => path !== before) ?? ''
@@ -118,7 +118,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     expect(await verify(plan)).toContain('Clearing broker-level throttles on broker 1')
   })
 
-  it('answers each partition by what is wrong with it', async () => {
+  it('answers AlterReplicaLogDirs with the right error for each partition', async () => {
     const here = await makeTopic('asked')
     expect(await ask('asked', 0, here)).toBe(errorCodes.NONE)
     expect(await ask('asked', 0, '/nowhere')).toBe(errorCodes.LOG_DIR_NOT_FOUND)
@@ -145,7 +145,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     await waitFor(isOpen, { what: 'the directory to be open again', timeoutMs })
   })
 
-  it('makes a replica where it was to go before it was there', async () => {
+  it('creates a replica in the directory requested before its topic existed', async () => {
     for (const [index, path] of directories.entries()) {
       const topic = `later-${index}`
       expect(await ask(topic, 0, path)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
@@ -154,7 +154,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     }
   })
 
-  it('goes on with a move after the node was killed', async () => {
+  it('resumes a move after the node was killed', async () => {
     const before = await makeTopic('killed')
     const target = directories.find((path) => path !== before) ?? ''
     expect(await ask('killed', 0, target)).toBe(errorCodes.NONE)

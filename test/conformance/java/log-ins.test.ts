@@ -16,7 +16,7 @@ import { repositoryDir } from '../../support/conformance/target.ts'
 
 const program = join(repositoryDir, 'test/java/log-ins/LogIns.java')
 
-conformanceSuite('Java clients by every way to log in', ['java'], () => {
+conformanceSuite('Java clients with every authentication method', ['java'], () => {
   let cluster: SecuredCluster
   let tools: RunTool
 
@@ -29,7 +29,7 @@ conformanceSuite('Java clients by every way to log in', ['java'], () => {
   })
   afterAll(() => cluster?.close())
 
-  it('do what their users may do, and no more', async () => {
+  it('may perform only the operations that their ACLs allow', async () => {
     const users = logIns.map((logIn) => `${logIn.name}=${cluster.configFileOf(logIn)}`)
     const env = { JAVA_TOOL_OPTIONS: allowedUrls(cluster.issuer.tokenUrl) }
     const { stdout } = await java(program, users, { env })

@@ -9,8 +9,8 @@ import { blockEnds, blockOf } from '../../support/lz4-blocks.ts'
 
 const program = join(repositoryDir, 'test/java/lz4/Lz4Blocks.java')
 
-conformanceSuite("LZ4 blocks in Java's hands", ['java'], () => {
-  it('are taken or refused as we expect', async () => {
+conformanceSuite("LZ4 blocks in Java's decompressors", ['java'], () => {
+  it('are accepted or rejected as expected for each block ending', async () => {
     const input = blockEnds.map((end) => blockOf(end).toString('base64')).join('\n')
     const { stdout } = await java(program, [], { input })
     const expected = blockEnds.map(({ isTaken }) => (isTaken ? 'taken' : 'refused'))

@@ -110,7 +110,7 @@ conformanceSuite('MirrorMaker 2', ['java'], () => {
     expect(read.sort()).toEqual(expected.sort())
   })
 
-  it("carries a group's offsets over, so that it reads on in the other cluster", async () => {
+  it("translates a group's offsets, so that it resumes in the target cluster", async () => {
     await consume(inEast, topic, 'moving', sent)
     await waitFor(async () => (await offsetsInWest('moving')) === sent, {
       what: 'the offsets of the group in the other cluster',
@@ -124,7 +124,7 @@ conformanceSuite('MirrorMaker 2', ['java'], () => {
     expect(read.sort()).toEqual(expected.sort())
   })
 
-  it('goes on after kill -9, and leaves no record out', async () => {
+  it('resumes after kill -9 and loses no record', async () => {
     await mirror.kill9()
     await send()
     mirror = start()

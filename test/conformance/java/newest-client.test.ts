@@ -64,7 +64,7 @@ conformanceSuite('the newest Java client', ['java'], () => {
     expect(committed).toBe(Number(records))
   })
 
-  it('writes and reads by the console tools', async () => {
+  it('produces and consumes with the console tools', async () => {
     await tools('consoleProducer', ['--topic', 'console', '--compression-codec', 'zstd'], {
       input: 'one\ntwo\nthree\n',
     })

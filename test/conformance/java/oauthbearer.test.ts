@@ -26,7 +26,7 @@ import { certificatePath } from '../../support/tls/certificates.ts'
 const oauth = 'org.apache.kafka.common.security.oauthbearer'
 const claims = { iss: 'https://us', aud: 'kafka', scope: 'all' }
 
-conformanceSuite('Sessions of OAUTHBEARER', ['java'], () => {
+conformanceSuite('OAUTHBEARER sessions', ['java'], () => {
   const dir = mkdtempSync(join(tmpdir(), 'samsa-oauth-'))
   const tokenFile = join(dir, 'token')
   let key: SigningKey
@@ -111,7 +111,7 @@ conformanceSuite('Sessions of OAUTHBEARER', ['java'], () => {
     return seen
   }
 
-  it('keeps the connections of a Java client that logs in again in time', {
+  it('keeps the connections of a Java client that re-authenticates in time', {
     timeout: 240_000,
   }, async () => {
     const { config, env } = javaClient()
@@ -135,7 +135,7 @@ conformanceSuite('Sessions of OAUTHBEARER', ['java'], () => {
     })
   })
 
-  it('refuses a Java client whose token has ended', async () => {
+  it('refuses a Java client whose token has expired', async () => {
     const { config, env } = javaClient()
     await giveToken(300, { iat: nowSeconds() - 600, exp: nowSeconds() - 300 })
     const refused = await java(

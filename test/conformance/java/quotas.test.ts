@@ -44,7 +44,7 @@ conformanceSuite('Client quotas with Java tools', ['java'], () => {
     expect(await described(...user('ada'))).not.toContain('request_percentage')
   })
 
-  it('of addresses are rates of new connections', async () => {
+  it('set and remove connection_creation_rate for an IP address', async () => {
     const address = ['--entity-type', 'ips', '--entity-name', '10.9.8.7']
     await alter(address, ...quota('connection_creation_rate', 50))
     expect(await described(...address)).toMatch(/ip '10.9.8.7' are connection_creation_rate=50/)
@@ -52,13 +52,13 @@ conformanceSuite('Client quotas with Java tools', ['java'], () => {
     expect(await described(...address)).not.toContain('connection_creation_rate')
   })
 
-  it('are refused where there is no such key', async () => {
+  it('are refused for an unknown quota key', async () => {
     const refused = await alter(client('app'), ...quota('shoe_size', 44))
     expect(refused.text).toMatch(/shoe_size|Invalid|Unknown/)
     expect(await described(...client('app'))).not.toContain('shoe_size')
   })
 
-  it('hold a producer to its rate over 30 s, while another keeps its own', async () => {
+  it('limit a producer to its quota over 30 s, without slowing another', async () => {
     const bytesPerSecond = 2 * mebibyte
     await alter(client('held'), ...quota('producer_byte_rate', bytesPerSecond))
     await tools('topics', ['--create', '--topic', 'held', '--partitions', '1'])

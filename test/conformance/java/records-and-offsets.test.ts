@@ -10,7 +10,7 @@ import { kafkaTools, lines, type RunTool } from '../../support/conformance/kafka
 import { createTopic } from '../../support/conformance/kafkajs-client.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 
-conformanceSuite('records and offsets by the Java tools', ['java'], () => {
+conformanceSuite('records and offsets with the Java tools', ['java'], () => {
   let cluster: Cluster
   let tools: RunTool
 
@@ -53,7 +53,7 @@ conformanceSuite('records and offsets by the Java tools', ['java'], () => {
     lines(await tools('getOffsets', ['--topic', topic, '--time', time]))
 
   it.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'])(
-    'gives back what the console producer wrote with %s',
+    'reads back the records that the console producer wrote with %s',
     async (codec) => {
       const topic = `console-${codec}`
       await createTopic(cluster.bootstrap, topic, 1)
@@ -64,7 +64,7 @@ conformanceSuite('records and offsets by the Java tools', ['java'], () => {
     },
   )
 
-  it('creates the topic that the console producer writes to', async () => {
+  it('auto-creates the topic that the console producer writes to', async () => {
     await produce('made-on-the-way', ['a:1'])
     expect(await consume('made-on-the-way', 1)).toEqual(['a\t1'])
   })
@@ -103,7 +103,7 @@ conformanceSuite('records and offsets by the Java tools', ['java'], () => {
     expect(read).toMatch(/^CreateTime:\d{13}\ta:1,b:2\tnull\tbody$/)
   })
 
-  it('finds offsets at the ends, at the greatest timestamp and by time', async () => {
+  it('lists the earliest, latest and max-timestamp offsets, and offsets by time', async () => {
     await createTopic(cluster.bootstrap, 'timed', 2)
     const beforeMs = Date.now() - 60_000
     await produce('timed', ['a:1', 'b:2', 'c:3', 'd:4', 'e:5', 'f:6'])
@@ -140,7 +140,7 @@ conformanceSuite('records and offsets by the Java tools', ['java'], () => {
     }
   })
 
-  it('tells the size of each partition in each log directory', async () => {
+  it('reports the size of each partition in each log directory', async () => {
     await createTopic(cluster.bootstrap, 'sized', 2)
     await produce(
       'sized',

@@ -7,7 +7,7 @@ import { startKafkaOfRights } from '../../support/rights/kafka.ts'
 import type { RightsTarget } from '../../support/rights/matrix.ts'
 import { itAnswersAsKafka } from '../../support/rights/suite.ts'
 
-conformanceSuite('Rights as Apache Kafka 4.3.1 has them', ['java'], () => {
+conformanceSuite('Authorization in Apache Kafka 4.3.1', ['java'], () => {
   let kafka: RightsTarget
 
   beforeAll(async () => {

@@ -113,7 +113,7 @@ conformanceSuite('share groups', ['java'], () => {
   }
 
   describe.concurrent('a share consumer', () => {
-    it('acknowledges by itself what was polled, with the next poll or a commit', async () => {
+    it('implicitly acknowledges polled records with the next poll or a commit', async () => {
       const { topic, group } = await fresh()
       await consumers.tell('produce', topic, 10, 'a')
       const first = await consumers.open(group, topic)
@@ -127,7 +127,7 @@ conformanceSuite('share groups', ['java'], () => {
       await second.close()
     })
 
-    it('delivers again what was released, and nothing that was accepted or rejected', async () => {
+    it('receives released records again, but not accepted or rejected ones', async () => {
       const { topic, group } = await fresh()
       await consumers.tell('produce', topic, 6, 'r')
       const member = await consumers.open(group, topic, [explicit])
@@ -150,7 +150,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('refuses in the client what was not in the last poll', async () => {
+    it('throws when it acknowledges a record that was not in the last poll', async () => {
       const { topic, group } = await fresh()
       await consumers.tell('produce', topic, 1, 'x')
       const member = await consumers.open(group, topic, [explicit])
@@ -162,7 +162,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('frees at once what a member has not acknowledged when it leaves', async () => {
+    it('releases its unacknowledged records when it closes', async () => {
       const { topic, group } = await fresh()
       await consumers.tell('produce', topic, 4, 'c')
       const first = await consumers.open(group, topic, [explicit])
@@ -203,7 +203,7 @@ conformanceSuite('share groups', ['java'], () => {
       await Promise.all([...members, alone].map((member) => member.close()))
     })
 
-    it('gives what a consumer had that was killed to another, before its locks run out', async () => {
+    it('receives the records of a killed consumer before their locks expire', async () => {
       // Both timeouts outlast the test, so only the closed connection can release the records.
       const anHour = ['share.record.lock.duration.ms=3600000', 'share.session.timeout.ms=3600000']
       const { topic, group } = await fresh(1, anHour)
@@ -217,7 +217,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('goes on where the log begins after records were deleted', async () => {
+    it('continues at the log start offset after records were deleted', async () => {
       const { topic, group } = await fresh()
       await consumers.tell('produce', topic, 10, 'd')
       const member = await consumers.open(group, topic, [explicit])
@@ -230,7 +230,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('passes over the ends of transactions, and what was aborted if it is to', async () => {
+    it('skips transaction markers, and aborted records with read_committed', async () => {
       const { topic, group } = await fresh(1, ['share.isolation.level=read_committed'])
       const all = await fresh()
       await consumers.tell('transaction', topic, 3, `${topic}-t`, 'commit')
@@ -244,7 +244,7 @@ conformanceSuite('share groups', ['java'], () => {
       await Promise.all([committed.close(), uncommitted.close()])
     })
 
-    it('delivers a record that is larger than a fetch may be', async () => {
+    it('receives a record that is larger than fetch.max.bytes', async () => {
       const { topic, group } = await fresh()
       await consumers.tell('produce', topic, 2, 'large', 500_000)
       const member = await consumers.open(group, topic, ['fetch.max.bytes=1000'])
@@ -253,7 +253,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('limits a poll to the record where it is asked to', async () => {
+    it('polls at most max.poll.records with share.acquire.mode=record_limit', async () => {
       const { topic, group } = await fresh()
       await consumers.tell('produce', topic, 25, 'n')
       const settings = ['max.poll.records=10', 'share.acquire.mode=record_limit']
@@ -264,7 +264,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('reads a topic that is made while it is subscribed, and others when one is deleted', async () => {
+    it('reads a topic created after it subscribed, also once another is deleted', async () => {
       const { topic, group } = await fresh()
       const later = `${topic}-later`
       const member = await consumers.open(group, `${topic},${later}`, ['metadata.max.age.ms=1000'])
@@ -281,7 +281,7 @@ conformanceSuite('share groups', ['java'], () => {
   })
 
   describe.concurrent('acknowledgements', () => {
-    it('are sent by the next poll in implicit mode, and told to the callback', async () => {
+    it('are sent by the next poll in implicit mode, and reach the callback', async () => {
       const { topic, group, member } = await holding(2, [])
       expect(await completed(member, 2)).toEqual(['0 done', '1 done'])
       await hasLag(group, topic, 0)
@@ -309,7 +309,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('are sent by the next poll in explicit mode, which needs all of them', async () => {
+    it('are sent by the next poll in explicit mode, which throws if any is missing', async () => {
       const { member, records } = await holding(2)
       await member.acknowledge('ACCEPT', records.slice(0, 1))
       await expect(member.poll()).rejects.toThrow('IllegalStateException')
@@ -329,7 +329,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('are sent by close in explicit mode, and told to the callback', async () => {
+    it('are sent by close in explicit mode, and reach the callback', async () => {
       const { topic, group, member, records } = await holding(2)
       await member.acknowledge('ACCEPT', records.slice(0, 1))
       await member.acknowledge('RELEASE', records.slice(1))
@@ -375,7 +375,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('renew nothing where the group forbids it', async () => {
+    it('cannot renew a lock if the group disables renewal', async () => {
       const { member, records } = await holding(
         1,
         [explicit],
@@ -423,14 +423,14 @@ conformanceSuite('share groups', ['java'], () => {
       await Promise.all([member.close(), other.close()])
     })
 
-    it('is archived when members keep leaving with it', async () => {
+    it('is archived when members that hold it close until the delivery limit', async () => {
       const { topic, group, member } = await holding(1, [], ['share.delivery.count.limit=2'])
       await member.close()
       expect(await nextGets(group, topic, 1)).toEqual(['a0:2'])
       await hasLag(group, topic, 0)
     })
 
-    it('is alone in its last delivery', async () => {
+    it('is delivered on its own at the last attempt', async () => {
       const { member, records } = await holding(4)
       await member.acknowledge('RELEASE', records)
       const last: number[] = []
@@ -452,7 +452,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('waits while the partition has as many locks as it may', async () => {
+    it('is not delivered while the partition is at its limit of record locks', async () => {
       const { topic, group, member, records } = await holding(
         100,
         [explicit, 'share.acquire.mode=record_limit'],
@@ -551,7 +551,7 @@ conformanceSuite('share groups', ['java'], () => {
       await member.close()
     })
 
-    it('goes on after a wakeup', async () => {
+    it('continues after a wakeup', async () => {
       const { topic, member } = await holding(1, [])
       await Promise.all([
         expect(member.poll(timeoutMs)).rejects.toThrow('WakeupException'),
@@ -604,7 +604,7 @@ conformanceSuite('share groups', ['java'], () => {
       }
     })
 
-    it('may have finished records behind it, which are no lag', async () => {
+    it('may be followed by finished records, which do not count as lag', async () => {
       const { topic, group, member, records } = await holding(5)
       await member.acknowledge('ACCEPT', records.slice(0, 1))
       await member.acknowledge('RELEASE', records.slice(1, 2))
@@ -628,7 +628,7 @@ conformanceSuite('share groups', ['java'], () => {
     })
 
     it.each(['deleteOffsets', 'deleteGroup'])(
-      'is gone after %s of an empty group',
+      'is removed by %s of an empty group',
       async (command) => {
         const { topic, group, member } = await holding(2, [])
         await member.commit()
@@ -641,7 +641,7 @@ conformanceSuite('share groups', ['java'], () => {
       },
     )
 
-    it('is gone with its topic', async () => {
+    it('is removed when its topic is deleted', async () => {
       const { topic, group, member } = await holding(2, [])
       await member.commit()
       await member.close()
@@ -653,7 +653,7 @@ conformanceSuite('share groups', ['java'], () => {
   })
 
   // These run alone: the first must renew in time, and the second stops the broker.
-  it('delivers again what was held for too long, but for what was renewed', async () => {
+  it('redelivers a record whose lock expired, but not one whose lock was renewed', async () => {
     const { topic, group } = await fresh(1, ['share.record.lock.duration.ms=4000'])
     await consumers.tell('produce', topic, 2, 'l')
     const [idle, busy, other] = await Promise.all([
@@ -680,7 +680,7 @@ conformanceSuite('share groups', ['java'], () => {
     await Promise.all([idle.close(), busy.close(), other.close()])
   })
 
-  it('loses nothing, and repeats nothing that was accepted, when the broker is killed', async () => {
+  it('loses no record and redelivers no accepted one when the broker is killed', async () => {
     const { topic, group } = await fresh()
     await consumers.tell('produce', topic, 40, 'w')
     const member = await consumers.open(group, topic, [explicit, 'max.poll.records=40'])

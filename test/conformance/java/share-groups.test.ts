@@ -65,7 +65,7 @@ conformanceSuite("Kafka's tools for share groups", ['java'], () => {
       .sort(([first = ''], [second = '']) => first.localeCompare(second))
   }
 
-  it('gives a consumer every record once, and shows where the group is', async () => {
+  it('gives a consumer every record once, and shows the state and lag of its group', async () => {
     const records = Array.from({ length: recordsPerPartition }, (_, n) => `${n}`)
     expect((await consume('readers')).toSorted()).toEqual([...records, ...records].toSorted())
     const state = tableRows(await groups('--list', '--state'))
@@ -93,10 +93,10 @@ conformanceSuite("Kafka's tools for share groups", ['java'], () => {
     expect([countOf('records_consumed'), countOf('offsets_acknowledged')]).toEqual([total, total])
   })
 
-  describe('changes a group without members', () => {
+  describe('with a group without members', () => {
     const of = ['--group', 'changed', '--topic', topic]
 
-    it('in its offsets, and deletes it', async () => {
+    it('resets and deletes its offsets, and deletes the group', async () => {
       await consume('changed')
       await groups('--reset-offsets', ...of, '--to-earliest', '--execute')
       expect(await offsetsOf('changed')).toEqual([

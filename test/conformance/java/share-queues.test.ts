@@ -35,7 +35,7 @@ conformanceSuite('share groups on queue topics', ['java'], () => {
     return { topic, group }
   }
 
-  it('does not deliver what has expired', async () => {
+  it('does not deliver expired records', async () => {
     const { topic, group } = await fresh()
     await consumers.tell('send', topic, 'late', 'x-ttl-ms=0')
     await consumers.tell('send', topic, 'lasting', 'x-ttl-ms=600000')
@@ -45,7 +45,7 @@ conformanceSuite('share groups on queue topics', ['java'], () => {
     await member.close()
   })
 
-  it('delivers what passes the filter of the group', async () => {
+  it('delivers only records that match share.filter, and refuses an invalid filter', async () => {
     const { topic, group } = await fresh()
     await consumers.tell('configure', group, "share.filter=tag='red'or(price>10)")
     for (const [value, header] of [
@@ -73,7 +73,7 @@ conformanceSuite('share groups on queue topics', ['java'], () => {
     await member.close()
   })
 
-  it('leaves a trace of records, which samsa message trace tells', async () => {
+  it('traces a record, and samsa message trace shows its events', async () => {
     const { topic, group } = await fresh('queue.trace.sample=1')
     await consumers.tell('send', topic, 'told')
     const member = await consumers.open(group, topic, ['share.acknowledgement.mode=explicit'])

@@ -117,7 +117,7 @@ conformanceSuite('Kafka Streams', ['java', 'streams'], () => {
       expect(topics).toContain(`${applicationId}-counts-changelog`)
     })
 
-    it('goes on when a process leaves', async () => {
+    it('keeps exact counts when a process leaves', async () => {
       const [, second] = apps
       await second?.stop()
       if (second !== undefined) apps.delete(second)
@@ -125,7 +125,7 @@ conformanceSuite('Kafka Streams', ['java', 'streams'], () => {
       await countsAreRight()
     })
 
-    it('goes on when a process is killed', async () => {
+    it('keeps exact counts when a process is killed', async () => {
       const third = startApp()
       await third.running()
       await write(500)

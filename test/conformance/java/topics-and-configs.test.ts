@@ -40,7 +40,7 @@ conformanceSuite('TopicCommand and ConfigCommand', ['java'], () => {
     expect(partitions).toHaveLength(3)
   })
 
-  it('describes no topic as under-replicated, unavailable or below its minimum', async () => {
+  it('describes no topic as under-replicated, unavailable or under min ISR', async () => {
     await create('healthy', '--partitions', '2')
     for (const condition of [
       '--under-replicated-partitions',
@@ -65,7 +65,7 @@ conformanceSuite('TopicCommand and ConfigCommand', ['java'], () => {
     }
   })
 
-  it('creates with --if-not-exists what is there already without a word', async () => {
+  it('succeeds with --if-not-exists for a topic that exists', async () => {
     await create('twice', '--partitions', '1')
     await create('twice', '--partitions', '1', '--if-not-exists')
   })
@@ -76,7 +76,7 @@ conformanceSuite('TopicCommand and ConfigCommand', ['java'], () => {
     expect(described[0]).toContain('PartitionCount: 2')
   })
 
-  it('adds partitions, and refuses to take any away', async () => {
+  it('adds partitions, and refuses to reduce their number', async () => {
     await create('wider', '--partitions', '2')
     await tools('topics', ['--alter', '--topic', 'wider', '--partitions', '5'])
     const described = lines(await tools('topics', ['--describe', '--topic', 'wider']))

@@ -28,7 +28,7 @@ beforeAll(async () => {
 })
 afterAll(() => dropNamespace(namespace))
 
-it('refuses other roles for a pool, whatever takes the old ones', async () => {
+it('refuses to change the roles of a pool, even if a new pool takes over the old', async () => {
   const controllers = { ...nodes, name: 'controllers', roles: ['controller'] }
   const { code, text } = await apply({ ...nodes, roles: ['broker'] }, controllers)
   expect(code).not.toBe(0)
@@ -36,7 +36,7 @@ it('refuses other roles for a pool, whatever takes the old ones', async () => {
   expect((await apply({ ...nodes, roles: ['controller', 'broker'] })).code).toBe(0)
 })
 
-it('refuses another volume in the place of the first, and takes one after it', async () => {
+it('refuses to change the first volume of a pool, but accepts a volume after it', async () => {
   const more = { id: 1, size: '1Gi' }
   const { code, text } = await apply({ ...nodes, volumes: [more, ...volumes] })
   expect(code).not.toBe(0)
@@ -44,7 +44,7 @@ it('refuses another volume in the place of the first, and takes one after it', a
   expect((await apply({ ...nodes, volumes: [...volumes, more] })).code).toBe(0)
 })
 
-it('refuses names that no service or pod could carry, before anything is made', async () => {
+it('refuses cluster and pool names that would make invalid service or pod names', async () => {
   for (const name of ['my.shop', '1shop']) {
     const { code, text } = await applyAs(name, [nodes])
     expect(code).not.toBe(0)
@@ -58,7 +58,7 @@ it('refuses names that no service or pod could carry, before anything is made', 
   expect((await applyAs('s'.repeat(53), [nodes], [plain, outside])).text).toContain('services')
 })
 
-it('refuses a console by a listener that people cannot log in by', async () => {
+it('refuses a console on a listener with mTLS authentication, or with an invalid URL', async () => {
   const closed = {
     ...plain,
     name: 'closed',

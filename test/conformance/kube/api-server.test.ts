@@ -27,7 +27,7 @@ afterAll(async () => {
   await cluster.close()
 })
 
-it('brokers serve without the API server, and a change is seen within 5 s after (19)', async () => {
+it('brokers outlast an API server outage; a change then applies within 5 s (19)', async () => {
   const load = await KubeLoad.start(cluster)
   const before = await cluster.incarnations()
   await apiServer('stop')

@@ -1,4 +1,4 @@
-// Rolls that must wait for a partition below min.insync.replicas or for a lagging controller. The
+// Rolls that must wait for a partition at min.insync.replicas or for a lagging controller. The
 // status gives the reason, no healthy pod is restarted, and the roll resumes by itself.
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
@@ -26,7 +26,7 @@ const quietMs = 15_000
 
 beforeAll(() => helmInstall())
 
-it('waits for a partition that has no replica to spare, and says for which (scenario 3)', async () => {
+it('a roll waits for a partition at min.insync.replicas, and names it (scenario 3)', async () => {
   const cluster = await TestCluster.start('blocked')
   try {
     const config = { 'min.insync.replicas': 2 }

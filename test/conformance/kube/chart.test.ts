@@ -51,7 +51,7 @@ function makeOlderChart(): void {
 const columns = (kind: string) =>
   kubectl('get', 'crd', `${kind}.samsa.io`, '-o', 'jsonpath={..additionalPrinterColumns[*].name}')
 
-it('is installed, and upgraded together with its definitions', async () => {
+it('an upgrade of the chart updates its CRDs and restarts no broker', async () => {
   await helmInstall({ from: older, values: ['replicas=1'] })
   expect(await columns('kafkaclusters')).toBe('')
   cluster = await TestCluster.start('charted')
@@ -68,7 +68,7 @@ it('is installed, and upgraded together with its definitions', async () => {
   expect(await cluster.incarnations()).toEqual(before)
 })
 
-it('leaves definitions and clusters when it goes, and takes them up when it is back', async () => {
+it('an uninstall keeps CRDs and clusters, and a reinstall manages them again', async () => {
   const load = await KubeLoad.start(cluster)
   const before = await cluster.incarnations()
   await helmUninstall()
@@ -83,7 +83,7 @@ it('leaves definitions and clusters when it goes, and takes them up when it is b
   expect(anomalies).toEqual([])
 })
 
-it('works with Roles in its namespace alone, and no right beyond it', async () => {
+it('an operator with Roles works in its namespace and has no rights outside it', async () => {
   await helmUninstall()
   const namespace = 'roles'
   // The CRDs belong to another release.
@@ -112,7 +112,7 @@ it('works with Roles in its namespace alone, and no right beyond it', async () =
   }
 })
 
-it('is the same as plain manifests, which the API server takes', async () => {
+it('the API server accepts the plain manifests', async () => {
   const manifests = new URL('../../../manifests/samsa.yaml', import.meta.url).pathname
   const answer = await kubectl('apply', '--server-side', '--dry-run=server', '-f', manifests)
   expect(answer).toContain('deployment.apps/samsa-operator serverside-applied (server dry run)')

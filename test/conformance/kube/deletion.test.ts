@@ -11,7 +11,7 @@ import { TestCluster } from '../../support/kube/test-cluster.ts'
 
 beforeAll(() => helmInstall())
 
-it('a cluster made again takes up its volumes, its id and its records (scenario 15)', async () => {
+it('a recreated cluster keeps its volumes, cluster id and records (scenario 15)', async () => {
   const cluster = await TestCluster.start('return')
   try {
     const load = await KubeLoad.start(cluster)
@@ -49,7 +49,7 @@ it('a namespace with topics to delete is gone within 60 s (scenario 21)', async 
   expectFigure(seconds, 60, 'seconds')
 })
 
-it('a topic is let go of when its cluster is not there (scenario 21)', async () => {
+it('a KafkaTopic can be deleted after its cluster is gone (scenario 21)', async () => {
   const cluster = await TestCluster.start('gone')
   try {
     await cluster.topic('to-delete', { partitions: 3, deletionPolicy: 'Delete' })
@@ -69,7 +69,7 @@ it('a topic is let go of when its cluster is not there (scenario 21)', async () 
   }
 })
 
-it('a topic with deletionPolicy Delete goes with its resource, one with Retain stays', async () => {
+it('deleting a KafkaTopic deletes its topic with deletionPolicy Delete, not Retain', async () => {
   await makeNamespace('policies')
   const cluster = await TestCluster.start('policies')
   try {

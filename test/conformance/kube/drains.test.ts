@@ -16,7 +16,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-it('drained in a row, brokers move one at a time, each when the last is in sync', async () => {
+it('consecutive drains move one broker at a time, each once the last is in sync', async () => {
   const load = await KubeLoad.start(cluster)
   const watch = await PodWatch.start(cluster)
   const nodes = new Set((await cluster.pods()).map(({ spec }) => spec.nodeName ?? ''))

@@ -21,7 +21,7 @@ beforeAll(async () => {
 afterAll(() => dropNamespace(namespace))
 
 describe('three brokers by helm install and kubectl apply', () => {
-  it('are Ready within 45 s, and kubectl wait tells the truth', async () => {
+  it('are Ready within 45 s, and all pods are ready when kubectl wait returns', async () => {
     const startMs = performance.now()
     await kubectl('-n', namespace, 'apply', '-f', example)
     const asked = ['kafkacluster/samsa', 'kafkatopic/orders', '--for=condition=Ready']
@@ -51,7 +51,7 @@ describe('three brokers by helm install and kubectl apply', () => {
     expect(text.trim().split('\n').toSorted()).toEqual(sent.toSorted())
   })
 
-  it('serve clients outside by the nodeport listener, without loss', async () => {
+  it('serve external clients through the nodeport listener, without loss', async () => {
     await cluster.findBrokers()
     expect(cluster.addresses).toHaveLength(3)
     const load = await KubeLoad.start(cluster)
@@ -81,7 +81,7 @@ describe('a KafkaTopic', () => {
     expectFigure(ms, 3_000, 'ms')
   })
 
-  it('is refused fewer partitions at admission, with the reason (scenario 20)', async () => {
+  it('is rejected at admission if it lowers the partition count (scenario 20)', async () => {
     const spec = { partitions: 6, replicas: 3 }
     const refused = await kubectlApply(namespace, [cluster.topicObject('orders', spec)])
     expect(refused.code).not.toBe(0)
@@ -100,7 +100,7 @@ describe('a KafkaTopic', () => {
     }
   })
 
-  it('that names the topic of an older one has a conflict, until that is gone (22)', async () => {
+  it('has a conflict while an older KafkaTopic names the same topic (22)', async () => {
     await cluster.topic('theirs', { topicName: 'shared', partitions: 2 })
     const second = cluster.topicObject('ours', { topicName: 'shared', partitions: 4 })
     await kubectlApply(namespace, [second])

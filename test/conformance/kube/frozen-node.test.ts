@@ -24,7 +24,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-it('loses nothing, also of partitions that have no other replica', async () => {
+it('a node that freezes and returns loses no record, even with a single replica', async () => {
   const load = await KubeLoad.start(cluster, 1)
   const outside = cluster.addresses[0]?.host
   const victim = (await cluster.pods()).find((pod) => hostOf(pod) !== outside)

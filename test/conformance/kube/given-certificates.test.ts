@@ -47,7 +47,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-it('is shown from the beginning, and the next one without a restart', async () => {
+it('a listener presents the given certificate, and its replacement without a restart', async () => {
   expect(await shown()).toBe('first.example.org')
   const before = await cluster.incarnations()
   const startMs = performance.now()

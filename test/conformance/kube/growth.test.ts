@@ -20,7 +20,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.close())
 
-it('gives the offsets of groups a copy on each node that joins', async () => {
+it('growing to three nodes gives __consumer_offsets a replica on each', async () => {
   await scaleTo(3)
   await waitFor(async () => (await copiesOf('__consumer_offsets')).every((n) => n === 3), {
     what: 'three copies of __consumer_offsets',
@@ -29,7 +29,7 @@ it('gives the offsets of groups a copy on each node that joins', async () => {
   expect(await consumedAfter('two')).toEqual(['two'])
 })
 
-it('goes back to one node, where the group goes on', async () => {
+it('shrinking back to one node keeps the committed offsets of a group', async () => {
   await scaleTo(1)
   expect(new Set(await copiesOf('__consumer_offsets'))).toEqual(new Set([1]))
   expect(await consumedAfter('three')).toEqual(['three'])

@@ -79,14 +79,14 @@ async function topicsInConsole(): Promise<unknown> {
   }
 }
 
-describe('the page leads from nothing to the first record', () => {
+describe('docs/START.md leads from nothing to the first record', () => {
   const ways = {
     kind: 'kind load',
     k3s: 'docker save',
     'a registry of your own': 'docker tag',
   }
 
-  it.each(Object.entries(ways))('by %s', async (_way, beginning) => {
+  it.each(Object.entries(ways))('with %s', async (_way, beginning) => {
     await walk(commands('docker build'))
     await walk(commands(beginning))
     const isByRegistry = beginning === 'docker tag'

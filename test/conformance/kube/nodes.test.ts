@@ -23,7 +23,7 @@ beforeAll(async () => {
 afterAll(() => cluster.close())
 
 it.each(['that votes', 'that leads the quorum'])(
-  'killed with a node %s, leaderships move within 2 s; back, all is in sync within 60 s',
+  'killing a node %s moves leaders within 2 s; replicas are in sync 60 s after its return',
   async (which) => {
     const load = await KubeLoad.start(cluster)
     const { leader } = await cluster.admin.quorum()
@@ -67,7 +67,7 @@ it.each(['that votes', 'that leads the quorum'])(
   },
 )
 
-it('killed for good, its pod is made elsewhere after the time of the policy (24)', async () => {
+it('the pod of a lost node is recreated elsewhere after lostNodeTimeoutSeconds (24)', async () => {
   // By default Kubernetes evicts the pod only after five minutes.
   const tolerations = ['not-ready', 'unreachable'].map((name) => ({
     key: `node.kubernetes.io/${name}`,

@@ -26,7 +26,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-it('killed with -9 twenty times in growth, rolls and renewals, it converges', async () => {
+it('the cluster converges despite 20 operator kills in scaling, rolls and renewal', async () => {
   const seed = Number(process.env['SAMSA_KUBE_SEED'] ?? Date.now() % 1_000_000)
   console.log(`the moments are those of SAMSA_KUBE_SEED=${seed}`)
   const random = new SeededRandom(seed)

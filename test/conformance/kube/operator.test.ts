@@ -29,7 +29,7 @@ it.each([
   ['killed with SIGKILL', killPrograms, nothing],
   ['cut off from the network', (pod: OperatorPod) => cutOff(pod), heal],
 ])(
-  '%s, another takes over within 30 s and goes on with the same roll (18)',
+  'when the operator is %s, another takes over within 30 s and finishes the roll (18)',
   async (how, end, mend) => {
     const load = await KubeLoad.start(cluster)
     const watch = await PodWatch.start(cluster)

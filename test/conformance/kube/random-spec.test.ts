@@ -76,7 +76,7 @@ const plain = {
   paused: false,
 }
 
-it('is as it was once changes are taken back', async () => {
+it('the cluster returns to its original state once random spec changes are reverted', async () => {
   const random = new SeededRandom(Number(process.env['SAMSA_KUBE_SEED'] ?? Date.now() % 1_000_000))
   console.log(`the changes are those of SAMSA_KUBE_SEED=${random.seed}`)
   const state = { sizeGi: 1 }

@@ -15,7 +15,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-it('keeps all records, and replaces each pod once, one after the other', async () => {
+it('upgrading the operator keeps all records and replaces each pod once, in turn', async () => {
   const load = await KubeLoad.start(cluster)
   const watch = await PodWatch.start(cluster)
   await helmInstall()

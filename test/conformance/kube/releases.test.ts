@@ -72,7 +72,7 @@ function upgrade(from: string, namespace: string, ...values: string[]): Promise<
   return helm('upgrade', '--install', 'samsa', from, ...where, ...settings)
 }
 
-it('a release that comes back has the definitions again that it left', async () => {
+it('a reinstalled release adopts the CRDs that it left behind', async () => {
   await helmInstall()
   const before = await uidOf('crd', ...crds)
   await helmUninstall()
@@ -85,7 +85,7 @@ it('a release that comes back has the definitions again that it left', async () 
   await kubectl('delete', 'crd', ...crds)
 })
 
-it('an upgrade from 0.1.0 deletes no definition, whatever it is given', async () => {
+it('an upgrade from 0.1.0 deletes no CRD, whatever its values', async () => {
   const roles = 'clusterWide=false'
   expect(await upgrade(older, 'former', roles, 'crds.keep=false')).toBe('')
   const spec = {

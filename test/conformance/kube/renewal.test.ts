@@ -22,7 +22,7 @@ beforeAll(async () => {
 })
 afterAll(() => secured.cluster.close())
 
-it('goes on with no restart and no client left out, operator killed midway (16)', async () => {
+it('CA renewal restarts no pod and rejects no client, despite an operator kill (16)', async () => {
   const { cluster, namespace } = secured
   const before = await cluster.incarnations()
   const names = ['cluster', 'clients', 'nodes', 'operator'].map((role) => `samsa-${role}-ca`)

@@ -31,7 +31,7 @@ const stuck = ({
   status?.conditions?.some(({ type, status: is }) => type === 'PodsReady' && is === 'False') ===
   true
 
-describe('a spec that no pod can run by, and then a good one', () => {
+describe('a spec whose pods cannot run', () => {
   const goodImage = `${image().repository}:${image().tag}`
   const container = (over: object) => ({
     nodePools: [
@@ -41,9 +41,9 @@ describe('a spec that no pod can run by, and then a good one', () => {
 
   it.each([
     ['an image that cannot be pulled', { image: 'nowhere.invalid/samsa:none' }],
-    ['a program that ends at once', { command: ['samsa', 'no-such-command'] }],
+    ['a command that exits at once', { command: ['samsa', 'no-such-command'] }],
     ['more memory than any node has (scenario 7)', { resources: { requests: { memory: '9Ti' } } }],
-  ])('%s heals by itself within 60 s (scenario 6)', async (_what, over) => {
+  ])('with %s: the cluster recovers within 60 s of the fix (scenario 6)', async (_what, over) => {
     await cluster.change(container(over))
     await cluster.until(
       async (one) => stuck(one) && (await cluster.pods()).some((pod) => !isPodReady(pod)),
@@ -65,7 +65,7 @@ describe('a spec that no pod can run by, and then a good one', () => {
   })
 })
 
-it('a cluster that was bad from the start heals, with mixed roles too (scenario 6)', async () => {
+it('a mixed-role cluster created with a bad image recovers once fixed (scenario 6)', async () => {
   const other = new TestCluster('repair-all')
   const { makeNamespace } = await import('../../support/kube/kube.ts')
   await makeNamespace('repair-all')
@@ -87,7 +87,7 @@ it('a cluster that was bad from the start heals, with mixed roles too (scenario 
   }
 })
 
-it('a killed pod is made again, with its id and volumes, in sync within 60 s (11)', async () => {
+it('a killed pod is recreated and back in sync within 60 s (11)', async () => {
   const load = await KubeLoad.start(cluster)
   const [victim] = await cluster.pods()
   const startMs = performance.now()
@@ -109,7 +109,7 @@ it('a killed pod is made again, with its id and volumes, in sync within 60 s (11
   expect(anomalies).toEqual([])
 })
 
-it('what was made for it is made again, with no broker restarted (scenario 12)', async () => {
+it('deleted objects of a cluster are recreated with no broker restart (scenario 12)', async () => {
   const before = await cluster.incarnations()
   const owned = [kinds.service, kinds.secret, kinds.disruptionBudget, kinds.networkPolicy]
   for (const kind of owned) {
@@ -131,7 +131,7 @@ it('what was made for it is made again, with no broker restarted (scenario 12)',
   await cluster.findBrokers()
 })
 
-it('volumes grow in use, and one grown by hand is fine (scenario 13)', async () => {
+it('volumes expand without a restart, also one expanded by hand (scenario 13)', async () => {
   const before = await cluster.incarnations()
   await cluster.change({ nodePools: [combined(3, { volumes: volume('2Gi') })] })
   await cluster.until((one) => conditionOf(one, 'StorageReady')?.status === 'True', 'growth')
@@ -155,7 +155,7 @@ it('volumes grow in use, and one grown by hand is fine (scenario 13)', async () 
   expect(await cluster.incarnations()).toEqual(before)
 })
 
-it('a volume whose class does not let it grow is told, and holds up nothing else (13)', async () => {
+it('a volume that cannot expand is reported and blocks no other change (13)', async () => {
   await makeFixedClass()
   const pool = (size: string) => combined(1, { volumes: [{ id: 0, size, class: 'fixed' }] })
   const config = { 'default.replication.factor': 1, 'min.insync.replicas': 1 }

@@ -41,7 +41,7 @@ async function watchRoll(start: () => Promise<void>) {
   return { order, awayMax }
 }
 
-it('rolls one by one for a config that needs it, the active controller last (scenario 1)', async () => {
+it('rolls one pod at a time for a static config, active controller last (scenario 1)', async () => {
   const load = await KubeLoad.start(cluster)
   const { leader } = await cluster.status()
   const { order, awayMax } = await watchRoll(() =>
@@ -70,7 +70,7 @@ it('applies a dynamic config with no restart, on every broker (scenario 2)', asy
   expect(await cluster.incarnations()).toEqual(before)
 })
 
-it('rolls past a topic that can afford no replica (scenario 4)', async () => {
+it('rolls despite a topic with a single replica (scenario 4)', async () => {
   await cluster.topic('single', { partitions: 3, replicas: 1 })
   const { order, awayMax } = await watchRoll(() => cluster.restart())
   expect(order).toHaveLength(3)

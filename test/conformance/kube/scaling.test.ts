@@ -47,7 +47,7 @@ it('goes from 3 controllers to 5 and back to 3, voter by voter (scenario 8)', as
   expect(orders).toContain(changes.join())
 })
 
-it('gives a fourth broker its share (scenario 9)', async () => {
+it('moves a share of the replicas to a fourth broker (scenario 9)', async () => {
   const load = await KubeLoad.start(cluster)
   await cluster.change({ nodePools: separate(3, 4) })
   await cluster.until(({ status }) => status?.readyBrokers === 4, '4 brokers', 120_000)
@@ -64,7 +64,7 @@ it('gives a fourth broker its share (scenario 9)', async () => {
   expectFigure(p99Ms, 500, 'ms at p99')
 })
 
-it('keeps a broker that holds records while draining is off, and all else goes on (10)', async () => {
+it('keeps a non-empty broker while draining is off, and applies other changes (10)', async () => {
   await cluster.change({ nodePools: separate(3, 3), rebalance: { onScaleDown: false } })
   const told = await cluster.until(
     (one) => conditionOf(one, 'ScaleSettled')?.reason === 'BrokersNotEmpty',
@@ -81,7 +81,7 @@ it('keeps a broker that holds records while draining is off, and all else goes o
   )
 })
 
-it('drains a broker, unregisters it and takes it away (scenario 10)', async () => {
+it('drains a broker, unregisters it and deletes its pod (scenario 10)', async () => {
   const load = await KubeLoad.start(cluster)
   const leaving = Math.max(...cluster.addresses.map(({ id }) => id))
   await cluster.change({ rebalance: { onScaleDown: true } })

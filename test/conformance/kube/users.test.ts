@@ -45,7 +45,7 @@ afterAll(() => secured.cluster.close())
 
 const password = async () => (await secured.secret('alice'))['password'] ?? ''
 
-it('come in by password and by certificate, and nobody else does (scenario 23)', async () => {
+it('users log in by password or certificate; other clients are refused (scenario 23)', async () => {
   await sendOne(await secured.byPassword('alice', await password()))
   await sendOne(await secured.byCertificate('tina'))
   await expect(sendOne(await secured.byPassword('alice', 'another'))).rejects.toThrow()
@@ -54,14 +54,14 @@ it('come in by password and by certificate, and nobody else does (scenario 23)',
   await expect(sendOne(await secured.client('secure', { ssl }))).rejects.toThrow()
 })
 
-it('trust an authority that was made anew, as the one at the start was over (17)', async () => {
+it('an expired CA that exists before the cluster is created is replaced (17)', async () => {
   const [trusted = ''] = await secured.authorities()
   expect(trusted).toContain('BEGIN CERTIFICATE')
   expect(trusted).not.toContain(restored.stringData['ca.crt'].trim())
   expect(await secured.secret(restored.name)).not.toEqual(restored.stringData)
 })
 
-it('may do what their KafkaUser says, and no more (23)', async () => {
+it('users cannot write to a topic that their KafkaUser does not allow (23)', async () => {
   await secured.cluster.topic('secrets', { partitions: 1, replicas: 3 })
   for (const kafka of [
     await secured.byPassword('alice', await password()),
@@ -71,7 +71,7 @@ it('may do what their KafkaUser says, and no more (23)', async () => {
   }
 })
 
-it('log in to the console of the cluster, and see there what they may see', async () => {
+it('a user logs in to the console and sees only the permitted topics', async () => {
   interface Service {
     readonly spec: { readonly ports: readonly { readonly nodePort: number }[] }
   }
@@ -92,12 +92,12 @@ it('log in to the console of the cluster, and see there what they may see', asyn
   expect(topics).toMatchObject([{ name: 'orders', partitions: 3 }])
 })
 
-it('have their records encrypted on the volumes, by the keys of the cluster', async () => {
+it('records on the volumes are encrypted with the key of the cluster', async () => {
   const samsa = ['samsa', 'log', 'keys', '/var/lib/samsa/0']
   expect(await kubectl('-n', namespace, 'exec', 'samsa-nodes-0', '--', ...samsa)).toMatch(/first/)
 })
 
-it('keep their password when its Secret is deleted, until another is asked for (23)', async () => {
+it('a password survives the deletion of its Secret, and is rotated on request (23)', async () => {
   const before = await password()
   const metadata = { name: 'alice', namespace }
   await kubeClient().delete(kinds.secret, { metadata })
@@ -118,7 +118,7 @@ it('keep their password when its Secret is deleted, until another is asked for (
   await expect(sendOne(await secured.byPassword('alice', before))).rejects.toThrow()
 })
 
-it("never take somebody else's Secret, and go from the brokers, too (23)", async () => {
+it('a foreign Secret is not overwritten, and a deleted user cannot log in (23)', async () => {
   const metadata = { name: 'bob', namespace }
   const data = { password: Buffer.from('ours').toString('base64') }
   const theirs = { apiVersion: 'v1', kind: 'Secret', metadata, data }
@@ -144,7 +144,7 @@ it("never take somebody else's Secret, and go from the brokers, too (23)", async
   })
 })
 
-it('come in again after an authority that is over was found and made anew (17)', async () => {
+it('clients can log in after an expired CA is replaced in a running cluster (17)', async () => {
   const { cluster } = secured
   const before = await cluster.incarnations()
   const stringData = await authorityThatIsOver()

@@ -85,12 +85,12 @@ conformanceSuite('an ordinary month', ['python', 'java', 'go'], () => {
     await clients.goOn()
   })
 
-  step('has lost, doubled and mixed up nothing', async () => {
+  step('has lost, duplicated and reordered no record', async () => {
     expect(await clients.faults()).toEqual([])
     await clients.end()
   })
 
-  step('warns of nothing in its logs', async () => {
+  step('has logged no warning', async () => {
     await cluster.nodes.stop()
     expect(cluster.nodes.warnings(thisProgram)).toEqual([])
   })

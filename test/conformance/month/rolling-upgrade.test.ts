@@ -38,9 +38,9 @@ conformanceSuite('a rolling upgrade', ['python', 'java', 'go'], () => {
   }
 
   step('goes from the released version to this one', () => becomes(thisProgram))
-  step('goes back', () => becomes(released))
-  step('comes again', () => becomes(thisProgram))
-  step('has lost, doubled and mixed up nothing', async () => {
+  step('is rolled back to the released version', () => becomes(released))
+  step('goes to this version again', () => becomes(thisProgram))
+  step('has lost, duplicated and reordered no record', async () => {
     const faults = await clients.faults()
     expect(faults, faults.join('; ')).toEqual([])
     await clients.end()

@@ -47,11 +47,11 @@ conformanceSuite('packages', [], () => {
   }, timeoutMs)
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('from tarballs serve a node, and read and write it, with the oldest Node that is promised', async () => {
+  it('from tarballs run, write to and read from a node on the oldest supported Node', async () => {
     await useInstalled(app, /^v22\.19\.0\n/)
   })
 
-  it('from a git address are built on the way and do the same, with the recommended Node', async () => {
+  it('from a git URL are built on install and work on the recommended Node', async () => {
     const project = join(folder, 'project')
     mkdirSync(project)
     writeFileSync(join(project, 'package.json'), '{"type":"module"}')
@@ -60,7 +60,7 @@ conformanceSuite('packages', [], () => {
     await useInstalled(project, /^v24\./)
   })
 
-  it('from tarballs work for all users of a machine', async () => {
+  it('from tarballs work when installed globally', async () => {
     const prefix = join(folder, 'global')
     const globally = [...install, '--global', '--prefix', prefix]
     await run('npm', [...globally, samsaTarball, clientTarball], { cwd: folder, timeoutMs })
@@ -74,7 +74,7 @@ conformanceSuite('packages', [], () => {
   })
 
   conformanceSuite('in a browser', ['chromium'], () => {
-    it('serve the built console, which takes the first record', async () => {
+    it('serve the built console, which sends a first record', async () => {
       const { node, port } = await startDev(app)
       const browser = await TestBrowser.start()
       onTestFinished(() => browser.close())

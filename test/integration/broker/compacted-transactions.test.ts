@@ -43,7 +43,7 @@ async function producer(id: string): Promise<TransactionalClient> {
   return made
 }
 
-it('see neither aborted nor open records, before and after cleaning and a restart', async () => {
+it('read_committed hides aborted and open records across compaction and a restart', async () => {
   const one = await producer('one')
   const other = await producer('other')
   const write = async (by: TransactionalClient, pairs: [string, string][]) =>

@@ -81,7 +81,7 @@ async function fetch(topic: string, fetchOffset: number, options: FetchOptions =
 const code = (name: KafkaErrorName) => errorCodes[name]
 
 describe('produce and fetch', () => {
-  it('gives back what was appended, from the offset asked for, by name and by id', async () => {
+  it('returns appended records from the fetch offset, by topic name and by id', async () => {
     const { name, topicId } = await createTopic()
     expect(await produce(name, batchOf(['a', 'b']))).toMatchObject({ errorCode: 0, baseOffset: 0 })
     expect(await produce(name, batchOf(['c']))).toMatchObject({ errorCode: 0, baseOffset: 2 })
@@ -100,7 +100,7 @@ describe('produce and fetch', () => {
     expect(byId.responses[0]?.partitions[0]).toMatchObject({ errorCode: 0, highWatermark: 3 })
   })
 
-  it('wakes a waiting fetch when records arrive, long before its time is up', async () => {
+  it('completes a waiting fetch when records arrive', async () => {
     const { name } = await createTopic()
     const consumer = await node.connect()
     const waiting = fetch(name, 0, { maxWaitMs: 20_000, via: consumer })
@@ -108,7 +108,7 @@ describe('produce and fetch', () => {
     expect((await waiting).values).toEqual(['late'])
   })
 
-  it('waits for min.bytes, and gives what there is when time is up', async () => {
+  it('waits for min.bytes, and returns the available records after the maximum wait', async () => {
     const { name } = await createTopic()
     await produce(name, batchOf(['small']))
     const startedMs = performance.now()
@@ -132,7 +132,7 @@ describe('produce and fetch', () => {
     expect((await fetch(name, -5)).errorCode).toBe(code('OFFSET_OUT_OF_RANGE'))
   })
 
-  it('answers appends of one connection in order though they overlap', async () => {
+  it('appends pipelined requests of one connection in order', async () => {
     const { name } = await createTopic()
     const sent = Array.from({ length: 100 }, (_, index) => produce(name, batchOf([`v${index}`])))
     const offsets = (await Promise.all(sent)).map(({ baseOffset }) => baseOffset)
@@ -151,7 +151,7 @@ describe('produce and fetch', () => {
     await refused
   })
 
-  it('refuses what is not exactly one sound batch, and keeps the log untouched', async () => {
+  it('refuses anything but one valid batch with valid acks, and appends nothing', async () => {
     const { name } = await createTopic()
     const damaged = batchOf(['damaged'])
     damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1)
@@ -165,7 +165,7 @@ describe('produce and fetch', () => {
     expect((await produce(name, batchOf(['fine']))).baseOffset).toBe(0)
   })
 
-  it('keeps the topics of the system to itself, but for tools that mend them', async () => {
+  it('refuses a produce to an internal topic, except from __admin_client', async () => {
     await client.send('findCoordinator', 4, { keyType: 0, coordinatorKeys: ['readers'] })
     const refused = await produce('__consumer_offsets', batchOf(['forged']))
     expect(refused.errorCode).toBe(code('INVALID_TOPIC_EXCEPTION'))
@@ -206,7 +206,7 @@ describe('list offsets and delete records', () => {
     return topics[0]?.partitions[0]
   }
 
-  it('finds ends and times', async () => {
+  it('finds the earliest, latest and max-timestamp offsets, and offsets by time', async () => {
     const { name } = await createTopic()
     const at = (timestampMs: number, value: string) =>
       encodeBatch([{ key: null, value: Buffer.from(value), timestampMs }])

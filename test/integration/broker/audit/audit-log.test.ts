@@ -1,4 +1,4 @@
-// The audit log of a real node: log-ins, refusals and changes, as the node's log has them.
+// The audit log of a real node: log-ins, denied requests and changes, as written to its log.
 
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:tls'
@@ -51,7 +51,7 @@ function as(username: string, secret = password) {
 const client = { host: '127.0.0.1', listener: 'SASL_PLAINTEXT', count: 1 }
 
 describe('the audit log', () => {
-  it('tells who logged in, and who tried to, without what they said', async () => {
+  it('records successful and failed log-ins, without passwords', async () => {
     const admin = as('alice').admin()
     await admin.connect()
     await admin.disconnect()
@@ -70,7 +70,7 @@ describe('the audit log', () => {
     expect(JSON.stringify(told)).not.toContain('canary')
   })
 
-  it('tells of certificates, and of connections that showed none', async () => {
+  it('records a log-in by certificate, and a failed one without a certificate', async () => {
     const [ca, alice] = [certificatePath('ca'), certificatePath('alice')].map((path) => {
       return readFileSync(path)
     })
@@ -96,7 +96,7 @@ describe('the audit log', () => {
     expect(told).toContainEqual({ event: 'log-in', principal, ...asked })
   })
 
-  it('tells what was changed, and what was refused', async () => {
+  it('records changes and denied requests', async () => {
     const admin = as('admin').admin()
     await admin.connect()
     await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 2 }] })

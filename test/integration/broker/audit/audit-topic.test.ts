@@ -46,7 +46,7 @@ async function nodesHeardOf(leader: number): Promise<number[]> {
 }
 
 it(
-  'has the events of all nodes, for those who are named for it',
+  'the audit topic holds the events of all nodes, needs an explicit ACL, and rejects writes',
   async () => {
     for (const id of nodeIds) {
       // Even an open cluster denies access to this topic, and each denial is an event.

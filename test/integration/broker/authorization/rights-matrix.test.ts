@@ -14,4 +14,4 @@ beforeAll(async () => {
 }, startTimeoutMs)
 afterAll(() => samsa?.close())
 
-describe('as by Apache Kafka 4.3.1 is answered', () => itAnswersAsKafka(() => samsa))
+describe('authorization matches Apache Kafka 4.3.1', () => itAnswersAsKafka(() => samsa))

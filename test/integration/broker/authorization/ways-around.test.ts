@@ -60,7 +60,7 @@ const idOf = (name: string) => samsa.world.topicIds.get(name) ?? ''
 const nameOf = (code: number | undefined) => errorByCode(code ?? -1).name
 
 describe('a client that acts as a node without ClusterAction (CVE-2018-1288)', () => {
-  it.each(versionsOf('fetch'))('fetches nothing as a replica, in version %i', async (version) => {
+  it.each(versionsOf('fetch'))('cannot fetch as a replica, in version %i', async (version) => {
     // `reader` may read the topic as a consumer.
     const client = await as('reader')
     const replica = { replicaId: 1, replicaEpoch: -1 }
@@ -82,7 +82,7 @@ describe('a client that acts as a node without ClusterAction (CVE-2018-1288)', (
     expect(await state()).toEqual(before)
   })
 
-  it('ends no transaction of another by a marker', async () => {
+  it("cannot end another producer's transaction with WriteTxnMarkers", async () => {
     const client = await as('writer')
     for (const version of versionsOf('writeTxnMarkers')) {
       const { markers } = await client.send('writeTxnMarkers', version, {
@@ -102,7 +102,7 @@ describe('a client that acts as a node without ClusterAction (CVE-2018-1288)', (
     expect(await state()).toEqual(before)
   })
 
-  it('pays for markers that it may not write', async () => {
+  it('is charged request quota for a denied WriteTxnMarkers', async () => {
     const entity = [{ entityType: 'user', entityName: 'writer' }]
     const alter = (remove: boolean) => {
       const ops = [{ key: 'request_percentage', value: 1, remove }]
@@ -130,7 +130,7 @@ describe('a client that acts as a node without ClusterAction (CVE-2018-1288)', (
 
   // Votes, registrations of brokers, changes of the ISR, the state of share groups and the like.
   it.each([4, 5, 6, 7, 52, 53, 54, 56, 58, 59, 62, 63, 67, 70, 73, 82, 83, 84, 85, 86, 87])(
-    'is cut off when it asks what only nodes ask: key %i',
+    'is disconnected when it sends an inter-node request: API key %i',
     async (apiKey) => {
       const client = await as('all')
       const closed = new Promise<void>((resolve) => client.onClosed(resolve))
@@ -147,7 +147,7 @@ describe('a client that acts as a node without ClusterAction (CVE-2018-1288)', (
   )
 })
 
-describe('a right cannot be gone around by another form of the request (CVE-2018-17196)', () => {
+describe('another form of Produce does not bypass the ACLs (CVE-2018-17196)', () => {
   const record = [{ key: null, value: Buffer.from('v'), timestampMs: 1 }]
   const ofNobody = { producerId: 77, producerEpoch: 0, baseSequence: 0 }
   const forms = {

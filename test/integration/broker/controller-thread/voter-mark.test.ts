@@ -21,7 +21,7 @@ beforeEach(async () => {
 
 afterEach(() => rmSync(dir, { recursive: true }))
 
-it('refuses to start without its metadata log, until it is made another voter', async () => {
+it('refuses to start without its metadata log, until its directory.id is removed', async () => {
   rmSync(folder, { recursive: true })
   await expect(run()).rejects.toThrow('the metadata log is gone')
   await expect(run()).rejects.toThrow('the metadata log is gone')
@@ -30,7 +30,7 @@ it('refuses to start without its metadata log, until it is made another voter', 
   await run()
 })
 
-it('starts with a metadata log that was restored from a copy without the mark', async () => {
+it('starts with a restored metadata log that lacks the voter.* marker file', async () => {
   const marks = readdirSync(folder).filter((name) => name.startsWith('voter.'))
   for (const name of marks) rmSync(join(folder, name))
   await run()
