@@ -80,7 +80,7 @@ function recorded<Message>(stream: {
   return seen
 }
 
-describe('a question', () => {
+describe('a request to the controller thread', () => {
   const request = { method: 'describeQuorum', arguments: Buffer.from('all of it') }
 
   it('is answered', async () => {
@@ -92,7 +92,7 @@ describe('a question', () => {
     expect(service.asked).toEqual(['describeQuorum'])
   })
 
-  it('fails when the answer is late, and when nobody wants it any more', async () => {
+  it('fails on timeout, and when it is aborted', async () => {
     const { controller, service } = connect()
     service.answers = false
     const late = controller.ask(request, { timeoutMs: 10 })
@@ -132,7 +132,7 @@ describe('a session', () => {
     expect(service.sessionsEnded).toBe(1)
   })
 
-  it('is over for the controller when the broker leaves it', async () => {
+  it('ends for the controller when the broker cancels it', async () => {
     const { controller, service } = connect()
     const stream = controller.session()
     const seen = recorded<BrokerAnswer>(stream)
@@ -143,7 +143,7 @@ describe('a session', () => {
     expect(seen).toEqual({ data: [], ends: [] })
   })
 
-  it('is over for the broker when it cannot go on, and when the thread ends', async () => {
+  it('ends for the broker when the controller fails it, and when the thread ends', async () => {
     const { controller, service, broker } = connect()
     const first = recorded<BrokerAnswer>(controller.session())
     await expect.poll(() => service.stream, patience).not.toBeNull()
@@ -158,14 +158,14 @@ describe('a session', () => {
   })
 })
 
-describe('the metadata', () => {
+describe('the metadata stream', () => {
   const request = { clusterId: 'c', nodeId: 1, nextOffset: 12 }
   const update = (bytes: number) => {
     const records = [Buffer.alloc(bytes)]
     return MetadataUpdate.encode({ batch: { baseOffset: 12, epoch: 1, records } }).finish()
   }
 
-  it('is pushed, no more at once than the broker can take', async () => {
+  it('pushes updates with backpressure', async () => {
     const { controller, service } = connect()
     const seen = recorded<MetadataUpdate>(controller.follow(request))
     await expect.poll(() => service.followed, patience).toHaveLength(1)
@@ -178,14 +178,14 @@ describe('the metadata', () => {
     expect(service.send(half)).toBe(true)
   })
 
-  it('is refused with a reason', async () => {
+  it('fails with the status of the refusal', async () => {
     const { controller, service } = connect()
     service.refusal = new CallRefused(status.FAILED_PRECONDITION, 'another cluster')
     const seen = recorded<MetadataUpdate>(controller.follow(request))
     await expect.poll(() => seen.ends, patience).toEqual([status.FAILED_PRECONDITION])
   })
 
-  it('is pushed no more to a broker that has left', async () => {
+  it('stops when the broker cancels it', async () => {
     const { controller, service } = connect()
     const stream = controller.follow(request)
     await expect.poll(() => service.followed, patience).toHaveLength(1)

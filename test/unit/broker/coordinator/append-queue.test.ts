@@ -40,8 +40,8 @@ const write = (writeId: number, records: KeyValueRecord[], divisible = false) =>
   divisible,
 })
 
-describe('the writes of one turn of the event loop', () => {
-  it('go down as one append, each of them told of', async () => {
+describe('the writes of one event loop iteration', () => {
+  it('are combined in one append, and each result is reported', async () => {
     const { queue, appends, told } = harness()
     queue.push(write(1, [record('a'), record('b')]))
     queue.push(write(2, [record('c')]))
@@ -56,7 +56,7 @@ describe('the writes of one turn of the event loop', () => {
     ])
   })
 
-  it('that come while an append is in flight go down together after it', async () => {
+  it('that arrive during an append are combined in the next one', async () => {
     const { queue, appends, told } = harness()
     queue.push(write(1, [record('a')]))
     await settle()
@@ -70,7 +70,7 @@ describe('the writes of one turn of the event loop', () => {
     expect(told).toEqual([[1, null]])
   })
 
-  it('fail together, and those after them do not', async () => {
+  it('fail together, without failing later writes', async () => {
     const { queue, appends, told } = harness()
     queue.push(write(1, [record('a')]))
     queue.push(write(2, [record('b')]))
@@ -88,10 +88,10 @@ describe('the writes of one turn of the event loop', () => {
   })
 })
 
-describe('writes that are large', () => {
+describe('large writes', () => {
   const half = appendBytesMax / 2
 
-  it('do not share an append past its limit', async () => {
+  it('do not share an append beyond its size limit', async () => {
     const { queue, appends } = harness()
     queue.push(write(1, [record('a', half)]))
     queue.push(write(2, [record('b', half)]))
@@ -102,14 +102,14 @@ describe('writes that are large', () => {
     expect(appends[1]?.keys).toEqual(['b'])
   })
 
-  it('stay whole even above it', async () => {
+  it('are not split above the limit if they are indivisible', async () => {
     const { queue, appends } = harness()
     queue.push(write(1, [record('a', half), record('b', half), record('c', half)]))
     await settle()
     expect(appends.map(({ keys }) => keys)).toEqual([['a', 'b', 'c']])
   })
 
-  it('are divided where that is harmless, and told of once', async () => {
+  it('are split if they are divisible, and reported once', async () => {
     const { queue, appends, told } = harness()
     queue.push(write(1, [record('a', half), record('b', half), record('c', 5)], true))
     queue.push(write(2, [record('d')]))
@@ -126,7 +126,7 @@ describe('writes that are large', () => {
     ])
   })
 
-  it('fail at their first part that does; the rest is not written', async () => {
+  it('fail when one part fails, and the remaining parts are not written', async () => {
     const { queue, appends, told } = harness()
     queue.push(write(1, [record('a', half), record('b', half), record('c', half)], true))
     queue.push(write(2, [record('d')]))
@@ -143,7 +143,7 @@ describe('writes that are large', () => {
   })
 })
 
-it('a failure that is no answer of the log is reported, and told as an unknown one', async () => {
+it('an unexpected append error is a fault, and the write gets UNKNOWN_SERVER_ERROR', async () => {
   const { queue, appends, told, faults } = harness()
   queue.push(write(1, [record('a')]))
   await settle()
@@ -154,7 +154,7 @@ it('a failure that is no answer of the log is reported, and told as an unknown o
   expect(told).toEqual([[1, 'UNKNOWN_SERVER_ERROR']])
 })
 
-it('a closed queue tells nothing more, and is closed when its append has ended', async () => {
+it('a closed queue reports no more results, and close waits for the running append', async () => {
   const { queue, appends, told } = harness()
   queue.push(write(1, [record('a')]))
   await settle()

@@ -72,7 +72,7 @@ describe('a record that cannot be read', () => {
     value: Buffer.from([0, 99]),
   }
 
-  it('has its group refused, and no other', async () => {
+  it('blocks only its own group', async () => {
     await writer.append(0, [damaged], { timestampMs: 0 })
     await coordinator.led.onElected(0, 0)
     expect(faults.map(String)).toEqual([expect.stringContaining('is refused: bad')])
@@ -80,7 +80,7 @@ describe('a record that cannot be read', () => {
     expect(await commit('good')).toBe('NONE')
   })
 
-  it('leaves what its group had before it as it is', async () => {
+  it('keeps its group’s earlier offsets from expiring', async () => {
     const value = { topicId: zeroUuid, offset: 5, leaderEpoch: -1, metadata: '' }
     const times = { commitTimestampMs: 0, expireTimestampMs: 1 }
     const expired = offsetRecord('bad', { topic: 't', partition: 1 }, { ...value, ...times })
@@ -91,14 +91,14 @@ describe('a record that cannot be read', () => {
     expect(writer.log(0)).toHaveLength(2)
   })
 
-  it('costs nobody anything when it is not known whose it is', async () => {
+  it('blocks no group if its key cannot be read', async () => {
     await writer.append(0, [{ key: Buffer.from([0, 2, 0]), value: null }], { timestampMs: 0 })
     await coordinator.led.onElected(0, 0)
     expect(faults).toHaveLength(1)
     expect(await commit('good')).toBe('NONE')
   })
 
-  it('means nothing once another has taken its place', async () => {
+  it('is ignored if a later record has the same key', async () => {
     await writer.append(0, [damaged, { ...damaged, value: null }], { timestampMs: 0 })
     await coordinator.led.onElected(0, 0)
     expect(faults).toEqual([])

@@ -53,7 +53,7 @@ beforeEach(() => {
 const asked = { refused: (error: string) => error, signal: new AbortController().signal }
 
 describe('the partitions that a node leads', () => {
-  it('are made anew in each epoch, and not twice in one or for an older one', async () => {
+  it('are reloaded for each new leader epoch, but not for the same or an older one', async () => {
     await led.onElected(3, 1)
     await led.onElected(3, 1)
     await led.onElected(3, 0)
@@ -63,13 +63,13 @@ describe('the partitions that a node leads', () => {
     expect(led.isServing(3)).toBe(false)
   })
 
-  it('are asked by key, and others are not coordinated here', async () => {
+  it('get requests by key; keys of other partitions get NOT_COORDINATOR', async () => {
     await led.onElected(3, 1)
     expect(await led.ask('abc', (token) => token, asked)).toBe(7)
     expect(await led.ask('a', (token) => token, asked)).toBe('NOT_COORDINATOR')
   })
 
-  it('are seen to one a turn, each task in its own time', async () => {
+  it('are maintained one per event loop iteration, each task at its own interval', async () => {
     await led.onElected(1, 0)
     await led.onElected(2, 0)
     log.length = 0
@@ -84,7 +84,7 @@ describe('the partitions that a node leads', () => {
     expect(log.toSorted()).toEqual(['air 2@0', 'see to 2@0'])
   })
 
-  it('are let alone once it has closed', async () => {
+  it('are neither loaded nor maintained after close', async () => {
     await led.onElected(1, 0)
     led.close()
     await led.onElected(2, 0)

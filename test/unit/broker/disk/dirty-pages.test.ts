@@ -24,7 +24,7 @@ async function pagesOf(files: Readonly<Record<string, string>>) {
 }
 
 describe('the machine', () => {
-  it('has many dirty pages from a quarter of the way between its thresholds on', async () => {
+  it('has many dirty pages above a quarter of the way between its two thresholds', async () => {
     const { pages, set } = await pagesOf({ '/proc/vmstat': machine(1250) })
     expect(await pages.areMany()).toBe(false)
     await set('/proc/vmstat', machine(1251))
@@ -35,7 +35,7 @@ describe('the machine', () => {
     expect(await pages.areMany()).toBe(false)
   })
 
-  it('is not known where the system is another one', async () => {
+  it('cannot be measured without /proc/vmstat', async () => {
     const { pages } = await pagesOf({})
     await expect(pages.areMany()).rejects.toThrow('ENOENT')
   })
@@ -49,21 +49,21 @@ describe('a container', () => {
     '/sys/fs/cgroup/pod/memory.max': '1000000\n',
   }
 
-  it('has many by its own memory, whatever the machine has', async () => {
+  it('has many dirty pages by its own memory limit, even if the machine has none', async () => {
     const { pages, set } = await pagesOf({ ...limited, [stat]: group(124_990) })
     expect(await pages.areMany()).toBe(false)
     await set(stat, group(124_991))
     expect(await pages.areMany()).toBe(true)
   })
 
-  it('has less room for them the more its processes take', async () => {
+  it('allows fewer dirty pages the more memory its processes use', async () => {
     const { pages, set } = await pagesOf({ ...limited, [stat]: group(70_000, 300_000) })
     expect(await pages.areMany()).toBe(false)
     await set(stat, group(70_000, 500_000))
     expect(await pages.areMany()).toBe(true)
   })
 
-  it('without a limit has as many as the machine', async () => {
+  it('without a memory limit uses the machine’s thresholds', async () => {
     const unlimited = { ...limited, '/sys/fs/cgroup/pod/memory.max': 'max\n' }
     const { pages } = await pagesOf({ ...unlimited, [stat]: group(900_000) })
     expect(await pages.areMany()).toBe(false)

@@ -34,7 +34,7 @@ describe('reads on the event loop', () => {
     })
   })
 
-  it('are left to the pool for a while after a slow one', async () => {
+  it('go to the thread pool for a while after a slow read', async () => {
     const { clock, reads, isRead } = setUp()
     await reads.during(async () => {
       expect(isRead(2)).toBe(true)

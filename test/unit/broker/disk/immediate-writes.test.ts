@@ -39,13 +39,13 @@ class SlowDisk {
 }
 
 describe('a write', () => {
-  it('goes down at once where it is small', () => {
+  it('is done immediately if it is small', () => {
     const disk = new SlowDisk()
     expect(disk.write(1, immediateBytesMax)).toBe(true)
     expect(disk.write(1, immediateBytesMax + 1)).toBe(false)
   })
 
-  it('that is larger goes down at once where few did in the same millisecond', () => {
+  it('that is larger is immediate only for the first few in a millisecond', () => {
     const disk = new SlowDisk()
     const outcomes = Array.from({ length: 20 }, () => disk.write(0, 64 * 1024))
     expect(outcomes.filter((isAtOnce) => isAtOnce)).toHaveLength(6)
@@ -53,7 +53,7 @@ describe('a write', () => {
     expect(disk.write(1, immediateBytesMax)).toBe(true)
   })
 
-  it('that is short is left to the pool, and one that fails has failed', () => {
+  it('that is partial falls back to the thread pool, and one that fails throws', () => {
     const { writes } = new SlowDisk()
     const fail = () => {
       throw new Error('ENOSPC')
@@ -63,7 +63,7 @@ describe('a write', () => {
     expect(writes.run(100, () => 100)).toBe(true)
   })
 
-  it('that took long is followed by a thousand times as long without any', async () => {
+  it('that is slow disables immediate writes for 1,000 times its duration', async () => {
     const disk = new SlowDisk()
     disk.takesMs = 30
     expect(disk.write()).toBe(true)
@@ -83,7 +83,7 @@ describe('a write', () => {
     expect(disk.write()).toBe(false)
   })
 
-  it('on a disk that stays slow holds everybody up for a thousandth of the time', () => {
+  it('on a disk that stays slow blocks the event loop for a thousandth of the time', () => {
     const disk = new SlowDisk()
     disk.takesMs = 20
     let heldUpMs = 0
@@ -102,7 +102,7 @@ describe('a write', () => {
     expect(disk.write()).toBe(false)
   })
 
-  it('goes to the pool where each takes some time, as on a network disk', () => {
+  it('goes to the thread pool if every write takes 1 ms, as on a network disk', () => {
     const disk = new SlowDisk()
     disk.takesMs = 1
     let atOnce = 0
@@ -110,7 +110,7 @@ describe('a write', () => {
     expect(atOnce).toBe(10)
   })
 
-  it('goes there also while much else is written, and the disk looked at often', async () => {
+  it('still goes to the thread pool if heavy writing causes frequent disk checks', async () => {
     const disk = new SlowDisk()
     disk.takesMs = 1
     let atOnce = 0
@@ -124,7 +124,7 @@ describe('a write', () => {
 })
 
 describe('a flush', () => {
-  it('keeps writes from going down at once until it has ended, also by a failure', async () => {
+  it('disables immediate writes until it has succeeded or failed', async () => {
     const disk = new SlowDisk()
     const [first, second] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     const flushes = [disk.writes.flushing(first.promise), disk.writes.flushing(second.promise)]
@@ -139,7 +139,7 @@ describe('a flush', () => {
 })
 
 describe('a disk that is behind', () => {
-  it('gets no write at once until it has caught up', async () => {
+  it('gets no immediate writes until it has caught up', async () => {
     const disk = new SlowDisk()
     disk.isBehind = true
     disk.write()
@@ -151,7 +151,7 @@ describe('a disk that is behind', () => {
     expect(disk.write()).toBe(true)
   })
 
-  it('is looked at now and then, while there are writes, and once at a time', async () => {
+  it('is checked periodically during writes, one check at a time', async () => {
     const disk = new SlowDisk()
     for (let index = 0; index < 1000; index++) {
       disk.write()
@@ -167,7 +167,7 @@ describe('a disk that is behind', () => {
     expect(disk.write()).toBe(false)
   })
 
-  it('is looked at sooner where much is written, also by the pool', async () => {
+  it('is checked sooner after large writes, including those of the thread pool', async () => {
     const disk = new SlowDisk()
     for (let index = 0; index < 10; index++) {
       disk.write(0, 4 * 1024 * 1024)
@@ -177,7 +177,7 @@ describe('a disk that is behind', () => {
     expect(disk.looks).toBe(10)
   })
 
-  it('gets none while no look at it comes to an end', () => {
+  it('gets no immediate writes while a check hangs', () => {
     const disk = new SlowDisk()
     disk.answer = () => new Promise(() => undefined)
     expect(disk.write()).toBe(true)
@@ -186,7 +186,7 @@ describe('a disk that is behind', () => {
     expect(disk.write(10_000)).toBe(false)
   })
 
-  it('is told by slow writes alone where the system does not tell', async () => {
+  it('is not assumed if the system has no dirty page statistics', async () => {
     const disk = new SlowDisk()
     disk.answer = () => Promise.reject(new Error('ENOENT'))
     disk.write()

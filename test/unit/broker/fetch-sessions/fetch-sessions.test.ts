@@ -22,7 +22,7 @@ function sessionsOf(slots: number, partitionsMax?: number): FetchSessions {
   return new FetchSessions({ slots: () => slots, random, partitionsMax: partitionsMax ?? 1000 })
 }
 
-it('a session in use gives way to a larger one alone, and not soon', () => {
+it('an active session is evicted only by a larger one, and only after two minutes', () => {
   const sessions = sessionsOf(1)
   const first = sessions.keep(sessionOf(2), owner, 0)
   expect(first).toBeGreaterThan(0)
@@ -36,7 +36,7 @@ it('a session in use gives way to a larger one alone, and not soon', () => {
   expect([sessions.count, sessions.partitionCount, sessions.evictedCount]).toEqual([1, 3, 1])
 })
 
-it('one that nobody has used for long gives way to any', () => {
+it('a session idle for over two minutes is evicted by any new one', () => {
   const sessions = sessionsOf(2)
   const [idle, used] = [5, 5].map((size) => sessions.keep(sessionOf(size), owner, 0))
   sessions.resume({ sessionId: used ?? 0, sessionEpoch: 1 }, owner, safeMs)
@@ -46,7 +46,7 @@ it('one that nobody has used for long gives way to any', () => {
   expect(sessions.resume({ sessionId: used ?? 0, sessionEpoch: 2 }, owner, safeMs)).not.toBe(error)
 })
 
-it('no more partitions are kept than there may be, nor any without slots', () => {
+it('no session is kept beyond the partition limit, or without slots', () => {
   const sessions = sessionsOf(10, 5)
   expect(sessions.keep(sessionOf(6), owner, 0)).toBe(0)
   expect(sessions.keep(sessionOf(3), owner, 0)).toBeGreaterThan(0)

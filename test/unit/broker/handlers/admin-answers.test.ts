@@ -16,7 +16,7 @@ const answers = await play((...asked) => node.ask(...asked), { brokerPort })
 await node.close()
 
 describe('admin answers', () => {
-  it('are recorded for the scenario as it is', () => {
+  it('were recorded for the current scenario', () => {
     const steps = recorded.map(({ title, api, version, request }) => ({
       title,
       api,
@@ -26,7 +26,7 @@ describe('admin answers', () => {
     expect(steps).toEqual(JSON.parse(JSON.stringify(adminScenario)))
   })
 
-  it('have differences from Kafka only in steps that there are', () => {
+  it('list known differences from Kafka only for existing steps', () => {
     const titles = adminScenario.map(({ title }) => title)
     expect(titles).toEqual(expect.arrayContaining(Object.keys(knownDifferences)))
   })

@@ -32,7 +32,7 @@ const elections = {
 }
 
 describe('a change of the quorum', () => {
-  it('hands the voter on with its directory and its endpoints', async () => {
+  it('passes the voter with its directory id and endpoints to the controller', async () => {
     const asked: unknown[] = []
     node = await withController({
       addVoter: async (added) => void asked.push(added),
@@ -53,7 +53,7 @@ describe('a change of the quorum', () => {
     ])
   })
 
-  it('is refused in the words of the quorum', async () => {
+  it('returns the controller’s error code and message', async () => {
     const refuse = () => Promise.reject(new ControllerError('DUPLICATE_VOTER', 'it votes already'))
     node = await withController({ addVoter: refuse, removeVoter: refuse })
     const refused = { errorCode: errorCodes.DUPLICATE_VOTER, errorMessage: 'it votes already' }
@@ -61,7 +61,7 @@ describe('a change of the quorum', () => {
     expect(await node.ask('removeRaftVoter', 0, voter)).toMatchObject(refused)
   })
 
-  it('reaches no quorum when it names another cluster', async () => {
+  it('is refused with INCONSISTENT_CLUSTER_ID if it names another cluster', async () => {
     node = await withController({})
     const astray = { ...voter, clusterId: 'anotherClusterAltogeth' }
     const refused = { errorCode: errorCodes.INCONSISTENT_CLUSTER_ID }
@@ -71,7 +71,7 @@ describe('a change of the quorum', () => {
 })
 
 describe('DescribeQuorum', () => {
-  it('says where controllers are reached, as they have told it themselves', async () => {
+  it('returns the endpoints that the controllers registered', async () => {
     node = await startLocalNode()
     await node.controller.registerController({
       nodeId: 1,
@@ -87,7 +87,7 @@ describe('DescribeQuorum', () => {
     })
   })
 
-  it('says so when no controller can be asked', async () => {
+  it('returns NOT_CONTROLLER if there is no active controller', async () => {
     const refuse = () => Promise.reject(new ControllerError('NOT_CONTROLLER', 'nobody leads'))
     node = await withController({ describeQuorum: refuse })
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
@@ -100,7 +100,7 @@ describe('DescribeQuorum', () => {
 })
 
 describe('a request that the controller refuses as a whole', () => {
-  it('is answered so, and by version 0 of ElectLeaders for each partition', async () => {
+  it('returns that error, per partition in version 0 of ElectLeaders', async () => {
     const refuse = () => Promise.reject(new ControllerError('NOT_CONTROLLER', 'not here'))
     node = await withController({
       electLeaders: refuse,
@@ -134,7 +134,7 @@ describe('a request that the controller refuses as a whole', () => {
     expect(await node.ask('unregisterBroker', 0, { brokerId: 1 })).toMatchObject(refused)
   })
 
-  it('is told to have timed out when the time that it gave is over', async () => {
+  it('gets REQUEST_TIMED_OUT if the controller does not answer in time', async () => {
     const expired = {
       schedule: (_delayMs: number, action: () => void) => {
         action()
@@ -155,7 +155,7 @@ describe('a request that the controller refuses as a whole', () => {
 })
 
 describe('UpdateFeatures', () => {
-  it('takes the permission to downgrade of version 0 for a safe downgrade', async () => {
+  it('maps allowDowngrade of version 0 to a safe downgrade', async () => {
     const asked: unknown[] = []
     node = await withController({
       async updateFeatures(request) {

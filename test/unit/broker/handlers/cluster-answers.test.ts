@@ -23,7 +23,7 @@ const answers = await playScenario(clusterScenario, {
 await cluster.close()
 
 describe('cluster answers', () => {
-  it('are recorded for the scenario as it is', () => {
+  it('were recorded for the current scenario', () => {
     const steps = recorded.map(({ title, api, version, request }) => ({
       title,
       api,
@@ -34,7 +34,7 @@ describe('cluster answers', () => {
     expect(steps).toEqual(JSON.parse(JSON.stringify(asked)))
   })
 
-  it('have differences from Kafka only in steps that there are', () => {
+  it('list known differences from Kafka only for existing steps', () => {
     const titles = recorded.map(({ title }) => title)
     expect(titles).toEqual(expect.arrayContaining(Object.keys(clusterDifferences)))
   })

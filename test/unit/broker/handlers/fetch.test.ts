@@ -118,7 +118,7 @@ function fetchingFrom(records: Buffer, time: FakeTime, asked: Asked = {}) {
 /** Runs pending work that does not wait for a timer. */
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
-describe('a fetch of what compaction has emptied', () => {
+describe('a fetch of a batch that compaction has emptied', () => {
   it('is answered after half a second, and not at once', async () => {
     const time = new FakeTime()
     const records = emptyBatch()
@@ -133,7 +133,7 @@ describe('a fetch of what compaction has emptied', () => {
     expect(await answer).toBe(records)
   })
 
-  it('is answered with the next record', async () => {
+  it('is answered as soon as a new record arrives', async () => {
     const time = new FakeTime()
     const { answer, log, listeners } = fetchingFrom(emptyBatch(), time)
     await settled()
@@ -144,7 +144,7 @@ describe('a fetch of what compaction has emptied', () => {
 })
 
 describe('a fetch that waits', () => {
-  it('waits for the topics that it may read, whatever others it names', async () => {
+  it('waits for the authorized topics even if it also names an unauthorized one', async () => {
     const time = new FakeTime()
     const { answer, log, listeners } = fetchingFrom(Buffer.alloc(0), time, { withRefused: true })
     let isAnswered = false
@@ -156,7 +156,7 @@ describe('a fetch that waits', () => {
     expect(await answer).toBe(log.records)
   })
 
-  it('reads nothing before enough is there, however often a little comes', async () => {
+  it('does not read the log until minBytes are available', async () => {
     const time = new FakeTime()
     const batch = batchOf(['one'])
     const { answer, log, listeners } = fetchingFrom(batch, time, { minBytes: 500 })
@@ -170,7 +170,7 @@ describe('a fetch that waits', () => {
     expect(log.reads).toBe(1)
   })
 
-  it('holds no memory for what there is too little of', async () => {
+  it('holds no memory while less than minBytes is available', async () => {
     const time = new FakeTime()
     const { answer, log, memory } = fetchingFrom(batchOf(['one']), time, { minBytes: 1000 })
     await settled()
@@ -183,7 +183,7 @@ describe('a fetch that waits', () => {
 
 describe('a fetch of a session', () => {
   // A fetch was authorized for its own topics, not for those that the next fetch adds.
-  it('is refused once the next one has begun, also when the session was given up', async () => {
+  it('is refused once the next one has begun, even if the session was closed', async () => {
     const fetchSessions = new FetchSessions({ slots: () => 10, random: () => 0.5 })
     const time = new FakeTime()
     const services = {

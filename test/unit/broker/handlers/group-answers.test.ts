@@ -75,14 +75,14 @@ function compared(name: string, answer: unknown): unknown {
 }
 
 describe('answers about groups', () => {
-  it('are recorded for the scenario as it is', () => {
+  it('were recorded for the current scenario', () => {
     const steps = recorded.map(({ title, client, api, version, request }) => {
       return { title, client, api, version, request }
     })
     expect(steps).toEqual(JSON.parse(JSON.stringify(groupScenario)))
   })
 
-  it('have differences from Kafka only in steps that there are', () => {
+  it('list known differences from Kafka only for existing steps', () => {
     const names = groupScenario.map(({ api, title }) => `${api} ${title}`)
     expect(names).toEqual(expect.arrayContaining(Object.keys(differences)))
   })

@@ -38,7 +38,7 @@ async function groupsInService(): Promise<void> {
 }
 
 describe('FindCoordinator', () => {
-  it('makes __consumer_offsets when it is first asked, and answers at once', async () => {
+  it('creates __consumer_offsets on the first request, and answers at once', async () => {
     node = await startLocalGroups(['offsets.topic.num.partitions=7'])
     expect(await find(3)).toMatchObject({ errorCode: errorCodes.NONE, nodeId: 1 })
     const topic = node.controller.image().topicsByName.get(offsetsTopic)
@@ -57,7 +57,7 @@ describe('FindCoordinator', () => {
     }
   })
 
-  it('waits for a coordinator that is loading, and looks for it seldom', async () => {
+  it('waits for a coordinator that is loading, and polls it rarely', async () => {
     node = await startLocalGroups([])
     const { groups, services, time, writer } = node
     Object.assign(services, { clock: time, timers: time })
@@ -77,7 +77,7 @@ describe('FindCoordinator', () => {
     expect(looks.mock.calls.length).toBeLessThan(20)
   })
 
-  it('says why it cannot be made', async () => {
+  it('says why __consumer_offsets cannot be created', async () => {
     node = await startLocalGroups(['offsets.topic.num.partitions=10001'])
     const answer = (await find(4)) as { coordinators: { errorMessage: string }[] }
     expect(answer).toMatchObject({
@@ -89,7 +89,7 @@ describe('FindCoordinator', () => {
     expect(await find(0)).toMatchObject({ errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE })
   })
 
-  it('finds none where the leader has no listener that the client came by', async () => {
+  it('finds no coordinator if the leader lacks the client’s listener', async () => {
     node = await startLocalGroups([])
     expect(await find(3, 0, 'INTERNAL')).toMatchObject({
       errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE,
@@ -98,7 +98,7 @@ describe('FindCoordinator', () => {
   })
 })
 
-describe('OffsetFetch from a broker that does not keep the group', () => {
+describe('OffsetFetch at a broker that is not the coordinator', () => {
   const topics = [{ name: 't', partitionIndexes: [0, 1] }]
   const notCoordinator = errorCodes.NOT_COORDINATOR
 
@@ -117,7 +117,7 @@ describe('OffsetFetch from a broker that does not keep the group', () => {
     })
   })
 
-  it('has it once from version 2 on', async () => {
+  it('has a top-level error from version 2 on', async () => {
     node = await startLocalGroups([])
     expect(await ask('offsetFetch', 2, { groupId: 'g', topics: null })).toMatchObject({
       errorCode: notCoordinator,
@@ -125,7 +125,7 @@ describe('OffsetFetch from a broker that does not keep the group', () => {
     })
   })
 
-  it.each([8, 9, 10])('has it for the group in version %i', async (version) => {
+  it.each([8, 9, 10])('has a group-level error in version %i', async (version) => {
     node = await startLocalGroups([])
     const groups = [{ groupId: 'g', topics: null }]
     expect(await ask('offsetFetch', version, { groups })).toMatchObject({
@@ -141,7 +141,7 @@ describe('OffsetCommit', () => {
     committedMetadata: '',
   })
 
-  it('tells every partition that another broker keeps the group', async () => {
+  it('returns NOT_COORDINATOR for existing partitions at another broker', async () => {
     await groupsInService()
     node.groups.led.onResigned(node.groups.led.partitionFor('g'))
     const topics = [{ name: 't', partitions: [partition(0), partition(9)] }]
@@ -158,7 +158,7 @@ describe('OffsetCommit', () => {
     })
   })
 
-  it('stores the id of a topic that was committed for by its name', async () => {
+  it('stores the topic id for a commit by topic name', async () => {
     await groupsInService()
     const topics = [{ name: 't', partitions: [partition(0)] }]
     await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
@@ -169,7 +169,7 @@ describe('OffsetCommit', () => {
     )
   })
 
-  it('takes a topic that is named twice', async () => {
+  it('accepts a topic that is named twice', async () => {
     await groupsInService()
     const topics = [
       { name: 't', partitions: [partition(0)] },
@@ -192,7 +192,7 @@ describe('OffsetCommit', () => {
 it.each([
   ['offsetCommit', 8, {}],
   ['txnOffsetCommit', 3, { transactionalId: 'x', producerId: 1, producerEpoch: 0 }],
-] as const)('%s answers 50,000 rows of one topic in one, and soon', async (api, version, rest) => {
+] as const)('%s merges 50,000 rows of one topic quickly', async (api, version, rest) => {
   await groupsInService()
   Object.assign(node.services, { replicas: { leader: () => 'NOT_LEADER_OR_FOLLOWER' } })
   // A quadratic merge of these rows would take minutes.
@@ -207,7 +207,7 @@ it.each([
   ])
 })
 
-it('OffsetFetch leaves out of all topics by id those that are gone', async () => {
+it('OffsetFetch of all topics omits deleted topics in version 10, which uses ids', async () => {
   await groupsInService()
   const topics = [
     { name: 't', partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }] },
@@ -224,7 +224,7 @@ it('OffsetFetch leaves out of all topics by id those that are gone', async () =>
   })
 })
 
-it('OffsetFetch tells no leader epoch that the partition has not reached', async () => {
+it('OffsetFetch returns -1 for a leader epoch that the partition has not reached', async () => {
   await groupsInService()
   const offset = { partitionIndex: 0, committedOffset: 2_068, committedMetadata: '' }
   const partitions = [{ ...offset, committedLeaderEpoch: 10 }]

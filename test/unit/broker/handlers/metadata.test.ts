@@ -77,7 +77,7 @@ describe('Metadata', () => {
     expect(node.controller.image().topicsByName.size).toBe(0)
   })
 
-  it('gives internal topics that it makes their own settings', async () => {
+  it('auto-creates internal topics with their own settings', async () => {
     node = await startLocalNode({ overrides: ['offsets.topic.num.partitions=7'] })
     await ask(12, [{ name: '__consumer_offsets' }], true)
     const image = node.controller.image()
@@ -85,14 +85,14 @@ describe('Metadata', () => {
     expect(image.configs.get('topic:__consumer_offsets')?.get('cleanup.policy')).toBe('compact')
   })
 
-  it('answers many for the same missing topic with one topic made', async () => {
+  it('creates one topic for concurrent requests for the same missing topic', async () => {
     node = await startLocalNode()
     const asked = Array.from({ length: 20 }, () => ask(12, [{ name: 'wanted' }], true))
     await Promise.all(asked)
     expect([...node.controller.image().topicsByName.keys()]).toEqual(['wanted'])
   })
 
-  it('tells of the topics that there are while no controller makes the others', async () => {
+  it('returns the existing topics when auto-creation of another times out', async () => {
     const time = new FakeTime()
     const createTopics = () => new Promise<never>(() => {})
     const controller = { createTopics } as unknown as Services['controller']
@@ -119,7 +119,7 @@ describe('Metadata', () => {
     expect(later.brokers).toMatchObject([{ nodeId: 1 }])
   })
 
-  it('before version 6 takes a leader without the listener for none', async () => {
+  it('reports a leader without the listener as unavailable before version 6', async () => {
     node = await startLocalNode({
       services: { metadata: () => withSecondBroker({ endpoints: [] })() },
     })

@@ -137,7 +137,7 @@ class Member {
 }
 
 describe('a member of a share group', () => {
-  it('is given records, and says what became of them with its next fetch', async () => {
+  it('acquires records, and acknowledges them with its next fetch', async () => {
     const { partition, connect, persister } = await openGroup()
     await partition.produce(3)
     const member = connect()
@@ -156,7 +156,7 @@ describe('a member of a share group', () => {
     expect((await fetching).acquired).toEqual([[0, 1]])
   })
 
-  it('is answered with nothing when its time is over', async () => {
+  it('gets an empty response after maxWaitMs', async () => {
     const { connect, time } = await openGroup()
     const member = connect()
     const fetching = member.fetch({ maxWaitMs: 500 })
@@ -170,7 +170,7 @@ describe('a member of a share group', () => {
     expect((await again).row).toBeUndefined()
   })
 
-  it('is answered when its acknowledgements are stored, whether or not there is more', async () => {
+  it('is answered once its acknowledgements are stored, even without new records', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(1)
     const member = connect()
@@ -208,7 +208,7 @@ describe('a member of a share group', () => {
   })
 
   // KAFKA-19015
-  it('frees its records at once when its connection closes', async () => {
+  it('releases its records at once when its connection closes', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(2)
     const [first, second] = [connect(), connect()]
@@ -221,7 +221,7 @@ describe('a member of a share group', () => {
   })
 
   // KAFKA-17396
-  it('frees its records before its last request is answered', async () => {
+  it('releases its records before the request that closes its session returns', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(2)
     const [first, second] = [connect(), connect()]
@@ -234,7 +234,7 @@ describe('a member of a share group', () => {
   })
 
   // KAFKA-18164
-  it('counts one request once, whatever it holds', async () => {
+  it('advances its session epoch once per request, with or without acks', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(1)
     const member = connect()
@@ -247,7 +247,7 @@ describe('a member of a share group', () => {
   })
 
   // KAFKA-18164
-  it('keeps what it has when it begins anew by the same connection', async () => {
+  it('keeps its records when it reopens its session on the same connection', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(1)
     const member = connect()
@@ -258,13 +258,13 @@ describe('a member of a share group', () => {
   })
 
   // KAFKA-18164
-  it('begins no session with acknowledgements', async () => {
+  it('cannot open a session with acknowledgements', async () => {
     const member = (await openGroup()).connect()
     expect((await member.fetch({ acks: [ack('accept', 0)] })).error).toBe('INVALID_REQUEST')
     expect(await member.acknowledge([])).toBe('INVALID_SHARE_SESSION_EPOCH')
   })
 
-  it('renews locks, and is given nothing with that', async () => {
+  it('renews locks with isRenewAck, in a fetch that asks for no records', async () => {
     const { partition, connect, time } = await openGroup()
     await partition.produce(1)
     const member = connect()
@@ -308,7 +308,7 @@ describe('a member of a share group', () => {
     expect((await again).acquired).toEqual([[0, 2]])
   })
 
-  it('reads once where there is nothing, and holds no memory while it waits', async () => {
+  it('reads once if the read is empty, and holds no memory while it waits', async () => {
     const { partition, connect, time } = await openGroup()
     await partition.produce(1)
     const nothing = { records: Buffer.alloc(0), nextOffset: 0, abortedTransactions: null }
@@ -325,7 +325,7 @@ describe('a member of a share group', () => {
     await fetching
   })
 
-  it('gets nothing any more by a connection that another has taken the place of', async () => {
+  it('gets no records on its old connection after it has reconnected', async () => {
     const { partition, connect } = await openGroup()
     const [old, next] = [connect(), connect()]
     const { memberId } = old
@@ -338,7 +338,7 @@ describe('a member of a share group', () => {
     expect((await forgotten).acquired).toEqual([])
   })
 
-  it('is told of a new leader, who goes on where the last one was', async () => {
+  it('is told of a leader change, and resumes from the stored state', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(4)
     const member = connect()
@@ -353,7 +353,7 @@ describe('a member of a share group', () => {
     expect(acquired).toEqual([[1, 3]])
   })
 
-  it('gets nothing from a leader that may have a successor', async () => {
+  it('gets no records from a leader that may have been replaced', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(1)
     const member = connect()
@@ -368,7 +368,7 @@ describe('a member of a share group', () => {
   })
 
   // KAFKA-20736
-  it('waits where there are too many sessions, and one whose partitions moved gives way', async () => {
+  it('is refused at the session limit, until another session’s partitions move', async () => {
     const { partition, connect, time, limits } = await openGroup()
     await partition.produce(1)
     limits.sessions = 1
@@ -384,7 +384,7 @@ describe('a member of a share group', () => {
     expect((await next.fetch()).error).toBe('NONE')
   })
 
-  it('has no session by a connection that closed before its request was looked at', async () => {
+  it('gets no session if its connection closed before the request was handled', async () => {
     const { connect, time, sharePartitions } = await openGroup()
     const member = connect()
     member.disconnect()
@@ -395,7 +395,7 @@ describe('a member of a share group', () => {
     expect(sharePartitions.sessions.count).toBe(0)
   })
 
-  it('is told which topic it may not read any more, and finishes nothing of it', async () => {
+  it('can neither fetch nor acknowledge a topic once it loses authorization', async () => {
     const { partition, connect } = await openGroup()
     await partition.produce(1)
     const member = connect()
@@ -407,7 +407,7 @@ describe('a member of a share group', () => {
     expect(await member.acknowledge([ack('accept', 0)])).toBe('NONE')
   })
 
-  it('is refused while share.version is off, and without a proper id', async () => {
+  it('is refused while share.version is 0, or with an invalid member or group id', async () => {
     const { connect, image } = await openGroup()
     const member = connect()
     const asked = { memberId: 'x'.repeat(37) }
@@ -420,7 +420,7 @@ describe('a member of a share group', () => {
 })
 
 describe('a share group', () => {
-  it('that has no state is noted, once for all that its members ask', async () => {
+  it('without stored state is reported once, however often members fetch', async () => {
     const { connect, persister, refusals, time } = await openGroup()
     vi.spyOn(persister, 'read').mockResolvedValue('INVALID_REQUEST')
     const member = connect()
@@ -433,7 +433,7 @@ describe('a share group', () => {
     expect(refusals).toEqual(['INVALID_REQUEST'])
   })
 
-  it('begins where its config says, and stays there before anything is finished', async () => {
+  it('starts at its configured offset reset, and stores that offset at once', async () => {
     const { partition, connect, persister } = await openGroup({ offsetReset: { type: 'latest' } })
     await partition.produce(5)
     const member = connect()
@@ -444,7 +444,7 @@ describe('a share group', () => {
     expect((await fetching).acquired).toEqual([[5, 5]])
   })
 
-  it('is stored by one write at a time, which takes all that has gathered', async () => {
+  it('has one state write in flight, and batches acknowledgements in the next', async () => {
     const { partition, connect, persister, sharePartitions } = await openGroup()
     await partition.produce(10)
     const member = connect()

@@ -85,14 +85,14 @@ it.each([
   },
 )
 
-it('names each of them once, and before names that are not valid', async () => {
+it('lists each internal topic once, and reports them before invalid names', async () => {
   const names = ['__consumer_offsets', 'words', 'a b', '__transaction_state']
   expect(
     await join({ sourceTopics: names, repartitionSinkTopics: ['__consumer_offsets'] }),
   ).toMatchObject(prohibited('__consumer_offsets,__transaction_state'))
 })
 
-it('refuses names that no topic may have, wherever they are', async () => {
+it('refuses invalid topic names anywhere in the topology', async () => {
   expect(
     await join(
       { sourceTopics: ['words', 'a b'], repartitionSinkTopics: ['..'] },
@@ -104,12 +104,12 @@ it('refuses names that no topic may have, wherever they are', async () => {
   ).toMatchObject(invalid(`a b,..,${'x'.repeat(250)}`))
 })
 
-it('judges names before anything else that is wrong with the request', async () => {
+it('validates topic names before the rest of the request', async () => {
   const topology = { epoch: 1, subtopologies: [{ ...subtopology, sourceTopics: ['a b'] }] }
   expect(await beat({ memberId: '', memberEpoch: 5, topology })).toMatchObject(invalid('a b'))
 })
 
-it('lets names pass that only look alike, and beats without a topology', async () => {
+it('accepts names that only resemble internal ones, and a null topology', async () => {
   const alike = ['__consumer_offsets-app', '_transaction_state', 'words.v1-2']
   expect(await join({ sourceTopics: alike })).toMatchObject(asked)
   expect(await beat({ memberEpoch: 5, topology: null })).toMatchObject(asked)

@@ -46,7 +46,7 @@ describe('a request that the controller refuses as a whole', () => {
   const refusal = new ControllerError('NOT_CONTROLLER', 'not here')
   const refused = { errorCode: errorCodes.NOT_CONTROLLER, errorMessage: 'not here' }
 
-  it('is answered so for each of its items', async () => {
+  it('returns that error for each of its items', async () => {
     node = await withController(refusing(refusal))
     expect(await node.ask('createTopics', 7, create('a', 'b'))).toMatchObject({
       topics: [
@@ -77,12 +77,12 @@ describe('a request that the controller refuses as a whole', () => {
     }
   })
 
-  it('is not answered when something else went wrong', async () => {
+  it('throws if the error is not a ControllerError', async () => {
     node = await withController(refusing(new TypeError('a bug')))
     await expect(node.ask('createTopics', 7, create('a'))).rejects.toThrow('a bug')
   })
 
-  it('is told to have timed out when the time that it gave is over', async () => {
+  it('gets REQUEST_TIMED_OUT if the controller does not answer in time', async () => {
     const waits: number[] = []
     node = await startLocalNode({
       services: {
@@ -105,7 +105,7 @@ describe('a request that the controller refuses as a whole', () => {
 })
 
 describe('DeleteTopics', () => {
-  it('is refused where delete.topic.enable is off, in the words of the version', async () => {
+  it('is refused if delete.topic.enable is off, with the version’s error code', async () => {
     node = await startLocalNode({ overrides: ['delete.topic.enable=false'] })
     expect(await node.ask('deleteTopics', 6, remove('a'))).toMatchObject({
       responses: [{ name: 'a', errorCode: errorCodes.TOPIC_DELETION_DISABLED }],
@@ -116,7 +116,7 @@ describe('DeleteTopics', () => {
     })
   })
 
-  it('leaves internal topics alone, by name and by id', async () => {
+  it('refuses to delete internal topics, by name or by id', async () => {
     node = await startLocalNode()
     await node.ask('createTopics', 7, create('__consumer_offsets', 'mine'))
     const topicId = node.controller.image().topicsByName.get('__consumer_offsets')?.id ?? ''
@@ -134,7 +134,7 @@ describe('DeleteTopics', () => {
 })
 
 describe('dynamic broker configs', () => {
-  it('take effect at once, of one broker before those of all', async () => {
+  it('take effect at once, and a per-broker value overrides the cluster default', async () => {
     node = await startLocalNode()
     const set = (resourceName: string, value: string) =>
       node.ask('incrementalAlterConfigs', 1, {

@@ -72,7 +72,7 @@ function due(
 }
 
 describe('the index of a hold log', () => {
-  it('gives what is due by its time, and then by its offset', () => {
+  it('returns due records ordered by due time, then by offset', () => {
     add([{ 'x-delay-ms': 50 }, { 'x-deliver-at': 1_020 }, {}, { 'x-deliver-at': 1_050 }])
     expect(due(1_019)).toEqual([[2, 0]])
     expect(due(1_050)).toEqual([
@@ -84,7 +84,7 @@ describe('the index of a hold log', () => {
     expect(index.nextDueMs(1_020)).toBe(1_050)
   })
 
-  it('lets a later record replace one of its name, and a cancel remove it', () => {
+  it('replaces a record by a later one with its x-delay-id, and removes it on cancel', () => {
     add([
       { 'x-delay-ms': 50, 'x-delay-id': 'a' },
       { 'x-delay-ms': 50, 'x-delay-id': 'b' },
@@ -95,7 +95,7 @@ describe('the index of a hold log', () => {
     expect(index).toMatchObject({ pending: 1, cancelled: 2, firstOffset: 2 })
   })
 
-  it('takes what is on its way out of the order until that has ended', () => {
+  it('does not return records as due while their delivery is in flight', () => {
     add([{ 'x-delay-ms': 5, 'x-delay-id': 'a' }, { 'x-delay-ms': 6 }, { 'x-delay-ms': 7 }])
     journal(part([0, 1]))
     expect(due(9_999)).toEqual([[2, 1_007]])
@@ -137,7 +137,7 @@ describe('the index of a hold log', () => {
     expect(due(9_999)).toHaveLength(2)
   })
 
-  it('leaves out what goes to a busy partition', () => {
+  it('omits records for a busy partition', () => {
     const records = ['a', 'b', 'c', 'd', 'e'].map((key) => ({ key: Buffer.from(key), value: null }))
     fold(index, encodeBatch(records), folding)
     const [even, odd] = [due(1, [1]), due(1, [0])]
@@ -146,7 +146,7 @@ describe('the index of a hold log', () => {
     expect(due(1)).toHaveLength(5)
   })
 
-  it('is there after the process was killed, and not after the machine was', () => {
+  it('survives a killed process, but not a machine restart without a clean close', () => {
     add([{ 'x-delay-ms': 5 }])
     const { position } = index
     // The files that a killed process leaves: the index and its write-ahead log.
@@ -162,7 +162,7 @@ describe('the index of a hold log', () => {
     next.close()
   })
 
-  it('asks about half messages in time and not for ever, until they are decided on', () => {
+  it('schedules a limited number of checks for undecided half messages', () => {
     const questionsDue = (nowMs: number) => due(nowMs, [], true)
     add([{ 'x-half-id': 'a' }, { 'x-half-id': 'b' }, { 'x-half-id': 'c' }])
     expect([due(9_999), questionsDue(1_059)]).toEqual([[], []])
@@ -187,7 +187,7 @@ describe('the index of a hold log', () => {
     ])
   })
 
-  it('delivers a message that was committed after a question about it was planned', () => {
+  it('delivers a half message that was committed after its check was planned', () => {
     add([{ 'x-half-id': 'a' }, { 'x-half-commit': 'a' }])
     ask([0], 1_060)
     expect(due(9_999)).toEqual([[0, 0]])
@@ -198,7 +198,7 @@ describe('the index of a hold log', () => {
     expect(index).toMatchObject({ pending: 0, firstOffset: null })
   })
 
-  it('forgets what the log no longer has', () => {
+  it('forgets records below the log start offset', () => {
     add([{ 'x-delay-ms': 5 }, { 'x-delay-ms': 6 }])
     index.forgetBefore(1)
     expect(index).toMatchObject({ pending: 1, firstOffset: 1 })
@@ -214,7 +214,7 @@ describe('the index of a hold log', () => {
     found.close()
   })
 
-  it('is made anew once it turns out to be damaged', () => {
+  it('is recreated once it turns out to be damaged', () => {
     const path = join(directory, 'damaged.index')
     const made = new HoldIndex(path, 'one')
     const records = Array.from({ length: 2_000 }, () => ({ key: null, value: null }))
@@ -266,7 +266,7 @@ describe('the backlog of a stalled partition', () => {
     [0, 50],
     [50, 0],
     [50, 50],
-  ])('due at %i is passed once, while records due at %i go on', (backlogMs, dueMs) => {
+  ])('due at %i is scanned once, while records due at %i are delivered', (backlogMs, dueMs) => {
     const plan = stalled(backlogMs)
     expect(plan(100, [0])).toEqual({ offsets: [], rows: backlog })
     for (let offset = backlog; offset < backlog + 3; offset++) {
@@ -279,7 +279,7 @@ describe('the backlog of a stalled partition', () => {
     expect(plan(100, []).offsets[0]).toBe(0)
   })
 
-  it('is not passed again for each of its own parts when the partition recovers', () => {
+  it('is not scanned again for each of its parts when the partition recovers', () => {
     const plan = stalled(50)
     plan(100, [0])
     for (const first of [0, 100, 200]) {

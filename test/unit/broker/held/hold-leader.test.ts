@@ -80,7 +80,7 @@ function lead(indexes: HoldIndexes, commit?: Promise<null>) {
   return { leader, delivered, finishRead, timers, destinations, reads }
 }
 
-it('delivers all of a part that the leadership before was still reading', async () => {
+it('delivers a whole part that the previous leadership was still reading', async () => {
   const indexes = new HoldIndexes('boot')
   const before = lead(indexes)
   await before.finishRead(0)

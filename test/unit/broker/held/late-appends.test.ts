@@ -106,7 +106,7 @@ it('keeps its producer id if every attempt was answered', async () => {
   expect(nextProducerId).toHaveBeenCalledOnce()
 })
 
-it('delivers a record once whose journal entry is still queued at the start', async () => {
+it('delivers a record only once if its journal entry is still queued at the start', async () => {
   const { log, feed, target, journal, lead, until } = await openHoldLog()
   await appendAll(log, [batchOf(['a'])])
   await feed.catchUp()

@@ -61,7 +61,7 @@ it('returns any records of any batches in the order of the part', async () => {
   await fc.assert(property, { numRuns: 40 })
 })
 
-it('reads neighbours of a large batch together, and nothing else of it', async () => {
+it('reads adjacent records of a large batch in one excerpt, not the whole batch', async () => {
   const { log, values } = await holdLog([
     [2, 'none'],
     [200, 'none'],
@@ -89,7 +89,7 @@ it('reads the batch if an excerpt is wrong, and fails if that is damaged, too', 
   await expect(values([7, 8])).rejects.toThrow('damaged')
 })
 
-it('leaves out what was deleted from the log', async () => {
+it('omits records that were deleted from the log', async () => {
   const { log, values } = await holdLog([
     [50, 'none'],
     [50, 'none'],

@@ -28,7 +28,7 @@ function deliver(errors: KafkaErrorName[], exists: boolean) {
 
 const absences = ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'] as const
 
-it.each(absences)('goes on after a lost answer and %s from a stale node', async (absence) => {
+it.each(absences)('retries after a lost response and %s from a stale node', async (absence) => {
   expect(await deliver(['NETWORK_EXCEPTION', absence, absence], true)).toEqual({ lastOffset: 7 })
 })
 
@@ -43,7 +43,7 @@ it('gives up a batch that is too large', async () => {
 it.each([
   ['one leader has expired the producer and the next has not', [-1, 500], [500, -1, 500]],
   ['an unclean election has removed the batch before', [400], [500, 400]],
-])('does not take an older batch for its own where %s', async (_, known, expected) => {
+])('does not mistake an older batch for its own if %s', async (_, known, expected) => {
   const asked: number[] = []
   const targets = new Targets({
     timers: { schedule: () => expect.unreachable() },

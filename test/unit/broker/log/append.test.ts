@@ -38,7 +38,7 @@ function refusal(kafkaError: string) {
 }
 
 describe('an append', () => {
-  it('tells the offsets, and stamps them with the leader epoch into the batch', async () => {
+  it('returns its offsets, and writes base offset and leader epoch into the batch', async () => {
     const log = await open()
     await appendAll(log, [batchOf(['a', 'b'])])
     const batch = batchOf(['c', 'd', 'e'])
@@ -63,7 +63,7 @@ describe('an append', () => {
     expect(log.logEndOffset).toBe(1)
   })
 
-  it('of one turn shares its promise, and one write, with the others', async () => {
+  it('shares one promise and one write with others of its event loop iteration', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk))
     const writes: number[] = []
@@ -80,7 +80,7 @@ describe('an append', () => {
     expect(log.pendingBytes).toBe(0)
   })
 
-  it('that comes during a write goes down with the next, together with the others', async () => {
+  it('that arrives during a write is batched with others into the next write', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk))
     let letGo = (): void => undefined
@@ -127,7 +127,7 @@ describe('an append', () => {
     expect(log.logEndOffset).toBe(2)
   })
 
-  it('that waits for a sync shares it', async () => {
+  it('shares one sync with concurrent appends', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk), { flushMessages: 1 })
     let syncs = 0
@@ -139,7 +139,7 @@ describe('an append', () => {
     expect(syncs).toBe(1)
   })
 
-  it('is synced when flush.messages records have gathered, and not before', async () => {
+  it('is synced after flush.messages records, and not before', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk), { flushMessages: 3 })
     let syncs = 0
@@ -155,7 +155,7 @@ describe('an append', () => {
     expect(counts).toEqual([0, 0, 1, 1, 1, 2, 2])
   })
 
-  it('of a batch that is still being written again waits for the first', async () => {
+  it('that duplicates a batch still being written waits for that write', async () => {
     const log = await open()
     const first = log.append(sequencedBatch({ producerId: 1, sequence: 0 }), client)
     const again = log.append(sequencedBatch({ producerId: 1, sequence: 0 }), client)
@@ -189,7 +189,7 @@ describe('a batch is refused', () => {
     expect(() => log.append(batch, client)).toThrow(refusal('CORRUPT_MESSAGE'))
   })
 
-  it('with CORRUPT_MESSAGE when it is cut short, and INVALID_RECORD when two come', async () => {
+  it('with CORRUPT_MESSAGE if truncated, and INVALID_RECORD if two are sent', async () => {
     const log = await open()
     const batch = batchOf(['a'])
     expect(() => log.append(batch.subarray(0, -1), client)).toThrow(refusal('CORRUPT_MESSAGE'))
@@ -224,14 +224,14 @@ describe('a batch is refused', () => {
   })
 
   it.each([now + 3_600_000, now - 1000, -1])(
-    'not for a time within bounds, or without one: %s',
+    'only for an out-of-bounds timestamp, not for %s',
     async (timestampMs) => {
       const log = await open({ messageTimestampBeforeMaxMs: 1000 })
       await log.append(batchOf(['a'], { timestampMs }), client).written
     },
   )
 
-  it('without a trace: the next one gets the offset', async () => {
+  it('without using up an offset', async () => {
     const log = await open()
     expect(() =>
       log.append(sequencedBatch({ producerId: 1, sequence: 0 }).subarray(0, 70), client),
@@ -276,7 +276,7 @@ describe('compression.type', () => {
     ['lz4', 3],
     ['zstd', 4],
     ['uncompressed', 0],
-  ] as const)('%s makes what is stored so', async (compressionType, id) => {
+  ] as const)('%s is the codec of the stored batch', async (compressionType, id) => {
     const log = await open({ compressionType })
     const source = compressionType === 'gzip' ? 'none' : 'gzip'
     const options = {
@@ -339,7 +339,7 @@ describe('a follower', () => {
     expect(follower.endOffsetForEpoch(1)).toEqual({ epoch: 1, endOffset: 2 })
   })
 
-  it('learns the producers, so that it knows duplicates once it leads', async () => {
+  it('tracks producer state, so that it detects duplicates once it leads', async () => {
     const leader = await open()
     await appendAll(leader, [sequencedBatch({ producerId: 2, sequence: 0, count: 3 })])
     const follower = await open()
@@ -348,7 +348,7 @@ describe('a follower', () => {
     expect(again).toMatchObject({ duplicate: true, baseOffset: 0 })
   })
 
-  it('takes nothing of what has a bad checksum, a hole in time, or half a batch', async () => {
+  it('refuses a bad checksum, a truncated batch, or offsets it already has', async () => {
     const leader = await open()
     await appendAll(leader, [batchOf(['a']), batchOf(['b'])])
     const { records } = await readFrom(leader, 0)

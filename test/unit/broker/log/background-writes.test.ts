@@ -25,7 +25,7 @@ async function open() {
 const valuesOf = async (log: Parameters<typeof readAll>[0]) =>
   (await readAll(log)).map(([, value]) => (value === large ? 'large' : value.slice(0, 20)))
 
-describe('a batch in the background', () => {
+describe('a background append', () => {
   it('is written in slices, and is not readable before the last', async () => {
     const { disk, log } = await open()
     const writes: { bytes: number; end: number }[] = []
@@ -59,7 +59,7 @@ describe('a batch in the background', () => {
     expect(await valuesOf(again)).toEqual(['first', 'later'])
   })
 
-  it('is dropped by a start after a crash between two slices', async () => {
+  it('is dropped by recovery after a crash between two slices', async () => {
     const { disk, log } = await open()
     const crashed = Promise.withResolvers<MemoryDisk>()
     let count = 0

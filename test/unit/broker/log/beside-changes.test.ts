@@ -42,7 +42,7 @@ async function abort(log: PartitionLog, producerId: number, timestampMs: number)
   log.updateHighWatermark(log.logEndOffset)
 }
 
-it('a read names the aborted transactions of records that retention takes meanwhile', async () => {
+it('a read returns the aborted transactions of records deleted during the read', async () => {
   const disk = new MemoryDisk()
   const time = new FakeTime()
   const manager = await openManager(disk, { time })
@@ -61,7 +61,7 @@ it('a read names the aborted transactions of records that retention takes meanwh
   expect(read.abortedTransactions).toEqual([{ producerId: 7, firstOffset: 0 }])
 })
 
-it('a read leaves no position behind for a log that was cut meanwhile', async () => {
+it('a read caches no file position if the log is truncated during the read', async () => {
   const disk = new MemoryDisk()
   const log = await openLog(await openManager(disk))
   await appendAll(log, [batchOf(['a']), batchOf(['b'])])
@@ -78,7 +78,7 @@ it('a read leaves no position behind for a log that was cut meanwhile', async ()
   expect(baseOffset(records, 0)).toBe(4)
 })
 
-it('retention leaves what is appended while it decides', async () => {
+it('retention keeps a segment that is appended to during the check', async () => {
   const disk = new MemoryDisk()
   const time = new FakeTime()
   disk.nowMs = () => time.now

@@ -117,7 +117,7 @@ async function consume(log: PartitionLog, { by, committed = false, maxBytes = 1 
 }
 
 describe('a consumer', () => {
-  it('behind the last record of a cleaned segment is given the next ones', async () => {
+  it('past the last record of a cleaned segment gets the next records', async () => {
     const manager = await openManager(new MemoryDisk())
     const log = await openCompacted(manager)
     await appendAll(log, [
@@ -143,7 +143,7 @@ describe('a consumer', () => {
     expect((await consume(log, { by: 'records' })).values).toEqual(expected)
   })
 
-  it('is given no batch without records between others', async () => {
+  it('gets no empty batch, except as the last of a response', async () => {
     const log = await open()
     const full = (baseOffset: number) => batchOf([`${baseOffset}`], { baseOffset, leaderEpoch: 0 })
     await replicate(log, [
@@ -184,7 +184,7 @@ describe('a consumer', () => {
     expect((await consume(log, { by: 'records' })).values).toEqual(['a', 'b'])
   })
 
-  it('comes through more empty segments than one request may look at', async () => {
+  it('gets past more empty segments than one request may scan', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk), { segmentBytes: 61 })
     const count = 1200
@@ -212,7 +212,7 @@ describe('a consumer', () => {
     expect(reads).toBeLessThan(4)
   })
 
-  it('forgets what it knew of a log that was cut', async () => {
+  it('gets new records where empty batches were before a truncation', async () => {
     const log = await open({ segmentBytes: 100 })
     await replicate(log, [emptied(0, 1), emptied(1, 1), emptied(2, 1)])
     await read(log, 0)
@@ -221,7 +221,7 @@ describe('a consumer', () => {
     expect((await consume(log, { by: 'records' })).values).toEqual(['new'])
   })
 
-  it('of committed records is led past aborted ones, and loses none of their producer', async () => {
+  it('with read_committed skips aborted records, but no committed ones', async () => {
     const log = await open({ segmentBytes: 300 })
     const transactional = (sequence: number) =>
       sequencedBatch({ producerId: 7, sequence, isTransactional: true })
@@ -241,12 +241,12 @@ describe('a consumer', () => {
   })
 })
 
-describe('offsets by time', () => {
+describe('offsets by timestamp', () => {
   const base = 1_700_000_000_000
   const batch = (baseOffset: number, ms: number) =>
     batchOf([`${baseOffset}`], { baseOffset, leaderEpoch: 0, timestampMs: base + ms })
 
-  it('are those of records, where compaction has left batches without any', async () => {
+  it('skip batches that compaction has emptied', async () => {
     for (const segmentBytes of [100, 1 << 20]) {
       const log = await open({ segmentBytes })
       await replicate(log, [
@@ -292,7 +292,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('all consumers', () => {
-  it('see the same, however they move on and whatever was cleaned', async () => {
+  it('read the same records, whether they advance by record or by batch', async () => {
     const property = fc.asyncProperty(
       fc.array(step, { maxLength: 40 }),
       fc.constantFrom(1, 200, 1 << 20),

@@ -29,7 +29,7 @@ const afterKill = (disk: MemoryDisk) => openManager(disk.afterCrash('process', (
 const recreated = (manager: LogManager) => manager.getOrCreate('events', otherTopicId, 0, logConfig)
 
 describe('after kill -9', () => {
-  it('a topic that was made again has all its records', async () => {
+  it('a recreated topic has all its records', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     const first = await openLog(manager)
@@ -40,7 +40,7 @@ describe('after kill -9', () => {
     expect(ends(await recreated(await afterKill(disk)))).toEqual([0, 10])
   })
 
-  it('so has one whose former self was deleted before an earlier kill', async () => {
+  it('a topic recreated after a deletion and an earlier kill has all its records', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     const first = await openLog(manager)
@@ -52,7 +52,7 @@ describe('after kill -9', () => {
     expect(ends(await recreated(await afterKill(between)))).toEqual([0, 10])
   })
 
-  it('a follower that began anew at a lower offset begins there', async () => {
+  it('a follower that was fully truncated to a lower offset starts there', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk))
     await put(log, 20)
@@ -62,7 +62,7 @@ describe('after kill -9', () => {
     expect(ends(await openLog(await afterKill(disk)))).toEqual([5, 25])
   })
 
-  it('so does one that was killed right then', async () => {
+  it('a follower killed before it checkpointed a full truncation starts there', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk))
     await put(log, 20)
@@ -78,7 +78,7 @@ describe('after kill -9', () => {
 })
 
 describe('after a loss of power', () => {
-  it('offsets of deleted records are not given again', async () => {
+  it('offsets of deleted records are not reused', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk))
     await put(log, 20)
@@ -91,7 +91,7 @@ describe('after a loss of power', () => {
     expect(ends(again)).toEqual([40, 41])
   })
 
-  it('closed segments have their aborted transactions, however often records are flushed', async () => {
+  it('closed segments keep their aborted transactions with flush.messages=1', async () => {
     const disk = new MemoryDisk()
     const time = new FakeTime()
     const topicConfig = { flushMessages: 1, segmentBytes: 700 }

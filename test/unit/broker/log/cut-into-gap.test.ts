@@ -17,7 +17,7 @@ function batchAt(offset: number, value: string): Buffer {
 it.each([
   ['the first append begins a segment', [large, 'b']],
   ['a later append begins a segment', ['b', large]],
-])('keeps what follows the gap through a crash, if %s', async (_, values) => {
+])('appends after a truncation into a gap survive a crash, if %s', async (_, values) => {
   const disk = new MemoryDisk()
   const log = await openLog(await openManager(disk), config)
   await log.appendAsFollower(Buffer.concat([batchAt(0, 'a'), batchAt(10, 'cut')])).written

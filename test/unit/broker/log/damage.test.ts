@@ -35,7 +35,7 @@ async function reopen(disk: MemoryDisk, config = {}) {
 }
 
 describe('a torn tail', () => {
-  it('is cut after the last whole batch, wherever the file ends', async () => {
+  it('is truncated after the last whole batch, wherever the file ends', async () => {
     const { disk, starts } = await killedLog()
     const size = disk.inode(firstLog).sizeBytes
     for (let cut = starts[8] ?? 0; cut < size; cut++) {
@@ -51,14 +51,14 @@ describe('a torn tail', () => {
     }
   })
 
-  it('is cut where the last batch does not have its checksum', async () => {
+  it('is truncated if the last batch fails its checksum', async () => {
     const { disk, starts } = await killedLog()
     flip(disk, (starts[9] ?? 0) + 70)
     const { manager } = await reopen(disk)
     expect((await openLog(manager)).logEndOffset).toBe(18)
   })
 
-  it('is cut where zeros follow the last batch', async () => {
+  it('is truncated if zeros follow the last batch', async () => {
     const { disk } = await killedLog()
     const file = disk.inode(firstLog)
     file.write(Buffer.alloc(5000), file.sizeBytes)
@@ -69,7 +69,7 @@ describe('a torn tail', () => {
     expect((await readAll(log)).at(-1)).toEqual([20, 'goes on'])
   })
 
-  it('is told with the file and the offset', async () => {
+  it('is logged with the file and the offset', async () => {
     const { disk, starts } = await killedLog()
     disk.inode(firstLog).truncate((starts[9] ?? 0) + 20)
     const { events } = await reopen(disk)
@@ -102,14 +102,14 @@ describe('damage in the middle', () => {
     expect(disk.openFiles, 'open files would keep their space after a repair').toBe(0)
   })
 
-  it('in the base offset, which no checksum covers, is seen by what follows', async () => {
+  it('in the base offset, which no checksum covers, is found at the next batch', async () => {
     const { disk, starts } = await killedLog()
     flip(disk, (starts[4] ?? 0) + 7)
     const { manager } = await reopen(disk)
     expect(manager.damaged[0]?.error).toMatchObject({ position: starts[5] })
   })
 
-  it('in a segment that others follow is refused too', async () => {
+  it('includes damage at the end of a closed segment', async () => {
     const { disk } = await killedLog({ segmentBytes: 400 })
     const file = disk.inode(firstLog)
     flip(disk, file.sizeBytes - 10)
@@ -141,7 +141,7 @@ describe('damage in the middle', () => {
     expect(log.logEndOffset).toBe(0)
   })
 
-  it('that a page is missing is no damage: it never reached the device', async () => {
+  it('does not include a zeroed page, which never reached the device', async () => {
     const disk = new MemoryDisk()
     const log = await openLog(await openManager(disk))
     const batches = Array.from({ length: 30 }, (_, index) =>
@@ -175,7 +175,7 @@ describe('indexes', () => {
     return disk.afterCrash('process', () => 0)
   }
 
-  it.each(['.index', '.timeindex'])('that are missing (%s) are made anew', async (suffix) => {
+  it.each(['.index', '.timeindex'])('that are missing (%s) are rebuilt', async (suffix) => {
     const disk = await cleanLog()
     const paths = disk.files('/data').filter((path) => path.endsWith(suffix))
     expect(paths.length).toBeGreaterThan(2)
@@ -207,7 +207,7 @@ describe('indexes', () => {
     }
   })
 
-  it('whose content is nonsense do not make a read wrong', async () => {
+  it('with corrupt positions do not make a read return the wrong batch', async () => {
     const disk = await cleanLog()
     for (const path of disk.files('/data')) {
       if (path.endsWith('.index')) {

@@ -85,7 +85,7 @@ describe('a write that fails with EIO', () => {
     expect(manager.onlineDirectoryIds).toEqual([second.directoryId])
   })
 
-  it('leaves no clean mark behind in the failed directory', async () => {
+  it('leaves no clean shutdown file in the failed directory', async () => {
     const { disk, manager, log } = await open()
     failing(disk, isLogWrite, 'EIO')
     await expect(log.append(batchOf(['x']), client).written).rejects.toMatchObject(storageError)
@@ -96,7 +96,7 @@ describe('a write that fails with EIO', () => {
 })
 
 describe('a sync that fails', () => {
-  it('acknowledges nothing that waited for it, and is not tried again', async () => {
+  it('acknowledges no append that waited for it, and is not retried', async () => {
     const { disk, log } = await open(0, 1)
     let syncs = 0
     disk.onOperation = ({ kind, path }) => {
@@ -112,7 +112,7 @@ describe('a sync that fails', () => {
     expect(log.logEndOffset).toBe(1)
   })
 
-  it('in a flush asked for takes the directory offline too', async () => {
+  it('in an explicit flush also takes the directory offline', async () => {
     const { disk, log } = await open()
     failing(disk, ({ kind }) => kind === 'sync', 'EIO')
     await expect(log.flush()).rejects.toMatchObject(storageError)
@@ -132,7 +132,7 @@ describe('a read that fails', () => {
 })
 
 describe('a disk that runs full', () => {
-  it('refuses what it has no room for, keeps what was there, and goes on by itself', async () => {
+  it('refuses the append, keeps existing records, and recovers by itself', async () => {
     const { disk, log, time } = await open()
     disk.capacityBytes = disk.usedBytes + 30
     await expect(log.append(batchOf(['x'.repeat(500)]), client).written).rejects.toMatchObject(
@@ -150,7 +150,7 @@ describe('a disk that runs full', () => {
     ])
   })
 
-  it('forgets the sequences of what it refused', async () => {
+  it('forgets the producer sequences of refused batches', async () => {
     const { disk, log, time } = await open()
     await appendAll(log, [sequencedBatch({ producerId: 5, sequence: 0, count: 3 })])
     disk.capacityBytes = disk.usedBytes + 30
@@ -180,7 +180,7 @@ describe('a disk that runs full', () => {
   })
 })
 
-describe('a disk that runs full during upkeep', () => {
+describe('a disk that runs full during background maintenance', () => {
   it('keeps the directory online, and the flush succeeds later', async () => {
     const disk = new MemoryDisk()
     const time = new FakeTime()
@@ -200,7 +200,7 @@ describe('a disk that runs full during upkeep', () => {
     expect(manager.onlineDirectoryIds.length).toBe(1)
   })
 
-  it('and closed with it, is recovered at the next start', async () => {
+  it('or at shutdown leaves the log to be recovered at the next start', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     const log = await openLog(manager, { indexIntervalBytes: 1 })
@@ -218,7 +218,7 @@ describe('a disk that runs full during upkeep', () => {
 })
 
 describe('a disk below its reserve', () => {
-  it('refuses appends before it is full, serves reads, and goes on once there is room', async () => {
+  it('refuses appends before it is full, serves reads, and recovers with free space', async () => {
     const { disk, time, log, manager, events } = await open(10_000)
     disk.capacityBytes = disk.usedBytes + 9000
     time.advance(1500)
@@ -232,7 +232,7 @@ describe('a disk below its reserve', () => {
     expect(manager.full).toBe(false)
   })
 
-  it('looks at once when what was free at the last look is used up', async () => {
+  it('is noticed at once when writes use up the free space of the last check', async () => {
     const { disk, time, log, manager } = await open(10_000)
     disk.capacityBytes = disk.usedBytes + 13_000
     time.advance(1500)
@@ -291,7 +291,7 @@ async function until(condition: () => boolean): Promise<void> {
   }
 }
 
-it('a new topic has nothing of a deleted one whose folder could not be put aside', async () => {
+it('a new topic has no records of a deleted one whose folder could not be renamed', async () => {
   const disk = new MemoryDisk()
   const manager = await openManager(disk)
   await appendAll(await openLog(manager), [batchOf(['old'])])

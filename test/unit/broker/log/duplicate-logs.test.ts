@@ -30,7 +30,7 @@ async function openBoth(disk: MemoryDisk) {
 const names = (disk: MemoryDisk) => disk.files('/').filter((file) => file.endsWith('0.log'))
 
 describe('of two logs of a partition', () => {
-  it('the one that goes on further is served, and a part of it is removed', async () => {
+  it('the longer one is served, and the one that is its prefix is removed', async () => {
     const disk = new MemoryDisk()
     await write(disk, '/a', ['1', '2'])
     await write(disk, '/b', ['1', '2', '3'])
@@ -39,7 +39,7 @@ describe('of two logs of a partition', () => {
     expect(names(disk).filter((file) => file.startsWith('/a/events-0/'))).toEqual([])
   })
 
-  it('the one with other records is kept out of the way', async () => {
+  it('the diverging one with the older epoch is kept as a stray directory', async () => {
     const disk = new MemoryDisk()
     await write(disk, '/a', ['1', '2', 'only here'], 1)
     await write(disk, '/b', ['1'], 2)

@@ -44,7 +44,7 @@ describe.each(['clean stop', 'kill -9'])('a log over restarts (%s)', (kind) => {
     return below.afterCrash('process', () => 0)
   }
 
-  it('is whole with encryption turned on, its key changed, and turned off', async () => {
+  it('stays complete when encryption is turned on, rekeyed, and turned off', async () => {
     let below = new MemoryDisk()
     const expected: string[] = []
     const runs: [string, Keys, boolean][] = [
@@ -68,7 +68,7 @@ describe.each(['clean stop', 'kill -9'])('a log over restarts (%s)', (kind) => {
   it.each<[string, Keys]>([
     ['all keys are gone', null],
     ['its key is gone', ['other']],
-  ])('is offline and untouched where %s, and back with the key', async (_, keys) => {
+  ])('is offline and untouched if %s, and recovers with the key', async (_, keys) => {
     const first = new MemoryDisk()
     const { manager } = await start(first, ['lost'])
     await appendSome(manager, 'value')
@@ -90,7 +90,7 @@ describe.each(['clean stop', 'kill -9'])('a log over restarts (%s)', (kind) => {
   })
 })
 
-it('is encrypted from its beginning on where a plain segment was emptied', async () => {
+it('a plain segment that is truncated to empty is encrypted from then on', async () => {
   const below = new MemoryDisk()
   const plain = await start(below, null)
   const log = await openLog(plain.manager)

@@ -37,7 +37,7 @@ async function open() {
   return { disk, time, log, refused, saved }
 }
 
-describe('after a checkpoint found no room', () => {
+describe('after a checkpoint write failed with ENOSPC', () => {
   it('a repeated DeleteRecords writes it', async () => {
     const { log, refused, saved } = await open()
     await refused('log-start-offset-checkpoint', () => log.deleteRecords(2))

@@ -98,8 +98,8 @@ async function operationsOfRun(): Promise<{ first: number; last: number }> {
   return { first, last: disk.operations }
 }
 
-describe('room that is wanting once, at any write', () => {
-  it('loses and doubles nothing for a producer that resends', async () => {
+describe('ENOSPC on a write', () => {
+  it('once, at any operation, loses and duplicates no record of a retrying producer', async () => {
     const { first, last } = await operationsOfRun()
     const random = seededRandom(1)
     for (let at = first; at < last; at++) {
@@ -118,7 +118,7 @@ describe('room that is wanting once, at any write', () => {
     }
   }, 60_000)
 
-  it('that comes and goes at random does the same', async () => {
+  it('repeatedly, at random, loses and duplicates no record either', async () => {
     for (let seed = 0; seed < 20; seed++) {
       const random = seededRandom(seed)
       const disk = new MemoryDisk()
@@ -140,7 +140,7 @@ describe('room that is wanting once, at any write', () => {
 })
 
 describe('EIO once, at any operation', () => {
-  it('loses nothing that was acknowledged: a restart has it, and the producer goes on', async () => {
+  it('loses no acknowledged record across a restart, and the producer resumes', async () => {
     const { first, last } = await operationsOfRun()
     for (let at = first; at < last; at++) {
       const disk = new MemoryDisk()

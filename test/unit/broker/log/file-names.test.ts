@@ -27,7 +27,7 @@ describe('files of a segment', () => {
     '00000000000000001234.cleaned',
     '99999999999999999999.log',
     'leader-epoch-checkpoint',
-  ])('are none of the kind of %s', (name) => {
+  ])('do not include %s', (name) => {
     expect(parseOffsetFileName(name)).toBeNull()
   })
 })
@@ -45,13 +45,13 @@ describe('folders of partitions', () => {
   })
 
   it.each(['lost+found', 'events', 'events-', '-1', 'events-0.abc-delete', 'events-x'])(
-    'are none like %s',
+    'do not include %s',
     (name) => {
       expect(parsePartitionDirectory(name)).toBeNull()
     },
   )
 
-  it('that wait for their removal are told, and fit the file system', () => {
+  it('that await deletion are recognized, and their names fit in 255 characters', () => {
     const name = deletedDirectoryName('t'.repeat(249), 123, 'a'.repeat(22))
     expect(name.length).toBeLessThanOrEqual(255)
     expect(isDeletedDirectory(name)).toBe(true)

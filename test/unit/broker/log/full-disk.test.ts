@@ -32,7 +32,7 @@ async function open(config: Partial<LogConfig> = {}) {
 }
 
 describe('undoing a write', () => {
-  it('keeps an open transaction from readers all the while', async () => {
+  it('never exposes an open transaction to read_committed readers', async () => {
     const { disk, log, overflow } = await open()
     await appendAll(log, [batchOf(['plain']), transactional()])
     const seen = new Set<number>()
@@ -72,7 +72,7 @@ describe('retention', () => {
   it.each([
     ['some segments', { retentionBytes: 200 }, 2],
     ['all segments', { retentionMs: 1 }, 3],
-  ])('of %s makes room, and the offsets stay', async (_, config, start) => {
+  ])('of %s frees space on a full disk, and keeps the offsets', async (_, config, start) => {
     const { disk, time, log } = await open({ segmentBytes: 300, ...config })
     for (const value of 'abc') await appendAll(log, [batchOf([value.repeat(200)])])
     await log.flush()
@@ -91,7 +91,7 @@ describe('retention', () => {
   })
 })
 
-describe('a start', () => {
+describe('start-up on a full disk', () => {
   function killedAndFull(disk: MemoryDisk): MemoryDisk {
     const full = disk.afterCrash('process', () => 0)
     full.onOperation = ({ kind }) =>
@@ -117,7 +117,7 @@ describe('a start', () => {
     expect(again.logEndOffset).toBe(4)
   })
 
-  it('keeps aborted transactions that it cannot write, and writes them before a batch', async () => {
+  it('keeps aborted transactions in memory, and writes them before the next batch', async () => {
     const config = { segmentBytes: 1000 }
     const { disk, log } = await open(config)
     await appendAll(log, [transactional()])

@@ -52,7 +52,7 @@ function flip({ disk }: Subject, path: string, bit: number): void {
   disk.inode(path).write(bytes, 0)
 }
 
-describe('a round over a log', () => {
+describe('a check of a log', () => {
   it('finds any single bit that flipped, in closed segments and in the active one', async () => {
     const subject = await logOf(13)
     expect(subject.paths.length).toBe(3)
@@ -85,7 +85,7 @@ describe('a round over a log', () => {
     }
   })
 
-  it('looks again before it says that there is damage', async () => {
+  it('rereads before it reports damage', async () => {
     const subject = await logOf(13)
     const [path = ''] = subject.paths
     flip(subject, path, 8 * 100)
@@ -98,7 +98,7 @@ describe('a round over a log', () => {
     }
   })
 
-  it('does not take for damage what is cut, deleted or appended meanwhile', async () => {
+  it('reports no damage for concurrent truncations, deletions or appends', async () => {
     const { log, time } = await logOf(13)
     const check = log.check()
     await check.next(100)
@@ -116,7 +116,7 @@ describe('a round over a log', () => {
     expect((await round(log)).damage).toBeNull()
   })
 
-  it('has nothing to say of a log without a batch', async () => {
+  it('finds no damage in an empty log', async () => {
     const { log } = await logOf(0)
     expect(await round(log)).toEqual({ bytes: 0, isLast: true, damage: null })
   })
@@ -129,7 +129,7 @@ describe('a round over a log', () => {
   })
 })
 
-it('a round can begin while a log is emptied, when it has no segment', async () => {
+it('a check can begin during a full truncation, while the log has no segment', async () => {
   const { disk, log } = await logOf(3)
   const rounds: Promise<CheckedPiece>[] = []
   const remove = disk.remove.bind(disk)

@@ -48,7 +48,7 @@ it('reads ahead, but not far', async () => {
   }
 })
 
-it('rejects as the listing does', async () => {
+it('rejects with the error of a failed listing', async () => {
   const error = new Error('EIO')
   const disk = { ...fakeDisk().disk, list: () => Promise.reject(error) }
   await expect(new LogFolders(disk, ['/logs/t-7']).take('/logs/t-7')).rejects.toBe(error)

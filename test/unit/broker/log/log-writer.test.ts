@@ -55,7 +55,7 @@ function open() {
 }
 
 describe('a writer', () => {
-  it('puts what one writeScheduler brings into one write', async () => {
+  it('combines the appends of one event loop iteration in one write', async () => {
     const { disk, segment, host, add } = open()
     const first = segment(0)
     const promises = [add(first, 'one '), add(first, 'two '), add(first, 'three')]
@@ -86,7 +86,7 @@ describe('a writer', () => {
     expect(host.steps).toEqual(['synced 1', 'published 1 (1 bytes, 1 records)'])
   })
 
-  it('puts small ones down at once, without a writeScheduler of the disk', async () => {
+  it('does small writes immediately, without the thread pool', async () => {
     const { disk, segment, host, add } = open()
     const first = segment(0)
     await add(first, 'opens the file ')
@@ -101,7 +101,7 @@ describe('a writer', () => {
     )
   })
 
-  it('publishes what went down at once only after the sync that was asked for', async () => {
+  it('publishes an immediate write only after the requested sync', async () => {
     const { disk, segment, host, add } = open()
     const first = segment(0)
     await add(first, 'opens the file ')
@@ -111,7 +111,7 @@ describe('a writer', () => {
     expect(host.steps.slice(1)).toEqual(['synced 2', 'published 2 (1 bytes, 1 records)'])
   })
 
-  it('does again what was written in part at once', async () => {
+  it('repeats an immediate write that was partial', async () => {
     const { disk, segment, host, add } = open()
     const first = segment(0)
     await add(first, 'opens the file, ')
@@ -129,7 +129,7 @@ describe('a writer', () => {
     expect(content).toBe('opens the file, whole')
   })
 
-  it('takes an error of a write at once for one, as it may be told once only', async () => {
+  it('does not retry after EIO in an immediate write: it may be reported only once', async () => {
     const { disk, segment, host, add } = open()
     const first = segment(0)
     await add(first, 'opens the file')
@@ -144,7 +144,7 @@ describe('a writer', () => {
     expect(host.steps.slice(1)).toEqual(['failed'])
   })
 
-  it('counts what waits', async () => {
+  it('counts pending bytes', async () => {
     const { segment, writeScheduler, writer, add } = open()
     const written = add(segment(0), 'four')
     expect([writer.pendingBytes, writeScheduler.pendingBytes]).toEqual([4, 4])
@@ -179,7 +179,7 @@ describe('a writer', () => {
     expect(host.steps).toEqual(['published 1', 'published 2'])
   })
 
-  it('fails everything that is queued with what the host says, and works on afterwards', async () => {
+  it('rejects all queued appends with the host’s error, and works afterwards', async () => {
     const { disk, segment, host, writer, add } = open()
     const [first, second] = [segment(0), segment(1)]
     disk.onOperation = ({ kind }) => (kind === 'write' ? { kind: 'error', code: 'EIO' } : undefined)

@@ -114,7 +114,7 @@ const commitCode = (answer: {
 }) => answer.topics[0]?.partitions[0]?.errorCode
 
 describe('a request for a group', () => {
-  it('finds the partition that keeps it', () => {
+  it('is routed to the partition that stores the group', () => {
     expect(coordinator.led.partitionFor('g')).toBe(home)
   })
 
@@ -140,7 +140,7 @@ describe('a request for a group', () => {
     ])
   })
 
-  it('has to wait until the partition is loaded, but a heartbeat is well', async () => {
+  it('is refused while the partition loads, except for a heartbeat', async () => {
     const { promise, resolve } = Promise.withResolvers<void>()
     writer.reading = promise
     const elected = coordinator.led.onElected(home, 0)
@@ -160,7 +160,7 @@ describe('a request for a group', () => {
     expect(coordinator.listGroups(all).errorCode).toBe(errorCodes.NONE)
   })
 
-  it('must name one, save for offsets and by tools', async () => {
+  it('needs a group id, except for OffsetCommit, OffsetFetch and DeleteGroups', async () => {
     await coordinator.led.onElected(coordinator.led.partitionFor(''), 0)
     const asked = caller()
     const nameless = { ...joinRequest(), groupId: '' }
@@ -177,7 +177,7 @@ describe('a request for a group', () => {
     expect(await coordinator.deleteGroups([''], asked)).toEqual([{ groupId: '', errorCode: 0 }])
   })
 
-  it('must not name one longer than a record can say', async () => {
+  it('is refused if the group id is too long for a record', async () => {
     const long = 'g'.repeat(40_000)
     await coordinator.led.onElected(coordinator.led.partitionFor(long), 0)
     expect(commitCode(await coordinator.commitOffsets(commitRequest(1, long), caller()))).toBe(
@@ -193,7 +193,7 @@ describe('a request for a group', () => {
   })
 })
 
-describe('a group in service', () => {
+describe('a group on a loaded partition', () => {
   beforeEach(() => coordinator.led.onElected(home, 0))
 
   async function joined(): Promise<string> {
@@ -232,7 +232,7 @@ describe('a group in service', () => {
     expect(await committed()).toBe(7)
   })
 
-  it('shares one append among the commits of a turn', async () => {
+  it('combines the commits of one event loop iteration in one append', async () => {
     const offsets = Array.from({ length: 20 }, (_, index) => index)
     await Promise.all(
       offsets.map((offset) => coordinator.commitOffsets(commitRequest(offset), caller())),
@@ -242,7 +242,7 @@ describe('a group in service', () => {
     expect(await committed()).toBe(19)
   })
 
-  it('tells the log’s refusal in words that fit the request', async () => {
+  it('maps an append error to a coordinator error', async () => {
     writer.hold = true
     const committing = coordinator.commitOffsets(commitRequest(7), caller())
     await settle()
@@ -250,7 +250,7 @@ describe('a group in service', () => {
     expect(commitCode(await committing)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
   })
 
-  it('loses a member that was heard of for the last time a session ago', async () => {
+  it('removes a member after its session timeout', async () => {
     const memberId = await joined()
     await coordinator.syncGroup(syncRequest(memberId), caller())
     time.advance(10_000)
@@ -260,7 +260,7 @@ describe('a group in service', () => {
     })
   })
 
-  it('loses no member for a time in which this node stood still itself', async () => {
+  it('does not expire a member because the broker itself stalled', async () => {
     const memberId = await joined()
     await coordinator.syncGroup(syncRequest(memberId), caller())
     const beat = { groupId: 'g', generationId: 1, memberId, groupInstanceId: null }
@@ -278,7 +278,7 @@ describe('a group in service', () => {
     })
   })
 
-  it('lets go of a JoinGroup whose connection closed', async () => {
+  it('drops a JoinGroup whose connection closed', async () => {
     const asked = caller(3)
     const joining = coordinator.joinGroup(joinRequest(), asked)
     const other = coordinator.joinGroup(joinRequest(), caller(3))
@@ -288,14 +288,14 @@ describe('a group in service', () => {
     expect((await other).members).toHaveLength(1)
   })
 
-  it('does not begin what came over a connection that is closed already', async () => {
+  it('ignores a JoinGroup whose connection is already closed', async () => {
     const asked = caller(3)
     asked.abort.abort()
     await coordinator.joinGroup(joinRequest(), asked)
     expect(coordinator.listGroups({ statesFilter: [], typesFilter: [] }).groups).toEqual([])
   })
 
-  it('is listed by state and type, in any case of letters', async () => {
+  it('is listed by state and type, case-insensitively', async () => {
     await coordinator.commitOffsets(commitRequest(1), caller())
     const ids = (states: string[], types: string[]) =>
       coordinator
@@ -327,7 +327,7 @@ describe('a group in service', () => {
 })
 
 describe('leadership of a partition', () => {
-  it('lost answers what waits, and forgets', async () => {
+  it('when lost, fails waiting requests and cancels the groups’ timers', async () => {
     await coordinator.led.onElected(home, 0)
     await coordinator.commitOffsets(commitRequest(1), caller())
     const joining = coordinator.joinGroup(joinRequest(), caller(3))
@@ -337,7 +337,7 @@ describe('leadership of a partition', () => {
     expect(time.pending).toBe(1)
   })
 
-  it('lost while a commit is being written leaves it unsaid whether it was', async () => {
+  it('when lost during a commit, returns NOT_COORDINATOR; the commit may persist', async () => {
     await coordinator.led.onElected(home, 0)
     writer.hold = true
     const committing = coordinator.commitOffsets(commitRequest(7), caller())
@@ -350,7 +350,7 @@ describe('leadership of a partition', () => {
     expect(await committed()).toBe(7)
   })
 
-  it('won again reads what was written', async () => {
+  it('when regained, reloads the stored offsets', async () => {
     await coordinator.led.onElected(home, 0)
     await coordinator.commitOffsets(commitRequest(7), caller())
     coordinator.led.onResigned(home)
@@ -358,7 +358,7 @@ describe('leadership of a partition', () => {
     expect(await committed()).toBe(7)
   })
 
-  it('kept with a new epoch reads again: what was being written may be there', async () => {
+  it('in a new epoch reloads, since a write in flight may have reached the log', async () => {
     await coordinator.led.onElected(home, 0)
     writer.hold = true
     const committing = coordinator.commitOffsets(commitRequest(7), caller())
@@ -372,7 +372,7 @@ describe('leadership of a partition', () => {
   })
 
   it.each(['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'] as const)(
-    'reads again when a write ends with %s: it may come true yet',
+    'reloads after a write fails with %s, since it may still be committed',
     async (error) => {
       await coordinator.led.onElected(home, 0)
       writer.hold = true
@@ -386,7 +386,7 @@ describe('leadership of a partition', () => {
     },
   )
 
-  it('reads again when a deletion fails after some of its batches', async () => {
+  it('reloads when a deletion fails after some of its batches', async () => {
     await coordinator.led.onElected(home, 0)
     const groupId = 'g'
     const topics = Array.from({ length: 3_000 }, (_, index) => `${index}`.padEnd(249, 'x'))
@@ -410,7 +410,7 @@ describe('leadership of a partition', () => {
     expect(await count()).toBe(topics.length - removed)
   })
 
-  it('is of use only when the partition can be read: it is tried again until then', async () => {
+  it('retries loading until the partition can be read', async () => {
     const failure = new BrokerError('KAFKA_STORAGE_ERROR', 'not now')
     writer.readFailures = [failure, failure]
     const elected = coordinator.led.onElected(home, 0)
@@ -424,7 +424,7 @@ describe('leadership of a partition', () => {
     expect(await committed()).toBeUndefined()
   })
 
-  it('lost while it is being read ends the reading', async () => {
+  it('when lost during loading, stops the loading', async () => {
     writer.readFailures = [new Error('not now')]
     const elected = coordinator.led.onElected(home, 0)
     await settle()
@@ -433,7 +433,7 @@ describe('leadership of a partition', () => {
     expect(time.pending).toBe(1)
   })
 
-  it('of topics deleted while it is being read removes their offsets afterwards', async () => {
+  it('removes the offsets of topics that were deleted during loading', async () => {
     await coordinator.led.onElected(home, 0)
     await coordinator.commitOffsets(commitRequest(7), caller())
     coordinator.led.onResigned(home)
@@ -448,7 +448,7 @@ describe('leadership of a partition', () => {
   })
 })
 
-it('a closed coordinator answers what waits and leaves no timer', async () => {
+it('a closed coordinator fails waiting requests and leaves no timer', async () => {
   await coordinator.led.onElected(home, 0)
   const joining = coordinator.joinGroup(joinRequest(), caller(3))
   coordinator.close()
@@ -460,7 +460,7 @@ it('a closed coordinator answers what waits and leaves no timer', async () => {
   })
 })
 
-it('all partitions share the memory for offsets, and one that is resigned frees its part', async () => {
+it('all partitions share the offset memory limit, and resigning one frees its part', async () => {
   const registry = new Registry()
   registerMemoryMetrics(registry, { ...coordinator.memory })
   const [first, second] = ['a'.repeat(20_000), 'b'.repeat(20_001)] as const
@@ -481,7 +481,7 @@ it('all partitions share the memory for offsets, and one that is resigned frees 
   expect([await committed(first), await commit(first)]).toEqual([7, errorCodes.NONE])
 })
 
-it('a shard that breaks one of its rules is dropped and read again', async () => {
+it('a shard that violates an invariant is dropped and reloaded', async () => {
   const reader = new MemoryPartitionWriter()
   const careless = new GroupCoordinator({
     config: () => ({ ...defaultGroupConfig, minSessionTimeoutMs: 6_000 }),

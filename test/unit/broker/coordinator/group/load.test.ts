@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest'
 import { GroupDriver, stableGroup } from '../../../../support/group-driver.ts'
 
-describe('a shard that is read back', () => {
-  it('goes on with stable groups where they were', () => {
+describe('a reloaded shard', () => {
+  it('resumes stable groups with their assignments and offsets', () => {
     const driver = stableGroup('a', 'b')
     const memberId = driver.memberId('a')
     driver.commit('a', { 't-0': 5 }, { memberId, generationIdOrMemberEpoch: 1 })
@@ -21,7 +21,7 @@ describe('a shard that is read back', () => {
     expect(driver.committed()).toEqual(['t-0=5'])
   })
 
-  it('gives members a session’s time from then on', () => {
+  it('restarts the members’ session timeouts', () => {
     const driver = stableGroup('a', 'b')
     driver.advance(9_000)
     driver.restart()
@@ -37,7 +37,7 @@ describe('a shard that is read back', () => {
     ])
   })
 
-  it('has forgotten rebalances under way: their members join again', () => {
+  it('returns to the stored generation of a group that was rebalancing', () => {
     const driver = stableGroup('a')
     driver.join('a')
     driver.restart()
@@ -47,7 +47,7 @@ describe('a shard that is read back', () => {
     expect(driver.take()).toEqual(['a heartbeat: ILLEGAL_GENERATION', 'a heartbeat: NONE'])
   })
 
-  it('knows groups that only ever committed', () => {
+  it('restores groups that only have committed offsets', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     driver.restart()
@@ -62,7 +62,7 @@ describe('a shard that is read back', () => {
     ])
   })
 
-  it('does not know offsets and groups that were removed', () => {
+  it('does not restore deleted offsets and groups', () => {
     const driver = stableGroup('a')
     driver.leave('a')
     driver.commit('x', { 't-0': 5 })
@@ -73,7 +73,7 @@ describe('a shard that is read back', () => {
     expect(driver.hasTimer).toBe(false)
   })
 
-  it('has groups above a lowered group.max.size rebalance', () => {
+  it('rebalances groups that exceed a lowered group.max.size', () => {
     const driver = stableGroup('a', 'b', 'c')
     driver.config = { ...driver.config, maxSize: 2 }
     driver.restart()
@@ -82,7 +82,7 @@ describe('a shard that is read back', () => {
     expect(driver.take()).toEqual(['a heartbeat: REBALANCE_IN_PROGRESS'])
   })
 
-  it('keeps a static member’s place', () => {
+  it('restores static membership', () => {
     const driver = new GroupDriver()
     driver.join('s', { groupInstanceId: 'i' })
     driver.advance(3_000)

@@ -60,7 +60,7 @@ function bytes({ key, value }: { key: string; value: string | null }) {
 }
 
 describe('an offset record of Kafka', () => {
-  it('is read, and written the same to the byte', () => {
+  it('is decoded and re-encoded to the same bytes', () => {
     const record = bytes(fromKafka.offset)
     const decoded = readGroupRecord(record)
     expect(decoded).toEqual({
@@ -80,7 +80,7 @@ describe('an offset record of Kafka', () => {
     expect(offsetRecord(decoded.groupId, decoded.key, decoded.value)).toEqual(record)
   })
 
-  it('with a time to expire has the older form, which knows no epoch', () => {
+  it('with an expiry time uses the older version, which has no leader epoch', () => {
     const record = bytes(fromKafka.offsetWithExpiry)
     const decoded = readGroupRecord(record)
     expect(decoded).toMatchObject({
@@ -95,7 +95,7 @@ describe('an offset record of Kafka', () => {
     expect(offsetRecord(decoded.groupId, decoded.key, decoded.value)).toEqual(record)
   })
 
-  it('that removes has no value', () => {
+  it('that is a tombstone has no value', () => {
     const record = bytes(fromKafka.offsetTombstone)
     expect(readGroupRecord(record)).toMatchObject({ type: 'offset', value: null })
     expect(offsetTombstone('o1187814', { topic: 't', partition: 0 })).toEqual(record)
@@ -104,7 +104,7 @@ describe('an offset record of Kafka', () => {
 
 describe('a group record of Kafka', () => {
   it.each(['newGroup', 'emptyGroup', 'staticMember', 'twoMembers'] as const)(
-    '(%s) is read, and written the same to the byte',
+    '(%s) is decoded and re-encoded to the same bytes',
     (name) => {
       const record = bytes(fromKafka[name])
       const decoded = readGroupRecord(record)
@@ -115,7 +115,7 @@ describe('a group record of Kafka', () => {
     },
   )
 
-  it('tells members with all that they need to go on', () => {
+  it('restores the group state and its members', () => {
     const decoded = readGroupRecord(bytes(fromKafka.staticMember))
     if (decoded.type !== 'group' || decoded.metadata === null) throw new Error('not a group')
     const group = loadedGroup(decoded.groupId, decoded.metadata)
@@ -136,7 +136,7 @@ describe('a group record of Kafka', () => {
     })
   })
 
-  it('that removes has no value', () => {
+  it('that is a tombstone has no value', () => {
     const record = bytes(fromKafka.groupTombstone)
     expect(readGroupRecord(record)).toEqual({
       type: 'group',
@@ -147,19 +147,19 @@ describe('a group record of Kafka', () => {
   })
 })
 
-describe('a record that is not known', () => {
-  it('by its key is of another kind, and passed over', () => {
+describe('an unrecognized record', () => {
+  it('with an unknown key type is skipped', () => {
     const key = Buffer.from('0063000167', 'hex')
     expect(readGroupRecord({ key, value: Buffer.from('0000', 'hex') })).toEqual({ type: 'other' })
   })
 
-  it('by the version of its value is an error, since a group must not be served without it', () => {
+  it('with an unknown value version is an error: its group must not be served without it', () => {
     const { key } = bytes(fromKafka.offset)
     const value = Buffer.from('0009'.padEnd(84, '0'), 'hex')
     expect(() => readGroupRecord({ key, value })).toThrow(DecodeError)
   })
 
-  it('that ends too early is an error', () => {
+  it('that is truncated is an error', () => {
     const { key, value } = bytes(fromKafka.twoMembers)
     for (let size = 0; size < (value?.length ?? 0); size++) {
       const cut = value?.subarray(0, size) ?? null

@@ -21,7 +21,7 @@ function openStore() {
   return { asked, ends, persister: new OrderedPersister(store) }
 }
 
-it('waits with a later one until the one before has ended', async () => {
+it('starts a change of a share partition only after the previous one has finished', async () => {
   const { asked, ends, persister } = openStore()
   const late = persister.initialize(key, { stateEpoch: 9, startOffset: -1 })
   const deleted = persister.delete(key)

@@ -58,7 +58,7 @@ describe('the state of a share partition', () => {
     })
   })
 
-  it('fences former leaders once a new one has read it, and former states', () => {
+  it('fences older leader epochs after a read, and other state epochs', () => {
     const driver = new ShareStateDriver()
     driver.ask(initialize())
     expect(driver.ask({ type: 'read', key, leaderEpoch: 4 }).error).toBeNull()
@@ -72,7 +72,7 @@ describe('the state of a share partition', () => {
     expect(driver.ask(write({ leaderEpoch: 4 })).error).toBeNull()
   })
 
-  it('is written whole after some updates, which are not needed any more', () => {
+  it('is written as a snapshot after some updates, which can then be pruned', () => {
     const driver = new ShareStateDriver({ updatesPerSnapshot: 2 })
     driver.ask(initialize())
     for (const startOffset of [5, 6, 7, 8]) driver.ask(write({ startOffset }))
@@ -81,7 +81,7 @@ describe('the state of a share partition', () => {
     expect(kinds(driver)).toEqual([0, 1])
   })
 
-  it('does not go back with a write that comes late', () => {
+  it('keeps its start offset when a late write has a lower one', () => {
     const driver = new ShareStateDriver()
     driver.ask(initialize())
     driver.ask(write({ startOffset: 20, batches: [] }))
@@ -91,7 +91,7 @@ describe('the state of a share partition', () => {
     expect(state).toMatchObject({ startOffset: 20, batches: [] })
   })
 
-  it('is as before when a write fails', () => {
+  it('is unchanged when a write fails', () => {
     const driver = new ShareStateDriver()
     driver.ask(initialize())
     const answer = driver.begin(write())
@@ -101,7 +101,7 @@ describe('the state of a share partition', () => {
     expect(driver.ask({ type: 'read', key, leaderEpoch: 0 }).state?.batches).toEqual([])
   })
 
-  it('is there when it is begun anew while it is being deleted', () => {
+  it('survives if it is initialized again while a deletion is in flight', () => {
     const driver = new ShareStateDriver()
     driver.begin(initialize(1))
     driver.begin({ type: 'delete', key })
@@ -111,7 +111,7 @@ describe('the state of a share partition', () => {
     expect(driver.ask({ type: 'read', key, leaderEpoch: 0 }).state?.startOffset).toBe(9)
   })
 
-  it('goes with its topic, deleted while it was served or while nobody led', () => {
+  it('is refused once its topic is deleted, and removed by the next load', () => {
     const driver = new ShareStateDriver()
     driver.ask(initialize())
     driver.partitions.delete(0)
@@ -122,7 +122,7 @@ describe('the state of a share partition', () => {
     expect(driver.log).toEqual([])
   })
 
-  it('is written again where it is quiet and keeps old records, and only then', () => {
+  it('gets a new snapshot only if it is idle and keeps old records from being pruned', () => {
     const driver = new ShareStateDriver({ coldPartitionSnapshotIntervalMs: 60_000 })
     driver.ask(initialize())
     driver.ask({ ...initialize(), key: other })
@@ -142,7 +142,7 @@ describe('the state of a share partition', () => {
     expect(driver.log.length).toBeLessThan(10)
   })
 
-  it('is refused where a record cannot be read, until it is set anew; others are served', () => {
+  it('is refused after an unreadable record until reinitialized; others are served', () => {
     const driver = new ShareStateDriver()
     driver.ask(initialize())
     driver.ask({ ...initialize(), key: other })

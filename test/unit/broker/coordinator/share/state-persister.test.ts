@@ -56,7 +56,7 @@ class Surroundings {
   }
 }
 
-it('asks the node that leads, itself without a call, and makes the topic that is not there', async () => {
+it('creates the missing state topic, and asks the leader locally or remotely', async () => {
   const around = new Surroundings()
   around.leaders = null
   expect(await around.persister.delete(key(0))).toBeNull()
@@ -66,7 +66,7 @@ it('asks the node that leads, itself without a call, and makes the topic that is
   expect(around.calls).toEqual([{ broker: 2, partitions: [1] }])
 })
 
-it('asks another node about one partition of the topic in one call', async () => {
+it('batches remote requests by partition of the state topic', async () => {
   const { persister, calls } = new Surroundings()
   await Promise.all([1, 4, 7, 2].map((partition) => persister.delete(key(partition))))
   expect(calls).toEqual([
@@ -75,7 +75,7 @@ it('asks another node about one partition of the topic in one call', async () =>
   ])
 })
 
-it('tries again while there is no coordinator, and goes to the next one', async () => {
+it('retries while the coordinator is unreachable, and follows a leader change', async () => {
   const around = new Surroundings()
   around.isReachable = false
   const asked = around.persister.delete(key(1))
@@ -87,7 +87,7 @@ it('tries again while there is no coordinator, and goes to the next one', async 
   expect(around.calls.at(-1)?.broker).toBe(3)
 })
 
-it('gives up after half a minute, and tells an error that is an answer at once', async () => {
+it('gives up retrying after half a minute, and returns a final error at once', async () => {
   const around = new Surroundings()
   around.answer = () => ({ error: 'NOT_COORDINATOR', state: null })
   expect(await around.settled(around.persister.read(key(0), 1))).toBe('NOT_COORDINATOR')
@@ -97,7 +97,7 @@ it('gives up after half a minute, and tells an error that is an answer at once',
   expect(await around.persister.read(key(0), 1)).toBe('FENCED_LEADER_EPOCH')
 })
 
-it('tells a topic as unknown only where this node does not know it either', async () => {
+it('reports a topic as unknown only if this node does not know it either', async () => {
   const around = new Surroundings()
   const answers: StateAnswer[] = [{ error: 'UNKNOWN_TOPIC_OR_PARTITION', state: null }, done]
   around.answer = () => answers.shift() ?? done
@@ -107,7 +107,7 @@ it('tells a topic as unknown only where this node does not know it either', asyn
   expect(await around.persister.delete(gone)).toBe('UNKNOWN_TOPIC_OR_PARTITION')
 })
 
-it('ends what waits when it closes', async () => {
+it('fails waiting requests when it closes', async () => {
   const around = new Surroundings()
   around.leaders = [null, null, null]
   const asked = around.persister.delete(key(0))

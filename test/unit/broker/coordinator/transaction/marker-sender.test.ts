@@ -83,7 +83,7 @@ describe('markers', () => {
     expect(written).toEqual(['7/t-0', '7/t-1', '8/t-0', '8/t-1'])
   })
 
-  it('go to the new leader where the one before cannot be reached', async () => {
+  it('go to the new leader if the previous one is unreachable', async () => {
     errors.set(7, 'unreachable')
     add(7)
     await settle()
@@ -107,7 +107,7 @@ describe('markers', () => {
     expect(written).toEqual(['7/t-0', '7/t-1'])
   })
 
-  it('are given up with a topic that is gone for long', async () => {
+  it('count as written once their topic has been missing for a while', async () => {
     leader = 'gone'
     add(7)
     await settle()
@@ -116,14 +116,14 @@ describe('markers', () => {
     expect(written).toEqual(['7/t-0', '7/t-1'])
   })
 
-  it('are given up with an internal topic, which never takes them', async () => {
+  it('count as written after INVALID_TOPIC_EXCEPTION from an internal topic', async () => {
     errors.set(7, 'INVALID_TOPIC_EXCEPTION')
     add(7)
     await settle()
     expect(written).toEqual(['7/t-0', '7/t-1'])
   })
 
-  it('that a newer coordinator has fenced take none of other transactions with them', async () => {
+  it('of other transactions are still retried when one transaction’s are fenced', async () => {
     errors.set(7, 'TRANSACTION_COORDINATOR_FENCED')
     errors.set(8, 'NOT_LEADER_OR_FOLLOWER')
     add(7)

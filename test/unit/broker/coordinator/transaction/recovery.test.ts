@@ -64,7 +64,7 @@ describe('a producer whose transaction timed out', () => {
     expect(d.known(id)).toMatchObject({ state: 'CompleteAbort', producerEpoch: 1 })
   })
 
-  it('asks for its next epoch, also again and at another coordinator', () => {
+  it('gets its next epoch from InitProducerId, also on a retry after a failover', () => {
     const producer = timeOut()
     expect(d.init(id, { expected: producer })).toMatchObject(concurrent)
     d.fail()
@@ -75,7 +75,7 @@ describe('a producer whose transaction timed out', () => {
     expect(d.init(id, { expected: producer })).toEqual(next)
   })
 
-  it('is fenced once another one has taken its place', () => {
+  it('is fenced once a new producer has taken its transactional id', () => {
     const producer = timeOut()
     d.writeMarkers()
     expect(d.init(id)).toMatchObject({ error: 'NONE', producerEpoch: 2 })
@@ -87,7 +87,7 @@ describe('a producer whose transaction timed out', () => {
     expect(d.init(id, { expected: producer })).toMatchObject(fenced)
   })
 
-  it('fences by its new epoch nobody who came later', () => {
+  it('cannot use its old epoch to fence a newer producer', () => {
     const producer = timeOut()
     d.writeMarkers()
     d.end(id, producer, 'abort')
@@ -98,7 +98,7 @@ describe('a producer whose transaction timed out', () => {
     expect(d.known(id)?.state).toBe('Ongoing')
   })
 
-  it.each([32_765, 32_766])('moves on to another id once epoch %i was its last', (last) => {
+  it.each([32_765, 32_766])('gets a new producer id on abort after epoch %i', (last) => {
     skipTo(last - 1)
     const producer = timeOut()
     expect(producer.producerEpoch).toBe(last)
@@ -110,7 +110,7 @@ describe('a producer whose transaction timed out', () => {
     expect(d.init(id, { expected: producer })).toMatchObject(fenced)
   })
 
-  it.each([32_765, 32_766])('is given that id by InitProducerId after epoch %i, too', (last) => {
+  it.each([32_765, 32_766])('gets a new id from InitProducerId after epoch %i', (last) => {
     skipTo(last - 1)
     const producer = timeOut()
     d.writeMarkers()
@@ -120,12 +120,12 @@ describe('a producer whose transaction timed out', () => {
   })
 })
 
-describe('a producer of the first protocol whose transaction timed out', () => {
+describe('a producer without KIP-890 epoch bumps whose transaction timed out', () => {
   beforeEach(() => {
     d.clientVersion = 0
   })
 
-  it('aborts it, and goes on with the epoch that it has', () => {
+  it('aborts it, and keeps its epoch', () => {
     const producer = timeOut()
     expect(d.end(id, producer, 'abort')).toMatchObject(concurrent)
     d.fail()
@@ -137,7 +137,7 @@ describe('a producer of the first protocol whose transaction timed out', () => {
     expect(d.end(id, producer, 'commit')).toEqual({ error: 'NONE', ...producer })
   })
 
-  it('gets no further until it has aborted: half of a transaction is none', () => {
+  it('cannot commit or add partitions until it has aborted', () => {
     const producer = timeOut()
     for (const _ of ['before the markers', 'after them']) {
       expect(d.end(id, producer, 'commit')).toMatchObject(unknown)
@@ -148,7 +148,7 @@ describe('a producer of the first protocol whose transaction timed out', () => {
     expect(d.init(id, { expected: producer })).toMatchObject({ error: 'NONE', producerEpoch: 2 })
   })
 
-  it('is fenced by the markers where nobody looks its partitions up', () => {
+  it('is fenced by the markers if partition verification is off', () => {
     d.config = { ...d.config, verifiesPartitions: false }
     const producer = timeOut()
     expect(d.writeMarkers()).toMatchObject([{ producerEpoch: 1 }])
@@ -156,7 +156,7 @@ describe('a producer of the first protocol whose transaction timed out', () => {
     expect(d.init(id, { expected: producer })).toMatchObject({ error: 'NONE', producerEpoch: 2 })
   })
 
-  it('is fenced once another one has taken its place', () => {
+  it('is fenced once a new producer has taken its transactional id', () => {
     const producer = timeOut()
     d.writeMarkers()
     expect(d.init(id)).toMatchObject({ error: 'NONE', producerEpoch: 2 })
@@ -165,7 +165,7 @@ describe('a producer of the first protocol whose transaction timed out', () => {
   })
 })
 
-it('a late request of an epoch that was followed by another recovers nothing', () => {
+it('a late request from an epoch that has been superseded is fenced', () => {
   d.clientVersion = 0
   const first = d.begin(id)
   const second = { producerId: 1000, producerEpoch: 1 }
@@ -178,7 +178,7 @@ it('a late request of an epoch that was followed by another recovers nothing', (
   expect(d.add(id, second, 0)).toBe('NONE')
 })
 
-it('a request without an epoch recovers nothing', () => {
+it('EndTxn with epoch -1 is fenced', () => {
   const producer = d.begin(id)
   d.add(id, producer, 0)
   d.end(id, producer, 'abort', 0)

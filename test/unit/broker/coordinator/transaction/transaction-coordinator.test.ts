@@ -52,7 +52,7 @@ beforeEach(() => {
 const init = () => coordinator.initProducer({ transactionalId: 'tx', timeoutMs: 1, expected: null })
 
 describe('a coordinator', () => {
-  it('carries on no decision of a transactional id whose later record it cannot read', async () => {
+  it('does not resume a commit if a later record of its id is unreadable', async () => {
     const decided = transactionRecord({
       transactionalId: 'tx',
       producerId: 1_000,
@@ -85,7 +85,7 @@ describe('a coordinator', () => {
     expect(writer.appends.map(({ leaderEpoch }) => leaderEpoch)).toEqual([5, 6])
   })
 
-  it('that is elected anew forgets what it had not written', async () => {
+  it('fails its pending writes when it is elected again', async () => {
     await coordinator.led.onElected(home, 5)
     writer.hold = true
     const first = init()

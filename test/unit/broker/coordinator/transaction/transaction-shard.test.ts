@@ -29,21 +29,21 @@ describe('a producer', () => {
     expect(d.init('other')).toEqual({ error: 'NONE', producerId: 1001, producerEpoch: 0 })
   })
 
-  it('may ask for a timeout that is allowed', () => {
+  it('needs a transaction timeout above 0 and within the maximum', () => {
     const refused = { error: 'INVALID_TRANSACTION_TIMEOUT' }
     expect(d.init(id, { timeoutMs: 0 })).toMatchObject(refused)
     expect(d.init(id, { timeoutMs: 900_001 })).toMatchObject(refused)
     expect(d.init(id, { timeoutMs: 900_000 })).toMatchObject({ error: 'NONE' })
   })
 
-  it('is told to try again while there are no ids', () => {
+  it('is told to retry while no producer ids are available', () => {
     d.noProducerIds = true
     expect(d.init(id)).toMatchObject({ error: 'COORDINATOR_LOAD_IN_PROGRESS', producerId: -1 })
     d.noProducerIds = false
     expect(d.init(id)).toMatchObject({ error: 'NONE' })
   })
 
-  it('is given nothing that is not durable', () => {
+  it('gets no id if the write fails', () => {
     d.holdWrites = true
     expect(d.init(id)).toBeUndefined()
     d.endWrite('NOT_ENOUGH_REPLICAS')
@@ -51,7 +51,7 @@ describe('a producer', () => {
     expect(d.known(id)).toBeNull()
   })
 
-  it('fences the one before it', () => {
+  it('fences the previous producer of its transactional id', () => {
     const old = d.begin(id)
     d.begin(id)
     expect(d.add(id, old, 0)).toBe('PRODUCER_FENCED')
@@ -59,7 +59,7 @@ describe('a producer', () => {
     expect(d.init(id, { expected: old })).toMatchObject({ error: 'PRODUCER_FENCED' })
   })
 
-  it('ends what the one before it left open, and gets its epoch after that', () => {
+  it('aborts the previous producer’s open transaction before it gets its epoch', () => {
     const old = d.begin(id)
     d.add(id, old, 0)
     expect(d.init(id)).toMatchObject({ error: 'CONCURRENT_TRANSACTIONS' })
@@ -69,7 +69,7 @@ describe('a producer', () => {
     expect(d.init(id)).toEqual({ error: 'NONE', producerId: 1000, producerEpoch: 2 })
   })
 
-  it('goes on by itself with its next epoch, also when the answer was lost (KIP-360)', () => {
+  it('can bump its own epoch, and retry if the response was lost (KIP-360)', () => {
     const first = d.begin(id)
     const next = { error: 'NONE', producerId: 1000, producerEpoch: 1 }
     expect(d.init(id, { expected: first })).toEqual(next)
@@ -89,7 +89,7 @@ describe('a producer', () => {
     expect(d.init(id, { expected: first })).toEqual(next)
   })
 
-  it('asks again for its next epoch at the coordinator that takes over (KIP-360)', () => {
+  it('can retry an epoch bump after a coordinator failover (KIP-360)', () => {
     const first = d.begin(id)
     const next = { error: 'NONE', producerId: 1000, producerEpoch: 1 }
     expect(d.init(id, { expected: first })).toEqual(next)
@@ -103,7 +103,7 @@ describe('a producer', () => {
     expect(d.init(id, { expected: producer })).toEqual({ ...next, producerEpoch: 3 })
   })
 
-  it('does not go on where another one came in between (KIP-360)', () => {
+  it('cannot bump its epoch after another producer took over (KIP-360)', () => {
     const first = d.begin(id)
     d.begin(id)
     expect(d.init(id, { expected: first })).toMatchObject({ error: 'PRODUCER_FENCED' })
@@ -159,7 +159,7 @@ describe('a transaction', () => {
     expect(state()).toBe('CompleteCommit')
   })
 
-  it('is not added to while it ends', () => {
+  it('accepts no partitions while its markers are being written', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
     const { producerEpoch = -1 } = d.end(id, producer, 'commit') ?? {}
@@ -168,7 +168,7 @@ describe('a transaction', () => {
     expect(d.add(id, { ...producer, producerEpoch }, 0)).toBe('NONE')
   })
 
-  it('knows which partitions are in it', () => {
+  it('is verified by partition, producer id and epoch', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
     const answer = d.verify(id, producer, 0, 1)
@@ -182,7 +182,7 @@ describe('a transaction', () => {
     })
   })
 
-  it('of an empty id cannot be committed', () => {
+  it('cannot be committed in state Empty', () => {
     const producer = d.begin(id)
     expect(d.end(id, producer, 'commit')).toMatchObject({ error: 'INVALID_TXN_STATE' })
     expect(d.end(id, producer, 'commit', 0)).toMatchObject({ error: 'INVALID_TXN_STATE' })
@@ -201,7 +201,7 @@ describe('a transaction', () => {
     expect(d.markers).toMatchObject([{ isCommit: false }])
   })
 
-  it('stays open where its end could not be written', () => {
+  it('stays open if the write of its decision fails', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
     d.holdWrites = true
@@ -212,7 +212,7 @@ describe('a transaction', () => {
     expect(d.markers).toEqual([])
   })
 
-  it('tries again to be complete where that could not be written', () => {
+  it('retries a failed write of its CompleteCommit record', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
     d.end(id, producer, 'commit')
@@ -233,7 +233,7 @@ describe('a transaction', () => {
 })
 
 describe('EndTxn of a client that keeps its epoch', () => {
-  it('is answered again when it is asked again', () => {
+  it('can be retried, but not with the opposite result', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
     expect(d.end(id, producer, 'commit', 0)).toEqual({ error: 'NONE', ...producer })
@@ -246,7 +246,7 @@ describe('EndTxn of a client that keeps its epoch', () => {
 })
 
 describe('EndTxn of a client whose epoch rises with each transaction', () => {
-  it('always finds an epoch for its markers: no transaction begins in the highest', () => {
+  it('always has an epoch for its markers: no transaction begins in the highest epoch', () => {
     const last = exhaust()
     d.add(id, last, 0)
     d.init(id)
@@ -254,7 +254,7 @@ describe('EndTxn of a client whose epoch rises with each transaction', () => {
     expect(d.add(id, { ...last, producerEpoch: 32_767 }, 0)).toBe('PRODUCER_FENCED')
   })
 
-  it('gives the next epoch, the same again when it is asked again', () => {
+  it('returns the next epoch, and the same one on a retry', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
     const next = { error: 'NONE', producerId: 1000, producerEpoch: 1 }
@@ -265,7 +265,7 @@ describe('EndTxn of a client whose epoch rises with each transaction', () => {
     expect(d.end(id, producer, 'abort')).toMatchObject({ error: 'INVALID_TXN_STATE' })
   })
 
-  it('waits where the transaction before is still being ended', () => {
+  it('gets CONCURRENT_TRANSACTIONS while the previous transaction is completing', () => {
     const first = d.begin(id)
     d.add(id, first, 0)
     d.end(id, first, 'commit')
@@ -275,7 +275,7 @@ describe('EndTxn of a client whose epoch rises with each transaction', () => {
     expect(d.end(id, second, 'abort')).toMatchObject({ error: 'NONE', producerEpoch: 2 })
   })
 
-  it('that is late does not reach the next transaction', () => {
+  it('that arrives late does not end the next transaction', () => {
     const first = d.begin(id)
     d.add(id, first, 0)
     const { producerEpoch = -1 } = d.end(id, first, 'commit') ?? {}
@@ -286,7 +286,7 @@ describe('EndTxn of a client whose epoch rises with each transaction', () => {
     expect(state()).toBe('Ongoing')
   })
 
-  it('aborts what has not begun, out of reach of what may be late', () => {
+  it('bumps the epoch on an abort without a transaction, to fence late requests', () => {
     const producer = d.begin(id)
     expect(d.end(id, producer, 'abort')).toMatchObject({ error: 'NONE', producerEpoch: 1 })
     expect(state()).toBe('CompleteAbort')
@@ -316,7 +316,7 @@ describe('EndTxn of a client whose epoch rises with each transaction', () => {
 })
 
 describe('a coordinator that takes over', () => {
-  it('carries on a commit that was decided, and nobody carried out', () => {
+  it('writes the markers of a commit that was decided but not completed', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0, 1)
     d.end(id, producer, 'commit')
@@ -328,7 +328,7 @@ describe('a coordinator that takes over', () => {
     expect(d.end(id, producer, 'commit')).toMatchObject({ error: 'NONE', producerEpoch: 1 })
   })
 
-  it('knows nothing of an end that was not durable', () => {
+  it('keeps a transaction open whose decision was not stored', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
     d.holdWrites = true
@@ -340,7 +340,7 @@ describe('a coordinator that takes over', () => {
     expect(d.markers).toMatchObject([{ isCommit: false }])
   })
 
-  it('completes what only lacked its last record', () => {
+  it('completes a transaction that only lacked its CompleteCommit record', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
     d.end(id, producer, 'commit')
@@ -352,7 +352,7 @@ describe('a coordinator that takes over', () => {
     expect(state()).toBe('CompleteCommit')
   })
 
-  it('hears nothing of markers that another transaction had', () => {
+  it('ignores written markers of another producer epoch', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
     d.end(id, producer, 'commit')
@@ -367,8 +367,8 @@ describe('a coordinator that takes over', () => {
   })
 })
 
-describe('time', () => {
-  it('aborts a transaction that is open for longer than its producer said', () => {
+describe('expiration', () => {
+  it('aborts a transaction that exceeds its timeout', () => {
     const producer = d.begin(id, { timeoutMs: 1_000 })
     d.add(id, producer, 0)
     d.nowMs += 999
@@ -382,7 +382,7 @@ describe('time', () => {
     expect(d.init(id)).toMatchObject({ error: 'NONE', producerEpoch: 2 })
   })
 
-  it('counts from the first partition of each transaction, also after a failure', () => {
+  it('counts from the first partition of a transaction, also after a failover', () => {
     const producer = d.begin(id, { timeoutMs: 1_000 })
     d.nowMs += 5_000
     d.add(id, producer, 0)
@@ -397,7 +397,7 @@ describe('time', () => {
     expect(state()).toBe('PrepareAbort')
   })
 
-  it('forgets an id that nobody uses, never one with an open transaction', () => {
+  it('removes an idle transactional id, but not one with an open transaction', () => {
     const producer = d.begin(id)
     d.begin('idle')
     d.add(id, producer, 0)
@@ -427,7 +427,7 @@ describe('at the limit of memory', () => {
     expect(d.init(long('c'))?.error).toBe('NONE')
   })
 
-  it('all stored ids are loaded, and count at once', () => {
+  it('all stored ids are loaded, and count towards the limit at once', () => {
     for (const letter of ['a', 'b', 'c']) d.begin(long(letter))
     const stored = d.log.splice(0)
     d.limitMemory(100_000)

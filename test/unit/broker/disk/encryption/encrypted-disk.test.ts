@@ -26,7 +26,7 @@ async function contentOf(disk: Disk, file = path): Promise<string> {
   return buffer.toString('latin1', 0, count)
 }
 
-describe('what lies on the disk', () => {
+describe('data on disk', () => {
   it('is encrypted for segments and plain for everything else', async () => {
     const below = new MemoryDisk()
     const disk = await encrypted(below)
@@ -36,7 +36,7 @@ describe('what lies on the disk', () => {
     expect(below.inode('/0.index').bytes().toString()).toBe(secret)
   })
 
-  it('never repeats itself, also where the same bytes are written again', async () => {
+  it('has a different ciphertext each time the same bytes are written', async () => {
     const below = new MemoryDisk()
     const disk = await encrypted(below)
     const seen = new Set<string>()
@@ -50,8 +50,8 @@ describe('what lies on the disk', () => {
   })
 })
 
-describe('bytes that were changed', () => {
-  it('are noticed, whichever bit it is, and never read as others', async () => {
+describe('modified bytes', () => {
+  it('are detected after a bit flip, and never decrypted to wrong data', async () => {
     const below = new MemoryDisk()
     const disk = await encrypted(below)
     for (const text of ['first. ', 'second. ', 'third. ']) await append(disk, text + secret)
@@ -73,7 +73,7 @@ describe('bytes that were changed', () => {
     }
   })
 
-  it('are noticed where sound ones take the place of others', async () => {
+  it('are detected when valid frames are moved or copied from another file', async () => {
     const below = new MemoryDisk()
     const disk = await encrypted(below)
     for (const text of ['AAAA', 'BBBB', 'CCCC']) await append(disk, text)
@@ -95,7 +95,7 @@ describe('bytes that were changed', () => {
 })
 
 describe('keys', () => {
-  it('are those of the file when a segment begins; old segments keep theirs', async () => {
+  it('are taken from the key file for each new segment; old segments keep theirs', async () => {
     const below = new MemoryDisk()
     let content = keyFile('old')
     const readFile = async () => Buffer.from(content)
@@ -133,7 +133,7 @@ describe('keys', () => {
     expect(await contentOf(withNew)).toBe(secret)
   })
 
-  it('are told by name where one is missing, or another has its name', async () => {
+  it('that are missing, or replaced under the same name, fail the open', async () => {
     const below = new MemoryDisk()
     await append(await encrypted(below, 'a'), secret)
     const without = new EncryptedDisk(below, { keys: null, isOn: false })
@@ -146,7 +146,7 @@ describe('keys', () => {
     expect(below.openFiles).toBe(0)
   })
 
-  it('go on as they were while their file cannot be used, which is told once', async () => {
+  it('stay in use while the key file is invalid, which is reported once', async () => {
     const troubles: string[] = []
     let content = keyFile('a')
     const readFile = async () => Buffer.from(content)
@@ -172,7 +172,7 @@ describe('keys', () => {
     ['a = c2hvcnQ=', 'line 1 of /keys is no key'],
     [`${keyFile('a')}nonsense`, 'line 2 of /keys is no key'],
     [keyFile('a', 'a'), '/keys has two keys with the id "a"'],
-  ])('are refused where the file is wrong: %j', async (content, message) => {
+  ])('are refused if the key file is invalid: %j', async (content, message) => {
     const readFile = async () => Buffer.from(content)
     const opened = MasterKeys.open({ readFile }, '/keys', () => undefined)
     await expect(opened).rejects.toThrow(message)
@@ -180,7 +180,7 @@ describe('keys', () => {
 })
 
 describe('encryption that is off', () => {
-  it('leaves files as they are, and reads those that are encrypted by keys that are there', async () => {
+  it('writes new files in plain text, and still reads encrypted ones', async () => {
     const below = new MemoryDisk()
     const off = new EncryptedDisk(below, { keys: await keysOf('a'), isOn: false })
     await append(off, secret, '/1.log')

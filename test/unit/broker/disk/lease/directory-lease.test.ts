@@ -23,7 +23,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true })
 })
 
-it('tells of a process that may still write until one has seen to that', async () => {
+it('reports that a former holder may still write until a holder has settled that', async () => {
   await new LeaseFiles(directory).take(1, { identity: '', formerMayWrite: false })
   const first = await DirectoryLease.take(directory, options)
   expect(first.formerMayWrite).toBe(true)
@@ -38,7 +38,7 @@ it('tells of a process that may still write until one has seen to that', async (
   await third.release()
 })
 
-it('is over when the machine has slept for longer, and is taken again when it is needed', async () => {
+it('expires while the machine sleeps, and is taken again when it is needed', async () => {
   const lease = await DirectoryLease.take(directory, { ...options, times: leaseTimes })
   const wokenMs = Date.now() + 60_000
   vi.spyOn(Date, 'now').mockImplementation(() => wokenMs)
@@ -58,7 +58,7 @@ it('is lost when another process has taken it over while the machine slept', asy
   await lease.release()
 })
 
-it('survives a disk that refuses a few times, and not one that goes on to', async () => {
+it('survives a few disk errors, but not persistent ones', async () => {
   let refusals = 0
   const times = { leaseMs: 2_000, renewMs: 20, watchMs: 2_500 }
   const openOrNot: typeof open = (...args) => {

@@ -30,7 +30,7 @@ it('never lets two processes acknowledge what they write', () => {
   expect(takings).toBeGreaterThan(1_000)
 })
 
-it('is what keeps them apart: a lease that is not waited for is no use', () => {
+it('lets writes overlap if a claimant waits less than the lease time (control)', () => {
   const hasty = { ...times, watchMs: 4_000 }
   const stray = Array.from({ length: 50 }, (_, seed) =>
     strayWrites(run(seed + 1, { times: hasty })),
@@ -38,12 +38,12 @@ it('is what keeps them apart: a lease that is not waited for is no use', () => {
   expect(stray.some((count) => count > 0)).toBe(true)
 })
 
-it('is held nearly all the time where nothing but restarts happens', () => {
+it('is held nearly all the time if only restarts happen', () => {
   const { acknowledged } = run(7, { trouble: 0 })
   expect(acknowledged.length).toBeGreaterThan(700)
 })
 
-it('gives a process that woke up too late no time, whatever its renewal says', () => {
+it('does not extend a lease whose renewal completes after it has expired', () => {
   const core = new LeaseCore(times)
   core.next({ kind: 'begin' }, 0)
   core.next({ kind: 'seen', lease: null }, 0)
@@ -55,7 +55,7 @@ it('gives a process that woke up too late no time, whatever its renewal says', (
   expect(core.next({ kind: 'taken by another' }, 10_002)).toEqual({ do: 'end', why: 'lost' })
 })
 
-it('goes on from a file that it made, when the disk refused the rest', () => {
+it('continues with the next generation if taking failed after its file was created', () => {
   const core = new LeaseCore(times)
   core.next({ kind: 'begin' }, 0)
   core.next({ kind: 'seen', lease: null }, 0)
@@ -67,7 +67,7 @@ it('goes on from a file that it made, when the disk refused the rest', () => {
   expect(core.untilMs).toBe(23_005)
 })
 
-it('waits for a silent process, and gives way to one that is heard of', () => {
+it('takes over from a holder that stops renewing, but not from one that renews', () => {
   const lease = { generation: 4, beat: 1, isFree: false, formerMayWrite: false }
   for (const last of [1, 2]) {
     const core = new LeaseCore(times)

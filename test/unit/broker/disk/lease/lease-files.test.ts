@@ -21,7 +21,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true })
 })
 
-it('tells that a file was made where what follows it fails', async () => {
+it('records that it created a lease file even if a later step fails', async () => {
   const files = new LeaseFiles(directory)
   expect(await files.take(1, holder)).toBe(true)
   // A directory in place of an older lease file cannot be unlinked.
@@ -34,7 +34,7 @@ it('tells that a file was made where what follows it fails', async () => {
   expect(await files.newest()).toMatchObject({ generation: 3, identity: 'test' })
 })
 
-it('renews a lease whose times are not its own to set, as on an SMB share', async () => {
+it('renews a lease where utimes is not permitted, as on an SMB share', async () => {
   const files = new LeaseFiles(directory, { open, utimes: () => refusal('EPERM') })
   await files.take(1, holder)
   await utimes(join(directory, '.samsa-lease.1'), 1_000, 1_000)

@@ -6,7 +6,7 @@ import type { CreateTopics } from '@samsa/controller/requests'
 import { expect, it } from 'vitest'
 import { FakeTime } from '../../../../support/disk/log-fixture.ts'
 
-it('nothing but its coordinator deletes the state of share groups', async () => {
+it('creates __share_group_state with unlimited retention', async () => {
   const asked: CreateTopics[] = []
   const services = {
     config: () => ({ shareCoordinator: { stateTopicReplicationFactor: 3 } }),

@@ -54,7 +54,7 @@ const partition: PartitionImage = {
 }
 
 describe('ListenerView', () => {
-  it('shows a partition whose brokers are all there', () => {
+  it('shows a partition whose brokers are all alive', () => {
     expect(view([broker(1), broker(2)]).partition(partition)).toEqual({
       errorCode: errorCodes.NONE,
       partitionIndex: 3,
@@ -66,7 +66,7 @@ describe('ListenerView', () => {
     })
   })
 
-  it('shows no leader while that is fenced, unknown or none', () => {
+  it('shows no leader if the leader is fenced, unknown or -1', () => {
     const lost = { leaderId: -1, leaderEpoch: 7, errorCode: errorCodes.LEADER_NOT_AVAILABLE }
     const fenced = view([broker(1), broker(2, { fenced: true })])
     expect(fenced.partition(partition)).toMatchObject({ ...lost, offlineReplicas: [2] })
@@ -75,7 +75,7 @@ describe('ListenerView', () => {
     expect(both.partition({ ...partition, leader: -1 })).toMatchObject(lost)
   })
 
-  it('tells a leader that lacks the listener from one that is gone (KIP-302)', () => {
+  it('distinguishes a leader without the listener from an unavailable one (KIP-302)', () => {
     const inside = broker(2, { endpoints: [{ ...plain, listener: 'INSIDE', host: 'x', port: 1 }] })
     expect(view([broker(1), inside]).partition(partition)).toMatchObject({
       leaderId: -1,
@@ -85,14 +85,14 @@ describe('ListenerView', () => {
     expect(view([broker(1), inside]).aliveBrokers()).toHaveLength(1)
   })
 
-  it('takes a replica in a log directory that is offline for offline (KIP-858)', () => {
+  it('reports a replica in an offline log directory as offline (KIP-858)', () => {
     const moved = broker(1, { logDirs: ['other-dir'] })
     expect(view([moved, broker(2)]).partition(partition).offlineReplicas).toEqual([1])
     const unassigned = { ...partition, directories: ['AAAAAAAAAAAAAAAAAAAAAA', 'dir-2'] }
     expect(view([moved, broker(2)]).partition(unassigned).offlineReplicas).toEqual([])
   })
 
-  it('names a broker that is alive for the controller', () => {
+  it('names a live broker as the controller', () => {
     expect(view([broker(1), broker(2)], { controllerId: 2 }).controllerId()).toBe(2)
     expect(view([broker(1), broker(2, { fenced: true })], { controllerId: 2 }).controllerId()).toBe(
       1,
@@ -100,7 +100,7 @@ describe('ListenerView', () => {
     expect(view([], { controllerId: 2 }).controllerId()).toBe(-1)
   })
 
-  it('names the broker that answers where no other is alive', () => {
+  it('lists the responding broker if no broker is alive', () => {
     const idsOf = (...args: Parameters<typeof view>) =>
       view(...args)
         .aliveBrokers()
@@ -112,7 +112,7 @@ describe('ListenerView', () => {
     expect(leaderless).toMatchObject({ errorCode: errorCodes.LEADER_NOT_AVAILABLE })
   })
 
-  it('flags internal topics that are not there yet', () => {
+  it('flags internal topics that do not exist yet', () => {
     expect(missingTopicFields('__consumer_offsets')).toMatchObject({
       isInternal: true,
       errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,

@@ -25,12 +25,12 @@ const noDamage = (error: Error): never => {
 }
 
 describe('the text of a checkpoint', () => {
-  it('is a version, a count, and a line an entry', () => {
+  it('is a version, a count, and one line per entry', () => {
     expect(formatCheckpoint(['a 0 1', 'b 1 2']).toString()).toBe('0\n2\na 0 1\nb 1 2\n')
     expect(formatCheckpoint([]).toString()).toBe('0\n0\n')
   })
 
-  it('may have spaces and line ends as other systems write them', () => {
+  it('may have repeated spaces and CRLF line endings', () => {
     expect(parseCheckpoint(Buffer.from('0\r\n1\r\na  0   1\r\n'), 'f', 3)).toEqual([
       ['a', '0', '1'],
     ])
@@ -49,7 +49,7 @@ describe('the text of a checkpoint', () => {
   })
 
   it.each(['', 'x', '1.5', '0x10', '99999999999999999999', undefined])(
-    'has no number in %s',
+    'is damaged if a number field is %s',
     (text) => {
       expect(() => parseCheckpointNumber(text, 'f')).toThrow(CheckpointDamagedError)
     },
@@ -71,13 +71,13 @@ describe('an offset checkpoint', () => {
     expect(await checkpoint.read(noDamage)).toEqual(offsets)
   })
 
-  it('is empty when there is none', async () => {
+  it('is empty if the file does not exist', async () => {
     expect(await new OffsetCheckpoint(new MemoryDisk(), '/', 'offsets').read(noDamage)).toEqual(
       new Map(),
     )
   })
 
-  it('ends as the last write asked for, whatever came at once', async () => {
+  it('holds the last of several concurrent writes', async () => {
     const disk = new MemoryDisk()
     const checkpoint = new OffsetCheckpoint(disk, '/', 'offsets')
     await Promise.all([1, 2, 3].map((offset) => checkpoint.write(new Map([['t-0', offset]]))))
@@ -140,7 +140,7 @@ describe('leader epochs', () => {
     expect(startsOf(epochs([1, 5], [2, 9], [3, 2]))).toEqual([[3, 2]])
   })
 
-  it('are cut from the end', () => {
+  it('are truncated from the end', () => {
     const cut = epochs([1, 5], [2, 9], [3, 12])
     cut.truncateFromEnd(13)
     expect(cut.latest).toBe(3)
@@ -152,7 +152,7 @@ describe('leader epochs', () => {
     expect(cut.latest).toBe(-1)
   })
 
-  it('are cut from the start, where the one that goes on begins anew', () => {
+  it('are truncated from the start, which moves the start of the oldest remaining epoch', () => {
     const cut = epochs([1, 5], [2, 9], [3, 12])
     cut.truncateFromStart(4)
     expect(startsOf(cut)[0]).toEqual([1, 5])
@@ -180,7 +180,7 @@ describe('leader epochs', () => {
 })
 
 describe('partition.metadata', () => {
-  it('is Kafka’s', async () => {
+  it('has Kafka’s format', async () => {
     const disk = new MemoryDisk()
     const id = 'wQvt2RSaRYuwT2FYia2L5A'
     await writePartitionMetadata(disk, '/', id)
@@ -191,7 +191,7 @@ describe('partition.metadata', () => {
   })
 
   it.each(['', 'version: 0\n', 'version: 0\ntopic_id: short\n'])(
-    'that is torn (%j) is none',
+    'that is torn (%j) reads as missing',
     async (content) => {
       const disk = new MemoryDisk()
       const file = await disk.open('/partition.metadata', 'create')
@@ -225,7 +225,7 @@ describe('meta.properties', () => {
     })
   })
 
-  it('gets the id that a directory of an older Kafka lacks', async () => {
+  it('gets a directory id if it comes from an older Kafka without one', async () => {
     const disk = await withFile('version=1\ncluster.id=c\nnode.id=3\n')
     expect(await claimDirectory(disk, '/', owner, () => 'new')).toMatchObject({
       directoryId: 'new',
@@ -233,7 +233,7 @@ describe('meta.properties', () => {
     expect(await readMetaProperties(disk, '/')).toMatchObject({ directoryId: 'new' })
   })
 
-  it('keeps others out', async () => {
+  it('refuses a node with another id', async () => {
     const disk = await withFile('version=1\ncluster.id=c\nnode.id=4\ndirectory.id=xyz\n')
     await expect(claimDirectory(disk, '/', owner, () => 'new')).rejects.toBeInstanceOf(
       ForeignDirectoryError,

@@ -74,7 +74,7 @@ describe('compaction', () => {
     expect(log.logStartOffset).toBe(0)
   })
 
-  it('leaves the active segment and what is behind the last stable offset alone', async () => {
+  it('skips the active segment and records beyond the last stable offset', async () => {
     const { manager, log } = await start()
     await appendAll(log, [keyed([['a', '1']])])
     await roll(log)
@@ -96,7 +96,7 @@ describe('compaction', () => {
     ])
   })
 
-  it('is not void by its own swap, while files are being renamed', async () => {
+  it('is not invalidated by its own swap while files are being renamed', async () => {
     const { disk, time, log } = await start()
     for (const value of ['1', '2']) {
       await appendAll(log, [keyed([['a', value]])])
@@ -121,7 +121,7 @@ describe('compaction', () => {
     expect([...seen]).toEqual([false])
   })
 
-  it('makes one segment of several small ones, and starts again with it', async () => {
+  it('merges small segments, and the result survives a restart', async () => {
     const { disk, manager, log, options } = await start()
     for (let round = 0; round < 10; round++) {
       await appendAll(log, [keyed([['a', `${round}`]])])
@@ -143,7 +143,7 @@ describe('compaction', () => {
     expect(disk.files().filter((name) => /cleaned|swap$/.test(name))).toEqual([])
   })
 
-  it('notes how far it came where Kafka does', async () => {
+  it('records its progress in cleaner-offset-checkpoint, as Kafka does', async () => {
     const { disk, manager, log } = await start()
     await appendAll(log, [keyed([['a', '1']])])
     await roll(log)
@@ -152,7 +152,7 @@ describe('compaction', () => {
     expect(content).toMatch(/^0\n1\nevents 0 \d+\n$/)
   })
 
-  it('gives tombstones a horizon, and drops them after it though nothing is written', async () => {
+  it('sets a delete horizon on tombstones, and drops them then without new writes', async () => {
     const { time, manager, log } = await start()
     await appendAll(log, [
       keyed([
@@ -178,7 +178,7 @@ describe('compaction', () => {
     expect(withoutFiller(await textOf(log))).toEqual(['1 b=1'])
   })
 
-  it('keeps tombstones for ever where the topic says so, and cleans the rest', async () => {
+  it('keeps tombstones if delete.retention.ms is unlimited, and cleans the rest', async () => {
     const { time, manager, log } = await start({ deleteRetentionMs: Number.MAX_SAFE_INTEGER })
     for (const value of ['1', '2']) {
       await appendAll(log, [keyed([['a', value]]), keyed([['gone', null]])])
@@ -192,7 +192,7 @@ describe('compaction', () => {
     ])
   })
 
-  it('drops aborted records, keeps their marker while a reader may need it, then drops it', async () => {
+  it('drops aborted records, and their marker once no reader needs it', async () => {
     const { time, manager, log } = await start()
     const txn = { producerId: 5, producerEpoch: 0, isTransactional: true }
     await appendAll(log, [keyed([['a', '1']])])
@@ -226,7 +226,7 @@ describe('compaction', () => {
     expect(withoutFiller(await textOf(log))).toEqual(['0 a=1', '4 b=committed'])
   })
 
-  it('keeps the batches by which producers are known, without their records', async () => {
+  it('keeps a producer’s last five batches, emptied, to detect duplicates', async () => {
     const { disk, manager, log, options } = await start()
     const batch = (sequence: number) =>
       keyed([['a', `${sequence}`]], { producerId: 9, producerEpoch: 1, baseSequence: sequence })
@@ -320,7 +320,7 @@ describe('compaction', () => {
     expect(texts).toEqual(keys.map((key, index) => `${400 + index} ${key}=3`))
   })
 
-  it('leaves a damaged log alone, and says so', async () => {
+  it('marks a damaged log as uncleanable, and logs an error', async () => {
     const { disk, manager, log, events } = await start()
     await appendAll(log, [keyed([['a', '1']])])
     await roll(log)
@@ -332,7 +332,7 @@ describe('compaction', () => {
     await cleanAll(manager)
   })
 
-  it('gives up when the log is cut meanwhile', async () => {
+  it('aborts if the log is truncated meanwhile', async () => {
     const { disk, manager, log } = await start()
     for (let round = 0; round < 5; round++) {
       await appendAll(log, [keyed([['a', `${round}`]])])
@@ -353,7 +353,7 @@ describe('compaction', () => {
     expect(disk.files().filter((name) => /cleaned|swap$/.test(name))).toEqual([])
   })
 
-  it('lets a reader finish who is in a segment that goes', async () => {
+  it('lets a read finish in a segment that is being replaced', async () => {
     const { disk, time, manager, log } = await start()
     await appendAll(log, [
       keyed([

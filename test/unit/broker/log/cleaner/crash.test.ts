@@ -101,7 +101,7 @@ it.each(['process', 'power'] as const)(
   120_000,
 )
 
-it('goes on where a disk was full at any operation', async () => {
+it('loses nothing if a write of the cleaning fails with ENOSPC', async () => {
   const count = await operationsOfCleaning()
   for (let step = 0; step < count; step += 7) {
     const { disk, time, model, manager, log } = await prepare()
@@ -120,7 +120,7 @@ it('goes on where a disk was full at any operation', async () => {
   }
 }, 60_000)
 
-it('a log that was half swapped when the disk was full is left alone until a start', async () => {
+it('does not clean a log again before a restart if ENOSPC interrupted its swap', async () => {
   const { disk, time, model, manager, log } = await prepare()
   disk.onOperation = ({ kind, path }) =>
     kind === 'rename' && /\.log(?:\.deleted)?$/.test(path)

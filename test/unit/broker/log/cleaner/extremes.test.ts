@@ -13,7 +13,7 @@ import {
 import { appendAll, FakeTime, openManager } from '../../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../../support/disk/memory-disk.ts'
 
-it('drops tombstones with a delete.retention.ms of 0, though nothing is written', async () => {
+it('drops tombstones with a delete.retention.ms of 0, without new writes', async () => {
   const time = new FakeTime()
   const manager = await openManager(new MemoryDisk(), { time })
   const log = await openCompacted(manager, { deleteRetentionMs: 0 })

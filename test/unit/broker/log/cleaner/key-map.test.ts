@@ -32,14 +32,14 @@ describe('the key map', () => {
     expect(map.count).toBe(60_000)
   })
 
-  it('takes memory for the keys that there are, and not for those that there might be', () => {
+  it('grows with its keys instead of allocating for its limit', () => {
     const map = new KeyMap({ slots: 1_400_000, loadFactor: 0.9, seed: 1 })
     expect(map.slots).toBeLessThan(32_768)
     filled(map, 100_000)
     expect(map.slots).toBeLessThan(200_000)
   })
 
-  it('is full at its limit, and still takes keys that it knows', () => {
+  it('refuses new keys at its limit, and still updates known ones', () => {
     const map = filled(new KeyMap({ slots: 50_000, loadFactor: 0.9, seed: 3 }), 45_000)
     const fresh = key(45_000)
     expect(map.isFull).toBe(true)

@@ -40,7 +40,7 @@ describe('the next step of a copy', () => {
     expect(step).toEqual({ kind: 'finish', source: sources[0] })
   })
 
-  it('is to have closed segments settled where they are many', () => {
+  it('is to settle closed segments if too many are unsettled', () => {
     const sources = [closed(a, 9, false), closed(b, 9, false), active(c, 9)]
     expect(nextCopyStep(sources, copies([a, 9], [b, 9], [c, 9]), restMax).kind).toBe('settle')
   })
@@ -50,7 +50,7 @@ describe('the next step of a copy', () => {
     expect(nextCopyStep([active(a, 500)], copies([a, 400]), restMax).kind).toBe('swap')
   })
 
-  it('is to swap while new segments are begun, so that it comes to an end', () => {
+  it('is to swap even while new segments are rolled, so that the move ends', () => {
     const sources = [closed(a, 500), closed(b, 60, false), active(c, 10)]
     expect(nextCopyStep(sources, copies([a, 500, true]), restMax).kind).toBe('swap')
   })
@@ -59,7 +59,7 @@ describe('the next step of a copy', () => {
     expect(nextCopyStep([active(a, 0)], copies(), restMax).kind).toBe('swap')
   })
 
-  it('is to discard what the log does not have any more, before anything takes its name', () => {
+  it('is to discard a copied segment that the log no longer has, before copying more', () => {
     const step = nextCopyStep([closed(b, 500), active(c, 10)], copies([a, 500, true]), restMax)
     expect(step).toMatchObject({ kind: 'discard', copied: { content: a } })
   })

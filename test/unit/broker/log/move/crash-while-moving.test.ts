@@ -132,7 +132,7 @@ describe.each([
   }, 120_000)
 })
 
-it('serves on where the disk that it moves to fails at any operation', async () => {
+it('keeps serving the log if the destination disk fails at any operation', async () => {
   const count = await operations(1)
   for (let at = 0; at < count; at++) {
     const disk = new MemoryDisk()

@@ -109,7 +109,7 @@ describe('a replica that moves', () => {
     expect(repeated).toMatchObject({ duplicate: true, baseOffset: 19 })
   })
 
-  it('takes appends while its files are busy with something else', async () => {
+  it('accepts appends while a flush delays the swap', async () => {
     const { disk, manager, log } = await setUp()
     await fill(log, 5)
     const hold = Promise.withResolvers<void>()
@@ -130,7 +130,7 @@ describe('a replica that moves', () => {
     expect(await readAll(log)).toEqual(valuesOf(6))
   })
 
-  it('is cut as its new leader says, and the copy with it', async () => {
+  it('can be truncated, which truncates the copy too', async () => {
     const { disk, manager, log } = await setUp()
     await fill(log, 40)
     const hold = Promise.withResolvers<void>()
@@ -170,7 +170,7 @@ describe('a replica that moves', () => {
     expect(names.length).toBe(log.segmentCount)
   })
 
-  it('goes elsewhere, or stays, when somebody says so', async () => {
+  it('can be redirected to another directory, or back to its own', async () => {
     const { disk, manager, log } = await setUp({ config: { moveBytesPerSecond: 10 } })
     await fill(log, 20)
     await manager.moveTo('events', 0, '/b')
@@ -186,7 +186,7 @@ describe('a replica that moves', () => {
     expect(await readAll(log)).toEqual(valuesOf(21))
   })
 
-  it.each(['/c', '/a'])('goes on to %s where it was through before that was asked', async (to) => {
+  it.each(['/c', '/a'])('moves on to %s if redirected during the swap', async (to) => {
     const { disk, manager, log } = await setUp()
     await fill(log, 20)
     const hold = Promise.withResolvers<void>()
@@ -229,7 +229,7 @@ describe('a replica that moves', () => {
     expect(second.onlineDirectoryIds.length).toBe(2)
   })
 
-  it('takes its copy along when the topic is deleted', async () => {
+  it('is removed with its copy when the topic is deleted', async () => {
     const { disk, manager, log, time } = await setUp({ config: { moveBytesPerSecond: 10 } })
     await fill(log, 20)
     await manager.moveTo('events', 0, '/b')
@@ -241,7 +241,7 @@ describe('a replica that moves', () => {
   })
 })
 
-describe('a move that cannot be', () => {
+describe('a move', () => {
   it.each([
     ['events', '/nowhere', 'LOG_DIR_NOT_FOUND'],
     ['others', '/b', 'REPLICA_NOT_AVAILABLE'],
@@ -251,7 +251,7 @@ describe('a move that cannot be', () => {
     await expect(manager.moveTo(topic, 0, directory)).rejects.toMatchObject({ kafkaError })
   })
 
-  it('because the directory is cordoned is refused; new logs go elsewhere, too', async () => {
+  it('to a cordoned directory is refused; new logs go elsewhere, too', async () => {
     const { manager } = await setUp({ config: { cordonedLogDirs: ['/b', '/c'] } })
     const refused = manager.moveTo('events', 0, '/b')
     await expect(refused).rejects.toMatchObject({ kafkaError: 'INVALID_REPLICA_ASSIGNMENT' })
@@ -260,14 +260,14 @@ describe('a move that cannot be', () => {
     expect(described).toEqual([false, true, true])
   })
 
-  it('because the log is not made yet says where it is made later', async () => {
+  it('of a log that does not exist yet is refused, but sets its later directory', async () => {
     const { manager } = await setUp()
     await expect(manager.moveTo('later', 0, '/c')).rejects.toThrow('not on this broker')
     const log = await manager.getOrCreate('later', otherTopicId, 0, logConfig)
     expect(log.directory).toBe('/c/later-0')
   })
 
-  it('for want of room is refused before anything is copied', async () => {
+  it('to a directory without enough space is refused before anything is copied', async () => {
     const { disk, manager, log } = await setUp()
     await fill(log, 40)
     disk.capacityBytes = disk.usedBytes + 2000
@@ -276,7 +276,7 @@ describe('a move that cannot be', () => {
     await expect(refused).rejects.toThrow('/b is too small for events-0')
   })
 
-  it('because its disk fills up meanwhile ends before the reserve is used up', async () => {
+  it('to a disk that fills up is aborted before the reserve is used up', async () => {
     const config = { moveBytesPerSecond: 10_000, logDirReserveBytes: 20_000 }
     const { disk, manager, log, time, events } = await setUp({ config })
     await fill(log, 40)
@@ -292,7 +292,7 @@ describe('a move that cannot be', () => {
     expect(manager.onlineDirectoryIds.length).toBe(3)
   })
 
-  it('soon because its disk is slow leaves the log to its writers nearly all of the time', async () => {
+  it('to a slow disk retries its swap rarely, so that appends are seldom blocked', async () => {
     const { disk, manager, log, time } = await setUp()
     await fill(log, 5)
     let tries = 0
@@ -316,7 +316,7 @@ describe('a move that cannot be', () => {
     await moved(manager, '/b')
   })
 
-  it('because its copy cannot be given its name for good leaves nothing to a later topic', async () => {
+  it('whose final rename cannot be synced leaves no records to a later topic', async () => {
     const { disk, manager, log } = await setUp()
     await fill(log, 5)
     let isInstalled = false
@@ -336,7 +336,7 @@ describe('a move that cannot be', () => {
   })
 
   it.each(['ENOSPC', 'EIO'])(
-    'because its disk says %s leaves the replica in service',
+    'whose destination fails with %s leaves the replica in service',
     async (code) => {
       const { disk, manager, log, events } = await setUp()
       await fill(log, 40)

@@ -65,7 +65,7 @@ it.each([
   ['uniform', false],
   ['range', true],
   ['range', false],
-])('%s assigns as Kafka does, all subscribed to the same topics: %s', (name, homogeneous) => {
+])('%s assigns as Kafka does (homogeneous subscriptions: %s)', (name, homogeneous) => {
   const chosen = cases().filter(
     (each) => each.assignor === name && each.homogeneous === homogeneous,
   )

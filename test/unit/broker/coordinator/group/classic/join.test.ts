@@ -9,7 +9,7 @@ import {
 import { GroupDriver, joinedGroup, stableGroup } from '../../../../../support/group-driver.ts'
 
 describe('a client without a member id', () => {
-  it('gets one first and has to come back with it from version 4 on', () => {
+  it('gets MEMBER_ID_REQUIRED and must rejoin with the new id, from version 4 on', () => {
     const driver = new GroupDriver()
     driver.join('a', { version: 4 })
     expect(driver.take()).toEqual(['a joinGroup: MEMBER_ID_REQUIRED'])
@@ -33,7 +33,7 @@ describe('a client without a member id', () => {
     expect(driver.take()).toEqual(['a joinGroup: generation 1 range leads i-1'])
   })
 
-  it('loses the member id when it does not come back within its session', () => {
+  it('loses its pending member id if it does not rejoin within the session timeout', () => {
     const driver = new GroupDriver()
     driver.join('a', { sessionTimeoutMs: 500 })
     driver.advance(500)
@@ -44,14 +44,14 @@ describe('a client without a member id', () => {
 })
 
 describe('a member id', () => {
-  it('is unknown where there is no group', () => {
+  it('is unknown if the group does not exist', () => {
     const driver = new GroupDriver()
     driver.join('a', { memberId: 'left-over' })
     expect(driver.take()).toEqual(['a joinGroup: UNKNOWN_MEMBER_ID'])
     expect(driver.shard.list()).toEqual([])
   })
 
-  it('is unknown where it is not of the group, with or without an instance', () => {
+  it('is unknown if it is not in the group, or comes with an unknown instance id', () => {
     const driver = stableGroup('a')
     driver.join('x', { memberId: 'x-9' })
     driver.join('x', { memberId: driver.memberId('a'), groupInstanceId: 'i' })
@@ -61,7 +61,7 @@ describe('a member id', () => {
     ])
   })
 
-  it('that was given out is no static member’s', () => {
+  it('that is pending cannot be used with an instance id', () => {
     const driver = new GroupDriver()
     driver.join('a')
     driver.take()
@@ -75,7 +75,7 @@ describe('a member id', () => {
     expect(driver.take()).toEqual(['b joinGroup: generation 1 range follows a-1'])
   })
 
-  it('of a member that joins again before the assignment is there gets what it got before', () => {
+  it('of a member that rejoins before SyncGroup gets the same response again', () => {
     const driver = joinedGroup('a', 'b')
     driver.join('a')
     driver.join('b')
@@ -115,7 +115,7 @@ describe('a rebalance of a stable group', () => {
     expect(driver.take()).toEqual(['a heartbeat: REBALANCE_IN_PROGRESS'])
   })
 
-  it('begins when a member joins with other metadata while assignments are awaited', () => {
+  it('begins when a member rejoins with other metadata in CompletingRebalance', () => {
     const driver = joinedGroup('a', 'b')
     driver.sync('b', 1)
     driver.join('a', { topics: ['u'] })
@@ -173,14 +173,14 @@ describe('the protocol', () => {
 })
 
 describe('the limits of a group', () => {
-  it('turn away a new member of a full stable group', () => {
+  it('reject a new member of a full stable group', () => {
     const driver = stableGroup('a', 'b')
     driver.config = { ...driver.config, maxSize: 2 }
     driver.join('c')
     expect(driver.take()).toEqual(['c joinGroup: GROUP_MAX_SIZE_REACHED'])
   })
 
-  it('turn away the last to join a rebalance, which goes on without it', () => {
+  it('reject the last member to rejoin, and the rebalance completes without it', () => {
     const driver = stableGroup('a', 'b', 'c')
     driver.config = { ...driver.config, maxSize: 2 }
     driver.join('a')
@@ -193,7 +193,7 @@ describe('the limits of a group', () => {
     ])
   })
 
-  it('let a member in that has joined already', () => {
+  it('do not reject a member that has already rejoined', () => {
     const driver = stableGroup('a', 'b', 'c')
     driver.config = { ...driver.config, maxSize: 1 }
     driver.join('a')
@@ -209,7 +209,7 @@ describe('the limits of a group', () => {
     expect(driver.take()).toEqual(['a joinGroup: MESSAGE_TOO_LARGE'])
   })
 
-  it('refuse protocols of nothing that are very many', () => {
+  it('refuse 20,000 empty protocols', () => {
     const driver = new GroupDriver()
     const nothing = { name: '', metadata: Buffer.alloc(0) }
     const protocols = Array.from({ length: 20_000 }, () => nothing)
@@ -217,7 +217,7 @@ describe('the limits of a group', () => {
     expect(driver.take()).toEqual(['a joinGroup: MESSAGE_TOO_LARGE'])
   })
 
-  it('drop the oldest member id that was given out when there are too many', () => {
+  it('drop the oldest pending member id when there are too many', () => {
     const driver = new GroupDriver()
     driver.join('first')
     for (let index = 0; index < pendingMembersMax; index++) driver.join(`c${index}`)
@@ -241,15 +241,15 @@ describe('the limits of a group', () => {
     ])
   })
 
-  it('keep a member id within what a record can hold', () => {
+  it('refuse an instance id that makes the member id too long for a record', () => {
     const driver = new GroupDriver()
     driver.join('a', { groupInstanceId: 'i'.repeat(40_000) })
     expect(driver.take()).toEqual(['a joinGroup: INVALID_REQUEST'])
   })
 })
 
-describe('a JoinGroup that comes while the same member’s waits', () => {
-  it('takes its place; the first one is told to join again', () => {
+describe('a second JoinGroup of a member whose first is still waiting', () => {
+  it('replaces the first, which gets REBALANCE_IN_PROGRESS', () => {
     const driver = stableGroup('a', 'b')
     driver.join('a')
     driver.join('a')
@@ -262,7 +262,7 @@ describe('a JoinGroup that comes while the same member’s waits', () => {
   })
 })
 
-it('does not hold on to the frame that a JoinGroup came in', () => {
+it('copies the protocol metadata out of the JoinGroup request buffer', () => {
   const driver = new GroupDriver()
   const metadata = Buffer.from('before')
   driver.join('a', { version: 3, protocols: [{ name: 'range', metadata }] })

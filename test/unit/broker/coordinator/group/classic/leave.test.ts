@@ -10,14 +10,14 @@ const leaving = (memberId: string, groupInstanceId: string | null = null) => ({
 })
 
 describe('a member that leaves', () => {
-  it('begins a rebalance of those that stay', () => {
+  it('triggers a rebalance of the remaining members', () => {
     const driver = stableGroup('a', 'b')
     driver.leave('b')
     driver.heartbeat('a', 1)
     expect(driver.take()).toEqual(['b leaveGroup: NONE', 'a heartbeat: REBALANCE_IN_PROGRESS'])
   })
 
-  it('as the last one leaves an empty group, stored with a new generation', () => {
+  it('last makes the group empty, which is stored with a new generation', () => {
     const driver = stableGroup('a')
     driver.leave('a')
     expect(driver.take()).toEqual(['write group g 2', 'a leaveGroup: NONE'])
@@ -40,7 +40,7 @@ describe('a member that leaves', () => {
     expect(driver.take()).toEqual(['b syncGroup: UNKNOWN_MEMBER_ID', 'b leaveGroup: NONE'])
   })
 
-  it('during a rebalance completes it when it was the last awaited', () => {
+  it('during a rebalance completes it if all other members have rejoined', () => {
     const driver = stableGroup('a', 'b')
     driver.join('a')
     driver.leave('b')
@@ -50,7 +50,7 @@ describe('a member that leaves', () => {
     ])
   })
 
-  it('before it ever joined costs no rebalance', () => {
+  it('with a pending member id triggers no rebalance', () => {
     const driver = stableGroup('a')
     driver.join('b')
     driver.leave('b')
@@ -62,7 +62,7 @@ describe('a member that leaves', () => {
     ])
   })
 
-  it('before it ever joined no longer holds a rebalance up', () => {
+  it('with a pending member id no longer delays a rebalance', () => {
     const driver = stableGroup('a')
     driver.join('b')
     driver.join('a')
@@ -96,7 +96,7 @@ describe('several members in one request', () => {
     ])
   })
 
-  it('change nothing when none of them is there', () => {
+  it('change nothing if none of them is in the group', () => {
     const driver = stableGroup('a')
     driver.leave('admin', [leaving('x'), leaving('y')])
     driver.leave('admin', [])
@@ -108,14 +108,14 @@ describe('several members in one request', () => {
     ])
   })
 
-  it('are unknown where there is no group', () => {
+  it('are unknown if the group does not exist', () => {
     const driver = new GroupDriver()
     driver.leave('admin', [leaving('x')])
     expect(driver.take()).toEqual(['admin leaveGroup: UNKNOWN_MEMBER_ID'])
   })
 })
 
-it('a static member that names a member id which another took over is fenced', () => {
+it('LeaveGroup with an instance id and a stale member id gets FENCED_INSTANCE_ID', () => {
   const driver = new GroupDriver()
   driver.join('s', { groupInstanceId: 'i' })
   driver.advance(3_000)

@@ -13,7 +13,7 @@ describe('the first rebalance of a group', () => {
     expect(driver.take()).toEqual(['a joinGroup: generation 1 range leads a-1'])
   })
 
-  it('waits again while members keep coming', () => {
+  it('is delayed again while new members keep joining', () => {
     const driver = new GroupDriver({ initialRebalanceDelayMs: 3_000 })
     driver.join('a', { version: 3 })
     driver.advance(2_000)
@@ -36,7 +36,7 @@ describe('the first rebalance of a group', () => {
     expect(driver.take()[0]).toMatch(/^m0 joinGroup: generation 1 range leads m0-1,.*m6-7$/)
   })
 
-  it('begins at once when there is no delay', () => {
+  it('completes at once if the delay is 0', () => {
     const driver = new GroupDriver({ initialRebalanceDelayMs: 0 })
     driver.join('a', { version: 3 })
     driver.advance(0)
@@ -71,7 +71,7 @@ describe('a later rebalance', () => {
     ])
   })
 
-  it('waits for member ids that were given out', () => {
+  it('waits for pending members', () => {
     const driver = stableGroup('a')
     driver.join('b')
     driver.take()
@@ -111,7 +111,7 @@ describe('a later rebalance', () => {
     expect(driver.take()).toEqual(['a joinGroup: generation 2 range leads a-1'])
   })
 
-  it('uses the session timeout for members of version 0, which know no other', () => {
+  it('uses the session timeout for version 0, which has no rebalance timeout', () => {
     const driver = new GroupDriver()
     for (const name of ['a', 'b']) {
       driver.join(name, { version: 0, rebalanceTimeoutMs: -1, sessionTimeoutMs: 8_000 })
@@ -142,7 +142,7 @@ describe('a later rebalance', () => {
     expect(driver.take()).toEqual(['a joinGroup: generation 2 range leads i-1,a-2'])
   })
 
-  it('is put off while nobody but static members is left and none has joined', () => {
+  it('is postponed while only static members remain and none has rejoined', () => {
     const driver = new GroupDriver()
     const options = { groupInstanceId: 'i', rebalanceTimeoutMs: 5_000, sessionTimeoutMs: 12_000 }
     driver.join('s', options)
@@ -158,7 +158,7 @@ describe('a later rebalance', () => {
     expect(driver.take()).toEqual(['write group g 2'])
   })
 
-  it('makes a member that has joined the leader where the old one has not', () => {
+  it('elects a member that has rejoined if the static leader has not', () => {
     const driver = new GroupDriver()
     const asStatic = { groupInstanceId: 'i', sessionTimeoutMs: 300_000 }
     driver.join('s', asStatic)
@@ -183,7 +183,7 @@ describe('a later rebalance', () => {
   })
 })
 
-it('a generation counts from 1 again past the largest int32', () => {
+it('the generation wraps to 1 after the largest int32', () => {
   const driver = joinedGroup('a')
   const group = driver.shard.state.classicGroup('g')
   if (group !== undefined) group.generationId = 0x7fff_ffff

@@ -31,13 +31,13 @@ describe('a static member that comes back to a stable group', () => {
     expect(driver.take()).toEqual(['s syncGroup: NONE s!', 'a heartbeat: NONE'])
   })
 
-  it('is told before version 9 that its former self leads, so that it assigns nothing', () => {
+  it('is told before version 9 that its old id leads, so that it assigns nothing', () => {
     driver.forget('s')
     driver.join('s', { groupInstanceId: 'i', version: 8 })
     expect(driver.take().at(-1)).toBe('s joinGroup: generation 1 range follows i-1')
   })
 
-  it('fences whoever goes on under the old id', () => {
+  it('fences requests that use its old member id', () => {
     const old = driver.memberId('s')
     driver.forget('s')
     driver.join('s', { groupInstanceId: 'i' })
@@ -75,7 +75,7 @@ describe('a static member that comes back to a stable group', () => {
     expect(driver.shard.state.classicGroup('g')?.leaderId).toBe('i-1')
   })
 
-  it('is named as before in one more record, when later ones already had its new id', () => {
+  it('has its old id stored again if its write fails and a later record has the new id', () => {
     driver.join('z', { groupInstanceId: 'j' })
     driver.join('a', { topics: ['u'], version: 3 })
     driver.join('s', { groupInstanceId: 'i' })
@@ -122,7 +122,7 @@ describe('a static member that comes back to a stable group', () => {
     expect(driver.take()).toEqual(['a heartbeat: REBALANCE_IN_PROGRESS'])
   })
 
-  it('may bring another protocol where nobody else is held to the old one', () => {
+  it('may change the protocol if it is the only member', () => {
     driver.leave('a', [{ memberId: driver.memberId('a'), groupInstanceId: null, reason: null }])
     driver.join('s', { groupInstanceId: 'i' })
     driver.sync('s', 2, { s: 's!' })
@@ -132,7 +132,7 @@ describe('a static member that comes back to a stable group', () => {
     expect(driver.take()).toEqual(['s joinGroup: generation 3 sticky leads i-3'])
   })
 
-  it('has its place in a group that is full', () => {
+  it('is admitted even if the group is full', () => {
     driver.config = { ...driver.config, maxSize: 2 }
     driver.forget('s')
     driver.join('s', { groupInstanceId: 'i' })
@@ -158,7 +158,7 @@ describe('a static member that comes back to a stable group', () => {
     expect(driver.take()).toEqual([])
   })
 
-  it('waits for a rebalance that began before its id could not be stored', () => {
+  it('waits for a rebalance that has already begun if storing its new id fails', () => {
     driver.join('a', { supports: ['range', 'sticky'], version: 3 })
     driver.join('s', { groupInstanceId: 'i' })
     driver.sync('a', 2)
@@ -179,7 +179,7 @@ describe('a static member that comes back to a stable group', () => {
     ])
   })
 
-  it('may come back twice before the first time is stored', () => {
+  it('may come back a second time before the first new id is stored', () => {
     driver.holdWrites = true
     driver.forget('s')
     driver.join('s', { groupInstanceId: 'i' })
@@ -198,7 +198,7 @@ describe('a static member that comes back to a stable group', () => {
 })
 
 describe('a static member that comes back during a rebalance', () => {
-  it('takes its own place while members gather', () => {
+  it('replaces its old id in PreparingRebalance', () => {
     driver.join('a', { version: 3, topics: ['u'] })
     driver.forget('s')
     driver.join('s', { groupInstanceId: 'i' })
@@ -208,7 +208,7 @@ describe('a static member that comes back during a rebalance', () => {
     ])
   })
 
-  it('begins another rebalance while assignments are awaited, which name its old id', () => {
+  it('triggers another rebalance in CompletingRebalance, as assignments name its old id', () => {
     driver.join('a', { version: 3, topics: ['u'] })
     driver.join('s', { groupInstanceId: 'i' })
     driver.sync('a', 2)
@@ -218,7 +218,7 @@ describe('a static member that comes back during a rebalance', () => {
     expect(driver.take()).toEqual(['a syncGroup: REBALANCE_IN_PROGRESS'])
   })
 
-  it('has the SyncGroup of its former self refused', () => {
+  it('fences the waiting SyncGroup of its old id', () => {
     driver.join('a', { version: 3, topics: ['u'] })
     driver.join('s', { groupInstanceId: 'i' })
     driver.holdWrites = true

@@ -5,7 +5,7 @@ import { assignmentsBytesMax } from '../../../../../../broker/coordinator/group/
 import { joinedGroup, stableGroup } from '../../../../../support/group-driver.ts'
 
 describe('the assignments of a generation', () => {
-  it('go to all members once the leader has brought them and they are stored', () => {
+  it('go to all members once the leader has sent them and they are stored', () => {
     const driver = joinedGroup('a', 'b', 'c')
     driver.holdWrites = true
     driver.sync('b', 1)
@@ -28,13 +28,13 @@ describe('the assignments of a generation', () => {
     ])
   })
 
-  it('are not kept for those who are no members', () => {
+  it('are not stored for unknown member ids', () => {
     const driver = joinedGroup('a')
     driver.sync('a', 1, { a: 'p0', stranger: 'p1' })
     expect(driver.take()).toEqual(['write group g 1 a-1:p0', 'a syncGroup: NONE p0'])
   })
 
-  it('are stored once, though the leader brings them twice', () => {
+  it('are stored once if the leader sends them twice', () => {
     const driver = joinedGroup('a')
     driver.holdWrites = true
     driver.sync('a', 1, { a: 'p0' })
@@ -44,7 +44,7 @@ describe('the assignments of a generation', () => {
     expect(driver.take()).toEqual(['a syncGroup: NONE p0'])
   })
 
-  it('are of no use when a rebalance began before they were stored', () => {
+  it('are discarded if a rebalance begins before they are stored', () => {
     const driver = joinedGroup('a', 'b')
     driver.holdWrites = true
     driver.sync('a', 1, { a: 'p0' })
@@ -66,7 +66,7 @@ describe('the assignments of a generation', () => {
     ['KAFKA_STORAGE_ERROR', 'NOT_COORDINATOR'],
     ['MESSAGE_TOO_LARGE', 'UNKNOWN_SERVER_ERROR'],
     ['INVALID_RECORD', 'INVALID_RECORD'],
-  ] as const)('that cannot be stored (%s) begin a rebalance, told as %s', (refused, told) => {
+  ] as const)('that cannot be stored (%s) trigger a rebalance and return %s', (refused, told) => {
     const driver = joinedGroup('a', 'b')
     driver.holdWrites = true
     driver.sync('b', 1)
@@ -79,7 +79,7 @@ describe('the assignments of a generation', () => {
   })
 })
 
-it('assignments of more bytes than could ever be stored are not tried', () => {
+it('assignments above the size limit are refused without a write', () => {
   const driver = joinedGroup('a', 'b')
   driver.sync('b', 1)
   driver.sync('a', 1, { a: 'x'.repeat(assignmentsBytesMax + 1) })
@@ -92,13 +92,13 @@ it('assignments of more bytes than could ever be stored are not tried', () => {
 })
 
 describe('SyncGroup', () => {
-  it('in a stable group gives the assignment there is', () => {
+  it('in a stable group returns the current assignment', () => {
     const driver = stableGroup('a', 'b')
     driver.sync('b', 1)
     expect(driver.take()).toEqual(['b syncGroup: NONE b!'])
   })
 
-  it('is refused while members gather', () => {
+  it('is refused in PreparingRebalance', () => {
     const driver = stableGroup('a', 'b')
     driver.join('a')
     driver.sync('b', 1)
@@ -117,7 +117,7 @@ describe('SyncGroup', () => {
     expect(driver.take()).toEqual([`${who} syncGroup: ${error}`])
   })
 
-  it('is refused where there is no group, or nobody in it', () => {
+  it('is refused for an empty group', () => {
     const driver = stableGroup('a')
     driver.leave('a')
     driver.take()
@@ -125,7 +125,7 @@ describe('SyncGroup', () => {
     expect(driver.take()).toEqual(['a syncGroup: UNKNOWN_MEMBER_ID'])
   })
 
-  it('takes the place of one that the same member waits with', () => {
+  it('replaces a waiting SyncGroup of the same member', () => {
     const driver = joinedGroup('a', 'b')
     driver.sync('b', 1)
     driver.sync('b', 1)

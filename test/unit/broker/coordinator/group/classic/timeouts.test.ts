@@ -8,7 +8,7 @@ import {
 import { GroupDriver, joinedGroup, stableGroup } from '../../../../../support/group-driver.ts'
 
 describe('the session of a member', () => {
-  it('ends when nothing is heard of it for its session timeout', () => {
+  it('expires after the session timeout without a heartbeat', () => {
     const driver = stableGroup('a', 'b')
     driver.advance(9_000)
     driver.heartbeat('a', 1)
@@ -31,7 +31,7 @@ describe('the session of a member', () => {
         driver.commit('a', { 't-0': 1 }, { memberId, generationIdOrMemberEpoch: 1 })
       },
     ],
-  ])('starts anew with %s', (_, signOfLife) => {
+  ])('is renewed by %s', (_, signOfLife) => {
     const driver = stableGroup('a')
     for (let index = 0; index < 5; index++) {
       driver.advance(9_999)
@@ -42,14 +42,14 @@ describe('the session of a member', () => {
     expect(driver.take()).toEqual(['a heartbeat: NONE'])
   })
 
-  it('of the last member ends with an empty group', () => {
+  it('leaves the group empty when the last one expires', () => {
     const driver = stableGroup('a')
     driver.advance(10_000)
     expect(driver.take()).toEqual(['write group g 2'])
     expect(driver.hasTimer).toBe(false)
   })
 
-  it('does not end while the member waits for a rebalance that others hold up', () => {
+  it('does not expire while the member waits for others to rejoin', () => {
     const driver = stableGroup('a', 'b')
     driver.join('a', { sessionTimeoutMs: 10_000 })
     for (let second = 0; second < 50; second += 5) {
@@ -62,7 +62,7 @@ describe('the session of a member', () => {
     expect(driver.take()[0]).toBe('a joinGroup: generation 2 range leads a-1,b-2')
   })
 
-  it('does not end while the member waits for its assignment, and starts anew with it', () => {
+  it('does not expire while the member waits for its assignment, which renews it', () => {
     const driver = joinedGroup('a', 'b')
     driver.sync('b', 1)
     for (let second = 0; second < 50; second += 5) {
@@ -77,7 +77,7 @@ describe('the session of a member', () => {
     expect(driver.take().at(-1)).toBe('b heartbeat: NONE')
   })
 
-  it('in a rebalance ends it when the dead were the last awaited', () => {
+  it('that expires completes a rebalance that waited only for that member', () => {
     const driver = stableGroup('a', 'b')
     driver.join('a')
     driver.advance(10_000)
@@ -86,7 +86,7 @@ describe('the session of a member', () => {
 })
 
 describe('a new member that waits for its first generation', () => {
-  it('is given up after five minutes, since it can send no heartbeat', () => {
+  it('is removed after five minutes, since it cannot send heartbeats', () => {
     const driver = stableGroup('a')
     driver.join('b', { version: 3 })
     for (let ms = 0; ms < newMemberJoinTimeoutMs; ms += 5_000) {
@@ -117,7 +117,7 @@ describe('members that never send SyncGroup', () => {
     ])
   })
 
-  it('hold nothing up when it is the leader that stays away', () => {
+  it('do not block the group even if one is the leader', () => {
     const driver = joinedGroup('a', 'b')
     driver.sync('b', 1)
     for (let second = 0; second < 60; second += 5) {
@@ -131,11 +131,11 @@ describe('members that never send SyncGroup', () => {
 })
 
 describe('a member whose connection closes while its JoinGroup waits', () => {
-  it('leaves at once where it cannot know its member id', () => {
+  it('is removed at once if it has not been told its member id', () => {
     const driver = stableGroup('a')
     const token = driver.join('b', { version: 3 })
     driver.join('a')
-    // Both have joined, so generation 2 began; the next rebalance is held up by c.
+    // Both have joined, so generation 2 began; the next rebalance waits for b.
     expect(driver.take()).toHaveLength(2)
     driver.join('a', { topics: ['u'] })
     driver.abandon(token)
@@ -149,7 +149,7 @@ describe('a member whose connection closes while its JoinGroup waits', () => {
     ])
   })
 
-  it('has a moment to come back with the member id that it knows', () => {
+  it('has a grace period to rejoin if it knows its member id', () => {
     const driver = stableGroup('a', 'b')
     driver.abandon(driver.join('a'))
     driver.join('b')
@@ -164,7 +164,7 @@ describe('a member whose connection closes while its JoinGroup waits', () => {
     )
   })
 
-  it('is given up when it does not come back, so that no partition goes to it', () => {
+  it('is removed after the grace period, so that no partition is assigned to it', () => {
     const driver = stableGroup('a', 'b')
     driver.abandon(driver.join('a'))
     driver.join('b')
@@ -172,7 +172,7 @@ describe('a member whose connection closes while its JoinGroup waits', () => {
     expect(driver.take()).toEqual(['b joinGroup: generation 2 range leads b-2'])
   })
 
-  it('stays joined for good once it has come back', () => {
+  it('is not removed later if it has rejoined', () => {
     const driver = stableGroup('a')
     driver.join('b')
     driver.abandon(driver.join('b'))
@@ -187,7 +187,7 @@ describe('a member whose connection closes while its JoinGroup waits', () => {
     expect(driver.take()[0]).toBe('a joinGroup: generation 2 range leads a-1,b-2')
   })
 
-  it('keeps its place where it is static', () => {
+  it('stays in the group if it is static', () => {
     const driver = new GroupDriver()
     const token = driver.join('s', { groupInstanceId: 'i' })
     driver.join('a', { version: 3 })
@@ -196,7 +196,7 @@ describe('a member whose connection closes while its JoinGroup waits', () => {
     expect(driver.take()).toEqual(['a joinGroup: generation 1 range follows i-1'])
   })
 
-  it('leaves an initial rebalance that then has nobody', () => {
+  it('leaves the group empty if it was alone in the initial rebalance', () => {
     const driver = new GroupDriver()
     driver.abandon(driver.join('a', { version: 3 }))
     driver.advance(3_000)

@@ -39,7 +39,7 @@ it('the first member gets every partition in its first answer', () => {
   expect(group().state).toBe('Stable')
 })
 
-it('a second member gets its half when the first has let go of it, and not before', () => {
+it('a second member gets its half only after the first has revoked it', () => {
   const [a, b] = [member('a'), member('b')]
   a.beat()
   b.beat()
@@ -55,7 +55,7 @@ it('a second member gets its half when the first has let go of it, and not befor
   expect(group().state).toBe('Stable')
 })
 
-it('a member that leaves makes room for the others', () => {
+it('the partitions of a member that leaves go to the others', () => {
   const [a, b] = [member('a'), member('b')]
   for (const each of [a, b, a, a, b]) each.beat()
   b.leave()
@@ -64,7 +64,7 @@ it('a member that leaves makes room for the others', () => {
   expect([a.epoch, partitions(a)]).toEqual([3, [0, 1, 2, 3, 4, 5]])
 })
 
-it('a member that is not heard of for its session is gone', () => {
+it('a member is removed after its session timeout', () => {
   const [a, b] = [member('a'), member('b')]
   for (const each of [a, b, a, a, b]) each.beat()
   driver.advance(30_000)
@@ -75,7 +75,7 @@ it('a member that is not heard of for its session is gone', () => {
   expect(b.lastError).toBe(errorCodes.UNKNOWN_MEMBER_ID)
 })
 
-it('a member that does not let go within its rebalance timeout is gone', () => {
+it('a member that does not revoke partitions within its rebalance timeout is removed', () => {
   const [a, b] = [member('a', { rebalanceTimeoutMs: 5_000 }), member('b')]
   a.beat()
   b.beat()
@@ -85,7 +85,7 @@ it('a member that does not let go within its rebalance timeout is gone', () => {
   expect([...group().members.keys()]).toEqual(['b'])
 })
 
-it('an epoch that is not its own fences a member, an answer that was lost does not', () => {
+it('a wrong epoch fences a member, but its previous epoch after a lost response does not', () => {
   const [a, b] = [member('a'), member('b')]
   a.beat()
   a.epoch = 7
@@ -100,7 +100,7 @@ it('an epoch that is not its own fences a member, an answer that was lost does n
   expect([a.lastError, a.epoch]).toEqual([0, 2])
 })
 
-it('who is not in the group, or asks for a group that is none, is told so', () => {
+it('an unknown group gets GROUP_ID_NOT_FOUND, an unknown member UNKNOWN_MEMBER_ID', () => {
   const a = member('a')
   a.epoch = 3
   a.beat()
@@ -111,7 +111,7 @@ it('who is not in the group, or asks for a group that is none, is told so', () =
   expect(a.lastError).toBe(errorCodes.UNKNOWN_MEMBER_ID)
 })
 
-it('a static member that went for a while comes back to what it had, at no epoch for others', () => {
+it('a static member that left temporarily regains its partitions in the same group epoch', () => {
   const [a, b] = [member('a', { instanceId: 'i' }), member('b')]
   for (const each of [a, b, a, a, b]) each.beat()
   const before = partitions(a)
@@ -142,7 +142,7 @@ it('a member that was replaced, or never stored, leaves no timer behind', () => 
   expect([...group().deadlines.keys()]).toEqual(['after'])
 })
 
-it('an instance id that another member holds is not released', () => {
+it('joining with the instance id of another member gets UNRELEASED_INSTANCE_ID', () => {
   member('a', { instanceId: 'i' }).beat()
   const other = member('b', { instanceId: 'i' })
   other.beat()
@@ -202,7 +202,7 @@ it('a static member comes back to a group that is full', () => {
   expect([next.lastError, other.lastError]).toEqual([0, errorCodes.GROUP_MAX_SIZE_REACHED])
 })
 
-it('a static member that comes back with another assignor has everything assigned anew', () => {
+it('static members that return with another assignor trigger a new assignment', () => {
   driver.topics = topicsNamed({ t: 3, u: 3 })
   const topics = ['t', 'u']
   const a = member('a', { topics, instanceId: 'i', assignor: 'range' })
@@ -227,7 +227,7 @@ it('new partitions of a topic reach the members with their next heartbeats', () 
   expect([a.epoch, partitions(a)]).toEqual([2, [0, 1, 2, 3, 4, 5, 6, 7]])
 })
 
-it('new partitions reach the members though the first write about them fails', () => {
+it('new partitions reach the members even if the first write of the assignment fails', () => {
   const a = member('a')
   a.beat()
   driver.topics = topicsNamed({ t: 8 }, 2)
@@ -241,7 +241,7 @@ it('new partitions reach the members though the first write about them fails', (
   expect([a.lastError, a.owned.size]).toEqual([errorCodes.NONE, 8])
 })
 
-it('a topic that is left is taken away at once', () => {
+it('partitions of an unsubscribed topic are revoked at once', () => {
   driver.topics = topicsNamed({ t: 2, u: 2 })
   const a = member('a', { topics: ['t', 'u'] })
   a.beat()
@@ -328,7 +328,7 @@ it.each([
   expect([a.owned.size, b.owned.size]).toEqual([0, 6])
 })
 
-it('a member gets its topics although another has their names in one, with a comma', () => {
+it('a subscription to "t" and "u" is not confused with one to "t,u"', () => {
   driver.topics = topicsNamed({ t: 2, u: 2 })
   const [a, b] = [member('a', { topics: ['t,u'] }), member('b', { topics: ['t', 'u'] })]
   for (const each of [a, b, a, b]) each.beat()
@@ -347,7 +347,7 @@ it('the group is the same after a restart, and its members go on', () => {
   expect([a.lastError, b.lastError, a.epoch]).toEqual([0, 0, 2])
 })
 
-it('an answer waits for its record, and a write that fails takes everything back', () => {
+it('a response waits for its write, and a failed write rolls the changes back', () => {
   const [a, b, c] = [member('a'), member('b'), member('c')]
   a.beat()
   driver.holdWrites = true

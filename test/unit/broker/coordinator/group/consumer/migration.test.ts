@@ -76,7 +76,7 @@ function policy(migrationPolicy: MigrationPolicy): void {
   driver.config = { ...driver.config, consumer: { ...driver.config.consumer, migrationPolicy } }
 }
 
-it('a classic group takes a member of the consumer protocol in, and both share', () => {
+it('a classic group admits a consumer-protocol member, and both share the partitions', () => {
   classicGroup()
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
   fresh.beat()
@@ -94,7 +94,7 @@ it('a classic group takes a member of the consumer protocol in, and both share',
   expect(heartbeat('old', 2)).toBe(errorCodes.NONE)
 })
 
-it('the last member of the consumer protocol leaves a classic group behind', () => {
+it('a group is downgraded to classic when its last consumer-protocol member leaves', () => {
   classicGroup()
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
   fresh.beat()
@@ -119,7 +119,7 @@ it('a group that has turned classic still rebalances after a change of the coord
   expect(heartbeat('old', generationId + 1)).toBe(errorCodes.NONE)
 })
 
-it('a group that a static member turns classic rebalances if partitions were on their way', () => {
+it('a group downgraded by a static member rebalances if partitions were being moved', () => {
   const fresh = new TestMember(driver, 'new', { topics: ['t'], instanceId: 'i' })
   fresh.beat()
   const { generationId } = join('old')
@@ -130,7 +130,7 @@ it('a group that a static member turns classic rebalances if partitions were on 
   expect(heartbeat('old', generationId)).toBe(errorCodes.REBALANCE_IN_PROGRESS)
 })
 
-it('a group that a static member turns classic does not rebalance if it was stable', () => {
+it('a group downgraded by a static member does not rebalance if it was stable', () => {
   const fresh = new TestMember(driver, 'new', { topics: ['t'], instanceId: 'i' })
   fresh.beat()
   fresh.leave(-2)
@@ -140,7 +140,7 @@ it('a group that a static member turns classic does not rebalance if it was stab
   expect(driver.shard.state.classicGroup('g')?.state).toBe('Stable')
 })
 
-it('what is asked while a group turns classic waits until it is one', () => {
+it('requests wait during a downgrade, and are answered when its write fails', () => {
   classicGroup()
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
   fresh.beat()
@@ -170,7 +170,7 @@ it('patterns are matched again if their result came during a conversion that fai
   expect(driver.resolving).toHaveLength(1)
 })
 
-it('a classic group that comes back, since its conversion failed, gets its assignment', () => {
+it('a classic group restored after a failed upgrade accepts a new assignment', () => {
   join('old')
   driver.advance(3_000)
   driver.holdWrites = true
@@ -188,7 +188,7 @@ it('a classic group that comes back, since its conversion failed, gets its assig
   ])
 })
 
-it('a classic group that comes back so does not wait for members longer than it would have', () => {
+it('a classic group restored after a failed upgrade keeps its session deadlines', () => {
   classicGroup()
   driver.holdWrites = true
   new TestMember(driver, 'new', { topics: ['t'] }).beat()
@@ -200,7 +200,7 @@ it('a classic group that comes back so does not wait for members longer than it 
   expect(driver.shard.state.groups.get('g')).toMatchObject({ type: 'classic', state: 'Empty' })
 })
 
-it('whoever joined in the place of an empty group is answered when that one stays', () => {
+it('a JoinGroup that replaces an empty consumer group is refused if the write fails', () => {
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
   fresh.beat()
   fresh.leave()
@@ -213,7 +213,7 @@ it('whoever joined in the place of an empty group is answered when that one stay
   expect(driver.shard.state.groups.get('g')?.type).toBe('consumer')
 })
 
-it('without leave, groups keep their kind', () => {
+it('the migration policy can forbid upgrades and downgrades', () => {
   policy('DISABLED')
   classicGroup()
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
@@ -239,7 +239,7 @@ it('an empty group of either kind makes room for the other, and keeps its offset
   expect(driver.shard.state.groups.get('g')?.type).toBe('consumer')
 })
 
-it('an empty group makes no room for a member id that it does not know', () => {
+it('an empty consumer group is not replaced for a JoinGroup with an unknown member id', () => {
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
   fresh.beat()
   fresh.leave()
@@ -250,7 +250,7 @@ it('an empty group makes no room for a member id that it does not know', () => {
   expect(driver.shard.list()).toMatchObject([{ groupId: 'g' }])
 })
 
-it('an empty group makes no room for a member whose protocols are too large', () => {
+it('an empty consumer group is not replaced for a JoinGroup with oversized protocols', () => {
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
   fresh.beat()
   fresh.leave()
@@ -262,14 +262,14 @@ it('an empty group makes no room for a member whose protocols are too large', ()
   expect(driver.shard.list()).toMatchObject([{ groupId: 'g' }])
 })
 
-it('a member of the classic protocol gets no id that is longer than a record can hold', () => {
+it('a consumer group refuses a classic member whose id would be too long for a record', () => {
   new TestMember(driver, 'new', { topics: ['t'] }).beat()
   driver.take()
   driver.join('old', { groupInstanceId: 'i'.repeat(0x7fff) })
   expect(driver.take()).toEqual(['old joinGroup: INVALID_REQUEST'])
 })
 
-it('a member of the classic protocol has no more protocols than in a classic group', () => {
+it('a consumer group limits a classic member’s protocols as a classic group does', () => {
   new TestMember(driver, 'new', { topics: ['t'] }).beat()
   driver.take()
   const range = { name: 'range', metadata: subscription(['t']) }

@@ -67,7 +67,7 @@ function fetch(memberId: string | null, memberEpoch: number): number {
   return (driver.responses.get(token) as { errorCode: number }).errorCode
 }
 
-it('members commit under their epoch, and under no later one', () => {
+it('a commit needs a known member, version 9 and no epoch above the member’s', () => {
   expect(commit(1)).toBe(errorCodes.NONE)
   expect(commit(2)).toBe(errorCodes.STALE_MEMBER_EPOCH)
   expect(commit(1, { memberId: 'nobody' })).toBe(errorCodes.UNKNOWN_MEMBER_ID)
@@ -75,7 +75,7 @@ it('members commit under their epoch, and under no later one', () => {
   expect(commit(-1, { memberId: '' })).toBe(errorCodes.UNKNOWN_MEMBER_ID)
 })
 
-it('an earlier epoch is good for partitions that have been its own since (KIP-1251)', () => {
+it('an older epoch may commit for partitions the member has owned since then (KIP-1251)', () => {
   new TestMember(driver, 'n', { topics: ['t'] }).beat()
   member.beat()
   member.beat()
@@ -86,13 +86,13 @@ it('an earlier epoch is good for partitions that have been its own since (KIP-12
   expect(commit(1, { partition: 1 - partition })).toBe(errorCodes.STALE_MEMBER_EPOCH)
 })
 
-it('members fetch under their epoch, admins under none', () => {
+it('OffsetFetch needs the current epoch from a member, and none from an admin client', () => {
   expect([fetch('m', 1), fetch(null, -1)]).toEqual([0, 0])
   expect(fetch('m', 2)).toBe(errorCodes.STALE_MEMBER_EPOCH)
   expect(fetch('nobody', 1)).toBe(errorCodes.UNKNOWN_MEMBER_ID)
 })
 
-it('offsets of topics that nobody subscribes to expire, and only they may be deleted', () => {
+it('offsets of subscribed topics neither expire nor can be deleted; others expire', () => {
   commit(1)
   commit(1, { topic: 'u' })
   const token = driver.newToken()

@@ -5,7 +5,7 @@ import { appendBytesMax } from '../../../../../../broker/coordinator/limits.ts'
 import { TestMember } from '../../../../../support/consumer-member.ts'
 import { GroupDriver } from '../../../../../support/group-driver.ts'
 
-it('members that time out together are removed in writes that a batch can hold', () => {
+it('members that time out together are removed in writes within the append size limit', () => {
   const driver = new GroupDriver()
   for (let index = 0; index < 40; index++) {
     new TestMember(driver, `${index}`.padEnd(10_000, 'x'), { topics: ['t'] }).beat()

@@ -12,7 +12,7 @@ const asMember = (driver: GroupDriver, who: string, generationIdOrMemberEpoch: n
 })
 
 describe('a commit of a member', () => {
-  it('counts once it is stored', () => {
+  it('takes effect once it is stored', () => {
     const driver = stableGroup('a')
     driver.holdWrites = true
     driver.commit('a', { 't-0': 5, 't-1': 6 }, asMember(driver, 'a', 1))
@@ -23,7 +23,7 @@ describe('a commit of a member', () => {
     expect(driver.committed()).toEqual(['t-0=5', 't-1=6'])
   })
 
-  it('is accepted while members gather, so that none of its work is done twice', () => {
+  it('is accepted in PreparingRebalance, so that no records are processed twice', () => {
     const driver = stableGroup('a', 'b')
     driver.join('a')
     driver.commit('b', { 't-0': 5 }, asMember(driver, 'b', 1))
@@ -56,7 +56,7 @@ describe('a commit of a member', () => {
     ['NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'COORDINATOR_NOT_AVAILABLE'],
     ['NOT_LEADER_OR_FOLLOWER', 'NOT_COORDINATOR'],
     ['RECORD_LIST_TOO_LARGE', 'UNKNOWN_SERVER_ERROR'],
-  ] as const)('that cannot be stored (%s) changes nothing and is told as %s', (refused, told) => {
+  ] as const)('that cannot be stored (%s) changes nothing and returns %s', (refused, told) => {
     const driver = stableGroup('a')
     driver.commit('a', { 't-0': 5 }, asMember(driver, 'a', 1))
     driver.holdWrites = true
@@ -68,8 +68,8 @@ describe('a commit of a member', () => {
   })
 })
 
-describe('a commit without a group', () => {
-  it('makes one without members', () => {
+describe('a commit to a group that does not exist', () => {
+  it('creates an empty group', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     driver.describe()
@@ -83,7 +83,7 @@ describe('a commit without a group', () => {
     ])
   })
 
-  it('leaves none behind when it cannot be stored', () => {
+  it('leaves no group behind if it cannot be stored', () => {
     const driver = new GroupDriver()
     driver.holdWrites = true
     driver.commit('a', { 't-0': 5 })
@@ -94,13 +94,13 @@ describe('a commit without a group', () => {
   it.each([
     [8, 'ILLEGAL_GENERATION'],
     [9, 'GROUP_ID_NOT_FOUND'],
-  ])('but with a generation is refused, in version %i as %s', (version, error) => {
+  ])('is refused if it has a generation, in version %i with %s', (version, error) => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 }, { memberId: 'x', generationIdOrMemberEpoch: 3, version })
     expect(driver.take()).toEqual([`a commitOffsets: ${error}`])
   })
 
-  it('or to an empty one needs no member, whatever it names itself', () => {
+  it('or is empty ignores member and instance id, unless it has a generation', () => {
     const driver = stableGroup('a')
     driver.leave('a')
     driver.take()
@@ -115,7 +115,7 @@ describe('a commit without a group', () => {
 })
 
 describe('the metadata of an offset', () => {
-  it('may have offset.metadata.max.bytes', () => {
+  it('is limited to offset.metadata.max.bytes', () => {
     const driver = new GroupDriver({ offsetMetadataMaxBytes: 4 })
     driver.commit('a', { 't-0': 5 }, { metadata: '1234' })
     driver.commit('a', { 't-0': 6 }, { metadata: '12345' })
@@ -143,7 +143,7 @@ describe('the metadata of an offset', () => {
   })
 })
 
-it('a commit of versions 2 to 4 may say how long it is to be kept', () => {
+it('a commit of version 2 may set its own retention time', () => {
   const driver = new GroupDriver()
   driver.commit('a', { 't-0': 5 }, { version: 2, retentionTimeMs: 60_000 })
   const [record] = driver.log
@@ -159,7 +159,7 @@ it('a commit may ask to be kept for ever', () => {
   expect(driver.committed()).toEqual(['t-0=5'])
 })
 
-it.each([2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])('offset %s is committed as it is', (offset) => {
+it.each([2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])('offset %s is committed exactly', (offset) => {
   const driver = new GroupDriver()
   driver.commit('a', { 't-0': offset })
   expect(driver.committed()).toEqual([`t-0=${offset}`])
@@ -182,7 +182,7 @@ it('commits in flight are stored in the order they came', () => {
   expect(driver.committed()).toEqual(['t-0=3'])
 })
 
-it('a commit of more partitions than could ever be stored is not tried', () => {
+it('a commit with too many partitions is refused without a write', () => {
   const driver = new GroupDriver()
   const partition = {
     partitionIndex: 0,
@@ -200,7 +200,7 @@ it('a commit of more partitions than could ever be stored is not tried', () => {
   expect(driver.shard.list()).toEqual([])
 })
 
-it('a commit whose records would repeat a long group id too often is not encoded', () => {
+it('a commit is refused if a long group id makes its records too large in total', () => {
   const driver = new GroupDriver()
   driver.holdWrites = true
   const partition = {

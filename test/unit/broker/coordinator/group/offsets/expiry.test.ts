@@ -31,7 +31,7 @@ function commitAs(driver: GroupDriver, who: string, offsets: Record<string, numb
 }
 
 describe('the offsets of a group without members', () => {
-  it('last for their retention from when it became empty, then the group goes too', () => {
+  it('expire one retention period after it became empty, and the group is removed', () => {
     const driver = longLived(['t'])
     commitAs(driver, 'a', { 't-0': 5 })
     pass(driver, 3, 'a')
@@ -46,7 +46,7 @@ describe('the offsets of a group without members', () => {
     expect(driver.shard.list()).toEqual([])
   })
 
-  it('last for their retention from the commit where there never were members', () => {
+  it('expire one retention period after their commit if it never had members', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     pass(driver, 3)
@@ -61,7 +61,7 @@ describe('the offsets of a group without members', () => {
     expect(driver.shard.list()).toEqual([])
   })
 
-  it('last until the time that their commit named', () => {
+  it('expire after the retention time of their commit request', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 }, { version: 2, retentionTimeMs: 30 * dayMs })
     pass(driver, 29)
@@ -73,7 +73,7 @@ describe('the offsets of a group without members', () => {
     expect(driver.take()).toEqual(['remove offset g t-0'])
   })
 
-  it('are kept while a newer commit for the partition is on its way', () => {
+  it('are kept while a newer commit for the partition is in flight', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     pass(driver, 8)
@@ -86,7 +86,7 @@ describe('the offsets of a group without members', () => {
     expect(driver.committed()).toEqual(['t-0=6'])
   })
 
-  it('count from the time stored with the group after a restart', () => {
+  it('expire by the time stored with the group, after a restart', () => {
     const driver = stableGroup('a')
     commitAs(driver, 'a', { 't-0': 5 })
     driver.leave('a')
@@ -100,7 +100,7 @@ describe('the offsets of a group without members', () => {
 })
 
 describe('the offsets of a stable consumer group', () => {
-  it('last as long as their topic is subscribed to', () => {
+  it('expire only for topics that it does not subscribe to', () => {
     const driver = longLived(['t'])
     commitAs(driver, 'a', { 't-0': 5, 'u-0': 6 })
     pass(driver, 7, 'a')
@@ -110,7 +110,7 @@ describe('the offsets of a stable consumer group', () => {
     expect(driver.committed()).toEqual(['t-0=5'])
   })
 
-  it('all last while the group rebalances', () => {
+  it('do not expire while the group rebalances', () => {
     const driver = longLived(['t'])
     commitAs(driver, 'a', { 'u-0': 6 })
     pass(driver, 8, 'a')
@@ -121,7 +121,7 @@ describe('the offsets of a stable consumer group', () => {
   })
 })
 
-it('the offsets of a stable group of another protocol last', () => {
+it('the offsets of a stable group of another protocol type do not expire', () => {
   const driver = new GroupDriver()
   driver.join('a', { version: 3, protocolType: 'connect', sessionTimeoutMs: 7_200_000 })
   driver.advance(3_000)
@@ -133,7 +133,7 @@ it('the offsets of a stable group of another protocol last', () => {
   expect(driver.take()).toEqual([])
 })
 
-it('an empty group without offsets goes with the next cleaning', () => {
+it('an empty group without offsets is removed by the next expiration run', () => {
   const driver = stableGroup('a')
   driver.leave('a')
   driver.take()
@@ -141,7 +141,7 @@ it('an empty group without offsets goes with the next cleaning', () => {
   expect(driver.take()).toEqual(['remove group g'])
 })
 
-it('a cleaning does not look through all writes under way for each group', () => {
+it('an expiration run does not scan all writes in flight for each group', () => {
   const driver = new GroupDriver()
   for (const groupId of ['g', 'h', 'i']) driver.commit('a', { 't-0': 1 }, { groupId })
   driver.advance(driver.config.offsetsRetentionMs)
@@ -154,7 +154,7 @@ it('a cleaning does not look through all writes under way for each group', () =>
   expect([looks, values].map(({ mock }) => mock.calls.length)).toEqual([0, 0])
 })
 
-it('an empty group stays while someone is about to join', () => {
+it('an empty group is kept while it has a pending member', () => {
   const driver = stableGroup('a')
   driver.leave('a')
   driver.join('b')

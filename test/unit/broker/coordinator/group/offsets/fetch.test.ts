@@ -21,13 +21,13 @@ describe('OffsetFetch', () => {
     expect(driver.take()).toEqual(['admin fetchOffsets: t-0=5 t-1=-1 x-0=-1'])
   })
 
-  it('gives all of the group when none are asked for', () => {
+  it('returns all offsets of the group if no partitions are named', () => {
     const driver = withCommit()
     driver.fetch()
     expect(driver.take()).toEqual(['admin fetchOffsets: t-0=5 u-3=9'])
   })
 
-  it('finds nothing where there is no group, which is no error', () => {
+  it('returns no offsets and no error for an unknown group', () => {
     const driver = withCommit()
     driver.fetch({ groupId: 'other', partitions: ['t-0'] })
     driver.fetch({ groupId: 'other' })
@@ -59,7 +59,7 @@ describe('OffsetFetch', () => {
     })
   })
 
-  it('finds nothing for a topic that was made anew under its name', () => {
+  it('returns no offset for a topic that was recreated with the same name', () => {
     const driver = new GroupDriver()
     const partition = { partitionIndex: 0, committedOffset: 5, committedLeaderEpoch: -1 }
     driver.commit(
@@ -84,7 +84,7 @@ describe('OffsetFetch', () => {
 })
 
 describe('a stable fetch', () => {
-  it('waits for the commits that are on their way', () => {
+  it('waits for the commits in flight', () => {
     const driver = withCommit()
     driver.holdWrites = true
     driver.commit('a', { 't-0': 6 })
@@ -104,7 +104,7 @@ describe('a stable fetch', () => {
     ])
   })
 
-  it('is answered with what there is when such a commit fails', () => {
+  it('returns the previous offset if the commit in flight fails', () => {
     const driver = withCommit()
     driver.holdWrites = true
     driver.commit('a', { 't-0': 6 })
@@ -113,7 +113,7 @@ describe('a stable fetch', () => {
     expect(driver.take().at(-1)).toBe('admin fetchOffsets: t-0=5')
   })
 
-  it('is answered at once when nothing is on its way', () => {
+  it('is answered at once if no commit is in flight', () => {
     const driver = withCommit()
     driver.fetch({ requireStable: true, partitions: ['t-0'] })
     expect(driver.take()).toEqual(['admin fetchOffsets: t-0=5'])

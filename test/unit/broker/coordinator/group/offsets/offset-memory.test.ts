@@ -20,7 +20,7 @@ function errors(token: number): string[] {
   return topics.flatMap(({ partitions }) => partitions.map((p) => errorByCode(p.errorCode).name))
 }
 
-it('refuses commits under ever new group ids, until a group is deleted', () => {
+it('refuses commits for new groups at the limit, until a group is deleted', () => {
   driver.limitOffsets(100_000)
   const commit = (id: string) =>
     errors(driver.commit('a', { 't-0': 1 }, { groupId: id.repeat(10_000) }))
@@ -51,7 +51,7 @@ it('counts commits that are being written', () => {
   expect(driver.held).toHaveLength(3)
 })
 
-it('makes no group at the limit, and lets members join those that it has', () => {
+it('at the limit, creates no group but lets members join existing ones', () => {
   driver.commit('a', { 't-0': 1 })
   driver.limitOffsets()
   driver.take()

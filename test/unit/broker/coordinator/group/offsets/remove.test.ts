@@ -17,7 +17,7 @@ describe('OffsetDelete', () => {
     expect(driver.committed()).toEqual(['t-1=6'])
   })
 
-  it('leaves everything when that fails', () => {
+  it('keeps the offsets if the write fails', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     driver.holdWrites = true
@@ -27,7 +27,7 @@ describe('OffsetDelete', () => {
     expect(driver.committed()).toEqual(['t-0=5'])
   })
 
-  it('removes an offset that is only on its way, and keeps one committed later', () => {
+  it('removes an offset whose commit is in flight, and keeps one committed later', () => {
     const driver = new GroupDriver()
     driver.holdWrites = true
     driver.commit('a', { 't-0': 5, 't-1': 1 })
@@ -110,7 +110,7 @@ describe('DeleteGroups', () => {
     ])
   })
 
-  it('has whatever is asked of the group meanwhile wait for its end', () => {
+  it('makes other requests for the group wait until it has finished', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     driver.holdWrites = true
@@ -148,7 +148,7 @@ describe('DeleteGroups', () => {
     expect(driver.take()).toEqual(['b joinGroup: generation 3 range leads b-2'])
   })
 
-  it('writes nothing for a group of which nothing is stored', () => {
+  it('writes nothing for a group that was never stored', () => {
     const driver = new GroupDriver()
     driver.join('a')
     driver.take()
@@ -169,7 +169,7 @@ describe('the deletion of a topic', () => {
     expect(driver.committed()).toEqual(['u-0=6'])
   })
 
-  it('keeps what was committed for its successor of the same name', () => {
+  it('keeps offsets committed for a new topic of the same name', () => {
     const driver = new GroupDriver()
     const partitions = [
       { partitionIndex: 0, committedOffset: 5, committedLeaderEpoch: -1, committedMetadata: '' },

@@ -78,7 +78,7 @@ function answerTo(driver: GroupDriver, token: number): string {
 }
 
 describe('an offset of a transaction', () => {
-  it('counts once the transaction is committed, and is unstable until then', () => {
+  it('takes effect when the transaction commits, and is unstable until then', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     expect(answerTo(driver, commit(driver, 9))).toBe('NONE')
@@ -88,7 +88,7 @@ describe('an offset of a transaction', () => {
     expect(stable(driver)).toBe(9)
   })
 
-  it('never counts where the transaction is aborted', () => {
+  it('is discarded if the transaction aborts', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     commit(driver, 9)
@@ -96,7 +96,7 @@ describe('an offset of a transaction', () => {
     expect(stable(driver)).toBe(5)
   })
 
-  it('is not taken back by an earlier one whose marker is late', () => {
+  it('is not overwritten by an earlier offset whose marker arrives later', () => {
     const shard = new GroupShard()
     const key = { topic: 't', partition: 0 }
     const value = (offset: number) => ({
@@ -114,14 +114,14 @@ describe('an offset of a transaction', () => {
     expect(shard.state.offsetsOf('g').get('t', 0)?.offset).toBe(120)
   })
 
-  it('leaves no group behind that there was not before', () => {
+  it('leaves no newly created group behind after an abort', () => {
     const driver = new GroupDriver()
     commit(driver, 9)
     end(driver, false)
     expect(driver.shard.state.groups.size).toBe(0)
   })
 
-  it('is unstable while it is being written: the commit that follows may be quicker', () => {
+  it('is unstable from the start of its write until its marker is stored', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     driver.holdWrites = true
@@ -136,7 +136,7 @@ describe('an offset of a transaction', () => {
     expect(stable(driver)).toBe(9)
   })
 
-  it('is taken of a member that does not have its assignment yet, and of no other generation', () => {
+  it('is accepted before SyncGroup, but only in the current generation', () => {
     const driver = joinedGroup('a')
     const memberId = driver.memberId('a')
     expect(driver.shard.state.classicGroup('g')?.state).toBe('CompletingRebalance')
@@ -154,7 +154,7 @@ describe('an offset of a transaction', () => {
       ['OffsetDelete', true],
       ['DeleteGroups', false],
       ['DeleteGroups', true],
-    ])('is gone with %s, read back: %s', (api, isReadBack) => {
+    ])('is removed by %s (reloaded: %s)', (api, isReadBack) => {
       const driver = new GroupDriver()
       driver.commit('a', before)
       commit(driver, 9)
@@ -167,7 +167,7 @@ describe('an offset of a transaction', () => {
     })
   })
 
-  it.each([false, true])('is gone with its topic, being written: %s', (isBeingWritten) => {
+  it.each([false, true])('is removed with its topic (write in flight: %s)', (isBeingWritten) => {
     const driver = new GroupDriver()
     driver.holdWrites = isBeingWritten
     commit(driver, 9)
@@ -177,7 +177,7 @@ describe('an offset of a transaction', () => {
     expect(driver.committed()).toEqual([])
   })
 
-  it('stays if it is for the successor of a deleted topic', () => {
+  it('is kept if it is for a new topic with the name of a deleted one', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     commit(driver, 9, {}, new Map([['t', topicIdOf('successor')]]))
@@ -186,7 +186,7 @@ describe('an offset of a transaction', () => {
     expect(driver.committed()).toEqual(['t-0=9'])
   })
 
-  it('is there again when the partition is read back, as long as nobody removed it', () => {
+  it('is still pending after the partition is reloaded', () => {
     const driver = new GroupDriver()
     commit(driver, 9)
     driver.restart()
@@ -195,7 +195,7 @@ describe('an offset of a transaction', () => {
     expect(stable(driver)).toBe(9)
   })
 
-  it('outlasts a cleaning while it is being written', () => {
+  it('survives an expiration run while it is being written', () => {
     const driver = new GroupDriver()
     driver.holdWrites = true
     commit(driver, 9)
@@ -205,7 +205,7 @@ describe('an offset of a transaction', () => {
     expect(stable(driver)).toBe(9)
   })
 
-  it('is as if it had not been where it could not be written', () => {
+  it('has no effect if its write fails', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
     driver.holdWrites = true
@@ -216,7 +216,7 @@ describe('an offset of a transaction', () => {
   })
 })
 
-it('a commit whose records would repeat a long group id too often is not encoded', () => {
+it('a commit is refused if a long group id makes its records too large in total', () => {
   const driver = new GroupDriver()
   driver.holdWrites = true
   const groupId = 'g'.repeat(30_000)

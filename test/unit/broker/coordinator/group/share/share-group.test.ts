@@ -73,7 +73,7 @@ function joined(memberId: string): Told {
 }
 
 describe('a member', () => {
-  it('gets partitions once they have a state, and is asked back soon until then', () => {
+  it('gets partitions once they are initialized, and a short interval until then', () => {
     const first = beat('a')
     expect(first).toEqual({ error: 'NONE', epoch: 1, partitions: [], heartbeatIntervalMs: 500 })
     expect(driver.endStateJob()).toMatchObject({ what: 'initialize', stateEpoch: 1 })
@@ -95,7 +95,7 @@ describe('a member', () => {
     expect([driver.memory.refusedCount, onFull.mock.calls.length]).toEqual([2, 1])
   })
 
-  it('makes no new group for lack of memory', () => {
+  it('cannot create a group at the memory limit', () => {
     driver.limitOffsets(0)
     expect(beat('a').error).toBe('COORDINATOR_NOT_AVAILABLE')
     expect([driver.shard.state.groups.size, driver.log]).toEqual([0, []])
@@ -110,21 +110,21 @@ describe('a member', () => {
     expect(beat('a', { memberEpoch: epoch }).partitions).toEqual([0, 1])
   })
 
-  it('gets its topics although another member has their names in one, with a comma', () => {
+  it('subscribed to "t" and "u" is not confused with one subscribed to "t,u"', () => {
     beat('a', { subscribedTopicNames: ['t,u'] })
     const { epoch } = beat('b', { subscribedTopicNames: ['t', 'u'] })
     while (driver.stateJobs.length > 0) driver.endStateJob()
     expect(beat('b', { memberEpoch: epoch }).partitions).toHaveLength(3)
   })
 
-  it('may come with the epoch before, and with no other', () => {
+  it('may send its previous epoch, but not a later one', () => {
     joined('a')
     expect(beat('a', { memberEpoch: 1 }).error).toBe('NONE')
     expect(beat('a', { memberEpoch: 3 }).error).toBe('FENCED_MEMBER_EPOCH')
     expect(beat('b', { memberEpoch: 2 }).error).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('that is not heard of is removed', () => {
+  it('is removed after its session timeout', () => {
     joined('a')
     driver.advance(45_000)
     expect(group().state).toBe('Empty')
@@ -144,7 +144,7 @@ describe('a member', () => {
 })
 
 describe('the state of partitions', () => {
-  it('that cannot be made is asked for again, at the usual pace', () => {
+  it('is initialized again after a failure, at the normal heartbeat interval', () => {
     beat('a')
     driver.endStateJob(failing('COORDINATOR_NOT_AVAILABLE', 1))
     const { partitions, heartbeatIntervalMs } = beat('a', { memberEpoch: 1 })
@@ -153,7 +153,7 @@ describe('the state of partitions', () => {
     expect(beat('a', { memberEpoch: 2 }).partitions).toEqual([0, 1])
   })
 
-  it('that is not heard of is asked for anew, and the late answer to the first counts not', () => {
+  it('is initialized again after a timeout, and the late first response is ignored', () => {
     beat('a')
     driver.advance(29_000)
     beat('a', { memberEpoch: 1 })
@@ -168,7 +168,7 @@ describe('the state of partitions', () => {
     expect(group().statePartitions.initialized.size).toBe(1)
   })
 
-  it('is asked for anew by the next coordinator', () => {
+  it('is initialized again by the next coordinator if it was pending', () => {
     beat('a')
     driver.restart()
     beat('a', { memberEpoch: 1 })
@@ -194,7 +194,7 @@ describe('the state of partitions', () => {
     expect(group().statePartitions.initialized.size).toBe(0)
   })
 
-  it('is not asked for when the write fails that says so', () => {
+  it('is not initialized if the write of the group’s records fails', () => {
     driver.holdWrites = true
     driver.ask('a', {
       type: 'shareHeartbeat',
@@ -216,7 +216,7 @@ describe('the state of partitions', () => {
     expect(driver.shard.state.groups.has('g')).toBe(false)
   })
 
-  it('that a former group of the same name has left is deleted first', () => {
+  it('left by a former group of the same name is deleted first', () => {
     beat('a')
     driver.endStateJob(failing('FENCED_STATE_EPOCH', 1))
     expect(driver.stateJobs).toMatchObject([{ what: 'delete', reason: { type: 'orphaned' } }])
@@ -226,7 +226,7 @@ describe('the state of partitions', () => {
     expect(beat('a', { memberEpoch: 2 }).partitions).toEqual([0, 1])
   })
 
-  it('is deleted by nobody who cannot write the records of the group any more', () => {
+  it('is not deleted by a coordinator that can no longer write the group’s records', () => {
     beat('a')
     driver.holdWrites = true
     driver.endStateJob(failing('FENCED_STATE_EPOCH', 0, 1))
@@ -234,7 +234,7 @@ describe('the state of partitions', () => {
     expect(driver.stateJobs).toEqual([])
   })
 
-  it('that was made for a group that is gone is deleted', () => {
+  it('is deleted if its initialization completes after the group was deleted', () => {
     beat('a')
     beat('a', { memberEpoch: -1 })
     const [job] = driver.stateJobs.splice(0)
@@ -256,7 +256,7 @@ function deleteGroup(): () => string | undefined {
 }
 
 describe('deleting a group', () => {
-  it('takes the state of its partitions first, and lets nobody in meanwhile', () => {
+  it('deletes the partition state first, and admits no member meanwhile', () => {
     joined('a')
     expect(deleteGroup()()).toBe('NON_EMPTY_GROUP')
     beat('a', { memberEpoch: -1 })
@@ -270,7 +270,7 @@ describe('deleting a group', () => {
     expect(driver.shard.state.groups.has('g')).toBe(false)
   })
 
-  it('fails when the state stays, and can be tried again', () => {
+  it('fails if the partition state cannot be deleted, and can be retried', () => {
     joined('a')
     beat('a', { memberEpoch: -1 })
     const first = deleteGroup()
@@ -297,7 +297,7 @@ describe('offsets of a share group', () => {
     return () => driver.responses.get(token) as DeleteShareOffsetsResponse | undefined
   }
 
-  it('are set for a group that is made by it, and its members begin there', () => {
+  it('can be set for a new group, whose first member gets those partitions at once', () => {
     const answer = alter('t', 0, 5)
     expect(answer()).toBeUndefined()
     expect(driver.endStateJob().startOffsets.get(topicId())).toEqual(new Map([[0, 7]]))
@@ -315,7 +315,7 @@ describe('offsets of a share group', () => {
     expect(forget('t')()?.errorCode).toBe(errorCodes.NON_EMPTY_GROUP)
   })
 
-  it('are forgotten by topic, and begin anew', () => {
+  it('are deleted by topic, and initialized again when a member joins', () => {
     joined('a')
     beat('a', { memberEpoch: -1 })
     const answer = forget('t', 'u', 'none')
@@ -329,7 +329,7 @@ describe('offsets of a share group', () => {
     expect(joined('a').partitions).toEqual([0, 1])
   })
 
-  it('do not bring back a group that is being deleted when they are forgotten late', () => {
+  it('do not restore a group that is being deleted when their deletion ends late', () => {
     joined('a')
     beat('a', { memberEpoch: -1 })
     const answer = forget('t')
@@ -344,7 +344,7 @@ describe('offsets of a share group', () => {
     expect(driver.shard.list()).toEqual([])
   })
 
-  it('stay if they were set while earlier ones were being forgotten', () => {
+  it('are kept if they were set while earlier ones were being deleted', () => {
     joined('a')
     beat('a', { memberEpoch: -1 })
     forget('t')
@@ -354,7 +354,7 @@ describe('offsets of a share group', () => {
     expect(driver.stateJobs).toEqual([])
   })
 
-  it('begin anew if the coordinator changed while they were being deleted', () => {
+  it('are initialized again if the coordinator changed during their deletion', () => {
     joined('a')
     beat('a', { memberEpoch: -1 })
     forget('t')
@@ -365,7 +365,7 @@ describe('offsets of a share group', () => {
     expect(driver.endStateJob().what).toBe('initialize')
   })
 
-  it('are none that consumers’ APIs know', () => {
+  it('are not served by OffsetFetch', () => {
     joined('a')
     const token = driver.newToken()
     const request = { groupId: 'g', memberId: null, memberEpoch: -1, topics: null }

@@ -96,7 +96,7 @@ describe('the topology', () => {
     expect(a.status[0]?.statusDetail).toContain('expected 2, found 5')
   })
 
-  it('holds topics that are joined to the same number of partitions', () => {
+  it('requires copartitioned topics to have the same number of partitions', () => {
     const joined = {
       epoch: 1,
       subtopologies: [
@@ -130,7 +130,7 @@ describe('the topology', () => {
     expect(driver.shard.state.groups.has('g')).toBe(false)
   })
 
-  it('may name a source very often', () => {
+  it('may list a source topic 200,000 times', () => {
     const [reading, counting] = wordCount.subtopologies
     if (reading === undefined || counting === undefined) throw new Error('two subtopologies')
     const sourceTopics = Array.from({ length: 200_000 }, () => 'words')
@@ -162,7 +162,7 @@ describe('the topology', () => {
     expect(reads).toBeLessThanOrEqual(1)
   })
 
-  it('is refused where it makes more tasks than a group may have', () => {
+  it('is refused if it has more tasks than the limit of a group', () => {
     const [reading] = wordCount.subtopologies
     if (reading === undefined) throw new Error('a subtopology')
     driver.topics = topicsNamed({ words: 1_000 })
@@ -177,7 +177,7 @@ describe('the topology', () => {
     expect(driver.shard.state.groups.has('g')).toBe(false)
   })
 
-  it('must be the same for all, and may be an older one', () => {
+  it('must match the group’s in the same epoch; an older epoch gets STALE_TOPOLOGY', () => {
     const a = member('a', { topology: { ...wordCount, epoch: 3 } })
     a.beat()
     const other = { epoch: 3, subtopologies: wordCount.subtopologies.slice(0, 1) }
@@ -205,7 +205,7 @@ describe('tasks', () => {
     expect(a.active).toEqual(all)
   })
 
-  it('move to a second process when the first has let go of them, and not before', () => {
+  it('move to a second process only after the first has revoked them', () => {
     const [a, b] = [member('a'), member('b')]
     a.beat()
     b.beat()
@@ -231,7 +231,7 @@ describe('tasks', () => {
     settle(a, b)
   })
 
-  it('go to the others when a member leaves, or is not heard of', () => {
+  it('go to the others when a member leaves or its session expires', () => {
     const [a, b, c] = [member('a'), member('b'), member('c')]
     for (const each of [a, b, c]) each.beat()
     settle(a, b, c)
@@ -246,7 +246,7 @@ describe('tasks', () => {
     expect(a.active).toEqual(all)
   })
 
-  it('are taken from a member that does not let go in time', () => {
+  it('are taken from a member that does not revoke them within its rebalance timeout', () => {
     const [a, b] = [member('a', { rebalanceTimeoutMs: 10_000 }), member('b')]
     a.beat()
     b.beat()
@@ -281,7 +281,7 @@ describe('tasks', () => {
     expect(b.active).toContain(standby)
   })
 
-  it('wait for more members of a new group', () => {
+  it('are assigned only after the initial rebalance delay', () => {
     withSettings({ initialRebalanceDelayMs: 3_000 })
     const [a, b] = [member('a'), member('b')]
     a.beat()
@@ -304,7 +304,7 @@ describe('tasks', () => {
     expect(b.active.length).toBe(2)
   })
 
-  it('change with the number of partitions', () => {
+  it('are revoked when a source topic’s partition count no longer fits', () => {
     const a = member('a')
     a.beat()
     driver.topics = topicsNamed({ words: 2, 'by-word': 2, counts: 2, other: 1 }, 2)
@@ -326,7 +326,7 @@ describe('a member', () => {
     expect(a.lastError).toBe(errorCodes.FENCED_MEMBER_EPOCH)
   })
 
-  it('may name no tasks that there cannot be', () => {
+  it('is refused if it reports a task of an unknown subtopology', () => {
     const a = member('a')
     a.beat()
     a.owned.active.add('9_0')
@@ -334,7 +334,7 @@ describe('a member', () => {
     expect(a.errorMessage).toBe('Subtopology 9 does not exist in the topology.')
   })
 
-  it('has the whole application stop', () => {
+  it('can request the shutdown of the whole application', () => {
     const [a, b] = [member('a'), member('b')]
     a.beat()
     b.beat()
@@ -345,7 +345,7 @@ describe('a member', () => {
     expect(b.status[0]?.statusDetail).toContain('Streams group member a ')
   })
 
-  it('is told who answers queries about which partitions', () => {
+  it('is told which endpoint serves which partitions', () => {
     const a = member('a', { userEndpoint: { host: 'one', port: 80 } })
     const b = member('b', { userEndpoint: { host: 'two', port: 81 } })
     a.beat()
@@ -369,7 +369,7 @@ describe('a member', () => {
 })
 
 describe('the group', () => {
-  it('is the same after a change of its leader', () => {
+  it('is the same after a coordinator restart', () => {
     withSettings({ standbyReplicas: 1 })
     const [a, b] = [member('a'), member('b')]
     a.beat()
@@ -382,7 +382,7 @@ describe('the group', () => {
     expect(group().groupEpoch).toBe(group().assignmentEpoch)
   })
 
-  it('is as before when a write fails', () => {
+  it('is rolled back when a write fails', () => {
     const a = member('a')
     a.beat()
     const epoch = group().groupEpoch
@@ -414,7 +414,7 @@ describe('the group', () => {
     expect([...group().deadlines.keys()]).toEqual(['a'])
   })
 
-  it('makes room for another kind only when it is empty', () => {
+  it('is replaced by a classic group only when it is empty', () => {
     const a = member('a')
     a.beat()
     driver.join('classic')
@@ -435,7 +435,7 @@ describe('the group', () => {
     expect(driver.shard.state.groups.has('g')).toBe(false)
   })
 
-  it('needs repartition topics with as many partitions as are asked for', () => {
+  it('requests a repartition topic with the partition count that the topology sets', () => {
     const [reading, counting] = wordCount.subtopologies
     if (reading === undefined || counting === undefined) throw new Error('two subtopologies')
     const fixed = { ...internalTopic('by-word', {}), partitions: 5 }

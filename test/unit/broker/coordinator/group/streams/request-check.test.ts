@@ -36,7 +36,7 @@ function joinReading(sourceTopics: string[]): StreamsHeartbeatRequest {
   }
 }
 
-it('a topology names no more topics than can be worked on at once', () => {
+it('a topology with more topics than the size limit is refused', () => {
   const topics = Array.from({ length: topologySizeMax - 1 }, () => 't')
   expect(streamsHeartbeatProblem(joinReading(topics))).toBeNull()
   expect(streamsHeartbeatProblem(joinReading([...topics, 't']))).toMatchObject({
