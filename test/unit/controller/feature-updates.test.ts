@@ -30,22 +30,22 @@ const elr = 'eligible.leader.replicas.version'
 const at = (name: string, featureLevel: number) =>
   applied(founded, [{ type: 'featureLevel', name, featureLevel }])
 
-describe('a level', () => {
-  it('is raised to what everybody supports', () => {
+describe('a feature level', () => {
+  it('is raised to a level that all nodes support', () => {
     const image = at('metadata.version', 25)
     const { records, response } = update(image, [to('metadata.version', 30)])
     expect(response).toEqual([{ name: 'metadata.version', error: 'NONE', message: null }])
     expect(applied(image, records).features.get('metadata.version')).toBe(30)
   })
 
-  it('that is there already changes nothing', () => {
+  it('that is already finalized writes no record', () => {
     expect(update(founded, [to(elr, 1)])).toMatchObject({
       records: [],
       response: [{ error: 'NONE' }],
     })
   })
 
-  it('is only looked at where that is asked for', () => {
+  it('is not changed by a validate-only request', () => {
     const { records, response } = update(
       at('metadata.version', 25),
       [to('metadata.version', 30)],
@@ -54,36 +54,36 @@ describe('a level', () => {
     expect([records, response[0]?.error]).toEqual([[], 'NONE'])
   })
 
-  it('is lowered where nothing in between changed the metadata', () => {
+  it('is lowered if no version in between changed the metadata format', () => {
     const image = at('metadata.version', 29)
     const { records } = update(image, [to('metadata.version', 25, 'safe-downgrade')])
     expect(applied(image, records).features.get('metadata.version')).toBe(25)
   })
 })
 
-describe('a level is refused', () => {
+describe('a feature update is refused', () => {
   const image = founded
   it.each<[string, UpdateFeature, string]>([
-    ['that is negative', to(elr, -1), 'A feature version cannot be less than 0.'],
+    ['for a negative level', to(elr, -1), 'A feature version cannot be less than 0.'],
     [
-      'of an unknown feature',
+      'for an unknown feature',
       to('no.such', 1),
       'Local controller -1 does not support this feature.',
     ],
-    ['that is too high', to(elr, 2), 'Local controller -1 only supports versions 0-1'],
+    ['for a too high level', to(elr, 2), 'Local controller -1 only supports versions 0-1'],
     [
-      'that is lower, without saying so',
+      'for a lower level without a downgrade type',
       to(elr, 0),
       "Can't downgrade the version of this feature without setting the upgrade type to either " +
         'safe or unsafe downgrade.',
     ],
     [
-      'that metadata would be lost by',
+      'for a safe downgrade that would lose metadata',
       to('metadata.version', 29, 'safe-downgrade'),
       'Refusing to perform the requested downgrade because it might delete metadata information.',
     ],
     [
-      'that metadata would be lost by, whoever insists',
+      'for an unsafe downgrade that would lose metadata',
       to('metadata.version', 29, 'unsafe-downgrade'),
       'Unsafe metadata downgrade is not supported in this version.',
     ],
@@ -97,18 +97,18 @@ describe('a level is refused', () => {
     })
   })
 
-  it('that is higher, as a downgrade', () => {
+  it('for a downgrade to a higher level', () => {
     const { response } = update(at(elr, 0), [to(elr, 1, 'safe-downgrade')])
     expect(response[0]?.message).toContain("Can't downgrade to a newer version.")
   })
 
-  it('that a registered broker does not support', () => {
+  it('for a level that a registered broker does not support', () => {
     const old = applied(at(elr, 0), [brokerRecordOf({ id: 2, features: [] })])
     const { response } = update(old, [to(elr, 1)])
     expect(response[0]?.message).toContain('Broker 2 does not support this feature.')
   })
 
-  it('that another feature depends on', () => {
+  it('for a level that needs a higher metadata.version', () => {
     const image22 = at('metadata.version', 22)
     expect(update(image22, [to(elr, 1)]).response[0]?.message).toContain(
       'could not be set to 1 because it depends on metadata.version level 23',
@@ -116,7 +116,7 @@ describe('a level is refused', () => {
     expect(update(image22, [to(elr, 0, 'safe-downgrade')]).response[0]?.error).toBe('NONE')
   })
 
-  it('with all others of the request', () => {
+  it('as a whole if one of its features is invalid or repeated', () => {
     const { records, response } = update(at(elr, 0), [to(elr, 1), to('no.such', 1)])
     expect(records).toEqual([])
     expect(response.map(({ name, error }) => [name, error])).toEqual([

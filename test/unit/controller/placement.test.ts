@@ -37,7 +37,7 @@ describe('the placement of replicas', () => {
     expect(spread(placed.flat())).toBe(0)
   })
 
-  it('gives each partition one replica a rack', () => {
+  it('gives each partition one replica per rack', () => {
     const placed = place(threeRacks, 60, 3)
     for (const replicas of placed) expect(new Set(replicas.map((id) => id % 3)).size).toBe(3)
     expect(spread(placed.map(([leader]) => leader ?? -1))).toBe(0)
@@ -58,7 +58,7 @@ describe('the placement of replicas', () => {
     }
   })
 
-  it('takes fenced brokers last, and never as leaders', () => {
+  it('uses fenced brokers last, and never as leaders', () => {
     const brokers = [{ id: 0 }, { id: 1, fenced: true }, { id: 2 }]
     for (const replicas of place(brokers, 12, 2)) expect(replicas).not.toContain(1)
     for (const replicas of place(brokers, 12, 3)) {

@@ -43,7 +43,7 @@ const remove = (name: string) => ({ topics: [{ name, topicId: null }] as const }
 const namesOf = (image: MetadataImage) => [...image.topicsByName.keys()].sort()
 
 describe('the start of a controller', () => {
-  it('founds a cluster once', async () => {
+  it('bootstraps a new cluster, and keeps its id after a restart', async () => {
     const directory = new MemoryDirectory()
     const first = await onDisk(directory)
     const { clusterId, features } = first.image()
@@ -63,7 +63,7 @@ describe('the start of a controller', () => {
     await second.close()
   })
 
-  it('takes the cluster id that it is given, and refuses a log of another', async () => {
+  it('uses the given cluster id, and refuses the log of another cluster', async () => {
     const directory = new MemoryDirectory()
     const controller = await onDisk(directory, 'the-cluster')
     expect(controller.image().clusterId).toBe('the-cluster')
@@ -73,7 +73,7 @@ describe('the start of a controller', () => {
     )
   })
 
-  it('refuses a log that later software wrote, and says which is needed', async () => {
+  it('refuses a log written by a newer version, and names the version needed', async () => {
     const later = async (record: Buffer) => {
       const log = new ScriptedLog()
       const controller = makeController({ log })
@@ -95,15 +95,15 @@ describe('the start of a controller', () => {
   })
 })
 
-describe('a topic that is made again', () => {
-  it('begins above the leader epochs of the former one', async () => {
+describe('a recreated topic', () => {
+  it('starts above the leader epochs of the deleted topic', async () => {
     const controller = await onDisk(new MemoryDirectory())
     const epochsOf = (name: string) =>
       controller
         .image()
         .topicsByName.get(name)
         ?.partitions.map(({ leaderEpoch }) => leaderEpoch)
-    // Each registration of the broker brings its partitions another leader epoch.
+    // Each registration of the broker bumps the leader epoch of its partitions.
     await controller.registerBroker(member(controller))
     await controller.createTopics(create('again', 'other'))
     await controller.registerBroker({ ...member(controller), incarnationId: 'B'.repeat(22) })
@@ -120,8 +120,8 @@ describe('a topic that is made again', () => {
   })
 })
 
-describe('a decision', () => {
-  it('is answered once it is committed, and then is in the image', async () => {
+describe('a controller write', () => {
+  it('is answered and visible in the image only once it is committed', async () => {
     const { log, controller } = await onScriptedLog()
     log.commits = false
     let answered = false
@@ -137,7 +137,7 @@ describe('a decision', () => {
     expect(await creating).toMatchObject([{ name: 'a', error: 'NONE' }])
   })
 
-  it('sees what was decided before it and is not committed yet', async () => {
+  it('sees earlier uncommitted writes', async () => {
     const { log, controller } = await onScriptedLog()
     log.commits = false
     const first = controller.createTopics(create('a'))
@@ -150,7 +150,7 @@ describe('a decision', () => {
     expect(namesOf(controller.image())).toEqual(['b'])
   })
 
-  it('without records waits for what it rests on', async () => {
+  it('without records waits for the uncommitted writes that it depends on', async () => {
     const { log, controller } = await onScriptedLog()
     log.commits = false
     const first = controller.createTopics(create('a'))
@@ -166,7 +166,7 @@ describe('a decision', () => {
     expect(await second).toMatchObject([{ error: 'TOPIC_ALREADY_EXISTS' }])
   })
 
-  it('is told to listeners once for each batch, whole', async () => {
+  it('notifies listeners once per batch, until they unsubscribe', async () => {
     const { controller } = await onScriptedLog()
     const told: { image: MetadataImage; delta: MetadataDelta }[] = []
     const stop = controller.subscribe((image, delta) => {
@@ -181,7 +181,7 @@ describe('a decision', () => {
     expect(told).toHaveLength(1)
   })
 
-  it('is refused when too many wait', async () => {
+  it('is refused when 10,000 writes are pending', async () => {
     const { log, controller } = await onScriptedLog()
     log.commits = false
     const many = Array.from({ length: 10_000 }, () => controller.allocateProducerIds(nodeId, 0))
@@ -197,8 +197,8 @@ describe('a decision', () => {
   })
 })
 
-describe('a decision that is too large for the log', () => {
-  it('is refused together with what was decided on top of it', async () => {
+describe('a controller write that is too large for the log', () => {
+  it('is refused together with the writes that depend on it', async () => {
     const directory = new MemoryDirectory()
     const faults: Error[] = []
     const log = soleVoterLog(directory)
@@ -222,7 +222,7 @@ describe('a decision that is too large for the log', () => {
 })
 
 describe('leadership', () => {
-  it('that is lost takes undecided things with it', async () => {
+  it('that is lost fails and discards uncommitted writes', async () => {
     const { log, controller } = await onScriptedLog()
     log.commits = false
     const lost = controller.createTopics(create('lost'))
@@ -241,7 +241,7 @@ describe('leadership', () => {
     expect([...controller.image().brokers.keys()]).toEqual([nodeId, 7])
   })
 
-  it('that is lost takes answers with it that rest on undecided things', async () => {
+  it('that is lost fails requests that depend on uncommitted writes', async () => {
     const { log, controller } = await onScriptedLog()
     log.commits = false
     const lost = controller.createTopics(create('lost'))
@@ -258,7 +258,7 @@ describe('leadership', () => {
     ])
   })
 
-  it('that comes back in another epoch keeps what turned out committed', async () => {
+  it('that is regained keeps a write that was committed after all', async () => {
     const { log, controller } = await onScriptedLog()
     log.commits = false
     const uncertain = controller.createTopics(create('survivor'))
@@ -285,7 +285,7 @@ describe('leadership', () => {
 })
 
 describe('a full disk', () => {
-  it('delays what it cannot take until there is room', async () => {
+  it('delays a write until there is free space', async () => {
     const directory = new MemoryDirectory()
     const controller = await onDisk(directory)
     await controller.registerBroker(member(controller))
@@ -301,7 +301,7 @@ describe('a full disk', () => {
     await again.close()
   })
 
-  it('that fails to sync is a fault, and nothing is decided any more', async () => {
+  it('that fails to sync reports a fault and fails the write', async () => {
     const directory = new MemoryDirectory()
     const faults: Error[] = []
     const controller = makeController({
@@ -319,7 +319,7 @@ describe('a full disk', () => {
 })
 
 describe('snapshots', () => {
-  it('are written as the log grows, and a start from one is the same', async () => {
+  it('are written as the log grows, and restore the same image at a restart', async () => {
     const directory = new MemoryDirectory()
     const controller = await onDisk(directory)
     await controller.registerBroker(member(controller))
@@ -352,7 +352,7 @@ describe('snapshots', () => {
     await again.close()
   })
 
-  it('that come from the log replace everything, and the delta says what changed', async () => {
+  it('that are received replace the image, and the delta lists the changes', async () => {
     const { log, controller } = await onScriptedLog()
     await controller.createTopics(create('gone', 'stays'))
     const deltas: MetadataDelta[] = []

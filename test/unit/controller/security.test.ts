@@ -60,13 +60,13 @@ describe('client quotas', () => {
     })
   })
 
-  it('tell the default from one whose name says so', () => {
+  it('distinguish the default entity from one named "null"', () => {
     const named = [{ entityType: 'client-id', entityName: 'null' }]
     const image = applied(two, [quota('a', 1, [anyClient]), quota('a', 2, named)])
     expect(image.clientQuotas.size).toBe(3)
   })
 
-  it('go one by one, and the entity with the last', () => {
+  it('are removed key by key, and the entity is removed with its last key', () => {
     const gone = ['producer_byte_rate', 'request_percentage'].map((key): NewRecord => {
       return { type: 'clientQuota', entity: [user, anyClient], key, value: 0, remove: true }
     })
@@ -82,14 +82,14 @@ describe('client quotas', () => {
 describe('access control entries', () => {
   const image = applied(emptyImage, [{ type: 'accessControlEntry', ...entry }])
 
-  it('come and go by their id', () => {
+  it('are added and removed by id', () => {
     expect([...image.accessControlEntries.values()]).toEqual([entry])
     const gone = applied(image, [{ type: 'removeAccessControlEntry', id: entry.id }])
     expect(gone.accessControlEntries.size).toBe(0)
     expect(diffImages(image, gone)).toMatchObject({ securityChanged: true, quotasChanged: false })
   })
 
-  it('that contradict the log stop it: nobody must guess what is allowed', () => {
+  it('throw on replay if an id is added twice or an unknown id is removed', () => {
     expect(() => applied(image, [{ type: 'accessControlEntry', ...entry }])).toThrow('already')
     const removal = { type: 'removeAccessControlEntry', id: entry.id } as const
     expect(() => applied(emptyImage, [removal])).toThrow('there is none')
@@ -111,7 +111,7 @@ describe('credentials', () => {
 })
 
 describe('a snapshot', () => {
-  it('has all of them', () => {
+  it('contains quotas, ACLs and credentials', () => {
     const image = applied(emptyImage, [
       quota('producer_byte_rate', 0.25),
       { type: 'accessControlEntry', ...entry },

@@ -69,7 +69,7 @@ describe('CreateTopics', () => {
     ])
   })
 
-  it('makes what it can of a request, each topic for itself', () => {
+  it('creates the valid topics of a request and refuses the others', () => {
     const topics = [
       newTopic('good'),
       newTopic('bad name'),
@@ -86,7 +86,7 @@ describe('CreateTopics', () => {
     expect([...image.topicsByName.keys()]).toEqual(['good'])
   })
 
-  it('refuses names that collide, with topics that are there and within the request', () => {
+  it('refuses names that collide with existing topics or within the request', () => {
     const { image } = create(twoBrokers, [newTopic('a.b'), newTopic('x')])
     expect(create(image, [newTopic('a_b')]).response[0]?.message).toBe(
       "Topic 'a_b' collides with existing topic: a.b",
@@ -107,7 +107,7 @@ describe('CreateTopics', () => {
     expect(create(twoBrokers, [monster]).response[0]?.error).toBe('POLICY_VIOLATION')
   })
 
-  it('makes nothing when it only validates', () => {
+  it('writes no record for a validate-only request', () => {
     const { records, response } = create(twoBrokers, [newTopic('t')], true)
     expect(records).toEqual([])
     expect(response).toMatchObject([{ error: 'NONE', numPartitions: 1 }])
@@ -131,7 +131,7 @@ describe('DeleteTopics', () => {
 })
 
 describe('CreatePartitions', () => {
-  it('adds partitions behind those there are, with as many replicas', () => {
+  it('appends partitions with the same replication factor', () => {
     const { image } = create(twoBrokers, [
       newTopic('t', { numPartitions: 2, replicationFactor: 2 }),
     ])

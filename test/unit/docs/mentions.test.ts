@@ -79,7 +79,7 @@ describe.each(pages)('%s', (page) => {
     expect(mistakes.filter((mistake) => mistake !== null)).toEqual([])
   })
 
-  it('links to what exists', () => {
+  it('links only to files and headings that exist', () => {
     const links = [...readFileSync(page, 'utf8').matchAll(/\]\(([^)\s]+)\)/g)]
     const inside = links.map(([, link = '']) => link).filter((link) => !/^\w+:/.test(link))
     expect(inside.filter((link) => !isThere(page, link))).toEqual([])

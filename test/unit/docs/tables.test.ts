@@ -13,7 +13,7 @@ function rowsOf(page: string): string[][] {
   return cells.filter(([name]) => name !== 'package')
 }
 
-it('CONFIGURATION.md has the defaults that topics are given', () => {
+it('CONFIGURATION.md lists the actual topic defaults', () => {
   const inUse = defaultsOfTopics()
   // Keys without effect are listed without a default.
   const rows = rowsOf('CONFIGURATION.md').filter((row) => row.length > 2)

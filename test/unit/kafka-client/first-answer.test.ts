@@ -29,14 +29,14 @@ function ask(answers: readonly (() => Promise<string>)[]) {
 }
 
 describe('firstAnswer', () => {
-  it('asks nobody else while the first answers in time', async () => {
+  it('asks no other candidate if the first answers in time', async () => {
     const { asked, answer } = ask([async () => 'a', async () => 'b'])
     expect(await answer).toBe('a')
     await vi.advanceTimersByTimeAsync(5_000)
     expect(asked).toEqual([0])
   })
 
-  it('asks the next after a silence, and at once after a failure', async () => {
+  it('asks the next candidate after a timeout, and at once after a failure', async () => {
     const { asked, answer } = ask([silent, () => Promise.reject(new Error('b')), async () => 'c'])
     await vi.advanceTimersByTimeAsync(499)
     expect(asked).toEqual([0])
@@ -52,7 +52,7 @@ describe('firstAnswer', () => {
     expect(await answer).toBe('late')
   })
 
-  it('fails with the last error, and at once where nobody else could help', async () => {
+  it('fails with the last error, or at once with a non-retriable one', async () => {
     const fails = (error: unknown) => () => Promise.reject(error)
     await expect(ask([fails('a'), fails('b')]).answer).rejects.toBe('b')
     const { asked, answer } = ask([fails('final'), async () => 'b'])

@@ -1,4 +1,4 @@
-// Frames cut from a stream, however its chunks fall.
+// Frames are read from a stream, wherever its chunk boundaries are.
 
 import { FrameReader } from '@samsa/kafka-client/frames'
 import { describe, expect, it } from 'vitest'
@@ -21,7 +21,7 @@ describe('FrameReader', () => {
     expect(found).toEqual(contents)
   })
 
-  it('refuses what cannot be a frame before it allocates for it', () => {
+  it('refuses an implausible frame size before allocating', () => {
     const reader = new FrameReader(() => undefined)
     expect(() => reader.push(Buffer.from('HTTP/1.1 400 Bad Request'))).toThrow('Kafka protocol')
   })

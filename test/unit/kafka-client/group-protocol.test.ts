@@ -10,7 +10,7 @@ import { DecodeError } from '@samsa/proto/wire/errors'
 import { describe, expect, it } from 'vitest'
 
 describe('subscriptions', () => {
-  it('are version 0, topics, no user data', () => {
+  it('are encoded as version 0, with topics and no user data', () => {
     const bytes = encodeSubscription(['a', 'bc'])
     expect(bytes.toString('hex')).toBe('000000000002000161000262 63ffffffff'.replace(' ', ''))
     expect(decodeSubscription(bytes)).toEqual(['a', 'bc'])
@@ -25,7 +25,7 @@ describe('subscriptions', () => {
     expect(decodeSubscription(newer)).toEqual(['a'])
   })
 
-  it('that are no subscription are a DecodeError', () => {
+  it('that are malformed throw a DecodeError', () => {
     expect(() => decodeSubscription(Buffer.from('00'))).toThrow(DecodeError)
   })
 })
@@ -37,11 +37,11 @@ describe('assignments', () => {
     { topic: 'b', partition: 1 },
   ]
 
-  it('come out as they went in', () => {
+  it('survive a round trip', () => {
     expect(decodeAssignment(encodeAssignment(partitions))).toEqual(partitions)
   })
 
-  it('may be no bytes at all', () => {
+  it('decode from an empty buffer as no partitions', () => {
     expect(decodeAssignment(Buffer.alloc(0))).toEqual([])
   })
 })

@@ -1,4 +1,4 @@
-// Batches of one partition: when they close, how they are numbered and cut.
+// Batches of one partition: when they close, their sequence numbers, and splitting.
 
 import { batchBytesMax, batchRecordsMax } from '@samsa/kafka-client/limits'
 import { PartitionQueue } from '@samsa/kafka-client/partition-queue'
@@ -31,7 +31,7 @@ describe('PartitionQueue', () => {
     expect(queue.add(record(batchBytesMax), 0).filled).toBe(true)
   })
 
-  it('closes a batch of empty records by their number', () => {
+  it('closes a batch of empty records at the record count limit', () => {
     const queue = new PartitionQueue(0)
     let filledAt = 0
     for (let index = 1; filledAt === 0; index++) {
@@ -40,7 +40,7 @@ describe('PartitionQueue', () => {
     expect(filledAt).toBe(batchRecordsMax)
   })
 
-  it('is due when full, or open for long enough, and only while idle', () => {
+  it('has a batch due once it has lingered long enough, and only while idle', () => {
     const queue = new PartitionQueue(0)
     queue.add(record(1), 100)
     expect(queue.due(99)).toBeUndefined()
@@ -49,7 +49,7 @@ describe('PartitionQueue', () => {
     expect(queue.due(Infinity)).toBeUndefined()
   })
 
-  it('keeps a batch that was tried closed, so that a retry is the same bytes', () => {
+  it('adds no record to a batch that was sent, so a retry has the same bytes', () => {
     const { queue, batch } = numbered(2)
     queue.add(record(10), 0)
     expect(batch.records.length).toBe(2)
@@ -58,7 +58,7 @@ describe('PartitionQueue', () => {
     expect(queue.first?.records.length).toBe(1)
   })
 
-  it('numbers batches one after the other, once', () => {
+  it('assigns consecutive sequence numbers, once per batch', () => {
     const { queue, batch } = numbered(3)
     queue.number(batch)
     expect(batch.baseSequence).toBe(0)
@@ -70,7 +70,7 @@ describe('PartitionQueue', () => {
     expect(next.baseSequence).toBe(3)
   })
 
-  it('cuts a batch into two with the same sequence numbers', () => {
+  it('splits a batch in two, keeping the sequence numbers', () => {
     const { queue, batch } = numbered(5)
     expect(queue.split(batch)).toBe(true)
     const left = queue.first
@@ -82,13 +82,13 @@ describe('PartitionQueue', () => {
     expect(queue.first?.encoded).toBeUndefined()
   })
 
-  it('cannot cut a single record', () => {
+  it('cannot split a batch of one record', () => {
     const { queue, batch } = numbered(1)
     expect(queue.split(batch)).toBe(false)
     expect(queue.first).toBe(batch)
   })
 
-  it('stamps records that have no time of their own', () => {
+  it('sets the current time on records without a timestamp', () => {
     const queue = new PartitionQueue(0)
     const before = Date.now()
     queue.add(record(1), 0)

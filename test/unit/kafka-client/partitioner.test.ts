@@ -40,7 +40,7 @@ describe('Partitioner', () => {
     expect(seen.size).toBeGreaterThan(1)
   })
 
-  it('chooses a partition with a leader for records without a key, and for no others', () => {
+  it('avoids leaderless partitions only for records without a key', () => {
     const partitioner = new Partitioner(1000, (index) => index === 7)
     expect(partitioner.choose(null)).toBe(7)
     partitioner.batchFull(7)

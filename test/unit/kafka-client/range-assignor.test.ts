@@ -18,7 +18,7 @@ const asText = (assigned: ReturnType<typeof assignRanges>) =>
   )
 
 describe('assignRanges', () => {
-  it('gives runs of partitions, the first members one more', () => {
+  it('assigns contiguous ranges, with one more partition for the first members', () => {
     const members = [member('C1', ['t', 'u']), member('C0', ['t', 'u'])]
     const counts = new Map([
       ['t', 3],
@@ -27,7 +27,7 @@ describe('assignRanges', () => {
     expect(asText(assignRanges(members, counts))).toEqual({ C0: 't0 t1 u0 u1', C1: 't2 u2' })
   })
 
-  it('gives a topic only to those who subscribe to it', () => {
+  it('assigns a topic only to its subscribers', () => {
     const members = [member('a', ['t']), member('b', ['u'])]
     const counts = new Map([
       ['t', 2],
@@ -36,7 +36,7 @@ describe('assignRanges', () => {
     expect(asText(assignRanges(members, counts))).toEqual({ a: 't0 t1', b: 'u0' })
   })
 
-  it('leaves members empty-handed when there are more of them than partitions', () => {
+  it('assigns nothing to surplus members', () => {
     const members = [member('a', ['t']), member('b', ['t'])]
     expect(asText(assignRanges(members, new Map([['t', 1]])))).toEqual({ a: 't0', b: '' })
   })
@@ -50,7 +50,7 @@ describe('assignRanges', () => {
     })
   })
 
-  it('ignores a topic that nobody subscribes to', () => {
+  it('ignores a topic without subscribers', () => {
     expect(asText(assignRanges([member('a', ['t'])], new Map([['other', 4]])))).toEqual({ a: '' })
   })
 })

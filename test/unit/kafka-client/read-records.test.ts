@@ -37,12 +37,12 @@ const valuesOf = (records: Iterable<{ value: Buffer | null }>) =>
   [...records].map(({ value }) => value?.toString())
 
 describe('readRecords', () => {
-  it('leaves out what comes before the position, as a fetch gives whole batches', () => {
+  it('skips records before the fetch offset, as a fetch returns whole batches', () => {
     const read = readRecords(chunk([batch(5, ['a', 'b', 'c'])], 6), 'read_uncommitted')
     expect(valuesOf(read)).toEqual(['b', 'c'])
   })
 
-  it('ends before a batch that came only in part', () => {
+  it('stops before a partial batch', () => {
     const whole = batch(0, ['a'])
     const part = batch(1, ['b']).subarray(0, 65)
     expect(valuesOf(readRecords(chunk([whole, part]), 'read_uncommitted'))).toEqual(['a'])
@@ -60,7 +60,7 @@ describe('readRecords', () => {
     expect(valuesOf(readRecords(chunk(batches), 'read_committed'))).toEqual(['a', 'b'])
   })
 
-  it('leaves out aborted transactions for who reads committed records only', () => {
+  it('skips aborted transactions only under read_committed', () => {
     const batches = [
       batch(0, ['aborted'], { ...transactional, producerId: 1 }),
       batch(1, ['committed'], { ...transactional, producerId: 2 }),
@@ -95,7 +95,7 @@ describe('readRecords', () => {
     expect(valuesOf(readRecords(chunk(batches, 0, aborted), 'read_committed'))).toEqual(['kept'])
   })
 
-  it('refuses a batch whose checksum differs, and names the place', () => {
+  it('refuses a batch with a wrong checksum, and names the partition and offset', () => {
     const damaged = batch(0, ['a'])
     damaged[damaged.length - 2] = (damaged.at(-2) ?? 0) ^ 1
     const read = () => [...readRecords(chunk([damaged]), 'read_uncommitted')]

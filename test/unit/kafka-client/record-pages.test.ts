@@ -13,7 +13,7 @@ const kept = (partition: number, offset: number, timestampMs: number): Kept<stri
 }
 
 describe('a page', () => {
-  it('has the first records of all partitions, and goes on at those left out', () => {
+  it('has the earliest records of all partitions, and the offsets to continue from', () => {
     const reads = new Map([
       [0, { kept: [kept(0, 5, 10), kept(0, 6, 40)], next: 7 }],
       [1, { kept: [kept(1, 0, 20), kept(1, 1, 30)], next: 2 }],
@@ -39,7 +39,7 @@ describe('a page', () => {
     ])
   })
 
-  it('reads each record once, whatever their times are', () => {
+  it('returns each record once, whatever the timestamps', () => {
     const times = fc.array(fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 12 }), {
       maxLength: 4,
     })
@@ -70,7 +70,7 @@ describe('a page', () => {
   })
 })
 
-describe('a page back in time', () => {
+describe('a page read backwards', () => {
   const valueBytes = 10_000
   const bytesMax = 100 * valueBytes
   /** Compaction has left the first 2,000 records, which are large, and the very last one. */
@@ -97,7 +97,7 @@ describe('a page back in time', () => {
 
   afterEach(() => vi.useRealTimers())
 
-  it('has its time from its turn on, however long it has waited', async () => {
+  it('starts its time limit when the read begins, not while it is queued', async () => {
     vi.useFakeTimers({ toFake: ['performance'] })
     const page = await readPage(cluster, {
       topic: 'sparse',
@@ -116,7 +116,7 @@ describe('a page back in time', () => {
     expect(page.records.map(({ record }) => record)).toEqual([99, 98, 97, 96, 95])
   })
 
-  it('ends at its bound, also where few records are followed by many large ones', async () => {
+  it('stops at its byte limit, even if many large records lie beyond a gap', async () => {
     const found: number[] = []
     let at = end
     for (let isDone = false; !isDone; ) {
@@ -188,7 +188,7 @@ describe('a log that has become shorter since its range was read', () => {
   })
 })
 
-it('asks again when Apache Kafka answers a fetch over its quota with nothing', async () => {
+it('retries when Apache Kafka answers a throttled fetch with an empty response', async () => {
   const records = encodeBatch([{ key: null, value: null, headers: [], timestampMs: 0 }])
   const partitions = [{ partition: 0, errorCode: 0, records }]
   let fetches = 0

@@ -41,14 +41,14 @@ function clusterWith(...contents: Record<string, string>[]) {
   return { cluster, damage: () => records.fill(0xff, records.length - 1) }
 }
 
-it('does not plan to send a letter again whose note is damaged', async () => {
+it('fails to plan if the record that marks a dead letter as redriven is corrupt', async () => {
   const { cluster, damage } = clusterWith(letter, note)
   expect(await planRedrive(cluster, 'letters', filter)).toMatchObject({ parts: [] })
   damage()
   await expect(planRedrive(cluster, 'letters', filter)).rejects.toThrow(/letters-0.*CORRUPT/)
 })
 
-it('fails when a letter of its plan cannot be read any more', async () => {
+it('fails if a planned dead letter has become corrupt', async () => {
   const { cluster, damage } = clusterWith(letter)
   const plan = await planRedrive(cluster, 'letters', filter)
   damage()

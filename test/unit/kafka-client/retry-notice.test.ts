@@ -3,8 +3,8 @@
 import { RetryNotice } from '@samsa/kafka-client/retry-notice'
 import { describe, expect, it } from 'vitest'
 
-describe('a notice of retries', () => {
-  it('comes once failures have lasted, and then now and then', () => {
+describe('a retry notice', () => {
+  it('is given after 2 s of failures, and then every 10 s', () => {
     const told: string[] = []
     const notice = new RetryNotice((reason) => told.push(reason))
     for (let nowMs = 0; nowMs <= 25_000; nowMs += 500) {
@@ -17,7 +17,7 @@ describe('a notice of retries', () => {
     ])
   })
 
-  it('does not come for what passes soon, however often it happens', () => {
+  it('is not given for short failures, however frequent', () => {
     const told: string[] = []
     const notice = new RetryNotice((reason) => told.push(reason))
     for (let nowMs = 0; nowMs <= 60_000; nowMs += 1_000) {

@@ -4,7 +4,7 @@ import { ConnectionError, StoppedError } from '@samsa/kafka-client/errors'
 import { withRetries } from '@samsa/kafka-client/retry'
 import { expect, it } from 'vitest'
 
-it('nothing that is silent keeps the user from stopping, between two tries either', async () => {
+it('stops on abort even while beforeRetry hangs', async () => {
   const stop = new AbortController()
   const retried = withRetries(() => Promise.reject(new ConnectionError('refused')), {
     timeoutMs: 60_000,

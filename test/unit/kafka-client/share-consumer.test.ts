@@ -65,7 +65,7 @@ function open(topic: Topic, give: (partition: number) => object) {
   return { consumer, renewed, refused, cluster }
 }
 
-it('gets the records of a partition whose neighbour is not served', async () => {
+it('returns the records of one partition when another has a storage error', async () => {
   const { consumer } = open(fakeTopic('jobs', 2), (partition) => {
     return partition === 0 ? notServed : oneRecord
   })
@@ -74,7 +74,7 @@ it('gets the records of a partition whose neighbour is not served', async () => 
   expect(records.map(({ partition, value }) => [partition, String(value)])).toEqual([[1, 'a']])
 })
 
-it('keeps also the records that wait here while its user works on others', async () => {
+it('also renews the locks of buffered records that poll has not returned yet', async () => {
   const topic = fakeTopic('jobs', 2)
   const partitions = topic.partitions.map((one) => ({ ...one, leader: one.index + 1 }))
   const { consumer, renewed } = open({ ...topic, partitions }, () => oneRecord)
@@ -86,7 +86,7 @@ it('keeps also the records that wait here while its user works on others', async
   expect(new Set(renewed)).toEqual(new Set([0, 1]))
 })
 
-it('keeps to a hard limit with records that were fetched under a larger one', async () => {
+it('applies an exact record limit to records fetched under a larger one', async () => {
   const topic = fakeTopic('jobs', 2)
   const partitions = topic.partitions.map((one) => ({ ...one, leader: one.index + 1 }))
   const { consumer } = open({ ...topic, partitions }, () => ({
@@ -102,7 +102,7 @@ it('keeps to a hard limit with records that were fetched under a larger one', as
   expect(counts).toEqual([2, 1, 1])
 })
 
-it('reports the last acknowledgements when their session has ended', async () => {
+it('reports acknowledgements as refused at close if their share session was lost', async () => {
   const { consumer, refused, cluster } = open(fakeTopic('jobs'), () => oneRecord)
   const records = await consumer.poll(300)
   vi.spyOn(cluster, 'toBroker').mockRejectedValueOnce(new ConnectionError('closed'))
@@ -113,7 +113,7 @@ it('reports the last acknowledgements when their session has ended', async () =>
   expect(refused).toMatchObject([{ partition: 0, records: 1 }])
 })
 
-it('tells the user when only its heartbeats keep failing', async () => {
+it('calls onRetrying when only its heartbeats keep failing', async () => {
   const findCoordinator = () => {
     throw new ConnectionError('no coordinator')
   }

@@ -18,7 +18,7 @@ const range = (firstOffset: number, lastOffset: number, deliveryCount = 1) => {
 }
 
 describe('acquiredRecords', () => {
-  it('are those of the ranges, with the count of their deliveries', () => {
+  it('returns the records in the acquired ranges, with their delivery counts', () => {
     const batches = Buffer.concat([batch(10, 5), batch(15, 5)])
     const ranges = [range(11, 12), range(14, 16, 3)]
     const { records, gaps } = acquiredRecords(place, batches, ranges)
@@ -32,14 +32,14 @@ describe('acquiredRecords', () => {
     expect(gaps).toEqual([])
   })
 
-  it('tells the offsets that have no record, so that somebody can say so', () => {
+  it('returns acquired offsets without a record as gaps', () => {
     const batches = Buffer.concat([batch(0, 2), batch(4, 1)])
     const { records, gaps } = acquiredRecords(place, batches, [range(0, 6)])
     expect(records.map(({ offset }) => offset)).toEqual([0, 1, 4])
     expect(gaps).toEqual([2, 3, 5, 6])
   })
 
-  it('refuses a range that would fill the memory', () => {
+  it('refuses a range large enough to exhaust memory', () => {
     const ranges = [range(0, Number.MAX_SAFE_INTEGER - 1)]
     expect(() => acquiredRecords(place, batch(0, 1), ranges)).toThrow('at once')
   })

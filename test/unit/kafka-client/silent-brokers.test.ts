@@ -11,10 +11,10 @@ const silent = () => {
 }
 const cluster = fakeCluster({ answers: { describeLogDirs: silent, apiVersions: silent } })
 
-it('leaves out its features', async () => {
+it('supportedFeatures omits a broker that times out', async () => {
   expect((await supportedFeatures(cluster, [1])).size).toBe(0)
 })
 
-it('does not report it as a broker without data', async () => {
+it('replicaSizes fails on a broker that times out, rather than report it as empty', async () => {
   await expect(replicaSizes(cluster, [1])).rejects.toThrow(TimeoutError)
 })

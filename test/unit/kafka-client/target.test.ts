@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 
 const largest = Number.MAX_SAFE_INTEGER
 
-describe('a place in a log', () => {
+describe('parseTarget', () => {
   it.each([
     ['earliest', { kind: 'earliest' }],
     ['12', { kind: 'offset', offset: 12 }],

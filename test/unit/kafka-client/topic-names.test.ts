@@ -4,8 +4,8 @@ import { matchesPattern, matchingNames } from '@samsa/kafka-client/topic-names'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 
-describe('a pattern of topics', () => {
-  it('matches as the same expression does', () => {
+describe('a topic pattern', () => {
+  it('matches like the equivalent regular expression', () => {
     const letters = fc.string({ unit: fc.constantFrom('a', 'b', '.'), maxLength: 12 })
     const patterns = fc.string({ unit: fc.constantFrom('a', 'b', '.', '*', '?'), maxLength: 8 })
     fc.assert(
@@ -16,7 +16,7 @@ describe('a pattern of topics', () => {
     )
   })
 
-  it('stands for its topics in order, each once, and internal ones only where they are meant', () => {
+  it('expands to sorted, distinct topics, and to internal ones only if asked for', () => {
     const all = ['b-2', 'b-1', 'a', '__consumer_offsets']
     expect(matchingNames(['b-1', 'b-*', '*'], all)).toEqual(['b-1', 'b-2', 'a'])
     expect(matchingNames(['__*'], all)).toEqual(['__consumer_offsets'])

@@ -3,7 +3,7 @@
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { expect, it } from 'vitest'
 
-it('runs so many at a time, in their order, whatever becomes of one', async () => {
+it('runs tasks in order up to the limit, and frees the slot of a failed task', async () => {
   const tasks = new LimitedTasks(2)
   const begun: number[] = []
   const ends: PromiseWithResolvers<undefined>[] = []

@@ -41,7 +41,7 @@ it.each([1_000, 30 * dayMs])('an interval of %i ms fires each time it is due', (
 })
 
 it.each([30 * dayMs, Number.MAX_SAFE_INTEGER, Number.POSITIVE_INFINITY])(
-  'a timer of %d ms can be cancelled on its way',
+  'a timer of %d ms can be cancelled after 29 days',
   (delayMs) => {
     const action = vi.fn()
     const timer = setTimeout(action, delayMs)

@@ -7,7 +7,7 @@ import { type Lockfile, lockfileFor } from '../../../scripts/shipped-packages.ts
 const frame = { name: 'all', version: '1.0.0', lockfileVersion: 3, requires: true }
 
 describe('the packages that ship', () => {
-  it('are those that are named, and what they need, from where it lies', () => {
+  it('are the named packages and their dependencies, at their lockfile paths', () => {
     const whole: Lockfile = {
       ...frame,
       packages: {
@@ -30,7 +30,7 @@ describe('the packages that ship', () => {
     ])
   })
 
-  it('leave out what the files hold already', () => {
+  it('exclude packages that are bundled into dist', () => {
     const whole = JSON.parse(readFileSync('package-lock.json', 'utf8')) as Lockfile
     const { packages } = lockfileFor({ name: 'dist', dependencies: { pino: '10.4.0' } }, whole)
     expect(packages['node_modules/pino']?.version).toBe('10.4.0')

@@ -16,6 +16,6 @@ it.each([
     [cleaner, 'README.md'],
     [cleaner, docs],
   ],
-])('chooses for the changes %j', (changed, expected) => {
+])('selects the tests for the changed files %j', (changed, expected) => {
   expect(testsOf(changed, [tidy, ...log, cleaner, docs])).toEqual([tidy, ...expected])
 })

@@ -44,7 +44,7 @@ it('adds up the reports, and counts each failed step that no failed test explain
   expect(total('go')).toEqual({ lastLine: '3 passed, 2 failed', code: 1 })
 })
 
-it('counts what a second run says of the files that failed, and names what passed then', () => {
+it("uses the rerun's results for failed files, and lists tests that passed on rerun", () => {
   const passed = { name: 'a.test.ts', status: 'passed', tests: ['passed'] }
   report('kube', [
     passed,
@@ -92,7 +92,7 @@ it('counts the second run of a suite that left no report', () => {
   expect(total('kube', 'kube-again')).toEqual({ lastLine: '0 passed, 1 failed', code: 1 })
 })
 
-it('lets a second run leave out what passed, where something failed', () => {
+it('excludes passed files from a rerun, if some file failed', () => {
   const path = (step: string) => join(reports, `${step}.json`)
   const passed = {
     name: join(process.cwd(), 'test/a.test.ts'),

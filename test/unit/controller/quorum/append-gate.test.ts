@@ -26,8 +26,8 @@ function setUp() {
   return { gate, reopened, timePasses }
 }
 
-describe('the gate of appends', () => {
-  it('lets through what is of its epoch, and nothing else', async () => {
+describe('AppendGate', () => {
+  it('accepts appends only in its epoch and while it is open', async () => {
     const { gate } = setUp()
     await expect(gate.append(3, 10, () => Promise.resolve('done'))).resolves.toBe('done')
     const never = () => expect.unreachable('it was proposed')
@@ -36,7 +36,7 @@ describe('the gate of appends', () => {
     await expect(gate.append(3, 10, never)).rejects.toThrow(NotLeaderError)
   })
 
-  it('proposes at once, so that the order of appends is that of decisions', () => {
+  it('proposes synchronously, so that appends keep their order', () => {
     const { gate } = setUp()
     const order: string[] = []
     for (const name of ['a', 'b', 'c']) {
@@ -48,7 +48,7 @@ describe('the gate of appends', () => {
     expect(order).toEqual(['a', 'b', 'c'])
   })
 
-  it('shuts when the quorum refuses, until nothing is under way and the decider was told', async () => {
+  it('closes when Raft refuses an append, and reopens once none is in flight', async () => {
     const { gate, reopened } = setUp()
     const slow = Promise.withResolvers<string>()
     const first = gate.append(3, 1, () => slow.promise)
@@ -68,7 +68,7 @@ describe('the gate of appends', () => {
     await expect(gate.append(3, 1, () => Promise.resolve('again'))).resolves.toBe('again')
   })
 
-  it('stays shut for a while when the leadership is being handed over, and says so', async () => {
+  it('throws LeavingError and stays closed a while during a leadership transfer', async () => {
     const { gate, reopened, timePasses } = setUp()
     const leaving = () => Promise.reject(new raft.RefusedError('transferring'))
     await expect(gate.append(3, 1, leaving)).rejects.toThrow(LeavingError)
@@ -82,7 +82,7 @@ describe('the gate of appends', () => {
     await expect(gate.append(3, 1, () => Promise.resolve('again'))).resolves.toBe('again')
   })
 
-  it('refuses by itself when too much is under way', async () => {
+  it('refuses an append when too many bytes are in flight', async () => {
     const { gate, reopened } = setUp()
     const slow = Promise.withResolvers<string>()
     const large = [1, 2, 3].map(() => gate.append(3, 8 * mebibyte, () => slow.promise))
@@ -105,7 +105,7 @@ describe('the gate of appends', () => {
     expect(reopened).toEqual([])
   })
 
-  it('tells what is certainly not in the log from what may be', async () => {
+  it('distinguishes an append that failed from one with an unknown outcome', async () => {
     const { gate } = setUp()
     const lost = gate.append(3, 1, () => Promise.reject(new raft.LostLeadershipError('lost')))
     await expect(lost).rejects.toThrow(LostLeadershipError)

@@ -50,12 +50,12 @@ describe('an ISR', () => {
     expect(partition(shrunk.image)).toMatchObject({ isr: [1], leaderEpoch: 5, partitionEpoch: 11 })
   })
 
-  it('that is as it was changes nothing, not even the epoch', () => {
+  it('that is unchanged writes no record', () => {
     const { error, decision } = alter(led, {})
     expect([error, decision.records]).toEqual(['NONE', []])
   })
 
-  it('below min.insync.replicas leaves its members eligible to lead', () => {
+  it('below min.insync.replicas moves the removed replicas to the ELR', () => {
     const image = withPartition({ replicas: [1, 2, 3] }, { elr: true, minInsync: 2 })
     const shrunk = alter(image, { isr: [1] }).image
     expect(partition(shrunk)).toMatchObject({ isr: [1], elr: [2, 3] })
@@ -65,33 +65,33 @@ describe('an ISR', () => {
 
 describe('a change of an ISR is refused', () => {
   it.each<[string, Wish, string]>([
-    ['of an unknown topic', { topicId: 'other'.padEnd(22, 'A') }, 'UNKNOWN_TOPIC_ID'],
-    ['of an unknown partition', { partitionIndex: 1 }, 'UNKNOWN_TOPIC_OR_PARTITION'],
+    ['for an unknown topic', { topicId: 'other'.padEnd(22, 'A') }, 'UNKNOWN_TOPIC_ID'],
+    ['for an unknown partition', { partitionIndex: 1 }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     ['by a leader of a later epoch', { leaderEpoch: 6 }, 'NOT_CONTROLLER'],
-    ['with a partition epoch yet to come', { partitionEpoch: 10 }, 'NOT_CONTROLLER'],
+    ['with a future partition epoch', { partitionEpoch: 10 }, 'NOT_CONTROLLER'],
     ['by a leader of an earlier epoch', { leaderEpoch: 4 }, 'FENCED_LEADER_EPOCH'],
-    ['on top of what has changed since', { partitionEpoch: 8 }, 'INVALID_UPDATE_VERSION'],
-    ['with one that is no replica', { isr: [1, 4] }, 'INVALID_REQUEST'],
+    ['with a stale partition epoch', { partitionEpoch: 8 }, 'INVALID_UPDATE_VERSION'],
+    ['with a broker that is not a replica', { isr: [1, 4] }, 'INVALID_REQUEST'],
     ['with one member twice', { isr: [1, 2, 2] }, 'INVALID_REQUEST'],
     ['without the leader', { isr: [2, 3] }, 'INVALID_REQUEST'],
-    ['by a leader that recovers anew', { isr: [1], recovering: true }, 'INVALID_REQUEST'],
+    ['that restarts leader recovery', { isr: [1], recovering: true }, 'INVALID_REQUEST'],
   ])('%s', (_, wanted, error) => {
     const { error: answer, decision } = alter(led, wanted)
     expect([answer, decision.records]).toEqual([error, []])
   })
 
-  it('by another than the leader', () => {
+  it('from a broker that is not the leader', () => {
     expect(alter(led, { isr: [1, 2, 3] }, 2).error).toBe('INVALID_REQUEST')
   })
 
-  it('by a process of before, as a whole', () => {
+  it('as a whole if the broker epoch is stale', () => {
     const request = { brokerId: 1, brokerEpoch: 0, partitions: [wish(led, {})] }
     expect(() => alterPartition(led, request, context)).toThrow(
       expect.objectContaining({ kafkaError: 'STALE_BROKER_EPOCH' }),
     )
   })
 
-  it('the second time in one request', () => {
+  it('for the second occurrence of a partition in one request', () => {
     const item = wish(led, { isr: [1] })
     const request = { brokerId: 1, brokerEpoch: 1, partitions: [item, item] }
     const { response, records } = alterPartition(led, request, context)
@@ -100,17 +100,17 @@ describe('a change of an ISR is refused', () => {
   })
 })
 
-describe('a replica is not eligible', () => {
+describe('a replica may not join the ISR', () => {
   const isr = [1, 2, 3]
 
-  it('while it is fenced, stopping or gone', () => {
+  it('while its broker is fenced, in controlled shutdown or unregistered', () => {
     expect(alter(fence(led, 3), { isr }).error).toBe('INELIGIBLE_REPLICA')
     expect(alter(shutDown(led, 3), { isr }).error).toBe('INELIGIBLE_REPLICA')
     const gone = applied(led, [{ type: 'unregisterBroker', brokerId: 3, brokerEpoch: 3 }])
     expect(alter(gone, { isr }).error).toBe('INELIGIBLE_REPLICA')
   })
 
-  it('while the disk that it is on is gone', () => {
+  it('while its log directory is lost', () => {
     const draft = new MetadataDraft(led)
     const directories = [...partition(led).directories.slice(0, 2), lostDirectoryId]
     const topic = led.topicsById.get(topicId)
@@ -120,7 +120,7 @@ describe('a replica is not eligible', () => {
     expect(alter(image, { isr }).error).toBe('INELIGIBLE_REPLICA')
   })
 
-  it('when it was an earlier process that caught up (KIP-903)', () => {
+  it('if it caught up in an earlier broker epoch (KIP-903)', () => {
     const { newIsr } = wish(led, { isr })
     const image = restart(led, 3, { fenced: false })
     const item = { ...wish(image, { isr }), newIsr }
@@ -145,14 +145,14 @@ describe('a leader of an unclean election', () => {
     expect(partition(image)).toMatchObject({ recovering: false, leader: 1, leaderEpoch: 5 })
   })
 
-  it('may do both at once', () => {
+  it('may finish recovery and grow the ISR in one request', () => {
     const { image } = alter(recovering, { isr: [1, 2], recovering: false })
     expect(partition(image)).toMatchObject({ recovering: false, isr: [1, 2] })
   })
 })
 
 describe('a reassignment', () => {
-  it('is done once the ISR has all that are wanted, and says so to a leader that leaves', () => {
+  it('completes once all target replicas are in sync, and tells a removed leader', () => {
     const image = withPartition({
       replicas: [2, 3, 1],
       isr: [1],
@@ -173,7 +173,7 @@ describe('a reassignment', () => {
     })
   })
 
-  it('that its leader stays in ends in a new leader epoch where a replica left', () => {
+  it('that keeps the leader but removes a replica bumps the leader epoch', () => {
     const sketch = { replicas: [1, 3, 2], isr: [1, 2], adding: [3], removing: [2] }
     const { error, image } = alter(withPartition(sketch), { isr: [1, 2, 3] })
     expect(error).toBe('NONE')

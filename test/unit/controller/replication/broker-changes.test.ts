@@ -27,7 +27,7 @@ import {
 } from '../../../support/controller/partitions.ts'
 
 describe('a leader that is fenced', () => {
-  it('is followed by the next replica of the ISR', () => {
+  it('is replaced by the next in-sync replica', () => {
     const image = fence(withPartition({ replicas: [1, 2, 3], isr: [1, 3, 2] }), 1)
     expect(partition(image)).toMatchObject({
       leader: 2,
@@ -37,7 +37,7 @@ describe('a leader that is fenced', () => {
     })
   })
 
-  it('leaves nobody to lead when the rest of the ISR is fenced too', () => {
+  it('leaves the partition leaderless when the rest of the ISR is fenced too', () => {
     const image = fence(fence(withPartition({ replicas: [1, 2] }), 2), 1)
     expect(partition(image)).toMatchObject({ leader: -1, isr: [1], leaderEpoch: 6 })
     // Broker 2 is not in the ISR: it may lack records, so it cannot help.
@@ -45,7 +45,7 @@ describe('a leader that is fenced', () => {
     expect(partition(unfence(image, 1))).toMatchObject({ leader: 1, isr: [1], leaderEpoch: 7 })
   })
 
-  it('changes nothing where it is no replica', () => {
+  it('does not affect a partition of which it has no replica', () => {
     const image = withPartition({ replicas: [2, 3] })
     expect(partition(fence(image, 1))).toEqual(partition(image))
   })
@@ -70,7 +70,7 @@ describe('a follower that is fenced', () => {
   })
 })
 
-describe('a partition without an ISR that is alive', () => {
+describe('a partition with an empty ISR', () => {
   it('is led by an eligible leader replica when it comes back (KIP-966)', () => {
     const image = fence(
       withPartition({ replicas: [1, 2], isr: [], leader: -1, elr: [2] }, { elr: true }),
@@ -81,25 +81,25 @@ describe('a partition without an ISR that is alive', () => {
 })
 
 describe('a broker that restarts', () => {
-  it('as the last of the ISR goes on leading in a new epoch, when it joins at once', () => {
+  it('as the last ISR member leads in a new epoch if it registers unfenced', () => {
     const image = restart(withPartition({ replicas: [1] }), 1, { fenced: false })
     expect(partition(image)).toMatchObject({ leader: 1, isr: [1], leaderEpoch: 7 })
   })
 
-  it('as the last of the ISR leads again once it is unfenced', () => {
+  it('as the last ISR member leads again once it is unfenced', () => {
     const image = restart(withPartition({ replicas: [1] }), 1)
     expect(partition(image)).toMatchObject({ leader: -1, isr: [1], leaderEpoch: 6 })
     expect(partition(unfence(image, 1))).toMatchObject({ leader: 1, isr: [1], leaderEpoch: 7 })
   })
 
-  it('gives up leadership and the ISR where others can take over', () => {
+  it('loses leadership and leaves the ISR if other replicas are in sync', () => {
     for (const fenced of [true, false]) {
       const image = restart(withPartition({ replicas: [1, 2, 3] }), 1, { fenced })
       expect(partition(image)).toMatchObject({ leader: 2, isr: [2, 3], leaderEpoch: 6 })
     }
   })
 
-  it('and amends its registration only, changes no partition', () => {
+  it('changes no partition if it only amends its registration (same incarnation)', () => {
     const image = withPartition({ replicas: [1] })
     const { incarnationId } = image.brokers.get(1) ?? { incarnationId: '' }
     const decision = registerBroker(
@@ -116,7 +116,7 @@ describe('a broker that restarts', () => {
 const elr = { elr: true }
 
 describe('eligible leader replicas', () => {
-  it('are those that leave an ISR below min.insync.replicas', () => {
+  it('are the replicas that leave an ISR below min.insync.replicas', () => {
     const world = { ...elr, minInsync: 2 }
     const two = fence(withPartition({ replicas: [1, 2, 3] }, world), 3)
     expect(partition(two)).toMatchObject({ isr: [1, 2], elr: [] })
@@ -126,13 +126,13 @@ describe('eligible leader replicas', () => {
     expect(partition(none)).toMatchObject({ leader: -1, isr: [], elr: [2, 1], lastKnownElr: [1] })
   })
 
-  it('count no more than there are replicas', () => {
+  it('use a min.insync.replicas capped at the replication factor', () => {
     const image = withPartition({ replicas: [1] }, { ...elr, minInsync: 3 })
     expect(partition(image).elr).toEqual([])
     expect(partition(fence(image, 1))).toMatchObject({ isr: [], elr: [1], lastKnownElr: [1] })
   })
 
-  it('lead without recovering, whoever comes back first', () => {
+  it('are elected without recovery, whichever is unfenced first', () => {
     const sketch = { replicas: [1, 2], isr: [], leader: -1, elr: [2, 1], lastKnownElr: [1] }
     const image = fence(fence(withPartition(sketch, { ...elr, minInsync: 2 }), 1), 2)
     expect(partition(unfence(image, 2))).toMatchObject({
@@ -154,13 +154,13 @@ describe('eligible leader replicas', () => {
     expect(partition(restart(image, 2, stale)).elr).toEqual([])
   })
 
-  it('are not off when the last of the ISR comes back uncleanly: another leads', () => {
+  it('take over when the last ISR member restarts after an unclean shutdown', () => {
     const sketch = { replicas: [1, 2, 3], isr: [1], elr: [2] }
     const image = withPartition(sketch, { ...elr, minInsync: 2 })
     expect(partition(restart(image, 1))).toMatchObject({ leader: 2, isr: [2], elr: [] })
   })
 
-  it('give way to the last known leader, who recovers, when all went down uncleanly', () => {
+  it('fall back to the last known leader, in recovery, after unclean shutdowns', () => {
     const image = restart(fence(withPartition({ replicas: [1, 2] }, elr), 2), 1)
     expect(partition(image)).toMatchObject({ leader: -1, isr: [], elr: [], lastKnownElr: [1] })
     expect(partition(unfence(image, 2)).leader).toBe(-1)
@@ -174,7 +174,7 @@ describe('eligible leader replicas', () => {
 })
 
 describe('an unclean election', () => {
-  it('happens where the topic allows it, and its leader recovers', () => {
+  it('happens if the topic allows it, and the new leader is in recovery', () => {
     const image = withPartition({ replicas: [1, 2, 3], isr: [1] }, { unclean: true })
     expect(partition(fence(image, 1))).toMatchObject({
       leader: 2,
@@ -184,12 +184,12 @@ describe('an unclean election', () => {
     })
   })
 
-  it('does not happen where it does not', () => {
+  it('does not happen if the topic does not allow it', () => {
     const image = fence(withPartition({ replicas: [1, 2, 3], isr: [1] }), 1)
     expect(partition(image)).toMatchObject({ leader: -1, isr: [1], recovering: false })
   })
 
-  it('happens as soon as somebody is there to be elected', () => {
+  it('happens as soon as a replica is unfenced', () => {
     const all = withPartition({ replicas: [1, 2], isr: [1] }, { unclean: true })
     const image = fence(fence(all, 2), 1)
     expect(partition(image).leader).toBe(-1)
@@ -201,7 +201,7 @@ describe('a controlled shutdown', () => {
   const stop = (image: MetadataImage, brokerId: number) =>
     beginControlledShutdown(image, { brokerId, epoch: epochOf(image, brokerId) }, context)
 
-  it('moves leaderships and leaves each ISR, and is then done', () => {
+  it('completes by moving leaderships and leaving every ISR', () => {
     const image = withPartitions([{ replicas: [1, 2] }, { replicas: [2, 1] }])
     const { records, response } = stop(image, 1)
     expect(response).toEqual({ remainingLeaders: 0 })
@@ -231,7 +231,7 @@ describe('a controlled shutdown', () => {
     expect(partition(applied(applied(during, records), second.records)).leader).toBe(2)
   })
 
-  it('does not wait where nobody else could lead', () => {
+  it('does not wait if no other replica could lead', () => {
     const alone = withPartition({ replicas: [1] })
     expect(stop(alone, 1).response).toEqual({ remainingLeaders: 0 })
     const dead = fence(withPartition({ replicas: [1, 2] }), 2)
@@ -240,7 +240,7 @@ describe('a controlled shutdown', () => {
     expect(partition(applied(alone, stop(alone, 1).records)).leader).toBe(1)
   })
 
-  it('ends with the process: another one is in service like any', () => {
+  it('is cleared when the broker restarts', () => {
     const image = restartCleanly(shutDown(withPartition({ replicas: [1] }, elr), 1), 1)
     expect(image.brokers.get(1)?.inControlledShutdown).toBe(false)
     expect(partition(unfence(image, 1))).toMatchObject({ leader: 1, recovering: false })
@@ -248,7 +248,7 @@ describe('a controlled shutdown', () => {
 })
 
 describe('a broker that is removed', () => {
-  it('leads nothing and is in sync with nothing', () => {
+  it('loses its leaderships and leaves every ISR', () => {
     const image = unregister(withPartition({ replicas: [1, 2, 3] }), 1)
     expect(image.brokers.has(1)).toBe(false)
     expect(partition(image)).toMatchObject({ leader: 2, isr: [2, 3], replicas: [1, 2, 3] })
@@ -272,13 +272,13 @@ describe('log directories', () => {
       { type: 'partitionChange', topicId, partitionId: 1, isr: [1, 2], leader: 1 },
     ])
   }
-  /** The process goes on with the disks that it has left. */
+  /** The same process registers again with its remaining log directories. */
   const left = (image: MetadataImage, logDirs: string[]) => {
     const incarnationId = image.brokers.get(1)?.incarnationId ?? ''
     return restart(image, 1, { incarnationId, logDirs })
   }
 
-  it('that fail take their leaderships and ISR memberships with them', () => {
+  it('that fail cost their replicas leadership and ISR membership', () => {
     const image = onTwoDisks()
     const after = left(image, [other])
     expect(after.brokers.get(1)?.logDirs).toEqual([other])
@@ -286,7 +286,7 @@ describe('log directories', () => {
     expect(partition(after, 1)).toMatchObject({ leader: 1, isr: [1, 2] })
   })
 
-  it('that are offline keep their partitions from being led', () => {
+  it('that are offline keep their replicas from being elected', () => {
     const image = applied(onTwoDisks(), [
       { type: 'partitionChange', topicId, partitionId: 0, isr: [1] },
     ])
@@ -298,7 +298,7 @@ describe('log directories', () => {
     expect(partition(repaired).leader).toBe(1)
   })
 
-  it('that are back let their partitions be led again', () => {
+  it('that are back online let their replicas lead again', () => {
     const image = applied(onTwoDisks(), [
       { type: 'partitionChange', topicId, partitionId: 0, isr: [1] },
     ])
@@ -306,13 +306,13 @@ describe('log directories', () => {
     expect(partition(repaired)).toMatchObject({ leader: 1, isr: [1] })
   })
 
-  it('that are replaced: the only new one has all replicas, and nothing in them yet', () => {
+  it('that are replaced by a single new one get their replicas assigned to it', () => {
     const image = restart(withPartition({ replicas: [1, 2] }), 1, { logDirs: [one] })
     expect(partition(image)).toMatchObject({ isr: [2], directories: [one, directoryOf(2)] })
   })
 
   it.each([elr, {}])(
-    'that are away for one start are waited for: nobody leads without (%j)',
+    'that are missing at one start leave the partition leaderless until they return (%j)',
     (features) => {
       const image = fence(withPartition({ replicas: [1, 2], isr: [1] }, features), 1)
       const home = partition(image).directories[0] ?? ''
@@ -333,7 +333,7 @@ describe('log directories', () => {
     restart(image, 1, { logDirs: disks, previousBrokerEpoch: epochOf(image, 1), fenced: false })
 
   // A broker does not create an eligible replica anew, and the ISR could never grow without it.
-  it('that are gone after a clean stop leave no eligible replica beside a leader', () => {
+  it('that are gone after a clean stop drop the replica from the ELR if another leads', () => {
     const image = fence(withPartition({ replicas: [1, 2] }, { elr: true, minInsync: 2 }), 1)
     expect(partition(image)).toMatchObject({ leader: 2, isr: [2], elr: [1] })
     expect(partition(withoutItsDisk(image))).toMatchObject({ leader: 2, isr: [2], elr: [] })
@@ -346,7 +346,7 @@ describe('log directories', () => {
     expect(partition(unfence(waiting, 2))).toMatchObject({ leader: 2, isr: [2], elr: [] })
   })
 
-  it('that are replaced make no last known leader, unless nobody else ever had anything', () => {
+  it('that are replaced keep the last known leader out, unless it is the only replica', () => {
     const last = { isr: [], leader: -1, lastKnownElr: [1] }
     const shared = fence(withPartition({ replicas: [1, 2], ...last }, elr), 1)
     const emptied = restart(shared, 1, { logDirs: [one], fenced: false })
@@ -360,8 +360,8 @@ describe('log directories', () => {
   })
 })
 
-describe('many partitions', () => {
-  it('of one broker among ten are found without looking at all the others', () => {
+describe('fencing one of ten brokers', () => {
+  it('looks only at the topics that have replicas on that broker', () => {
     const replicasOf = (index: number) => [0, 1, 2].map((next) => 1 + ((index + next) % 10))
     const brokers = Array.from({ length: 10 }, (_, index) => ({ id: index + 1 }))
     const records = Array.from({ length: 1000 }, (_, topic): NewRecord[] => {

@@ -33,20 +33,20 @@ describe('min.insync.replicas', () => {
   const world = { elr: true, minInsync: 2 }
   const short = fence(withPartition({ replicas: [1, 2] }, world), 2)
 
-  it('that falls to what is in sync leaves nobody else eligible', () => {
+  it('that is lowered to the ISR size clears the ELR', () => {
     expect(partition(short)).toMatchObject({ isr: [1], elr: [2] })
     expect(partition(configure(short, topic, minInsync, '1').image).elr).toEqual([])
     expect(partition(configure(short, topic, minInsync, null).image).elr).toEqual([])
   })
 
-  it('of the cluster counts for topics that do not say otherwise', () => {
+  it('of the cluster applies to topics without an override', () => {
     expect(partition(configure(short, cluster, minInsync, '1').image).elr).toEqual([2])
     const image = configure(configure(short, cluster, minInsync, '2').image, topic, minInsync, null)
     expect(partition(image.image).elr).toEqual([2])
     expect(partition(configure(image.image, cluster, minInsync, '1').image).elr).toEqual([])
   })
 
-  it('is the same for all brokers while replicas are eligible by it', () => {
+  it('cannot be set per broker or removed from the cluster while ELR is enabled', () => {
     const one: ConfigResource = { type: 'broker', name: '1' }
     expect(configure(short, one, minInsync, '1').answer).toMatchObject({
       error: 'INVALID_CONFIG',
@@ -65,7 +65,7 @@ describe('min.insync.replicas', () => {
 })
 
 describe('unclean.leader.election.enable', () => {
-  it('gives a partition without a leader one at once', () => {
+  it('elects a leader for a leaderless partition at once', () => {
     const image = fence(withPartition({ replicas: [1, 2], isr: [1] }), 1)
     const unclean = configure(image, topic, 'unclean.leader.election.enable', 'true').image
     expect(partition(unclean)).toMatchObject({ leader: 2, isr: [2], recovering: true })
@@ -80,7 +80,7 @@ describe('unclean.leader.election.enable', () => {
   })
 })
 
-describe('a config that says nothing of replicas', () => {
+describe('a config unrelated to replication', () => {
   it('looks at no partition', () => {
     const image = fence(withPartition({ replicas: [1, 2], isr: [1] }, { unclean: false }), 1)
     const { records } = configure(image, cluster, 'log.retention.ms', '1')
@@ -100,7 +100,7 @@ describe('eligible leader replicas', () => {
   const founded = applied(emptyImage, bootstrapRecords('c', { minInsyncReplicas: 1 }))
   const image = (sketch: Sketch) => withPartition(sketch, { elr: true, minInsync: 2 })
 
-  it('that are turned off are in sync where nobody else is', () => {
+  it('that are disabled become the ISR if the ISR is empty', () => {
     const short = image({ replicas: [1, 2], isr: [], leader: -1, elr: [2, 1], lastKnownElr: [1] })
     expect(partition(turn(short, 0))).toMatchObject({
       isr: [2, 1],
@@ -112,12 +112,12 @@ describe('eligible leader replicas', () => {
     expect(partition(turn(one, 0))).toMatchObject({ isr: [1], elr: [], leader: 1 })
   })
 
-  it('that are turned off leave the last known leader to recover', () => {
+  it('that are disabled elect the last known leader, in recovery', () => {
     const lost = image({ replicas: [1, 2], isr: [], leader: -1, lastKnownElr: [2] })
     expect(partition(turn(lost, 0))).toMatchObject({ isr: [2], leader: 2, recovering: true })
   })
 
-  it('that are turned on settle one min.insync.replicas for all brokers', () => {
+  it('that are enabled set a cluster-level min.insync.replicas if the default is not 1', () => {
     const off = applied(founded, [
       { type: 'featureLevel', name: eligibleLeaders.name, featureLevel: 0 },
     ])

@@ -30,7 +30,7 @@ function assign(image: typeof start, assignment: Partial<DirectoryAssignment>, e
 }
 
 describe('the directory of a replica', () => {
-  it('is what its broker says', () => {
+  it('is recorded as its broker reports it, once', () => {
     const { error, image } = assign(start, {})
     expect(error).toBe('NONE')
     expect(partition(image).directories).toEqual([disks[1], directoryOf(2)])
@@ -48,7 +48,7 @@ describe('the directory of a replica', () => {
     })
   })
 
-  it('that is back lets its replica lead again', () => {
+  it('that is back online lets its replica lead again', () => {
     const only = applied(start, [
       { type: 'partitionChange', topicId, partitionId: 0, isr: [1], leader: 1 },
     ])
@@ -57,7 +57,7 @@ describe('the directory of a replica', () => {
     expect(partition(assign(image, {}).image)).toMatchObject({ leader: 1, isr: [1] })
   })
 
-  it('is refused of what there is not, and of what is not its own', () => {
+  it('is refused for an unknown partition, a non-replica or a stale broker epoch', () => {
     expect(assign(start, { topicId: 'other'.padEnd(22, 'A') }).error).toBe('UNKNOWN_TOPIC_ID')
     expect(assign(start, { partitionIndex: 1 }).error).toBe('UNKNOWN_TOPIC_OR_PARTITION')
     const elsewhere = applied(start, [

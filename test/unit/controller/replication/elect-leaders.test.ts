@@ -29,7 +29,7 @@ describe('the preferred leader', () => {
     expect(partition(elected.image)).toMatchObject({ leader: 1, leaderEpoch: 6, isr: [1, 2] })
   })
 
-  it('is not, where it leads already, is not in sync or not there', () => {
+  it('is not elected if it already leads, is out of sync or fenced, or is unknown', () => {
     const image = withPartitions([
       { replicas: [1, 2] },
       { replicas: [1, 2], isr: [2] },
@@ -50,7 +50,7 @@ describe('the preferred leader', () => {
     expect(elect(image, 'preferred', [0, 0]).answers).toEqual(['NONE', 'ELECTION_NOT_NEEDED'])
   })
 
-  it('of all partitions: those that had nothing to do are not mentioned', () => {
+  it('is elected for all partitions, omitting those that need no election', () => {
     const image = withPartitions([
       { replicas: [1, 2] },
       { replicas: [1, 2], leader: 2 },
@@ -64,13 +64,13 @@ describe('the preferred leader', () => {
 describe('an unclean election', () => {
   const leaderless = fence(withPartition({ replicas: [1, 2, 3], isr: [1] }), 1)
 
-  it('takes any replica that is alive, also where the topic does not allow it by itself', () => {
+  it('elects any live replica, even if the topic disables unclean elections', () => {
     const elected = elect(leaderless, 'unclean', [0])
     expect(elected.answers).toEqual(['NONE'])
     expect(partition(elected.image)).toMatchObject({ leader: 2, isr: [2], recovering: true })
   })
 
-  it('is not needed where there is a leader, and not possible where nobody is alive', () => {
+  it('is not needed with a leader, and not possible without a live replica', () => {
     expect(elect(withPartition({ replicas: [1, 2] }), 'unclean', [0]).answers).toEqual([
       'ELECTION_NOT_NEEDED',
     ])
@@ -85,7 +85,7 @@ describe('an unclean election', () => {
 })
 
 describe('rebalancing', () => {
-  it('gives leadership back to preferred replicas that are able', () => {
+  it('gives leadership back to preferred replicas that are in sync', () => {
     const image = withPartitions([
       { replicas: [1, 2], leader: 2 },
       { replicas: [3, 2], leader: 2, isr: [2] },
@@ -96,7 +96,7 @@ describe('rebalancing', () => {
     expect(partition(applied(image, records), 0).leader).toBe(1)
   })
 
-  it('does so many at once, and says that there is more', () => {
+  it('runs at most 1,000 elections at a time, and reports that more remain', () => {
     const sketches = Array.from({ length: 1500 }, () => ({ replicas: [1, 2], leader: 2 }))
     const image = withPartitions(sketches)
     const first = rebalanceLeaders(image, context)

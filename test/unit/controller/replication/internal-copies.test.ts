@@ -24,8 +24,8 @@ function grow(image: Parameters<typeof growInternalTopics>[0], copies = three) {
   return { begun: response, isWhole, image: applied(image, records) }
 }
 
-describe('an internal topic with fewer copies than it should have', () => {
-  it('gets the others, spread over the brokers, and keeps its leaders meanwhile', () => {
+describe('an internal topic below its replication factor', () => {
+  it('gets more replicas, spread over the brokers, and keeps its leaders meanwhile', () => {
     const { begun, isWhole, image } = grow(withPartitions(singles(8)))
     expect({ begun, isWhole }).toEqual({ begun: 8, isWhole: false })
     const held = new Map<number, number>()
@@ -43,20 +43,20 @@ describe('an internal topic with fewer copies than it should have', () => {
     expect(Math.max(...preferred.values())).toBeLessThanOrEqual(3)
   })
 
-  it('is copied a few partitions at a time', () => {
+  it('is reassigned ten partitions at a time', () => {
     const first = grow(withPartitions(singles(25)))
     expect(first).toMatchObject({ begun: 10, isWhole: false })
     expect(grow(first.image)).toMatchObject({ begun: 0, isWhole: false })
   })
 
-  it('has as many as there are brokers in service', () => {
+  it('gets no more replicas than there are unfenced brokers', () => {
     const image = fence(fence(withPartitions([single]), 3), 4)
     const grown = grow(image)
     expect(partition(grown.image).replicas).toHaveLength(2)
     expect(grow(fence(image, 2))).toMatchObject({ begun: 0, isWhole: true })
   })
 
-  it('asks for as many in sync as the configuration, if it asked for fewer', () => {
+  it('has a lower min.insync.replicas override raised to the configured value', () => {
     const copies = { ...three, minInsyncReplicas: 2 }
     const minInsync = (image: ReturnType<typeof grow>['image']) =>
       image.configs.get('topic:t')?.get('min.insync.replicas')
@@ -69,7 +69,7 @@ describe('an internal topic with fewer copies than it should have', () => {
     expect(minInsync(grow(withPartitions([single]), copies).image)).toBeUndefined()
   })
 
-  it('has no eligible leader in a new copy that fell behind: its leader commits without it', () => {
+  it('keeps a lagging adding replica out of the ELR: the leader commits without it', () => {
     const growing = { replicas: [1, 2, 3], isr: [1, 2], adding: [2, 3] }
     const image = fence(withPartitions([growing], { minInsync: 2, elr: true }), 2)
     expect(partition(image)).toMatchObject({ isr: [1], elr: [] })
@@ -80,7 +80,7 @@ describe('an internal topic with fewer copies than it should have', () => {
     expect(partition(grown)).toMatchObject({ isr: [1], elr: [2] })
   })
 
-  it('has lost copies when they are taken back or away, not when they have come', () => {
+  it('counts as having lost replicas after a cancellation or removal, not a move', () => {
     const single = withPartitions([{ replicas: [1] }])
     const growing = withPartitions([{ replicas: [1, 2, 3], isr: [1], adding: [2, 3] }])
     const whole = withPartitions([{ replicas: [1, 2, 3] }])
@@ -96,7 +96,7 @@ describe('an internal topic with fewer copies than it should have', () => {
     expect(hasLost(moving, whole)).toBe(false)
   })
 
-  it('is left alone where it has them all, and where nobody leads it', () => {
+  it('is left alone if it is fully replicated, leaderless or missing', () => {
     expect(grow(withPartitions([{ replicas: [1, 2, 3] }]))).toMatchObject({
       begun: 0,
       isWhole: true,

@@ -44,7 +44,7 @@ describe('a reassignment', () => {
     })
   })
 
-  it('ends when the new replicas are in sync, whoever else is out of order', () => {
+  it('completes when the new replicas are in sync, even if a retained one is not', () => {
     const { image } = reassign(withPartition({ replicas: [1, 2, 3], isr: [1, 3] }), [1, 2, 4])
     const { leaderEpoch, partitionEpoch, recovering } = partition(image)
     const newIsr = [1, 3, 4].map((id) => ({ brokerId: id, brokerEpoch: epochOf(image, id) }))
@@ -59,7 +59,7 @@ describe('a reassignment', () => {
     })
   })
 
-  it('to other places in the list is done at once, and the leader stays', () => {
+  it('that only reorders replicas completes at once, and keeps the leader', () => {
     const { image } = reassign(plain, [3, 1, 2])
     expect(partition(image)).toMatchObject({
       replicas: [3, 1, 2],
@@ -89,7 +89,7 @@ describe('a reassignment', () => {
     })
   })
 
-  it('to what is there already changes nothing', () => {
+  it('to the current replicas changes nothing', () => {
     expect(reassign(plain, [1, 2, 3])).toMatchObject({
       error: 'NONE',
       image: { offset: plain.offset },
@@ -101,10 +101,10 @@ describe('a reassignment', () => {
   })
 })
 
-describe('a reassignment under way', () => {
+describe('a reassignment in progress', () => {
   const { image: moving } = reassign(plain, [4, 2, 1])
 
-  it('is replaced: what it was adding and is wanted no more leaves at once', () => {
+  it('that is replaced drops the adding replicas that are no longer wanted', () => {
     const { image } = reassign(moving, [1, 2, 3])
     expect(partition(image)).toMatchObject({
       replicas: [1, 2, 3],
@@ -119,13 +119,13 @@ describe('a reassignment under way', () => {
     })
   })
 
-  it('keeps what it was adding where nobody else is in sync', () => {
+  it('that is replaced keeps an adding replica that is the only one in sync', () => {
     const sketch = { replicas: [4, 2, 1, 3], isr: [4], leader: 4, adding: [4], removing: [3] }
     const { image } = reassign(withPartition(sketch), [1, 2, 3])
     expect(partition(image)).toMatchObject({ isr: [4], leader: 4, removingReplicas: [4] })
   })
 
-  it('keeps what it was adding where nobody else may be elected', () => {
+  it('that is replaced keeps an adding replica that is the only electable one', () => {
     const moving = { replicas: [4, 2, 1, 3], isr: [], leader: -1, adding: [4], removing: [3] }
     const eligible = reassign(withPartition({ ...moving, elr: [4] }), [1, 2, 3]).image
     expect(partition(eligible)).toMatchObject({ replicas: [1, 2, 3, 4], removingReplicas: [4] })
@@ -133,7 +133,7 @@ describe('a reassignment under way', () => {
     expect(partition(lastResort)).toMatchObject({ replicas: [1, 2, 3, 4], removingReplicas: [4] })
   })
 
-  it('is cancelled: back to the replicas from before', () => {
+  it('that is cancelled reverts to the original replicas', () => {
     const { error, image } = reassign(moving, null)
     expect(error).toBe('NONE')
     expect(partition(image)).toMatchObject({
@@ -145,14 +145,14 @@ describe('a reassignment under way', () => {
     })
   })
 
-  it('that moves the last leader away leaves the eligible replicas for its place', () => {
+  it('that is cancelled replaces a dropped last known leader with the ELR', () => {
     const moving = { replicas: [4, 2, 1, 3], isr: [], leader: -1, adding: [4], removing: [3] }
     const offline = withPartition({ ...moving, elr: [1, 4], lastKnownElr: [4] }, { elr: true })
     const { image } = reassign(fence(offline, 1), null)
     expect(partition(image)).toMatchObject({ replicas: [2, 1, 3], elr: [1], lastKnownElr: [1] })
   })
 
-  it('is cancelled, and a new replica that leads gives way', () => {
+  it('that is cancelled moves leadership off an adding replica', () => {
     const sketch = { replicas: [4, 2, 1], isr: [4, 2], leader: 4, adding: [4] }
     expect(partition(reassign(withPartition(sketch), null).image)).toMatchObject({
       replicas: [2, 1],
@@ -162,7 +162,7 @@ describe('a reassignment under way', () => {
     })
   })
 
-  it('is not cancelled where only new replicas are in sync, unless the topic takes the loss', () => {
+  it('cannot be cancelled with only adding replicas in sync, unless unclean is allowed', () => {
     const sketch = { replicas: [4, 2, 1], isr: [4], leader: 4, adding: [4] }
     const refused = reassign(withPartition(sketch), null)
     expect(refused).toMatchObject({
@@ -174,7 +174,7 @@ describe('a reassignment under way', () => {
     expect(partition(image)).toMatchObject({ isr: [2], leader: 2, recovering: true })
   })
 
-  it('is counted by the replicas that will be', () => {
+  it('uses its target replicas for the replication factor check', () => {
     const exactly = { allowReplicationFactorChange: false }
     expect(reassign(moving, [1, 2, 4], exactly).error).toBe('NONE')
     expect(reassign(moving, [1, 2], exactly)).toMatchObject({
@@ -187,14 +187,14 @@ describe('a reassignment under way', () => {
 describe('a reassignment is refused', () => {
   it.each([
     ['without replicas', [], 'INVALID_REPLICA_ASSIGNMENT'],
-    ['to a broker that there is not', [1, 9], 'INVALID_REPLICA_ASSIGNMENT'],
+    ['to an unknown broker', [1, 9], 'INVALID_REPLICA_ASSIGNMENT'],
     ['to one broker twice', [1, 1], 'INVALID_REPLICA_ASSIGNMENT'],
-    ['back, when none is under way', null, 'NO_REASSIGNMENT_IN_PROGRESS'],
+    ['as a cancellation when none is in progress', null, 'NO_REASSIGNMENT_IN_PROGRESS'],
   ])('%s', (_, replicas, error) => {
     expect(reassign(plain, replicas).error).toBe(error)
   })
 
-  it('of what there is not', () => {
+  it('for an unknown topic or partition', () => {
     expect(reassign(plain, [1], { topic: 'u' })).toMatchObject({
       error: 'UNKNOWN_TOPIC_OR_PARTITION',
       message: 'Unable to find a topic named u.',

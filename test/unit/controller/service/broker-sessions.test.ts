@@ -92,7 +92,7 @@ function imageOf(brokerIds: readonly number[]): MetadataImage {
   return { ...emptyImage, offset: 100, brokers: byId }
 }
 
-it('a controller that is not the active one any more sends brokers on, and takes nothing back', async () => {
+it('a controller that is no longer active sends each broker one NOT_CONTROLLER', async () => {
   const host = new Host()
   const brokers = await Promise.all(ids.map((id) => host.connect(id)))
   host.sessions.leaderChanged({ leaderId: 2, epoch: 8 })
@@ -102,7 +102,7 @@ it('a controller that is not the active one any more sends brokers on, and takes
   }
 })
 
-it('says once that a broker is fenced, however often that has to be tried', async () => {
+it('logs the fencing of a broker once, however often it is retried', async () => {
   const host = new Host()
   const [first] = await Promise.all(ids.map((id) => host.connect(id)))
   if (first === undefined) throw new Error('no broker')
@@ -119,7 +119,7 @@ it('says once that a broker is fenced, however often that has to be tried', asyn
   expect(fencings.length).toBeLessThanOrEqual(ids.length)
 })
 
-it('warns of brokers that are gone, but not of those that had stopped before their cluster', async () => {
+it('warns when it fences a broker after a failover, but not at cluster start', async () => {
   const atStart = new Host()
   await atStart.connect(1)
   await expect.poll(() => atStart.logged).toContain('fencing a broker')
@@ -128,7 +128,7 @@ it('warns of brokers that are gone, but not of those that had stopped before the
   await expect.poll(() => afterAnother.warned).toContain('fencing a broker')
 })
 
-it('looks seldom after a broker that is alone, and often again once it has gone', async () => {
+it('ticks slowly while the only broker is connected, and fast after it disconnects', async () => {
   const { tickMs, restMs } = defaultSessionOptions
   const host = new Host({ leaderId: 1, epoch: 7 }, { brokerIds: [1], refuse: false })
   expect(host.tickMs).toBe(tickMs)

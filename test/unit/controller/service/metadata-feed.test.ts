@@ -90,7 +90,7 @@ function names(image: MetadataImage): string[] {
 }
 
 describe('the metadata feed', () => {
-  it('sends who leads, then what is new, as it comes', () => {
+  it('sends the leader first, then each new batch and leader change', () => {
     const source = new Source()
     const follower = new Follower(source)
     expect(follower.leaderId).toBe(1)
@@ -110,7 +110,7 @@ describe('the metadata feed', () => {
     expect(first).toBe(second)
   })
 
-  it('goes on where a follower left off, while it remembers that', () => {
+  it('resumes at the offset of a follower if the batches are still buffered', () => {
     const source = new Source()
     source.createTopics(10)
     const offsets: number[] = []
@@ -121,7 +121,7 @@ describe('the metadata feed', () => {
     expect(offsets).toEqual([-1, 6, 7, 8, 9])
   })
 
-  it('starts with a snapshot where the batches are forgotten', () => {
+  it('starts with a snapshot if the batches are no longer buffered', () => {
     const source = new Source(200)
     source.createTopics(50)
     const follower = new Follower(source)
@@ -142,7 +142,7 @@ describe('the metadata feed', () => {
     expect(follower.updates.length).toBeGreaterThan(3)
   })
 
-  it('waits until it has itself what a follower knows already', () => {
+  it('sends no batch to a follower that is ahead or has stopped', () => {
     const source = new Source()
     source.createTopics(2)
     const follower = new Follower(source, 4)
@@ -155,7 +155,7 @@ describe('the metadata feed', () => {
     expect(follower.updates).toHaveLength(1)
   })
 
-  it('starts everybody from a snapshot when the image was replaced', () => {
+  it('sends followers a snapshot when the image is replaced', () => {
     const source = new Source()
     const follower = new Follower(source)
     source.createTopics(1)

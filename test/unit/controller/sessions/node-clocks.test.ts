@@ -13,7 +13,7 @@ function errorsOf(offsetsMs: number[]): number[] {
   return offsetsMs.map((_, index) => clocks.referenceMs(index + 1, at(100)) - trueMs - 100)
 }
 
-it.each([3, 4, 5])('outvotes one wrong clock of %i, also its own', (count) => {
+it.each([3, 4, 5])('outvotes one wrong clock among %i, including its own', (count) => {
   const right = Array.from({ length: count }, () => 0)
   for (const wrong of right.keys()) {
     for (const ms of [-5_000, 5_000]) expect(errorsOf(right.with(wrong, ms))).toEqual(right)
@@ -24,7 +24,7 @@ it("tells each of two nodes the other's time", () => {
   expect(errorsOf([5_000, 0])).toEqual([0, 5_000])
 })
 
-it('tells its own broker its own time only when no other has reported for long', () => {
+it('gives the local broker the local time only if no other node reported recently', () => {
   const clocks = new NodeClocks(1, 0)
   const at = (monotonicMs: number) => ({ monotonicMs, wallMs: trueMs })
   clocks.report(3, 0, 0)

@@ -3,15 +3,15 @@
 import { describe, expect, it } from 'vitest'
 import { SessionCluster } from '../../../support/controller/sessions.ts'
 
-describe('a broker that is heard of', () => {
-  it('stays in, however long', () => {
+describe('a broker that sends heartbeats', () => {
+  it('stays unfenced', () => {
     const cluster = new SessionCluster(3)
     cluster.run(60_000)
     expect(cluster.fencings).toEqual([])
     expect(cluster.tracker.counts()).toEqual({ connected: 3, fenced: 0, unfenced: 3 })
   })
 
-  it('is fenced a session after its last heartbeat', () => {
+  it('is fenced one session timeout after its last heartbeat', () => {
     const cluster = new SessionCluster(3)
     cluster.run(1_000)
     const silentSinceMs = cluster.nowMs
@@ -23,7 +23,7 @@ describe('a broker that is heard of', () => {
     expect(afterMs).toBeLessThanOrEqual(1_050)
   })
 
-  it('comes in again after a pause, once it knows that it was out', () => {
+  it('is unfenced after a pause, once it has applied its own fencing', () => {
     const cluster = new SessionCluster(3)
     cluster.run(500)
     const broker = cluster.broker(2)
@@ -40,7 +40,7 @@ describe('a broker that is heard of', () => {
 })
 
 describe('a broken stream', () => {
-  it('fences at once where the address refuses connections', () => {
+  it('fences the broker at once if its address refuses connections', () => {
     const cluster = new SessionCluster(3)
     cluster.run(1_000)
     cluster.kill(3)
@@ -49,7 +49,7 @@ describe('a broken stream', () => {
     ])
   })
 
-  it('fences as soon as the address refuses, where it still took connections at first', () => {
+  it('fences the broker as soon as a later probe is refused', () => {
     const cluster = new SessionCluster(3)
     cluster.breakStream(1)
     Object.assign(cluster.broker(1), { alive: false, refuses: true })
@@ -57,7 +57,7 @@ describe('a broken stream', () => {
     expect(cluster.fencings).toMatchObject([{ brokerId: 1, reason: 'connection refused' }])
   })
 
-  it('fences nobody who comes back in time', () => {
+  it('does not fence a broker that reconnects in time', () => {
     const cluster = new SessionCluster(3)
     cluster.breakStream(1)
     cluster.run(700)
@@ -66,14 +66,14 @@ describe('a broken stream', () => {
     expect(cluster.fencings).toEqual([])
   })
 
-  it('does not count when its news comes after the broker is back', () => {
+  it('is ignored if it is reported after the broker has reconnected', () => {
     const cluster = new SessionCluster(2)
     cluster.input({ type: 'probed', brokerId: 1, epoch: 1, refused: true })
     cluster.input({ type: 'closed', brokerId: 1, epoch: 0 })
     expect(cluster.asked).toEqual([])
   })
 
-  it('fences after a session where the address does not answer', () => {
+  it('fences the broker after the session timeout if its address does not answer', () => {
     const cluster = new SessionCluster(3)
     cluster.run(1_000)
     cluster.broker(1).alive = false
@@ -84,15 +84,15 @@ describe('a broken stream', () => {
     expect(cluster.fencings).toMatchObject([{ brokerId: 1, reason: 'session timed out' }])
   })
 
-  it('fences a mass of dead processes at once', () => {
+  it('fences four killed brokers of five at once', () => {
     const cluster = new SessionCluster(5)
     for (const id of [1, 2, 3, 4]) cluster.kill(id)
     expect(cluster.fencings).toHaveLength(4)
   })
 })
 
-describe('silence that may be the own one of the controller', () => {
-  it('counts against nobody while the controller was paused', () => {
+describe('missed heartbeats that the controller may have caused', () => {
+  it('fence no broker if the controller was paused', () => {
     const cluster = new SessionCluster(3)
     cluster.run(1_000)
     cluster.pauseController(30_000)
@@ -100,7 +100,7 @@ describe('silence that may be the own one of the controller', () => {
     expect(cluster.fencings).toEqual([])
   })
 
-  it('does not save a broker that died in that pause', () => {
+  it('still fence a broker that died during the pause', () => {
     const cluster = new SessionCluster(3)
     cluster.run(1_000)
     cluster.broker(1).alive = false
@@ -109,7 +109,7 @@ describe('silence that may be the own one of the controller', () => {
     expect(cluster.fencings).toMatchObject([{ brokerId: 1, reason: 'session timed out' }])
   })
 
-  it('gives one more session where most brokers are silent at once (KAFKA-15019)', () => {
+  it('get one more session timeout if most brokers miss them at once (KAFKA-15019)', () => {
     const cluster = new SessionCluster(5)
     cluster.run(1_000)
     for (const id of [1, 2, 3]) cluster.broker(id).alive = false
@@ -120,7 +120,7 @@ describe('silence that may be the own one of the controller', () => {
     expect(cluster.fencings.map(({ brokerId }) => brokerId)).toEqual([3])
   })
 
-  it('fences them when they stay silent, but for the last one: nobody could take its place', () => {
+  it('fence all silent brokers except the last, until its stream breaks', () => {
     const cluster = new SessionCluster(5)
     for (const id of [1, 2, 3, 4, 5]) cluster.broker(id).alive = false
     cluster.run(2_300)
@@ -153,31 +153,31 @@ describe('after all brokers were down', () => {
     return cluster.fencings.map(({ brokerId }) => brokerId)
   }
 
-  it('one that is busy with its start stays in, and one that is gone does not', () => {
+  it('a silent broker gets a longer timeout for its startup, and is then fenced', () => {
     const cluster = restarted([1, 2, 3])
     expect(fencedBySilence(cluster, 2_500)).toEqual([])
     expect(fencedBySilence(cluster, 600)).toEqual([2])
   })
 
-  it('a killed one is fenced at once', () => {
+  it('a killed broker is fenced at once', () => {
     const cluster = restarted([1, 2, 3])
     cluster.kill(2)
     expect(cluster.fencings).toMatchObject([{ brokerId: 2, reason: 'connection refused' }])
   })
 
-  it('the usual timeout applies again later', () => {
+  it('the usual timeout applies again after the warm-up', () => {
     const cluster = restarted([1, 2, 3])
     cluster.run(cluster.options.warmUpMs)
     expect(fencedBySilence(cluster, 1_100)).toEqual([2])
   })
 
-  it('the usual timeout applies if one stayed up', () => {
+  it('the usual timeout applies if one broker stayed up', () => {
     expect(fencedBySilence(restarted([2, 3]), 1_100)).toEqual([2])
   })
 })
 
 describe('a new active controller', () => {
-  it('fences nobody who comes to it', () => {
+  it('does not fence brokers that connect after the failover', () => {
     const cluster = new SessionCluster(3)
     cluster.run(1_000)
     cluster.activate()
@@ -187,7 +187,7 @@ describe('a new active controller', () => {
     expect(cluster.fencings).toEqual([])
   })
 
-  it('looks for brokers that do not come, and fences the dead ones', () => {
+  it('probes brokers that do not connect, and fences the dead ones', () => {
     const cluster = new SessionCluster(3)
     Object.assign(cluster.broker(1), { alive: false, refuses: true })
     cluster.activate()
@@ -196,7 +196,7 @@ describe('a new active controller', () => {
     expect(cluster.fencings).toMatchObject([{ brokerId: 1, reason: 'connection refused' }])
   })
 
-  it('gives those that cannot be reached a session', () => {
+  it('fences an unreachable broker only after a full session timeout', () => {
     const cluster = new SessionCluster(3)
     cluster.broker(1).alive = false
     cluster.activate()
@@ -207,7 +207,7 @@ describe('a new active controller', () => {
     expect(cluster.fencings).toMatchObject([{ brokerId: 1, reason: 'session timed out' }])
   })
 
-  it('counts the silence of the node that led before it, but for half a session', () => {
+  it("counts the previous leader's silence, but waits at least half a session timeout", () => {
     for (const silentMs of [400, 500, 2_000]) {
       const cluster = new SessionCluster(3)
       cluster.broker(1).alive = false
@@ -223,7 +223,7 @@ describe('a new active controller', () => {
     }
   })
 
-  it('holds nothing against it after a long time without any leader', () => {
+  it("ignores the previous leader's silence after a long time without a leader", () => {
     const cluster = new SessionCluster(3)
     cluster.broker(1).alive = false
     cluster.activate({ brokerId: 1, silentMs: 2_001 })
@@ -232,7 +232,7 @@ describe('a new active controller', () => {
     expect(cluster.fencings).toEqual([])
   })
 
-  it('fences nobody who led before it and comes to it', () => {
+  it("does not fence the previous leader's broker if it connects in time", () => {
     const cluster = new SessionCluster(3)
     cluster.activate({ brokerId: 1, silentMs: 2_000 })
     for (const id of [2, 3]) cluster.connect(id)
@@ -242,7 +242,7 @@ describe('a new active controller', () => {
     expect(cluster.fencings).toEqual([])
   })
 
-  it('holds no silence against the node that led before it while the others do not come', () => {
+  it("does not fence the previous leader's broker while no other broker has connected", () => {
     const cluster = new SessionCluster(3)
     cluster.activate({ brokerId: 1, silentMs: 2_000 })
     cluster.run(1_400)
@@ -251,7 +251,7 @@ describe('a new active controller', () => {
     expect(cluster.fencings).toEqual([])
   })
 
-  it('does nothing once it is not the active one any more', () => {
+  it('does nothing once it is no longer active', () => {
     const cluster = new SessionCluster(3)
     cluster.input({ type: 'deactivated' })
     for (const broker of cluster.brokers.values()) broker.alive = false
@@ -262,14 +262,14 @@ describe('a new active controller', () => {
 })
 
 describe('another process with the id of a broker', () => {
-  it('waits while the first one is heard of', () => {
+  it('must wait while the first process sends heartbeats', () => {
     const cluster = new SessionCluster(3)
     cluster.run(1_000)
     expect(cluster.tracker.isAlive(1, cluster.nowMs)).toBe(true)
     expect(cluster.tracker.isAlive(9, cluster.nowMs)).toBe(false)
   })
 
-  it('may come when the stream of the first is broken, or silent for a session', () => {
+  it("may register once the first one's stream breaks or its session times out", () => {
     const cluster = new SessionCluster(3)
     cluster.run(1_000)
     cluster.breakStream(1)
@@ -279,7 +279,7 @@ describe('another process with the id of a broker', () => {
     expect(cluster.tracker.isAlive(2, cluster.nowMs)).toBe(false)
   })
 
-  it('waits for those that a new active controller has yet to see', () => {
+  it('must wait until a new active controller has probed the first process', () => {
     const cluster = new SessionCluster(3)
     cluster.activate()
     expect(cluster.tracker.isAlive(1, cluster.nowMs)).toBe(true)
@@ -287,7 +287,7 @@ describe('another process with the id of a broker', () => {
     expect(cluster.tracker.isAlive(1, cluster.nowMs)).toBe(false)
   })
 
-  it('starts fenced with a session of its own, and is taken in once it has caught up', () => {
+  it('starts fenced with a new session, and is unfenced once it has caught up', () => {
     const cluster = new SessionCluster(3)
     cluster.kill(1)
     const broker = cluster.broker(1)
@@ -311,7 +311,7 @@ describe('another process with the id of a broker', () => {
 })
 
 describe('a broker that wants to stop', () => {
-  it('may when it leads nothing any more and the others know it', () => {
+  it('may stop once it leads no partition and the other brokers have applied that', () => {
     const cluster = new SessionCluster(3)
     cluster.run(1_000)
     cluster.remainingLeaders = 2
@@ -329,7 +329,7 @@ describe('a broker that wants to stop', () => {
     expect(cluster.fencings).toMatchObject([{ brokerId: 1, reason: 'stopped' }])
   })
 
-  it('may at once while it is fenced, and is not taken in', () => {
+  it('may stop at once if it is fenced, and is not unfenced', () => {
     const cluster = new SessionCluster(1)
     cluster.broker(1).fenced = true
     cluster.broker(1).wantsShutdown = true
@@ -341,8 +341,8 @@ describe('a broker that wants to stop', () => {
   })
 })
 
-describe('what the controller could not do', () => {
-  it('is asked for again', () => {
+describe('a fencing that the controller could not commit', () => {
+  it('is retried', () => {
     const cluster = new SessionCluster(3)
     cluster.commits = false
     cluster.kill(1)

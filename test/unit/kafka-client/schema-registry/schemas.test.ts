@@ -38,7 +38,7 @@ async function read(bytes: Buffer) {
   return schemas.read(bytes)
 }
 
-it('reads an Avro record as JSON, with decimals and times as people write them', async () => {
+it('reads an Avro record as JSON, with readable decimals and timestamps', async () => {
   registry.schemas.push(registered)
   const bytes = avro.Type.forSchema(order as never).toBuffer({
     id: 5,
@@ -52,7 +52,7 @@ it('reads an Avro record as JSON, with decimals and times as people write them',
   expect(registry.asked).toEqual(['/schemas/ids/7'])
 })
 
-it('writes what it reads, by the newest schema of a subject', async () => {
+it("encodes JSON with a subject's latest schema, and refuses invalid input", async () => {
   registry.schemas.push({ ...registered, id: 3, schema: '"string"' }, { ...registered, version: 2 })
   const write = await schemas.writer('orders-value')
   const json = '{"id":9007199254740993,"note":null,"price":"-0.05","at":"2023-11-14T22:13:20.123Z"}'
@@ -74,7 +74,7 @@ it.each([
   ['int', 'date', '2932897'],
   ['int', 'time-millis', '86400000'],
   ['long', 'time-micros', '-1'],
-])('shows the %s of a %s that no calendar or clock has: %s', async (type, logicalType, json) => {
+])('shows the raw %s of an out-of-range %s: %s', async (type, logicalType, json) => {
   registry.schemas.push({ ...registered, schema: JSON.stringify({ type, logicalType }) })
   const write = await schemas.writer('orders-value')
   expect(await read(write(Buffer.from(json)))).toMatchObject({ kind: 'record', json })
@@ -116,7 +116,7 @@ import "city.proto";
 message Order { int64 order_id = 1; google.protobuf.Timestamp at = 2; City city = 3; }
 message Other { message Inner { repeated sint64 deltas = 1; } }`
 
-it('reads and writes Protobuf messages, also those within others', async () => {
+it('reads and writes Protobuf messages, and reads nested message types', async () => {
   registry.schemas.push(
     {
       id: 1,
@@ -144,7 +144,7 @@ it('reads and writes Protobuf messages, also those within others', async () => {
   expect(() => write(Buffer.from('{"orderId":"x"}'))).toThrow('it is no Order')
 })
 
-it('says why a record cannot be read, and asks no more than it must', async () => {
+it('reports why a record is unreadable, and asks for a missing schema only once', async () => {
   expect(await read(framed(9, Buffer.of(0)))).toEqual({
     kind: 'unreadable',
     id: 9,
@@ -159,7 +159,7 @@ it('says why a record cannot be read, and asks no more than it must', async () =
   expect(schemas.read(null)).toBeUndefined()
 })
 
-it('follows no redirect, and takes no page for a schema', async () => {
+it('follows no redirect, and refuses an HTML response', async () => {
   const elsewhere = await MockRegistry.start()
   registry.answer = (response) => {
     response.writeHead(302, { location: elsewhere.url.href }).end()
@@ -175,7 +175,7 @@ it('follows no redirect, and takes no page for a schema', async () => {
   })
 })
 
-it('gives up on an answer that has no end', async () => {
+it('gives up on an endless response', async () => {
   registry.answer = (response) => {
     const write = () => {
       while (response.write(Buffer.alloc(100_000, 'a'))) continue
@@ -188,7 +188,7 @@ it('gives up on an answer that has no end', async () => {
   })
 })
 
-it('logs in with user and password, and under a path', async () => {
+it('sends basic authentication, and keeps the path of the registry URL', async () => {
   const url = new URL('/apis/ccompat/v7/', registry.url)
   const user = { name: 'reader', password: 'secret' }
   await new Schemas({ url, user, tls: {} }).load([4])

@@ -17,20 +17,20 @@ function counting(sizeMax: number, run?: (items: readonly number[]) => Promise<n
 }
 
 describe('a batch', () => {
-  it('takes along what comes at about the same time, and answers each its own', async () => {
+  it('combines concurrent calls, and gives each its own result', async () => {
     const { batch, batches } = counting(100)
     expect(await Promise.all([1, 2, 3].map((item) => batch.add(item)))).toEqual([2, 4, 6])
     expect(await batch.add(4)).toBe(8)
     expect(batches).toEqual([[1, 2, 3], [4]])
   })
 
-  it('is bounded', async () => {
+  it('holds at most sizeMax calls', async () => {
     const { batch, batches } = counting(2)
     await Promise.all([1, 2, 3, 4, 5].map((item) => batch.add(item)))
     expect(batches).toEqual([[1, 2], [3, 4], [5]])
   })
 
-  it('fails each of its calls, and none of the next', async () => {
+  it('that fails rejects all its calls, but not those of the next batch', async () => {
     let isFirst = true
     const { batch } = counting(2, async (items) => {
       if (!isFirst) return [...items]

@@ -21,7 +21,7 @@ const quorum = (members: ReturnType<typeof member>[], leaderId = 1) => ({
 })
 
 describe('a voter', () => {
-  it('is level with the leader when it has all and was heard just now', () => {
+  it('is caught up if it has the whole log and caught up recently', () => {
     const late = member(2, { lastCaughtUpMs: 46_000 })
     const behind = member(3, { logEndOffset: 99 })
     const level = member(4, { lastCaughtUpMs: 49_000 })
@@ -29,11 +29,11 @@ describe('a voter', () => {
     expect(facts.caughtUp).toEqual([1, 4])
   })
 
-  it('is level with nobody while nobody leads', () => {
+  it('is not caught up while there is no leader', () => {
     expect(quorumFacts(quorum([member(1), member(2)], -1)).caughtUp).toEqual([])
   })
 
-  it('is told apart from who only follows', () => {
+  it('is distinguished from an observer', () => {
     const facts = quorumFacts(quorum([member(1), member(2, { isVoter: false })]))
     expect(facts.voters).toEqual([1])
     expect([...facts.observerDirectories]).toEqual([[2, 'dir-2']])

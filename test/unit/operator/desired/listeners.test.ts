@@ -27,7 +27,7 @@ function clusterWith(listener: object, brokers: number) {
   return { cluster, nodes }
 }
 
-it('each broker has its own name in annotations, and the bootstrap service has its own', () => {
+it('each broker Service and the bootstrap Service get their own DNS annotation', () => {
   const annotations = { [dns]: 'b{nodeId}.example.org', pool: 'public' }
   const bootstrap = { annotations: { [dns]: 'kafka.example.org' } }
   const told = (listener: object) => {
@@ -43,7 +43,7 @@ it('each broker has its own name in annotations, and the bootstrap service has i
   expect(told({ annotations })['c-out-bootstrap']).toEqual({ pool: 'public' })
 })
 
-it('an IPv6 address is told in brackets, and every service has the families of its listener', () => {
+it("IPv6 addresses are bracketed, and Services get their listener's IP families", () => {
   const families = { ipFamilyPolicy: 'PreferDualStack', ipFamilies: ['IPv6', 'IPv4'] }
   const { cluster, nodes } = clusterWith({ type: 'loadbalancer', ...families }, 1)
   const made = services(cluster, nodes, new Map()) as (KubeObject & { spec: object })[]

@@ -1,4 +1,4 @@
-// The client of the API server against one in memory.
+// The Kubernetes client against an in-memory API server.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { KubeClient } from '../../../../operator/kube/client.ts'
@@ -33,7 +33,7 @@ afterEach(async () => {
 })
 
 describe('the client of the API server', () => {
-  it('says null for what is not there', async () => {
+  it('returns null for a missing object', async () => {
     expect(await client.get(kinds.service, 'ns', 'a')).toBeNull()
   })
 
@@ -46,7 +46,7 @@ describe('the client of the API server', () => {
     transport.close()
   })
 
-  it('lists page by page and says what the items are', async () => {
+  it('lists page by page and sets the kind of each item', async () => {
     for (let n = 0; n < 1_201; n++) {
       const place = { collection: 'v1/services', namespace: 'ns', name: `s${n}` }
       server.store.create(place, { metadata: {} })
@@ -57,7 +57,7 @@ describe('the client of the API server', () => {
     expect(server.requests.filter((line) => line.startsWith('GET'))).toHaveLength(3)
   })
 
-  it('applies: gives, takes back what it gave, and leaves what others gave', async () => {
+  it('apply removes fields that it set before, and keeps those of other managers', async () => {
     await client.apply(kinds.service, service({ type: 'ClusterIP', selector: { app: 'a' } }))
     await client.merge(kinds.service, service(undefined), { metadata: { labels: { by: 'them' } } })
     const after = await client.apply<Service>(kinds.service, service({ type: 'NodePort' }))
@@ -66,7 +66,7 @@ describe('the client of the API server', () => {
     expect(after.metadata.generation).toBe(2)
   })
 
-  it('changes a status and nothing else by applyStatus', async () => {
+  it('applyStatus changes only the status', async () => {
     await client.apply(kinds.service, service({ type: 'ClusterIP' }))
     const changed = { ...service({ type: 'other' }), status: { ready: true } }
     const after = await client.applyStatus<Service>(kinds.service, changed)
@@ -97,7 +97,7 @@ describe('the client of the API server', () => {
     impatient.transport.close()
   })
 
-  it.each([429, 503])('asks again after a %i, when the server says', async (status) => {
+  it.each([429, 503])('retries after a %i with Retry-After', async (status) => {
     let refusals = 0
     const headers = { 'Retry-After': '0.01' }
     server.fault = () => (refusals++ === 0 ? { status, headers } : undefined)
@@ -105,7 +105,7 @@ describe('the client of the API server', () => {
     expect(server.requests).toHaveLength(2)
   })
 
-  it('waits for a busy server no longer than for an answer, and says that it was refused', async () => {
+  it('retries a 429 only within the request timeout, and then throws it', async () => {
     server.fault = () => ({ status: 429, headers: { 'Retry-After': '1.2' } })
     const impatient = connect(server, 2_000)
     const failed = impatient.get(kinds.service, 'ns', 'a')
@@ -114,7 +114,7 @@ describe('the client of the API server', () => {
     impatient.transport.close()
   })
 
-  it("carries the server's own words", async () => {
+  it('puts the status and Retry-After of the response on the error', async () => {
     server.fault = () => ({ status: 429, headers: { 'Retry-After': '7' } })
     const failed = client.get(kinds.service, 'ns', 'a')
     await expect(failed).rejects.toMatchObject({ status: 429, retryAfterMs: 7_000 })

@@ -22,7 +22,7 @@ const open = (over: Readonly<Record<string, string | undefined>> = {}) =>
   inClusterAccess({ env: { ...env, ...over }, nowMs: () => nowMs, folder })
 
 describe('the service account of a pod', () => {
-  it('names the server, the namespace, the authority and a token', async () => {
+  it('provides the server, the namespace, the CA and a token', async () => {
     const access = open()
     expect(access).toMatchObject({
       endpoint: { server: 'https://10.96.0.1:6443' },
@@ -36,7 +36,7 @@ describe('the service account of a pod', () => {
     expect(ipv6?.endpoint.server).toBe('https://[fd00::1]:6443')
   })
 
-  it('has another token after a minute, and keeps what it has while that cannot be read', async () => {
+  it('rereads the token after a minute, and keeps the old one if that fails', async () => {
     const access = open()
     const token = async () => {
       const options: RequestOptions = {}
@@ -53,7 +53,7 @@ describe('the service account of a pod', () => {
     expect(await token()).toMatchObject({ Authorization: 'Bearer second' })
   })
 
-  it('is not there outside of a pod, and not asked where KUBECONFIG is set', () => {
+  it('is not used outside a pod, without a token, or if KUBECONFIG is set', () => {
     expect(open({ KUBERNETES_SERVICE_HOST: undefined })).toBeNull()
     expect(open({ KUBECONFIG: '/some/file' })).toBeNull()
     rmSync(join(folder, 'token'))

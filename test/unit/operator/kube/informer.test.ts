@@ -1,4 +1,4 @@
-// The informer, and all that can happen to a watch.
+// The informer, with watches that end, break, expire or go silent.
 
 import { Socket } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -62,7 +62,7 @@ async function startWith(...pods: string[]): Promise<void> {
 }
 
 describe('an informer', () => {
-  it('knows what there is, and hears of what changes', async () => {
+  it('lists existing objects, and then reports changes', async () => {
     await startWith('a', 'b')
     server.store.mergePatch(place('a'), { metadata: { labels: { x: '1' } } })
     server.store.delete(place('b'))
@@ -71,7 +71,7 @@ describe('an informer', () => {
     expect(changes).toEqual(['ns/a new', 'ns/b new', 'ns/a changed', 'ns/b gone', 'ns/c new'])
   })
 
-  it.each(['end', 'break'] as const)('goes on after its watch has come to an %s', async (how) => {
+  it.each(['end', 'break'] as const)('resumes after its watch is dropped (%s)', async (how) => {
     await startWith('a')
     server.dropWatches(how)
     create('b')
@@ -79,7 +79,7 @@ describe('an informer', () => {
     expect(changes).toEqual(['ns/a new', 'ns/b new'])
   })
 
-  it('lists again when its version is too old, and misses neither new nor gone', async () => {
+  it('relists when its version has expired, and misses no addition or deletion', async () => {
     await startWith('a', 'b')
     server.fault = ({ query }) => (query.get('watch') === 'true' ? { status: 503 } : undefined)
     server.dropWatches('break')
@@ -92,7 +92,7 @@ describe('an informer', () => {
     expect(changes.slice(2).sort()).toEqual(['ns/a gone', 'ns/c new'])
   })
 
-  it('waits and comes back when the server cannot serve it', async () => {
+  it('retries when the server answers 429', async () => {
     let refusals = 0
     server.fault = () => (refusals++ < 3 ? { status: 429, headers: {} } : undefined)
     await startWith('a')
@@ -117,7 +117,7 @@ describe('an informer', () => {
     expect(pauses[11]).toBe(22_500)
   })
 
-  it('lists soon after an outage that has made its version too old', async () => {
+  it('resets its backoff to relist when its version expired during an outage', async () => {
     const pauses: number[] = []
     const answers = [...Array<number>(8).fill(503), 410]
     server.fault = ({ query }) => {
@@ -139,7 +139,7 @@ describe('an informer', () => {
     expect(pauses[8]).toBe(75)
   })
 
-  describe('whose watch says nothing', () => {
+  describe('whose watch is silent', () => {
     /** Timers of 10 s or more, which the test fires itself. */
     let long: { readonly delayMs: number; readonly action: () => void; isOver: boolean }[]
     let quiet: Informer<KubeObject>
@@ -174,7 +174,7 @@ describe('an informer', () => {
       timer.action()
     }
 
-    it('keeps it while there is nothing to say', async () => {
+    it('keeps the watch if nothing has changed', async () => {
       for (let count = 0; count < 3; count++) {
         end(150_000)
         await waitFor(() => running(150_000) !== undefined, { what: 'more', timeoutMs: 5_000 })
@@ -184,7 +184,7 @@ describe('an informer', () => {
       expect(server.watchCount).toBe(1)
     })
 
-    it('begins a new one when it is silent about what has changed', async () => {
+    it('restarts the watch if it missed a change', async () => {
       server.deafenWatches()
       create('late')
       end(150_000)
@@ -194,7 +194,7 @@ describe('an informer', () => {
       expect(troubles).toHaveLength(1)
     })
 
-    it('lists again when no watch from its version tells what has changed', async () => {
+    it('relists if a watch from its version never reports the change', async () => {
       server.deafenWatches()
       // As after a restore of etcd, where the versions of changes are below the known one.
       const known = String(server.store.version)
@@ -207,7 +207,7 @@ describe('an informer', () => {
       await waitFor(() => quiet.get('ns/late') !== undefined, { what: 'late', timeoutMs: 5_000 })
     })
 
-    it('begins a new one when the server does not end it in time, and takes it for no trouble', async () => {
+    it('restarts a watch that outlives its timeout, without reporting an error', async () => {
       server.deafenWatches()
       create('late')
       end(330_000)
@@ -216,7 +216,7 @@ describe('an informer', () => {
     })
   })
 
-  it('has the system look after the connection of its watch', async () => {
+  it('enables TCP keep-alive on the watch connection', async () => {
     const asked = vi.spyOn(Socket.prototype, 'setKeepAlive')
     await startWith('a')
     expect(asked).toHaveBeenCalledWith(true, 30_000)

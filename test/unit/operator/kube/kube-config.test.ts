@@ -66,7 +66,7 @@ describe('a kubeconfig', () => {
     expect((await authorized()).agent).toBeDefined()
   })
 
-  it('may name the server that stands for no kubeconfig at all elsewhere', () => {
+  it('may name http://localhost:8080, elsewhere the default without a kubeconfig', () => {
     write({}, { server: 'http://localhost:8080' })
     expect(kubeAccess().endpoint.server).toBe('http://localhost:8080')
   })

@@ -49,7 +49,7 @@ afterEach(async () => {
 })
 
 describe('the lease of the operator', () => {
-  it('has one holder, and the next one when that stops', async () => {
+  it('has one holder, and passes to another candidate when the holder stops', async () => {
     const a = candidate('a')
     await until(() => a.isLeader, 'a leads')
     const b = candidate('b')
@@ -83,7 +83,7 @@ describe('the lease of the operator', () => {
     await until(() => a.isLeader || b.isLeader, 'somebody leads')
   })
 
-  it('begins anew when it ran out while it was looked at', async () => {
+  it('is lost and acquired again if it expired while it was being read', async () => {
     const time = new FakeTime()
     const conflict = new KubeError(409, 'Conflict', 'another version')
     let held: KubeObject | null = null
@@ -135,12 +135,12 @@ describe('the lease of the operator', () => {
     expect(events).toEqual(['elected', 'lost', 'elected'])
   })
 
-  it('writes times with six digits', () => {
+  it('formats times with six fractional digits', () => {
     expect(microTime(0)).toBe('1970-01-01T00:00:00.000000Z')
   })
 })
 
-describe('the lease by the clock', () => {
+describe('the lease on a fake clock', () => {
   let time: FakeTime
   let present: KubeObject | null
   let version: number
@@ -214,7 +214,7 @@ describe('the lease by the clock', () => {
     return lease
   }
 
-  it('is kept over a renewal that is never answered', async () => {
+  it('is kept if one renewal is never answered', async () => {
     let renewals = 0
     const a = start('a', (method) => (method === 'replace' && ++renewals === 3 ? null : 0))
     await pass(60_000)
@@ -222,7 +222,7 @@ describe('the lease by the clock', () => {
     expect(a.isLeader).toBe(true)
   })
 
-  it('is kept when the renewal that was not answered was done', async () => {
+  it('is kept if a renewal succeeded but its response was lost', async () => {
     let renewals = 0
     const a = start('a', (method) => {
       if (method !== 'replace' || ++renewals !== 3) return 0
@@ -235,7 +235,7 @@ describe('the lease by the clock', () => {
     expect(a.isLeader).toBe(true)
   })
 
-  it('is waited for from when the answer was seen, not from when it was asked for', async () => {
+  it('expires for a candidate counting from the response, not from the request', async () => {
     let isSilent = false
     const a = start('a', () => (isSilent ? null : 0))
     await pass(100)
@@ -258,7 +258,7 @@ describe('the lease by the clock', () => {
     expect(events).toEqual(['a elected', 'a lost', 'b elected'])
   })
 
-  it('is given up after ten seconds without a renewal, five before another may have it', async () => {
+  it('is given up after 10 s without a renewal, 5 s before another may take it', async () => {
     let isSilent = false
     const a = start('a', () => (isSilent ? null : 0))
     const b = start('b', () => 0)
@@ -272,7 +272,7 @@ describe('the lease by the clock', () => {
     expect(b.isLeader).toBe(true)
   })
 
-  it('is another one when it had run out before the renewal was heard of', async () => {
+  it('is lost and acquired again if it expired before a renewal was answered', async () => {
     let renewals = 0
     start('a', (method) => (method === 'replace' && ++renewals === 3 ? null : 0))
     await pass(6_100)
@@ -284,7 +284,7 @@ describe('the lease by the clock', () => {
     expect(events).toEqual(['a elected', 'a lost', 'a elected'])
   })
 
-  it('is made again by its holder when somebody deletes it, and taken by nobody else', async () => {
+  it('is recreated by its holder when deleted, and not taken by another candidate', async () => {
     const a = start('a', () => 0)
     await pass(100)
     const b = start('b', () => 0)

@@ -23,7 +23,7 @@ describe('a quantity', () => {
   })
 
   it.each(['', '.', 'Gi', '-1', '1 Gi', '1Xi', '1e', '1e999', `1${'0'.repeat(50)}`])(
-    "is not '%s'",
+    "of '%s' is invalid",
     (text) => {
       expect(quantityBytes(text)).toBeNaN()
     },
@@ -33,7 +33,7 @@ describe('a quantity', () => {
 describe('a volume that grows', () => {
   const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'a' } }
 
-  it('says what it waits for', () => {
+  it('reports what the resize is waiting for', () => {
     const conditions = [
       { type: 'FileSystemResizePending', status: 'True', message: 'Waiting for a pod' },
     ]
@@ -42,7 +42,7 @@ describe('a volume that grows', () => {
     expect(growthOf(claim)).toEqual({ isFailing: false, detail: '' })
   })
 
-  it('says why it fails, by a condition or by how far it is', () => {
+  it('reports a failure from a condition or from allocatedResourceStatuses', () => {
     const conditions = [{ type: 'ControllerResizeError', status: 'True', message: 'no space' }]
     expect(growthOf({ ...claim, status: { conditions } })).toEqual({
       isFailing: true,

@@ -46,7 +46,7 @@ function handshake(
 }
 
 describe('certificates', () => {
-  it('let a client and a server know each other, and nobody else', async () => {
+  it('allow mutual TLS, and fail for a wrong host name or CA', async () => {
     const [cluster, clients] = [await authorityOf('cluster'), await authorityOf('clients')]
     const hosts = ['c-nodes-0.c-nodes.ns.svc', '10.1.2.3']
     const node = await makeLeaf(cluster, { commonName: 'c-nodes-0', hosts, ...validity })
@@ -59,7 +59,7 @@ describe('certificates', () => {
     await expect(handshake(server, stranger)).rejects.toThrow()
   })
 
-  it('tell of themselves what they were made for', async () => {
+  it('are read back with their names, expiry, issuer, key and CA flag', async () => {
     const authority = await authorityOf('a')
     const other = await authorityOf('b')
     const request = { commonName: 'n', hosts: ['x.svc', '10.0.0.1'], fromMs }
@@ -78,7 +78,7 @@ describe('certificates', () => {
   })
 })
 
-describe('an authority that openssl made', () => {
+describe('a CA created by openssl', () => {
   /** Its name is UTF-8, as is openssl's default, and its key id is not a digest of its key. */
   const config = `
 [req]
@@ -120,7 +120,7 @@ subjectKeyIdentifier = 01020304
     ['ecparam', '-name', 'prime256v1', '-genkey'],
     ['genpkey', '-algorithm', 'EC', '-pkeyopt', 'ec_paramgen_curve:P-384'],
     ['genpkey', '-algorithm', 'RSA', '-pkeyopt', 'rsa_keygen_bits:2048'],
-  ])('signs by its key of %s %s %s', async (...keyCommand) => {
+  ])('signs with a key from %s %s %s', async (...keyCommand) => {
     const leaf = await leafBy(...keyCommand)
     expect(openssl('verify', '-x509_strict', '-CAfile', 'ca.crt', 'leaf.crt')).toContain('OK')
     // Go compares the bytes of names: UTF8String is 0x0c.
@@ -128,7 +128,7 @@ subjectKeyIdentifier = 01020304
     expect(readCertificate(leaf)?.certificate.raw.includes(name)).toBe(true)
   })
 
-  it('is refused by name where its key is of another kind', async () => {
+  it('is refused, naming the key type, if that type is unsupported', async () => {
     await expect(leafBy('genpkey', '-algorithm', 'ed25519')).rejects.toThrow('type ed25519')
   })
 })

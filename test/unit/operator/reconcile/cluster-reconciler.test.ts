@@ -99,7 +99,7 @@ async function settle(passesMax = 30): Promise<number> {
 }
 
 describe('a cluster', () => {
-  it('comes up, and says so', async () => {
+  it('gets its pods, volumes and Services, and reports Ready', async () => {
     create(specOf())
     await settle()
     expect(pods()).toEqual(['c-nodes-0', 'c-nodes-1', 'c-nodes-2'])
@@ -110,7 +110,7 @@ describe('a cluster', () => {
     expect(names.sort()).toEqual(['c-kafka-bootstrap', 'c-kafka-nodes', 'c-kafka-operator'])
   })
 
-  it('is left alone when all is as it should be', async () => {
+  it('causes no writes when it matches its spec', async () => {
     create(specOf())
     await settle()
     await pass()
@@ -119,7 +119,7 @@ describe('a cluster', () => {
     expect(server.store.version).toBe(before)
   })
 
-  it('that does not answer holds up no pass for longer than a step', async () => {
+  it('that does not answer delays a pass by at most the step timeout', async () => {
     create(specOf())
     await settle()
     // Hangs like a connection whose peer has silently gone.
@@ -138,7 +138,7 @@ describe('a cluster', () => {
     expect(condition('PodsReady')?.status).toBe('True')
   })
 
-  it.each([429, 503])('stays as it was said to be while the API server says %i', async (code) => {
+  it.each([429, 503])('keeps its status while the API server answers %i', async (code) => {
     create(specOf())
     await settle()
     const before = status()
@@ -162,7 +162,7 @@ describe('a cluster', () => {
     await settle()
   })
 
-  it('looks again soon where the API server did not say when', async () => {
+  it('is requeued within 5 s after a 503 without Retry-After', async () => {
     create(specOf())
     await settle()
     server.fault = ({ method, path }) =>
@@ -173,7 +173,7 @@ describe('a cluster', () => {
     await settle()
   })
 
-  it('says not ready for a new generation before anything else', async () => {
+  it('first reports Reconciling for a new generation', async () => {
     create(specOf())
     await settle()
     const seen: string[] = []
@@ -188,7 +188,7 @@ describe('a cluster', () => {
     expect(condition('Ready')?.observedGeneration).toBe(2)
   })
 
-  it('replaces one pod at a time for what needs a restart, and none for what does not', async () => {
+  it('restarts one pod at a time for a static config, and none for a dynamic one', async () => {
     create(specOf({ topics: [{ name: 't', partitions: 3, replicas: 3 }] }))
     await settle()
     const before = uids()
@@ -207,7 +207,7 @@ describe('a cluster', () => {
     expect(kubelet.started.slice(3)).toEqual(['c-nodes-1', 'c-nodes-2', 'c-nodes-0'])
   })
 
-  it('waits while a partition could not spare a replica, and says which', async () => {
+  it('delays a restart while a partition cannot spare a replica, and names it', async () => {
     create(specOf({ topics: [{ name: 't', partitions: 1, replicas: 3 }] }))
     await settle()
     const topic = cluster.topics.get('t')
@@ -225,7 +225,7 @@ describe('a cluster', () => {
     expect(uids().filter((uid) => before.includes(uid))).toEqual([])
   })
 
-  it('heals from a spec that lets no pod start, all of them at once', async () => {
+  it('recovers once a spec that crashes every pod is corrected', async () => {
     kubelet.isBad = (pod: StoredObject) => JSON.stringify(pod).includes('"memory":"1"')
     create(specOf({ nodePools: [pool(3, { resources: { limits: { memory: '1' } } })] }))
     for (let count = 0; count < 4; count++) await pass()
@@ -234,7 +234,7 @@ describe('a cluster', () => {
     expect(await settle()).toBeLessThan(8)
   })
 
-  it('heals from a Secret that is not there, once the spec names another', async () => {
+  it('recovers from a missing Secret once the spec names another', async () => {
     kubelet.isHanging = (pod: StoredObject) => JSON.stringify(pod).includes('"log-key"')
     create(specOf({ encryption: { secretName: 'log-key' } }))
     for (let count = 0; count < 4; count++) await pass()
@@ -251,7 +251,7 @@ describe('a cluster', () => {
     expect(pods()).toContain('c-nodes-1')
   })
 
-  it('takes controllers and brokers in, and lets them go after they were drained', async () => {
+  it('adds controllers and brokers, and removes them after draining them', async () => {
     create(specOf({ topics: [{ name: 't', partitions: 4, replicas: 3 }] }))
     await settle()
     change({ nodePools: [pool(5)] })
@@ -271,7 +271,7 @@ describe('a cluster', () => {
     expect(server.store.list('v1/persistentvolumeclaims', 'ns')).toHaveLength(5)
   })
 
-  it('grows volumes in use and makes nothing of those grown by hand', async () => {
+  it('expands volumes in use, and does not shrink one expanded by hand', async () => {
     create(specOf())
     await settle()
     change({ nodePools: [pool(3, { volumes: [{ id: 0, size: '20Gi' }] })] })
@@ -291,7 +291,7 @@ describe('a cluster', () => {
     expect(condition('Ready')?.reason).toBe('Paused')
   })
 
-  it('waits for approval where it is asked to', async () => {
+  it('waits for approval before a restart under the OnApproval policy', async () => {
     create(specOf({ updatePolicy: { type: 'OnApproval' } }))
     await settle()
     const before = uids()

@@ -75,7 +75,7 @@ afterEach(() => server.close())
 const clusterRef = { name: 'c' }
 
 describe('a KafkaTopic', () => {
-  it('is made, grows, and has the configs that it says', async () => {
+  it('is created, gains partitions, and has exactly the configs in its spec', async () => {
     create('t', { clusterRef, partitions: 2, replicas: 3, config: { 'retention.ms': 5 } })
     expect(await pass('t')).toBe('Ready')
     expect(cluster.topics.get('t')?.config).toEqual({ 'retention.ms': '5' })
@@ -85,7 +85,7 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.get('t')?.config).toEqual({})
   })
 
-  it('sets up groups that read it, and leaves their other settings', async () => {
+  it('sets the configs of its groups, and keeps their other configs', async () => {
     cluster.groups.set('mailers', { 'share.session.timeout.ms': '50000' })
     const groups = [{ name: 'mailers', config: { 'share.delivery.count.limit': 3 } }]
     create('t', { clusterRef, groups })
@@ -94,7 +94,7 @@ describe('a KafkaTopic', () => {
     expect(cluster.groups.get('mailers')).toEqual(expected)
   })
 
-  it('grows and moves also where a group refuses its settings', async () => {
+  it('changes its replication factor even if a group config is refused', async () => {
     create('t', { clusterRef, partitions: 2, replicas: 1 })
     await pass('t')
     const refused = 'group odd: INVALID_CONFIG: share.filter needs share.version=1'
@@ -110,7 +110,7 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.get('t')?.replicas.map((ids) => ids.length)).toEqual([3, 3])
   })
 
-  it('changes its replicas', async () => {
+  it('changes its replication factor', async () => {
     create('t', { clusterRef, partitions: 2, replicas: 1 })
     await pass('t')
     server.store.mergePatch(place('t'), { spec: { replicas: 3 } })
@@ -119,7 +119,7 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.get('t')?.replicas.map((ids) => ids.length)).toEqual([3, 3])
   })
 
-  it('says why where it cannot be', async () => {
+  it('reports too few brokers or a missing cluster', async () => {
     create('t', { clusterRef, partitions: 1, replicas: 1 })
     await pass('t')
     server.store.mergePatch(place('t'), { spec: { replicas: 9 } })
@@ -153,7 +153,7 @@ describe('a KafkaTopic', () => {
     expect(await pass('t')).toBe('Ready')
   })
 
-  it('keeps its records when it is deleted, unless it says otherwise', async () => {
+  it('keeps its topic when deleted, unless deletionPolicy is Delete', async () => {
     create('t', { clusterRef, partitions: 1, replicas: 1, deletionPolicy: 'Retain' })
     await pass('t')
     server.store.delete(place('t'))
@@ -166,7 +166,7 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.has('d')).toBe(false)
   })
 
-  it('does not hang when its cluster is gone', async () => {
+  it('can be deleted when its cluster is gone', async () => {
     create('d', { clusterRef, partitions: 1, replicas: 1, deletionPolicy: 'Delete' })
     await pass('d')
     owner = undefined
@@ -174,7 +174,7 @@ describe('a KafkaTopic', () => {
     expect(await pass('d')).toBe('gone')
   })
 
-  it('does not hang when its cluster is there and does not answer', async () => {
+  it('is deleted after 30 s if its cluster does not answer, leaving the topic', async () => {
     create('d', { clusterRef, partitions: 1, replicas: 1, deletionPolicy: 'Delete' })
     await pass('d')
     server.store.delete(place('d'))
@@ -194,7 +194,7 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.has('d')).toBe(true)
   })
 
-  it('writes its status only where it says something new', async () => {
+  it('writes its status only when it changes', async () => {
     create('t', { clusterRef, partitions: 1, replicas: 1 })
     await pass('t')
     const before = server.store.version

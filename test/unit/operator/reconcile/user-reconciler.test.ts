@@ -78,7 +78,7 @@ beforeEach(async () => {
 afterEach(() => stage.close())
 
 describe('a KafkaUser with a password', () => {
-  it('has it in a Secret of its own, and brokers know it', async () => {
+  it('gets its own Secret with the password, and becomes Ready', async () => {
     create('alice')
     const reasons = await pass('alice')
     expect(reasons).toEqual({ ready: 'Ready', credentials: 'CredentialsReady' })
@@ -89,7 +89,7 @@ describe('a KafkaUser with a password', () => {
     expect(user('alice').status).toMatchObject({ username: 'alice', secretName: 'alice' })
   })
 
-  it('is one that brokers ask for, with a salt of its own', async () => {
+  it('gets a SCRAM credential on the brokers that matches the password', async () => {
     create('alice')
     await pass('alice')
     const { password = '' } = secret('alice')
@@ -100,7 +100,7 @@ describe('a KafkaUser with a password', () => {
     expect(iterations).toBeGreaterThanOrEqual(4_096)
   })
 
-  it('is told to brokers again when they lost it, and when it is another one', async () => {
+  it('has its credential set again if brokers lost it or it changed', async () => {
     create('alice')
     await pass('alice')
     await pass('alice')
@@ -119,7 +119,7 @@ describe('a KafkaUser with a password', () => {
     expect([...(stage.cluster.scram.get('alice')?.keys() ?? [])]).toEqual(['SCRAM-SHA-256'])
   })
 
-  it('goes with the user, from the brokers too, unless the cluster is gone', async () => {
+  it('has its credential deleted with it, unless the cluster is gone', async () => {
     for (const name of ['alice', 'bob']) {
       create(name)
       await pass(name)
@@ -135,7 +135,7 @@ describe('a KafkaUser with a password', () => {
     expect(stage.cluster.calls).toEqual(calls)
   })
 
-  it('is taken back when the user has a certificate instead, or nothing', async () => {
+  it('loses its credential on a change to TLS or to no authentication', async () => {
     for (let count = 0; count < 3; count++) await stage.pass()
     for (const [name, authentication] of [
       ['alice', { type: 'tls' }],
@@ -151,7 +151,7 @@ describe('a KafkaUser with a password', () => {
     expect(stage.cluster.quotas.get('bob')).toEqual({ producer_byte_rate: 1 })
   })
 
-  it('goes with a user that is deleted while brokers are being told', async () => {
+  it('loses its credential if it is deleted in the middle of a pass', async () => {
     create('alice')
     const abort = new AbortController()
     vi.spyOn(stage.cluster, 'quotasOf').mockImplementationOnce(() => {
@@ -166,7 +166,7 @@ describe('a KafkaUser with a password', () => {
     expect(stage.cluster.scram.has('alice')).toBe(false)
   })
 
-  it('is waited for while the cluster does not answer; elsewhere not for long', async () => {
+  it('awaits an unreachable cluster on deletion, only 30 s in other namespaces', async () => {
     stage.server.store.mergePatch(clusterPlace, { spec: { topicNamespaces: ['apps'] } })
     const everywhere = [
       ['alice', 'ns'],
@@ -193,7 +193,7 @@ describe('a KafkaUser with a password', () => {
     expect([...stage.cluster.scram.keys()]).toEqual(['bob'])
   })
 
-  it('keeps it, also when the Secret was deleted, until another one is asked for', async () => {
+  it('keeps the password, even if the Secret is deleted, until it is rotated', async () => {
     create('alice')
     await pass('alice')
     const { password } = secret('alice')
@@ -211,7 +211,7 @@ describe('a KafkaUser with a password', () => {
     expect(secret('alice')['password']).toBe(second)
   })
 
-  it('is another one for each user, and for one of the same name made later', async () => {
+  it('has a different password than other users or a later user of its name', async () => {
     create('alice')
     create('bob')
     await pass('alice')
@@ -226,7 +226,7 @@ describe('a KafkaUser with a password', () => {
     expect(secret('alice')['password']).not.toBe(password)
   })
 
-  it("never takes a Secret that is somebody else's", async () => {
+  it('never overwrites a Secret that it does not own', async () => {
     const data = { password: 'b3Vycw==' }
     const body = { apiVersion: 'v1', kind: 'Secret', metadata: {}, data }
     stage.server.store.create(secretPlace('alice'), body)
@@ -237,7 +237,7 @@ describe('a KafkaUser with a password', () => {
     expect(stage.server.store.get(secretPlace('alice'))['data']).toEqual(data)
   })
 
-  it('is that of a backup, whose Secret is its own from then on', async () => {
+  it('adopts a Secret restored from a backup, and keeps its password', async () => {
     create('alice')
     await pass('alice')
     const { data, metadata } = stage.server.store.get(secretPlace('alice'))
@@ -253,7 +253,7 @@ describe('a KafkaUser with a password', () => {
     expect(now.metadata.ownerReferences).toMatchObject([{ uid: user('alice').metadata.uid }])
   })
 
-  it('is that of a backup that has labels and no annotations', async () => {
+  it('keeps the password of a restored Secret with labels but no annotations', async () => {
     const labels = { 'app.kubernetes.io/managed-by': 'samsa-operator', 'samsa.io/user': 'alice' }
     const data = { password: Buffer.from('former').toString('base64') }
     const restored = { apiVersion: 'v1', kind: 'Secret', metadata: { labels }, data }
@@ -266,7 +266,7 @@ describe('a KafkaUser with a password', () => {
     expect(secret('alice')['password']).not.toBe('former')
   })
 
-  it('takes a given one, and waits for it', async () => {
+  it('uses a password from valueFrom, and waits for that Secret', async () => {
     const valueFrom = { name: 'given', key: 'pw' }
     create('alice', { authentication: { ...scram, password: { valueFrom } } })
     expect(await pass('alice')).toMatchObject({ credentials: 'NoCredentials' })
@@ -279,7 +279,7 @@ describe('a KafkaUser with a password', () => {
 })
 
 describe('a KafkaUser with a certificate', () => {
-  it('has one of the authority of clients, and another one before it runs out', async () => {
+  it('gets one signed by the clients CA, renewed before it expires', async () => {
     create('tina', { authentication: { type: 'tls' } })
     expect(await pass('tina')).toMatchObject({ credentials: 'NoCredentials' })
     for (let count = 0; count < 3; count++) await stage.pass()
@@ -304,7 +304,7 @@ describe('a KafkaUser with a certificate', () => {
     expect(secret('tina')['user.crt']).not.toBe(first)
   })
 
-  it('is not ready once its authority has expired', async () => {
+  it('is not ready once its CA has expired', async () => {
     create('tina', { authentication: { type: 'tls' } })
     for (let count = 0; count < 3; count++) await stage.pass()
     expect(await pass('tina')).toMatchObject({ ready: 'Ready' })
@@ -314,7 +314,7 @@ describe('a KafkaUser with a certificate', () => {
     expect(await pass('tina')).toMatchObject({ ready: 'Ready' })
   })
 
-  it('keeps a short one for half of its life', async () => {
+  it('renews a short-lived certificate after half of its lifetime', async () => {
     create('tina', { authentication: { type: 'tls', validityDays: 20 } })
     for (let count = 0; count < 3; count++) await stage.pass()
     await pass('tina')
@@ -328,8 +328,8 @@ describe('a KafkaUser with a certificate', () => {
   })
 })
 
-describe('a KafkaUser from elsewhere', () => {
-  it('is taken where the cluster allows its namespace, and is no second one of a name', async () => {
+describe('a KafkaUser in another namespace', () => {
+  it('needs an allowed namespace, a unique name and an existing cluster', async () => {
     create('alice', {}, 'apps')
     expect(await pass('alice', 'apps')).toMatchObject({ ready: 'NamespaceNotAllowed' })
     stage.server.store.mergePatch(clusterPlace, { spec: { topicNamespaces: ['apps'] } })
@@ -341,7 +341,7 @@ describe('a KafkaUser from elsewhere', () => {
     expect(await pass('lost')).toMatchObject({ ready: 'ClusterNotFound' })
   })
 
-  it('loses all that it had, and its name, when its namespace is not allowed any more', async () => {
+  it('loses its credential, quotas and name when its namespace is disallowed', async () => {
     const allow = (topicNamespaces: string[]) =>
       stage.server.store.mergePatch(clusterPlace, { spec: { topicNamespaces } })
     allow(['apps'])
@@ -361,7 +361,7 @@ describe('a KafkaUser from elsewhere', () => {
     expect(stage.cluster.scram.has('alice')).toBe(true)
   })
 
-  it('takes nothing from others by a finalizer that somebody gave it', async () => {
+  it("cannot delete another user's credential by carrying the finalizer", async () => {
     create('alice')
     await pass('alice')
     create('alice', {}, 'apps')
@@ -375,7 +375,7 @@ describe('a KafkaUser from elsewhere', () => {
   })
 })
 
-describe('the rights and quotas of a KafkaUser', () => {
+describe('the ACLs and quotas of a KafkaUser', () => {
   const topicAcl = (name: string, operations: string[], over: Record<string, string> = {}) => ({
     resource: { type: 'topic', name, patternType: 'literal' },
     operations,
@@ -412,7 +412,7 @@ describe('the rights and quotas of a KafkaUser', () => {
     expect(stage.cluster.calls).toEqual(calls)
   })
 
-  it('change by what is different, and what was added by others goes', async () => {
+  it("are updated by difference, and the user's ACLs not in the spec are removed", async () => {
     authorize()
     create('alice', { acls: [topicAcl('a', ['Read'])], quotas: { consumerByteRate: 5 } })
     await pass('alice')
@@ -437,7 +437,7 @@ describe('the rights and quotas of a KafkaUser', () => {
     ])
   })
 
-  it('go when the spec has none any more, and with the user', async () => {
+  it('are removed when the spec drops them or the user is deleted', async () => {
     authorize()
     for (const name of ['alice', 'bob']) {
       create(name, { acls: [topicAcl('a', ['Read'])], quotas: { producerByteRate: 1 } })
@@ -454,7 +454,7 @@ describe('the rights and quotas of a KafkaUser', () => {
     expect(stage.cluster.quotas.get('bob')).toEqual({})
   })
 
-  it('are those of CN=name for a certificate, and need no credentials', async () => {
+  it('apply to CN=name for a TLS user, and need no credentials', async () => {
     authorize()
     create('guest', { authentication: undefined, quotas: { producerByteRate: 9 } })
     expect(await pass('guest')).toEqual({ ready: 'Ready', credentials: 'NoCredentials' })
@@ -465,7 +465,7 @@ describe('the rights and quotas of a KafkaUser', () => {
     expect(texts()).toEqual(['User:CN=tina allow Read a'])
   })
 
-  it('follow a user that changes its kind of credentials, and so its name', async () => {
+  it('move to the new principal when the authentication type changes', async () => {
     authorize()
     create('tess', { acls: [topicAcl('a', ['Read'])], quotas: { producerByteRate: 1 } })
     await pass('tess')
@@ -477,7 +477,7 @@ describe('the rights and quotas of a KafkaUser', () => {
     expect(stage.cluster.quotas.get('CN=tess')).toEqual({ producer_byte_rate: 1 })
   })
 
-  it('are not those of a certificate of the same name that the user never had', async () => {
+  it('of CN=name are left alone if the user never had a certificate', async () => {
     authorize()
     create('root', { superUser: true })
     await pass('root')
@@ -492,7 +492,7 @@ describe('the rights and quotas of a KafkaUser', () => {
     expect(stage.cluster.quotas.get('CN=bill')).toEqual({ producer_byte_rate: 1 })
   })
 
-  it('of a super user are all, without a restart', async () => {
+  it('of a super user cover every resource type', async () => {
     authorize()
     create('root', { superUser: true })
     expect(await pass('root')).toMatchObject({ ready: 'Ready' })
@@ -506,7 +506,7 @@ describe('the rights and quotas of a KafkaUser', () => {
     ])
   })
 
-  it('are refused aloud where the cluster asks nobody for rights', async () => {
+  it('report NoAuthorization without an authorizer, and only quotas are set', async () => {
     create('alice', { acls: [topicAcl('a', ['Read'])], quotas: { producerByteRate: 3 } })
     expect(await pass('alice')).toMatchObject({ ready: 'NoAuthorization' })
     expect(stage.cluster.acls).toEqual([])

@@ -19,7 +19,7 @@ const cel = clusterName.map((rule) => rule.cel).join('\n')
 const added = (name: string, ...chosen: string[]) => name.length - chosen.join('').length
 
 describe('the rules for the name of a cluster', () => {
-  it('know the longest names of services', () => {
+  it('match the longest Service names', () => {
     const inside = bootstrapServiceName(cluster, listener('internal'))
     const outside = bootstrapServiceName(cluster, listener('loadbalancer'))
     expect(cel).toContain(
@@ -30,7 +30,7 @@ describe('the rules for the name of a cluster', () => {
     }
   })
 
-  it('know the names of pods, by the digits of the highest id', () => {
+  it('match the pod names, by the digits of the highest id', () => {
     const digits = [999, 99, 9].map((id) =>
       added(podName('c', { id, pool: { name: 'p' } }), 'c', 'p'),
     )

@@ -1,4 +1,4 @@
-// What is generated from the resources is current, and small enough to be applied.
+// The files generated from the resource definitions are current, and small enough to apply.
 
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
@@ -8,15 +8,15 @@ import { yaml } from '../../../../scripts/yaml.ts'
 /** kubectl keeps the object in an annotation, which may be 256 KB; the project allows less. */
 const definitionBytesMax = 150_000
 
-describe('what npm run gen makes of the resources', () => {
-  it('is what is committed', () => {
+describe('the resource files that npm run gen writes', () => {
+  it('match the committed files', () => {
     const stale = resourceFiles().filter(
       ({ path, text }) => !existsSync(path) || readFileSync(path, 'utf8') !== text,
     )
     expect(stale.map(({ path }) => path)).toEqual([])
   })
 
-  it('fits into what kubectl apply can carry', () => {
+  it('are small enough for kubectl apply', () => {
     for (const { text } of resourceFiles()) {
       expect(Buffer.byteLength(text)).toBeLessThan(definitionBytesMax)
     }
@@ -24,7 +24,7 @@ describe('what npm run gen makes of the resources', () => {
 })
 
 describe('YAML', () => {
-  it('is laid out by lines, and quotes what would be taken for something else', () => {
+  it('uses block style, and quotes ambiguous strings', () => {
     const value = { a: [{ b: 'no', c: [1, 'x: y'] }, []], d: {}, '*': true, e: 'plain.text/v1' }
     expect(yaml(value)).toBe(`a:
   - b: "no"
@@ -39,7 +39,7 @@ e: plain.text/v1
   })
 })
 
-it('explains every field', () => {
+it('RESOURCES.md describes every field', () => {
   const rows = readFileSync('docs/RESOURCES.md', 'utf8').match(/^\| `.*$/gm) ?? []
   expect(rows.length).toBeGreaterThan(150)
   expect(rows.filter((row) => /\|\s*\|$/.test(row))).toEqual([])

@@ -47,7 +47,7 @@ const withPartitions = (nodes: RolloutNode[], ...partitions: PartitionFacts[]) =
 }
 
 describe('a rollout', () => {
-  it('has nothing to do where all pods are as they should be', () => {
+  it('has nothing to do when all pods are up to date', () => {
     const decision = decideRollout(facts([node(0, { restartReason: null })]))
     expect(decision).toEqual({
       create: [],
@@ -63,14 +63,14 @@ describe('a rollout', () => {
     expect(decideRollout(facts([node(0), node(1), node(2)])).restart).toEqual([0])
   })
 
-  it('makes what is missing before anything else, and waits for it', () => {
+  it('creates missing pods first, and waits for them', () => {
     const decision = decideRollout(facts([node(0), node(1, { state: 'missing' }), node(2)]))
     expect(decision.create).toEqual([1])
     expect(decision.restart).toEqual([])
     expect(decision.blockedBy).toEqual(['pod c-1 is being made'])
   })
 
-  it('waits for pods that come and go', () => {
+  it('waits for starting and terminating pods', () => {
     const starting = node(1, { state: 'starting', restartReason: null })
     expect(decideRollout(facts([node(0), starting])).blockedBy).toEqual([
       'pod c-1 is not ready yet',
@@ -79,26 +79,26 @@ describe('a rollout', () => {
     expect(decideRollout(facts([node(0), stopping])).restart).toEqual([])
   })
 
-  it('repairs what is stuck without waiting, all of it at once', () => {
+  it('replaces all stuck, outdated pods at once', () => {
     const stuck = [0, 1, 2].map((id) => node(id, { state: 'stuck', isController: true }))
     expect(decideRollout(facts(stuck, { live: null })).restart).toEqual([0, 1, 2])
   })
 
-  it('does not have pods that never ran wait for each other', () => {
+  it('replaces all pending, outdated pods at once', () => {
     const pending = [0, 1, 2].map((id) => node(id, { state: 'pending' }))
     expect(decideRollout(facts(pending, { live: null })).restart).toEqual([0, 1, 2])
     const asTheyShouldBe = pending.map((one) => ({ ...one, restartReason: null }))
     expect(decideRollout(facts(asTheyShouldBe)).restart).toEqual([])
   })
 
-  it('does not touch what is stuck and as it should be: a new pod would be the same', () => {
+  it('does not replace a stuck pod that is up to date: a new one would be the same', () => {
     const nodes = [node(0, { state: 'stuck', restartReason: null }), node(1)]
     const decision = decideRollout(facts(nodes))
     expect(decision.restart).toEqual([])
     expect(decision.blockedBy).toEqual(['pod c-0 is stuck'])
   })
 
-  it('goes brokers first, controllers after, the active one at the very end', () => {
+  it('restarts brokers first, then controllers, and the active controller last', () => {
     const nodes = [
       node(0, { isController: true, isBroker: false }),
       node(1, { isController: true, isBroker: false }),
@@ -131,19 +131,19 @@ describe('a rollout', () => {
     expect(decideRollout(withPartitions([node(0), node(1)], alone)).restart).toEqual([0])
   })
 
-  it('keeps the last in-sync replica of a partition that needs all of them', () => {
+  it('restarts a replica of a partition with none to spare, unless it is the last in sync', () => {
     const both = partition({ replicas: [0, 1], isr: [0, 1] })
     expect(decideRollout(withPartitions([node(0), node(1)], both)).restart).toEqual([0])
     const last = partition({ replicas: [0, 1], isr: [0] })
     expect(decideRollout(withPartitions([node(0), node(1)], last)).restart).toEqual([])
   })
 
-  it('does not stop a broker that may be the one to bring a partition back', () => {
+  it('does not stop an out-of-sync replica of a partition below min.insync.replicas', () => {
     const poor = partition({ isr: [1] })
     expect(decideRollout(withPartitions([node(0)], poor)).restart).toEqual([])
   })
 
-  it('keeps a majority of the voters that is level with the leader', () => {
+  it('keeps a majority of caught-up voters running', () => {
     const nodes = [0, 1, 2].map((id) => node(id, { isController: true, isBroker: false }))
     const base = facts(nodes)
     const lagging = { voters: [0, 1, 2], leaderId: 0, caughtUp: [0, 1] }
@@ -152,7 +152,7 @@ describe('a rollout', () => {
     expect(decision.blockedBy[0]).toContain('only 1 of the other voters')
   })
 
-  it('does not take the votes or replicas of pods whose roles are to change', () => {
+  it('protects the votes and replicas of pods whose roles are changing', () => {
     const brokers = [0, 1, 2].map((id) => node(id))
     const quorum = { voters: [0, 1, 2], leaderId: 0, caughtUp: [0, 1, 2] }
     const voting = { ...facts(brokers), parallelMax: 3, live: { partitions: [], quorum } }
@@ -164,21 +164,21 @@ describe('a rollout', () => {
     expect(decideRollout(holding).restart).toEqual([])
   })
 
-  it('takes brokers together that share no partition', () => {
+  it('restarts brokers in parallel if they share no partition', () => {
     const nodes = [0, 1, 2, 3, 4, 5].map((id) => node(id))
     const halves = [partition(), partition({ index: 1, replicas: [3, 4, 5], isr: [3, 4, 5] })]
     const base = withPartitions(nodes, ...halves)
     expect(decideRollout({ ...base, parallelMax: 3 }).restart).toEqual([0, 3])
   })
 
-  it('waits for a window or an approval, but not to repair', () => {
+  it('waits for a window or an approval, except to replace a stuck pod', () => {
     const nodes = [node(0), node(1, { state: 'stuck' })]
     const decision = decideRollout(facts(nodes, { heldBack: 'no approval' }))
     expect(decision.restart).toEqual([1])
     expect(decision.blockedBy).toEqual(['no approval'])
   })
 
-  it('does not guess about a cluster that cannot be asked', () => {
+  it('restarts no ready pod while the cluster is unreachable', () => {
     const decision = decideRollout(facts([node(0), node(1)], { live: null }))
     expect(decision.restart).toEqual([])
     expect(decision.blockedBy).toEqual(['the cluster cannot be asked how it is'])

@@ -19,7 +19,7 @@ const live = {
 }
 const whole: DisruptionFacts = { pods: podsOf('ready', 'ready', 'ready'), live, isForced: false }
 
-it('lets one pod of a whole cluster go', () => {
+it('allows one eviction in a healthy cluster', () => {
   expect(decideDisruption(whole)).toEqual({ podCount: 3, minAvailable: 2, blockedBy: [] })
 })
 
@@ -34,30 +34,26 @@ it.each<[string, Partial<DisruptionFacts>, string]>([
     { live: { ...live, quorum: { ...live.quorum, caughtUp: [0, 1] } } },
     'controller 2 is behind',
   ],
-  [
-    'a pod is on its way up',
-    { pods: podsOf('ready', 'starting', 'ready') },
-    'c-1 is not ready yet',
-  ],
+  ['a pod is starting', { pods: podsOf('ready', 'starting', 'ready') }, 'c-1 is not ready yet'],
   ['the cluster does not answer', { live: null }, 'cannot be asked'],
-])('lets none go while %s', (_, over, why) => {
+])('allows no eviction, unless forced, while %s', (_, over, why) => {
   const { minAvailable, blockedBy } = decideDisruption({ ...whole, ...over })
   expect(minAvailable).toBe(3)
   expect(blockedBy.join()).toContain(why)
   expect(decideDisruption({ ...whole, ...over, isForced: true }).minAvailable).toBe(0)
 })
 
-it('lets one go that cannot come up, and no other', () => {
+it('allows the eviction of a stuck pod, and of no other', () => {
   const pods = podsOf('ready', 'stuck', 'ready')
   expect(decideDisruption({ ...whole, pods })).toMatchObject({ minAvailable: 2, podCount: 3 })
 })
 
-it('lets the only node of a cluster go, whatever it lacks', () => {
+it('always allows the eviction of the only node', () => {
   const lacking = { ...live, partitions: [{ ...partition, isr: [0] }] }
   expect(decideDisruption({ ...whole, pods: podsOf('ready'), live: lacking }).minAvailable).toBe(0)
 })
 
-it('does not wait for replicas that are only on their way', () => {
+it('does not wait for replicas that a reassignment is adding', () => {
   const partitions = [{ ...partition, replicas: [3, 0, 1, 2] }]
   const moving = { ...live, partitions, reassigning: 1 }
   expect(decideDisruption({ ...whole, live: moving }).minAvailable).toBe(2)

@@ -15,7 +15,7 @@ const partition = (index: number, replicas: number[], over: object = {}) => ({
 })
 
 describe('a drain', () => {
-  it('moves what the leaving brokers hold, in its place, and nothing else', () => {
+  it('replaces only the replicas of departing brokers, at the same list position', () => {
     const brokers = [0, 1, 2, 3].map((id) => broker(id))
     const partitions = [partition(0, [3, 0]), partition(1, [0, 1]), partition(2, [0, 3])]
     expect(planDrain({ brokers, partitions }, [3])).toEqual({
@@ -27,7 +27,7 @@ describe('a drain', () => {
     })
   })
 
-  it('takes nothing to a broker that is down, and nothing from it', () => {
+  it('moves no replica to or from a fenced broker that stays', () => {
     const brokers = [broker(0), broker(1, { isFenced: true }), broker(2), broker(3)]
     const { moves } = planDrain({ brokers, partitions: [partition(0, [1, 3])] }, [3])
     expect(moves).toEqual([{ topic: 't', partition: 0, replicas: [1, 0] }])
@@ -47,7 +47,7 @@ describe('a drain', () => {
     expect(problem).toContain('t-0')
   })
 
-  it('leaves internal topics as many replicas as there are brokers', () => {
+  it('shrinks internal topics to the number of remaining brokers', () => {
     const brokers = [0, 1, 2].map((id) => broker(id))
     const [offsets, transactions] = ['__consumer_offsets', '__transaction_state']
     const partitions = [
@@ -66,8 +66,8 @@ describe('a drain', () => {
   })
 })
 
-describe('a balance', () => {
-  it('gives internal topics the copies that there are brokers for', () => {
+describe('a rebalance', () => {
+  it('raises the replication factor of internal topics up to the broker count', () => {
     const brokers = [0, 1, 2].map((id) => broker(id))
     const topic = '__consumer_offsets'
     const partitions = [partition(0, [0], { topic }), partition(0, [0])]
@@ -77,15 +77,15 @@ describe('a balance', () => {
   })
 })
 
-describe('a change of the number of replicas', () => {
-  it('adds behind those that are there, to the emptiest brokers', () => {
+describe('a change of the replication factor', () => {
+  it('appends replicas on the least loaded brokers', () => {
     const brokers = [0, 1, 2].map((id) => broker(id))
     const partitions = [partition(0, [0]), partition(0, [1], { topic: 'u' })]
     const { moves } = planReplicas({ brokers, partitions }, 't', 2)
     expect(moves).toEqual([{ topic: 't', partition: 0, replicas: [0, 2] }])
   })
 
-  it('drops who is not in sync before who is, and never the leader', () => {
+  it('drops out-of-sync replicas first, and never the leader', () => {
     const brokers = [0, 1, 2].map((id) => broker(id))
     const late = partition(0, [0, 1, 2], { isr: [0, 2], leader: 2 })
     const one = planReplicas({ brokers, partitions: [late] }, 't', 2)

@@ -58,7 +58,7 @@ afterEach(async () => {
 })
 
 describe('an operator whose lease is over', () => {
-  it('writes nothing, also where it stood still and has not heard of it', async () => {
+  it('writes nothing, even if it stalled and no timer has fired yet', async () => {
     await client.apply(kinds.secret, secret)
     const before = server.requests.length
     // No timer has fired: only the clock shows that the lease is over.
@@ -68,7 +68,7 @@ describe('an operator whose lease is over', () => {
     expect(server.requests).toHaveLength(before)
   })
 
-  it('changes nothing in a cluster', async () => {
+  it('sends no admin request to a cluster', async () => {
     const cluster = new FakeCluster(server.store)
     const admin: ClusterAdmin = fencedAdmin(cluster, fence)
     const { signal } = new AbortController()
@@ -78,7 +78,7 @@ describe('an operator whose lease is over', () => {
     expect(cluster.calls).toEqual(['remove voter 1'])
   })
 
-  it('gives up what it has under way', async () => {
+  it('aborts its requests in flight', async () => {
     server.fault = ({ path }) =>
       path.includes('secrets') ? { status: 0, isSilent: true } : undefined
     const failed = client.apply(kinds.secret, secret)
@@ -91,7 +91,7 @@ describe('an operator whose lease is over', () => {
     await refused
   })
 
-  it('acts no more in that term when it has the lease again', async () => {
+  it('keeps the fence of that term closed even if it holds the lease again', async () => {
     fence.close()
     expect(lease.isLeader).toBe(true)
     await expect(client.apply(kinds.secret, secret)).rejects.toBeInstanceOf(LeaseOverError)

@@ -41,7 +41,7 @@ async function comeUp(over: object = {}): Promise<void> {
 }
 
 describe('the certificates of a cluster', () => {
-  it('are there from the beginning, for every node and its names', async () => {
+  it('are created at the start, for every node and its host names', async () => {
     await comeUp()
     expect(stage.condition('CertificatesReady')?.status).toBe('True')
     expect(stage.names('v1/secrets')).toEqual(
@@ -59,7 +59,7 @@ describe('the certificates of a cluster', () => {
     expect(Object.keys(dataOf('c-cluster-ca-cert'))).toEqual(['ca.crt'])
   })
 
-  it('name the hosts that clients begin with, whichever broker answers there', async () => {
+  it('include the bootstrap addresses on every broker', async () => {
     const listeners = [
       { name: 'ports', port: 9094, type: 'nodeport', tls: true },
       { name: 'lb', port: 9095, type: 'loadbalancer', tls: true },
@@ -83,7 +83,7 @@ describe('the certificates of a cluster', () => {
     }
   })
 
-  it('let the operator in, by an authority that signs for nobody else', async () => {
+  it('authenticate the operator with a CA of its own', async () => {
     await comeUp()
     const cluster = stage.server.store.get(clusterPlace) as unknown as KafkaCluster
     const { signal } = new AbortController()
@@ -103,7 +103,7 @@ describe('the certificates of a cluster', () => {
     ])
   })
 
-  it('are renewed without a restart: trusted first, and used later', async () => {
+  it('are renewed without a restart: the new CA is trusted before it signs', async () => {
     await comeUp()
     const pods = stage.podUids()
     const first = signing()
@@ -126,7 +126,7 @@ describe('the certificates of a cluster', () => {
     expect(stage.podUids()).toEqual(pods)
   })
 
-  it('are written once and not in every pass, whatever their authority and their names', async () => {
+  it('are not reissued on every pass, whatever their CA and host names', async () => {
     const bootstrap = { alternativeNames: ['2001:db8::1', '*.example.org'] }
     await comeUp({
       certificates: { cluster: { validityDays: 3650, renewalDays: 90 } },
@@ -143,7 +143,7 @@ describe('the certificates of a cluster', () => {
     expect(made()).toEqual(first)
   })
 
-  it('go on where an operator stopped in the middle, and nothing is done twice', async () => {
+  it('resume an interrupted renewal without creating another CA', async () => {
     await comeUp()
     stage.nowMs += 340 * dayMs
     let writes = 0
@@ -165,7 +165,7 @@ describe('the certificates of a cluster', () => {
     expect(signing()).toBe(next)
   })
 
-  it('are renewed in all years alike, though an operator stopped right after the bundle', async () => {
+  it('are renewed each year, even if the operator stops after writing the bundle', async () => {
     await comeUp()
     stage.nowMs += 30 * dayMs
     for (let year = 0; year < 2; year++) {
@@ -192,7 +192,7 @@ describe('the certificates of a cluster', () => {
     }
   })
 
-  it('wait for a window, and not until it is too late', async () => {
+  it('wait for a maintenance window to renew, unless expiry is near', async () => {
     const windows = [{ schedule: '0 3 * * 0', durationMinutes: 60 }]
     stage.nowMs = Date.parse('2026-01-05T12:00:00Z')
     await comeUp({ certificates: { windows } })
@@ -206,7 +206,7 @@ describe('the certificates of a cluster', () => {
     expect(bundle()).toHaveLength(2)
   })
 
-  it('are made, and renewed in time, where a window cannot be read', async () => {
+  it('are created and renewed in time even if a window schedule is invalid', async () => {
     const windows = [{ schedule: '0 3 * * SUN', durationMinutes: 60 }]
     stage.create(specOf({ certificates: { windows } }))
     await stage.pass()
@@ -234,7 +234,7 @@ describe('the certificates of a cluster', () => {
     expect(leaf?.untilMs).toBeGreaterThan(stage.nowMs + 300 * dayMs)
   })
 
-  it('are made anew where they have run out or were deleted', async () => {
+  it('are reissued if they have expired or were deleted', async () => {
     await comeUp()
     const first = signing()
     stage.nowMs += 400 * dayMs
@@ -250,7 +250,7 @@ describe('the certificates of a cluster', () => {
     expect(stage.condition('CertificatesReady')?.status).toBe('True')
   })
 
-  it('are those of a backup, if they are still good; what has no label is left alone', async () => {
+  it('reuse a restored CA that is still valid, and leave an unlabelled one alone', async () => {
     const labels = {
       'app.kubernetes.io/name': 'samsa',
       'app.kubernetes.io/instance': 'c',
@@ -281,7 +281,7 @@ describe('the certificates of a cluster', () => {
     expect(stage.condition('CertificatesReady')?.message).toContain('c-clients-ca belongs to')
   })
 
-  it('are renewed when somebody asks', async () => {
+  it('are renewed on the force-renew annotation', async () => {
     await comeUp()
     const first = signing()
     const annotations = { 'samsa.io/force-renew': 'true' }
@@ -295,7 +295,7 @@ describe('the certificates of a cluster', () => {
     expect(bundle()).toHaveLength(2)
   })
 
-  it('are renewed once, though the operator dies before it can say that it did', async () => {
+  it('are renewed once even if the operator dies before removing the annotation', async () => {
     await comeUp()
     const annotations = { 'samsa.io/force-renew': 'true' }
     const ask = () =>
@@ -314,7 +314,7 @@ describe('the certificates of a cluster', () => {
     expect(bundle()).toHaveLength(2)
   })
 
-  it('are signed by a given authority, which is only read', async () => {
+  it('are signed by a user-provided CA, whose Secret is not modified', async () => {
     const given = await makeAuthority('ours', {
       fromMs: stage.nowMs,
       untilMs: stage.nowMs + dayMs * 90,
@@ -331,7 +331,7 @@ describe('the certificates of a cluster', () => {
     expect(stage.server.store.get(place('our-ca'))['data']).toEqual(data)
   })
 
-  it('are signed by an authority of cert-manager, which is trusted with the one above it', async () => {
+  it('are signed by a cert-manager CA, which is trusted along with its root', async () => {
     const validity = { fromMs: stage.nowMs, untilMs: stage.nowMs + dayMs * 90 }
     const [root, given] = [
       await makeAuthority('root', validity),
@@ -356,7 +356,7 @@ describe('the certificates of a cluster', () => {
     expect(bundle()).toEqual([given.certificate.trim(), root.certificate.trim()])
   })
 
-  it('are made for all others where one cannot be made', async () => {
+  it('are still issued if one of them cannot be', async () => {
     await comeUp()
     stage.server.store.delete(place('c-nodes-2-identity'))
     const bootstrap = { alternativeNames: ['12:34'] }
@@ -368,7 +368,7 @@ describe('the certificates of a cluster', () => {
     expect(dataOf('c-nodes-2-identity')).toHaveProperty(['tls.crt'])
   })
 
-  it("are never written over what is somebody else's", async () => {
+  it('never overwrite a Secret that the cluster does not own', async () => {
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: {}, data: { own: 'eA==' } }
     stage.server.store.create(place('c-cluster-ca'), secret)
     stage.create()

@@ -60,7 +60,7 @@ function settings(): Record<string, string> {
 }
 
 describe('the console of a cluster', () => {
-  it('has people log in, by the listener that asks for names and passwords', async () => {
+  it('requires a login, through the listener with SCRAM authentication', async () => {
     stage.create(closed())
     await stage.settle()
     expect(argsOf()).toEqual([
@@ -88,7 +88,7 @@ describe('the console of a cluster', () => {
     ])
   })
 
-  it('is a Deployment that no Service, policy or budget takes for a node', async () => {
+  it('is a Deployment whose labels match no selector of the nodes', async () => {
     stage.create(closed())
     await stage.settle()
     const { selector, template } = deployment().spec
@@ -106,7 +106,7 @@ describe('the console of a cluster', () => {
     })
   })
 
-  it('listens inside its pod alone where there is nobody to log in as', async () => {
+  it('listens only on loopback if no listener has authentication', async () => {
     stage.create(specOf({ nodePools, console: {} }))
     await stage.settle()
     expect(argsOf()).toContain('--listen=127.0.0.1:14092')
@@ -121,7 +121,7 @@ describe('the console of a cluster', () => {
     )
   })
 
-  it('is as the spec has it', async () => {
+  it('applies the replicas, URL, listener, readOnly and template of the spec', async () => {
     const url = 'https://console.example.com'
     const template = {
       pod: { spec: { tolerations: [{ key: 'a' }] } },
@@ -158,7 +158,7 @@ describe('the console of a cluster', () => {
     expect(digest()).not.toBe(before)
   })
 
-  it('goes with the field, and its user with it', async () => {
+  it('is deleted, with its user and ACLs, when spec.console is removed', async () => {
     stage.create(closed())
     await stage.settle()
     stage.change(specOf(secured))
@@ -177,7 +177,7 @@ describe('the console of a cluster', () => {
     expect(stage.condition('ConsoleReady')).toMatchObject({ reason: 'NotAskedFor' })
   })
 
-  it('that does not start is named, and is not Ready', async () => {
+  it('that does not start is reported in ConsoleReady, and blocks Ready', async () => {
     stage.kubelet.isBad = ({ kind }) => kind === 'Deployment'
     stage.create(closed())
     await expect(stage.settle(12)).rejects.toThrow(/not ready/)
@@ -188,7 +188,7 @@ describe('the console of a cluster', () => {
     expect(stage.condition('PodsReady')?.status).toBe('True')
   })
 
-  it("leaves somebody else's objects as they are", async () => {
+  it('does not overwrite a Deployment that the cluster does not own', async () => {
     const theirs = {
       apiVersion: 'apps/v1',
       kind: 'Deployment',

@@ -22,7 +22,7 @@ const podPlace = (id: number) => ({
   name: `c-nodes-${id}`,
 })
 
-it('is closed when a pod is made again, and until that is in sync', async () => {
+it("the budget forbids evictions from a pod's recreation until it is in sync", async () => {
   stage.create()
   await stage.settle()
   await stage.cluster.createTopic({ name: 't', partitions: 1, replicas: 3, config: {} })
@@ -52,7 +52,7 @@ it('is closed when a pod is made again, and until that is in sync', async () => 
   stop()
 })
 
-it('is closed before a roll takes a pod, which waits for one that somebody else took', async () => {
+it('a roll first forbids evictions, and waits for a pod deleted meanwhile', async () => {
   stage.create()
   await stage.settle()
   const before = stage.podUids()
@@ -70,7 +70,7 @@ it('is closed before a roll takes a pod, which waits for one that somebody else 
   expect(stage.podUids().filter((uid) => before.includes(uid))).toEqual([])
 })
 
-it('opens by force also for a cluster that was paused while it was closed', async () => {
+it('allow-drain lifts the budget even while the cluster is paused', async () => {
   stage.create()
   await stage.settle()
   stage.server.store.delete(podPlace(1))
@@ -83,7 +83,7 @@ it('opens by force also for a cluster that was paused while it was closed', asyn
   expect(minAvailable()).toBe(0)
 })
 
-it('that is refused keeps no pod from being made or replaced, and is told', async () => {
+it('a refused budget is reported, and does not block creating or replacing pods', async () => {
   stage.create()
   await stage.settle()
   const before = stage.podUids()
@@ -105,7 +105,7 @@ it('that is refused keeps no pod from being made or replaced, and is told', asyn
   expect(stage.failures).toEqual([])
 })
 
-it('is looked at less often the longer it is closed', async () => {
+it('the requeue delay grows the longer the budget forbids evictions', async () => {
   stage.create()
   await stage.settle()
   await stage.cluster.createTopic({ name: 't', partitions: 1, replicas: 3, config: {} })

@@ -1,4 +1,4 @@
-// Secrets of cert-manager: certificates of listeners, and an authority for clients.
+// Secrets from cert-manager: listener certificates, and CAs for the cluster and for clients.
 
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
@@ -30,7 +30,7 @@ afterEach(async () => {
 const place = (name: string) => ({ collection: 'v1/secrets', namespace: 'ns', name })
 const dataOf = (name: string) => decoded(stage.server.store.get(place(name))['data'] as never)
 
-/** As cert-manager writes it: the chain, its key, and who signed it. */
+/** As cert-manager writes it: the chain, its key, and the issuing CA. */
 function give(name: string, { certificate, key }: { certificate: string; key: string }): void {
   const data = encoded({ 'tls.crt': certificate, 'tls.key': key, 'ca.crt': root.certificate })
   const secret = { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata: {} }
@@ -47,7 +47,7 @@ const leafFor = (days: number) =>
     untilMs: stage.nowMs + days * dayMs,
   })
 
-it('a listener shows the certificate that it is given, and the next one without a restart', async () => {
+it('a listener serves a provided certificate, and its renewal without a restart', async () => {
   const certificate = { secretName: 'web-tls' }
   const listeners = [
     { name: 'plain', port: 9092, type: 'internal', tls: true },
@@ -99,7 +99,7 @@ function isSigned(leafPem: string | undefined, by: { readonly certificate: strin
   return isSignedBy(leaf, authority)
 }
 
-it('a replaced authority is trusted for five minutes before nodes show its certificates', async () => {
+it('a replacement CA is trusted for five minutes before nodes use it', async () => {
   give('ours', root)
   stage.create(specOf({ certificates: { cluster: { generate: false, secretName: 'ours' } } }))
   await stage.settle()
@@ -120,7 +120,7 @@ it('a replaced authority is trusted for five minutes before nodes show its certi
   expect(isSigned(shown(0), next)).toBe(true)
 })
 
-it('a replaced authority signs at once where the certificates have expired', async () => {
+it('a replacement CA signs at once if the certificates have expired', async () => {
   give('ours', root)
   stage.create(specOf({ certificates: { cluster: { generate: false, secretName: 'ours' } } }))
   await stage.settle()
@@ -166,7 +166,7 @@ async function userOfGivenAuthority(): Promise<() => Promise<string | undefined>
   }
 }
 
-it('users have certificates of an authority that cert-manager made', async () => {
+it('user certificates are signed by a CA from cert-manager', async () => {
   const certificate = await userOfGivenAuthority()
   expect(isSigned(await certificate(), root)).toBe(true)
   expect(splitBundle(dataOf('c-clients-ca-cert')['ca.crt'] ?? '')).toEqual([
@@ -174,7 +174,7 @@ it('users have certificates of an authority that cert-manager made', async () =>
   ])
 })
 
-it('users keep their certificates until nodes have trusted a replaced authority', async () => {
+it('users keep their certificates until the nodes trust a replacement CA', async () => {
   const certificate = await userOfGivenAuthority()
   const first = await certificate()
   stage.nowMs += dayMs

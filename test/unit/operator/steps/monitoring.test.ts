@@ -25,7 +25,7 @@ function dataOf(name: string, key: string): string {
 }
 
 describe('the metrics of nodes', () => {
-  it('are opened by a token that is made once, and that Prometheus is told of', async () => {
+  it('require a token that is generated once and named in the PodMonitor', async () => {
     stage.create(specOf({ metrics: { podMonitor: true } }))
     await stage.settle()
     const token = dataOf('c-metrics', 'token')
@@ -44,7 +44,7 @@ describe('the metrics of nodes', () => {
     expect(dataOf('c-metrics', 'token')).toBe(token)
   })
 
-  it('are open to everybody where the spec says so', async () => {
+  it('need no token if authentication is None', async () => {
     stage.create(specOf({ metrics: { authentication: 'None' } }))
     await stage.settle()
     expect(stage.server.store.find(tokenPlace)).toBeUndefined()
@@ -53,7 +53,7 @@ describe('the metrics of nodes', () => {
     expect(properties).not.toContain('bearer')
   })
 
-  it('are opened by the token of a backup, which goes with the cluster from then on', async () => {
+  it('use a token restored from a backup, and the cluster adopts its Secret', async () => {
     const labels = {
       'app.kubernetes.io/name': 'samsa',
       'app.kubernetes.io/instance': 'c',
@@ -69,7 +69,7 @@ describe('the metrics of nodes', () => {
     expect(stage.server.store.get(tokenPlace).metadata.ownerReferences).toHaveLength(1)
   })
 
-  it("take no Secret of somebody else's", async () => {
+  it('do not take over a Secret that the cluster does not own', async () => {
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: {}, data: { token: 'bWluZQ==' } }
     stage.server.store.create(tokenPlace, secret)
     stage.create()

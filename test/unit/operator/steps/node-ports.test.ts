@@ -45,7 +45,7 @@ function take(nodePort: number | undefined): void {
 }
 
 describe('a Service of type nodeport that is deleted', () => {
-  it('comes back with its port, and no pod is made anew', async () => {
+  it('is recreated with its port, and no pod is replaced', async () => {
     stage.create(specWith({}))
     await stage.settle()
     const [ports, pods, told] = [portsNow(), stage.podUids(), stage.status().listeners]
@@ -60,7 +60,7 @@ describe('a Service of type nodeport that is deleted', () => {
     expect(stage.podUids()).toEqual(pods)
   })
 
-  it('comes back with its port where the address of the spec hides it from the pod', async () => {
+  it('is recreated with its port when an advertised host template is set', async () => {
     stage.create(specWith({ advertisedHostTemplate: 'b{nodeId}.example' }))
     await stage.settle()
     const [ports, pods] = [portsNow(), stage.podUids()]
@@ -88,7 +88,7 @@ describe('a Service of type nodeport that is deleted', () => {
     expect(stage.podUids()).toEqual(pods)
   })
 
-  it('gets another port when its own is taken, and only that broker is made anew', async () => {
+  it('gets another port if its own is taken, and only that broker is replaced', async () => {
     stage.create(specWith({}))
     await stage.settle()
     const [ports, pods] = [portsNow(), stage.podUids()]
@@ -105,7 +105,7 @@ describe('a Service of type nodeport that is deleted', () => {
     expect(JSON.stringify(stage.status().listeners)).toContain(`10.0.0.1:${now[2]}`)
   })
 
-  it('has the port that the spec names, whatever it had', async () => {
+  it('gets the port in the spec rather than its previous one', async () => {
     stage.create(specWith({}))
     await stage.settle()
     lose(['c-kafka-out-bootstrap', 'c-kafka-out-0'])
@@ -115,7 +115,7 @@ describe('a Service of type nodeport that is deleted', () => {
     expect([portOf('c-kafka-out-bootstrap'), portOf('c-kafka-out-0')]).toEqual([31_001, 31_000])
   })
 
-  it('leaves a port to the one that the spec names it for', async () => {
+  it('gives up its previous port if the spec assigns it to another Service', async () => {
     stage.create(specWith({}))
     await stage.settle()
     const [bootstrap] = portsNow()
@@ -127,7 +127,7 @@ describe('a Service of type nodeport that is deleted', () => {
   })
 })
 
-it('a Service that is refused for another reason is named, and holds up no other', async () => {
+it('a Service refused for another reason is reported, and blocks no other', async () => {
   stage.create(specWith({}))
   await stage.settle()
   const { store } = stage.server

@@ -34,7 +34,7 @@ async function comeUpAsBefore(): Promise<void> {
   stage.server.store.mergePatch(clusterPlace, { status: { prefix: null } }, 'status')
 }
 
-it('a new cluster leaves the names of an application alone, and keeps its own', async () => {
+it('a new cluster names its objects with a -kafka suffix, and keeps those names', async () => {
   stage.create()
   await stage.settle()
   const made = ['c-kafka-bootstrap', 'c-kafka-nodes', 'c-kafka-operator']
@@ -48,7 +48,7 @@ it('a new cluster leaves the names of an application alone, and keeps its own', 
   expect(stage.podUids()).toEqual(pods)
 })
 
-it('a cluster of 0.1.0 goes on as it is, also when it is made again on its volumes', async () => {
+it('a 0.1.0 cluster keeps its names, even when recreated on its volumes', async () => {
   await comeUpAsBefore()
   const [pods, made] = [stage.podUids(), services()]
   expect(made).toEqual(['c-bootstrap', 'c-nodes', 'c-operator'])
@@ -61,7 +61,7 @@ it('a cluster of 0.1.0 goes on as it is, also when it is made again on its volum
   expect(services()).toEqual(made)
 })
 
-it('pods of 0.1.0 that run under the account of an application get their own, once', async () => {
+it("0.1.0 pods under an application's ServiceAccount move to their own, once", async () => {
   await comeUpAsBefore()
   stage.server.store.delete(account('c'))
   const body = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { labels: { app: 'c' } } }
@@ -78,7 +78,7 @@ it.each([
   ['policy/v1/poddisruptionbudgets', 'PodDisruptionBudget'],
   ['networking.k8s.io/v1/networkpolicies', 'NetworkPolicy'],
   ['monitoring.coreos.com/v1/podmonitors', 'PodMonitor'],
-])('%s of 0.1.0 stay until they are given back, and then move', async (collection, kind) => {
+])('%s of 0.1.0 keep their name until they are disowned', async (collection, kind) => {
   const { store } = stage.server
   stage.create(specOf({ metrics: { podMonitor: true } }))
   store.mergePatch(clusterPlace, { status: { prefix: 'c' } }, 'status')
@@ -105,7 +105,7 @@ it.each([
   expect(stage.podUids()).toEqual(pods)
 })
 
-it('the account of a deleted cluster is waited for, by whose name there may be rights', async () => {
+it("waits to reuse a deleted cluster's ServiceAccount name, which may carry rights", async () => {
   await comeUpAsBefore()
   const { store } = stage.server
   store.delete(clusterPlace)
@@ -121,7 +121,7 @@ it('the account of a deleted cluster is waited for, by whose name there may be r
   expect(accountsOfPods()).toEqual(new Set(['c']))
 })
 
-it('an operator goes on that is newer than the definitions of its resources', async () => {
+it('an operator that is newer than its CRDs still reconciles, with stable names', async () => {
   const { store } = stage.server
   const apply = store.apply.bind(store)
   store.apply = (place, manager, given, subresource) => {
@@ -149,7 +149,7 @@ it('an operator goes on that is newer than the definitions of its resources', as
   expect(stage.podUids()).toEqual(pods)
 })
 
-it('names of services fit, whatever listeners come later', () => {
+it('the suffix is added only if Service names fit 63 characters with any listener', () => {
   const longest = '-abcdefghijk-bootstrap'.length
   for (let length = 1; length <= 53; length++) {
     const cluster = { metadata: { name: 'c'.repeat(length), uid: 'u' } } as KafkaCluster

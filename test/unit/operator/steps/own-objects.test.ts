@@ -41,7 +41,7 @@ function put(collection: string, kind: string, name: string, metadata: object = 
   return stage.server.store.create(place, given)
 }
 
-describe("an object of somebody else's, where the cluster's would be", () => {
+describe('a foreign object with a name that the cluster needs', () => {
   it.each(apps)(
     '%s: %s %s is left alone, and %s names it',
     async (collection, kind, name, type) => {
@@ -59,7 +59,7 @@ describe("an object of somebody else's, where the cluster's would be", () => {
     },
   )
 
-  it('keeps nothing else from being made, and clients from being sent to it', async () => {
+  it('blocks no other object, and is not advertised to clients', async () => {
     put('v1/services', 'Service', 'c-kafka-bootstrap')
     stage.create(spec)
     for (let count = 0; count < 4; count++) await stage.pass()
@@ -70,7 +70,7 @@ describe("an object of somebody else's, where the cluster's would be", () => {
     expect(out).toHaveProperty('bootstrap')
   })
 
-  it('makes way for it when it is deleted', async () => {
+  it("is replaced by the cluster's own once it is deleted", async () => {
     put('v1/serviceaccounts', 'ServiceAccount', 'c-kafka')
     stage.create(spec)
     expect(await stage.pass()).toBeLessThanOrEqual(60_000)
@@ -83,7 +83,7 @@ describe("an object of somebody else's, where the cluster's would be", () => {
   })
 })
 
-describe('an object that was made for a cluster of this name', () => {
+describe('an object created for an earlier cluster of the same name', () => {
   const labels = {
     'app.kubernetes.io/name': 'samsa',
     'app.kubernetes.io/instance': 'c',
@@ -91,7 +91,7 @@ describe('an object that was made for a cluster of this name', () => {
     'samsa.io/cluster': 'c',
   }
 
-  it('is taken over where it has no owner', async () => {
+  it('is adopted if it has no owner', async () => {
     put('v1/serviceaccounts', 'ServiceAccount', 'c-kafka', { labels })
     stage.create(spec)
     await stage.settle()
@@ -99,7 +99,7 @@ describe('an object that was made for a cluster of this name', () => {
     expect(account?.metadata.ownerReferences).toHaveLength(1)
   })
 
-  it('is waited for while it goes with that cluster', async () => {
+  it('is waited for while it is being deleted with that cluster', async () => {
     const ownerReferences = [{ kind: 'KafkaCluster', name: 'c', uid: 'former' }]
     put('v1/serviceaccounts', 'ServiceAccount', 'c-kafka', { labels, ownerReferences })
     stage.create(specOf())

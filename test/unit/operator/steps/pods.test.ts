@@ -29,7 +29,7 @@ describe('nodes of a pool with zones', () => {
   const zoned = (replicas: number, zones: string[]) =>
     specOf({ nodePools: [poolOf(replicas, { zones })] })
 
-  it('are spread over them, bound to them, and stay where they are', async () => {
+  it('are spread over the zones, pinned to them, and not moved by a scale-up', async () => {
     stage.create(zoned(3, ['a', 'b', 'c']))
     await stage.settle()
     const zones = () => stage.status().nodes?.map(({ zone }) => zone)
@@ -60,7 +60,7 @@ describe('a listener of type nodeport', () => {
     }
   }
 
-  it('has its ports before any pod is made, and none is made twice for them', async () => {
+  it('gets its ports before any pod is created, so no pod is created twice', async () => {
     stage.create(specOf({ listeners }))
     await stage.pass()
     expect(stage.names('v1/pods')).toEqual([])
@@ -79,7 +79,7 @@ describe('a listener of type nodeport', () => {
     expect(plain?.addresses).toHaveLength(3)
   })
 
-  it('has the port of a broker that is added before its pod is made, too', async () => {
+  it('gets the port of an added broker before its pod is created', async () => {
     stage.create(specOf({ listeners }))
     await stage.pass()
     giveNodePorts()
@@ -95,7 +95,7 @@ describe('a listener of type nodeport', () => {
 })
 
 describe('a listener of type loadbalancer that never has an address', () => {
-  it('restarts nobody, and keeps no pod from being made again', async () => {
+  it('restarts no pod, and does not block recreating deleted pods', async () => {
     stage.create()
     await stage.settle()
     const before = stage.podUids()
@@ -124,7 +124,7 @@ describe('a listener with tls and authentication', () => {
     authentication: { type: 'scram-sha-512' },
   }
 
-  it('is opened with the certificate of the node', async () => {
+  it('uses the certificate of the node', async () => {
     const listeners = [{ name: 'plain', port: 9092, type: 'internal' }, secure]
     stage.create(specOf({ listeners }))
     await stage.settle()
@@ -141,7 +141,7 @@ describe('a listener with tls and authentication', () => {
     }
   })
 
-  it('may be the only one: the operator has a door of its own', async () => {
+  it('may be the only listener: the operator has its own, with mutual TLS', async () => {
     stage.create(specOf({ listeners: [secure] }))
     await stage.settle()
     const [, asked] = /SAMSA_OPERATOR:(\w+)/.exec(propertiesOf(0)) ?? []
@@ -150,8 +150,8 @@ describe('a listener with tls and authentication', () => {
   })
 })
 
-describe('a release that the spec names', () => {
-  it('is what the pods run', async () => {
+describe('the version in the spec', () => {
+  it('is the image tag of the pods', async () => {
     stage.create(specOf({ version: '1.2.3' }))
     await stage.settle()
     expect(JSON.stringify(stage.list('v1/pods')[0])).toContain('"registry:5000/samsa:1.2.3"')
@@ -159,8 +159,8 @@ describe('a release that the spec names', () => {
   })
 })
 
-describe("an image from a registry of one's own", () => {
-  it('is pulled as the operator was told, and by the Secrets that it was told of', async () => {
+describe('an image from a private registry', () => {
+  it('uses the pull policy and pull Secrets configured for the operator', async () => {
     stage.create()
     await stage.settle()
     const podOf = () => JSON.stringify(stage.server.store.get(podPlace(0)))
@@ -173,7 +173,7 @@ describe("an image from a registry of one's own", () => {
     expect(podOf()).toContain('"imagePullSecrets":[{"name":"mine"},{"name":"other"}]')
   })
 
-  it('is pulled by the Secrets of the account, too, which Kubernetes adds only where none are', async () => {
+  it("also gets the ServiceAccount's pull Secrets, which Kubernetes would omit", async () => {
     stage.create()
     await stage.settle()
     const secrets = (name: string) => ({ imagePullSecrets: [{ name }] })
@@ -190,8 +190,8 @@ describe("an image from a registry of one's own", () => {
   })
 })
 
-describe('a roll', () => {
-  it('leaves the voters that are level alone while another is behind', async () => {
+describe('a rolling restart', () => {
+  it('restarts no caught-up voter while another is behind', async () => {
     stage.create()
     await stage.settle()
     const before = stage.podUids()
@@ -225,7 +225,7 @@ describe('a roll', () => {
     expect(stage.kubelet.started.slice(4, 6)).toEqual(['c-nodes-1', 'c-b-3'])
   })
 
-  it('goes on over a topic that has no replica to spare', async () => {
+  it('is not blocked by a topic with a single replica', async () => {
     stage.create(specOf({ topics: [{ name: 'one', partitions: 1, replicas: 1 }] }))
     await stage.settle()
     const before = stage.podUids()
@@ -251,7 +251,7 @@ describe('a roll', () => {
     expect(stage.podUids().filter((uid) => before.includes(uid))).toEqual([])
   })
 
-  it('asks for nothing until its window opens, nor before it is approved', async () => {
+  it('requeues no sooner than usual while it awaits a window or an approval', async () => {
     const windows = [{ schedule: '0 3 * * 0', durationMinutes: 60 }]
     const policy = { updatePolicy: { type: 'Window', windows } }
     // A Friday, and the evening before the window.
@@ -270,7 +270,7 @@ describe('a roll', () => {
     expect(stage.status().rollout?.awaitingApproval).toBe(true)
   })
 
-  it('waits for a window that can be read, and missing pods do not', async () => {
+  it('is blocked by an invalid window schedule, but missing pods are recreated', async () => {
     const policyOf = (schedule: string) => ({
       updatePolicy: { type: 'Window', windows: [{ schedule, durationMinutes: 60 }] },
     })
@@ -285,7 +285,7 @@ describe('a roll', () => {
     expect(stage.status().rollout?.blockedBy?.[0]).toContain("'SUN' in '0 3 * * SUN'")
   })
 
-  it('is had by an annotation, of the cluster or of one pod', async () => {
+  it('is triggered by an annotation on the cluster or on one pod', async () => {
     stage.create()
     await stage.settle()
     const before = stage.podUids()
@@ -309,7 +309,7 @@ describe('a pod on a node that died', () => {
   }
   const deletions = () => stage.server.requests.filter((one) => one.startsWith('DELETE')).length
 
-  it('is taken away by force once its time is over and its broker given up', async () => {
+  it('is force-deleted once the timeout has passed and its broker is down', async () => {
     stage.create()
     await stage.settle()
     dying(1)
@@ -322,7 +322,7 @@ describe('a pod on a node that died', () => {
     expect(stage.events('PodLost')[0]).toContain('c-nodes-1')
   })
 
-  it('stays where its program may be older than leases are', async () => {
+  it('is not force-deleted if its version may predate leases', async () => {
     const containers = [{ name: 'samsa', image: 'mirror/samsa:0.1.0' }]
     stage.create(
       specOf({ nodePools: [poolOf(3, { template: { pod: { spec: { containers } } } })] }),
@@ -336,7 +336,7 @@ describe('a pod on a node that died', () => {
     expect(stage.events('PodLost')[0]).toContain('may still write to its volumes')
   })
 
-  it('stays where the spec says never', async () => {
+  it('is not force-deleted if lostNodeTimeoutSeconds is 0', async () => {
     stage.create(specOf({ lostNodeTimeoutSeconds: 0 }))
     await stage.settle()
     dying(1)
@@ -347,14 +347,14 @@ describe('a pod on a node that died', () => {
   })
 })
 
-describe('a pod that has ended', () => {
+describe('an evicted pod', () => {
   const evict = (id: number) => {
     const conditions = [{ type: 'Ready', status: 'False' }]
     const status = { phase: 'Failed', reason: 'Evicted', conditions }
     stage.server.store.mergePatch(podPlace(id), { status }, 'status')
   }
 
-  it('is made again, also when nobody may be restarted', async () => {
+  it('is recreated after a delay, even if restarts need approval', async () => {
     stage.create(specOf({ updatePolicy: { type: 'OnApproval' } }))
     await stage.settle()
     const before = stage.podUids()
@@ -373,7 +373,7 @@ describe('a pod that has ended', () => {
 })
 
 describe('a pod that the API server refuses', () => {
-  it('keeps no other from being made, and is named', async () => {
+  it('is reported, and does not block creating other pods', async () => {
     stage.create()
     await stage.settle()
     const { store } = stage.server
@@ -392,8 +392,8 @@ describe('a pod that the API server refuses', () => {
   })
 })
 
-describe('what was deleted by others', () => {
-  it('is made again, and no pod with it', async () => {
+describe('an object that is deleted externally', () => {
+  it('is recreated without restarting any pod', async () => {
     stage.create()
     await stage.settle()
     const before = stage.podUids()

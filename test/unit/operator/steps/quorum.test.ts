@@ -16,11 +16,11 @@ afterEach(async () => {
   await stage.close()
 })
 
-describe('controllers that are taken away', () => {
+describe('controllers that are scaled away', () => {
   it.each([
     { from: 3, to: 1, down: [2], removed: [2, 1] },
     { from: 5, to: 3, down: [2, 4], removed: [4, 3] },
-  ])('lose their votes first if they are down ($from to $to)', async (given) => {
+  ])('leave the quorum first if they are down ($from to $to)', async (given) => {
     stage.create(spec(given.from))
     await stage.settle()
     for (const id of given.down) stage.cluster.lagging.add(id)
@@ -31,7 +31,7 @@ describe('controllers that are taken away', () => {
   })
 })
 
-describe('controllers that are taken away while the cluster does not answer', () => {
+describe('controllers that are scaled away while the cluster does not answer', () => {
   /** Like a real cluster, it cannot describe itself without a majority of its voters. */
   function needMajority(): void {
     const describe = stage.cluster.describe.bind(stage.cluster)
@@ -80,7 +80,7 @@ describe('controllers that are taken away while the cluster does not answer', ()
     expect(names.filter((name) => /^c-nodes-\d/.test(name))).toEqual([])
   })
 
-  it.each(['{', 'null', '{"name":"nodes"}'])('are removed if their pool reads %s', async (text) => {
+  it.each(['{', 'null', '{"name":"nodes"}'])('are removed if pool.json is %s', async (text) => {
     stage.create(spec(1))
     await stage.settle()
     const place = { collection: 'v1/secrets', namespace: 'ns', name: 'c-nodes-0' }
@@ -91,7 +91,7 @@ describe('controllers that are taken away while the cluster does not answer', ()
     expect(stage.names('v1/pods')).toEqual(['c-next-1'])
   })
 
-  it('are brought back with certificates in a cluster that is made again', async () => {
+  it('are brought back with certificates in a recreated cluster', async () => {
     stage.create(spec(3))
     await stage.settle()
     needMajority()
@@ -104,7 +104,7 @@ describe('controllers that are taken away while the cluster does not answer', ()
     expect(stage.names('v1/secrets')).not.toContain('c-nodes-2-identity')
   })
 
-  it('stay away once they have no vote', async () => {
+  it('are not brought back once they have left the quorum', async () => {
     stage.create(spec(3))
     await stage.settle()
     stage.change(spec(1))

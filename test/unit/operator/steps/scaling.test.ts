@@ -37,7 +37,7 @@ async function scaledUp(over: object = {}): Promise<void> {
 }
 
 describe('a broker that is added', () => {
-  it('takes its share, no faster than it may, and the limit goes when it has it', async () => {
+  it('gets its share of replicas under a throttle that is removed afterwards', async () => {
     await scaledUp({ rebalance: { throttleBytesPerSecond: 4096 } })
     let throttle: number | null = null
     for (let count = 0; count < 40 && replicasOn(4) === 0; count++) await stage.pass()
@@ -52,7 +52,7 @@ describe('a broker that is added', () => {
     expect(stage.events('Rebalance')).toHaveLength(1)
   })
 
-  it('takes its share also when the cluster did not answer for a while', async () => {
+  it('gets its share even if the cluster was briefly unreachable', async () => {
     await scaledUp()
     await stage.pass()
     vi.spyOn(stage.cluster, 'describe').mockRejectedValueOnce(new Error('a timeout'))
@@ -62,7 +62,7 @@ describe('a broker that is added', () => {
     expect([1, 2, 3, 4].map(replicasOn)).toEqual([9, 9, 9, 9])
   })
 
-  it('takes its share also when another is drained at the same time', async () => {
+  it('gets its share even if another broker is drained at the same time', async () => {
     const pools = (a: number, b: number) => {
       const nodePools = [controllers, { ...brokers(a), name: 'a' }, { ...brokers(b), name: 'b' }]
       return spec(0, { nodePools })
@@ -76,7 +76,7 @@ describe('a broker that is added', () => {
     expect([1, 2, 3, 4, 5, 6, 7].map(replicasOn)).toEqual([6, 6, 6, 0, 6, 6, 6])
   })
 
-  it('has its moves left alone by the drain of another', async () => {
+  it('does not have its reassignments overwritten by the drain of another broker', async () => {
     const pools = (a: number, b: number) => {
       return spec(0, { nodePools: [controllers, { ...brokers(a), name: 'a' }, brokers(b)] })
     }
@@ -94,7 +94,7 @@ describe('a broker that is added', () => {
     expect([1, 2, 3, 4, 5, 6, 7].map(replicasOn)).toEqual([6, 6, 6, 0, 6, 6, 6])
   })
 
-  it('keeps its limit while a node without replicas is removed', async () => {
+  it('keeps its throttle while a node without replicas is removed', async () => {
     const pools = (a: number, b: number) => {
       const nodePools = [controllers, { ...brokers(a), name: 'a' }, brokers(b)]
       return spec(0, { nodePools, rebalance: { throttleBytesPerSecond: 4096 } })
@@ -116,7 +116,7 @@ describe('a broker that is added', () => {
     expect(stage.cluster.throttle).toBeNull()
   })
 
-  it('stays empty where that is wanted', async () => {
+  it('stays empty if onScaleUp is false', async () => {
     await scaledUp({ rebalance: { onScaleUp: false } })
     await stage.settle()
     expect(replicasOn(4)).toBe(0)
@@ -135,7 +135,7 @@ describe('a broker that is added', () => {
   })
 })
 
-describe('a pool whose place others take', () => {
+describe('a pool that other pools replace', () => {
   const replaced = async () => {
     const volumes = [{ id: 0, size: '1Gi' }]
     const separate = [
@@ -148,7 +148,7 @@ describe('a pool whose place others take', () => {
     stage.change(specOf({ nodePools: separate }))
   }
 
-  it('is named to the new nodes, which would found another cluster without', async () => {
+  it("is in the new nodes' voter list, so they do not form a separate cluster", async () => {
     await replaced()
     await stage.pass()
     const place = { collection: 'v1/secrets', namespace: 'ns', name: 'c-controllers-3' }
@@ -179,7 +179,7 @@ describe('a pool whose place others take', () => {
     expect(copies()).toEqual([6, 7, 8])
   })
 
-  it('keeps its nodes where another cluster answers', async () => {
+  it('keeps its nodes if a cluster with another id answers', async () => {
     await replaced()
     const before = stage.podUids()
     const describe = stage.cluster.describe.bind(stage.cluster)
@@ -195,8 +195,8 @@ describe('a pool whose place others take', () => {
   })
 })
 
-describe('a broker that is taken away', () => {
-  it('leaves the limit of a reassignment that a person has started', async () => {
+describe('a broker that is scaled away', () => {
+  it('does not remove the throttle of a manual reassignment', async () => {
     stage.create(spec(4))
     await stage.settle()
     const topic = stage.cluster.topics.get('t')
@@ -209,7 +209,7 @@ describe('a broker that is taken away', () => {
     expect(stage.cluster.throttle).toBe(2048)
   })
 
-  it('has its own limit lifted once no other reassignment runs', async () => {
+  it('has its own throttle removed once no other reassignment runs', async () => {
     const over = { rebalance: { throttleBytesPerSecond: 4096 } }
     stage.create(spec(4, over))
     await stage.settle()
@@ -228,7 +228,7 @@ describe('a broker that is taken away', () => {
     expect(stage.names('v1/pods')).not.toContain('c-b-4')
   })
 
-  it('is not touched while it holds replicas and nobody may move them', async () => {
+  it('is kept while it holds replicas and onScaleDown is false', async () => {
     stage.create(spec(4, { rebalance: { onScaleDown: false } }))
     await stage.settle()
     const topic = stage.cluster.topics.get('t')
@@ -244,7 +244,7 @@ describe('a broker that is taken away', () => {
     expect(stage.names('v1/pods')).not.toContain('c-b-4')
   })
 
-  it.each(['b', 'other'])('is reached from outside until it is gone (pool %s)', async (name) => {
+  it.each(['b', 'other'])('keeps its external Service until it is gone (pool %s)', async (name) => {
     const outside = { name: 'outside', port: 9094, type: 'cluster-ip' }
     const listeners = [{ name: 'plain', port: 9092, type: 'internal' }, outside]
     stage.create(spec(4, { listeners }))
@@ -261,7 +261,7 @@ describe('a broker that is taken away', () => {
     expect(stage.names('v1/services')).not.toContain('c-kafka-outside-4')
   })
 
-  it('is brought back if its pod dies before it has given everything away', async () => {
+  it('is brought back if its pod dies before it is drained', async () => {
     const topics = [{ name: 't', partitions: 12, replicas: 1 }]
     stage.create(spec(4, { topics }))
     await stage.settle()

@@ -25,7 +25,7 @@ afterEach(async () => {
 
 const sizeOf = (id: number) => JSON.stringify(stage.server.store.get(claim(id))['spec'])
 
-it('new volumes are for one pod where the spec says so, and existing ones stay', async () => {
+it('ReadWriteOncePod applies to new volumes, and existing ones are unchanged', async () => {
   stage.create()
   await stage.settle()
   stage.change(withVolumes([{ id: 0, size: '10Gi', accessMode: 'ReadWriteOncePod' }], 4))
@@ -39,7 +39,7 @@ it('new volumes are for one pod where the spec says so, and existing ones stay',
 })
 
 describe('the volumes of a cluster that is deleted', () => {
-  it('stay, and are taken up by one of its name with the id of what they hold', async () => {
+  it('are kept, and reused with their cluster id by a cluster of the same name', async () => {
     stage.create()
     await stage.settle()
     const before = stage.list(claims).map(({ metadata }) => metadata.uid)
@@ -54,7 +54,7 @@ describe('the volumes of a cluster that is deleted', () => {
     expect(stage.list(claims)[0]?.metadata.annotations?.['samsa.io/cluster-id']).toBe('cluster-id')
   })
 
-  it('go with it where the policy says so, also where it was changed to that later', async () => {
+  it('are deleted with it under deletionPolicy Delete, even if set later', async () => {
     stage.create()
     await stage.settle()
     stage.change(specOf({ deletionPolicy: 'Delete' }))
@@ -70,7 +70,7 @@ describe('the volumes of a cluster that is deleted', () => {
   })
 
   it.each([true, false])(
-    'stay also for nodes being removed, once the policy says so (onScaleDown: %s)',
+    'are kept under Retain for nodes being removed too (onScaleDown: %s)',
     async (onScaleDown) => {
       const topics = [{ name: 't', partitions: 1, replicas: 1 }]
       stage.create(specOf({ nodePools: [poolOf(5)], topics, deletionPolicy: 'Delete' }))
@@ -85,7 +85,7 @@ describe('the volumes of a cluster that is deleted', () => {
 })
 
 describe('the volumes of a node that was scaled away', () => {
-  it('are taken up again by a node of its id', async () => {
+  it('are reused by a node with the same id', async () => {
     stage.create(specOf({ nodePools: [poolOf(5)] }))
     await stage.settle()
     const { uid } = stage.server.store.get(claim(4)).metadata
@@ -103,7 +103,7 @@ describe('the volumes of a node that was scaled away', () => {
     expect(stage.events('VolumeAdopted')).toHaveLength(2)
   })
 
-  it('are not taken up by a node of another pool or zone', async () => {
+  it('are not reused by a node of another pool or zone', async () => {
     const pools = (a: number, b: number) => {
       const zoneA = poolOf(a, { name: 'a', zones: ['a'], roles: ['broker'] })
       const zoneB = poolOf(b, { name: 'b', zones: ['b'], roles: ['broker'] })
@@ -149,7 +149,7 @@ describe('volumes in use', () => {
     expect(JSON.stringify(stage.list('v1/pods')[0])).toContain('"requests":{"cpu":"1"}')
   })
 
-  it('that cannot grow are told, and hold up nothing else', async () => {
+  it('that cannot grow are reported, and block nothing else', async () => {
     stage.create()
     await stage.settle()
     stage.server.fault = ({ method, path }) =>
@@ -183,7 +183,7 @@ describe('volumes in use', () => {
     expect(sizeOf(0)).toContain('2Ti')
   })
 
-  it('say why they do not grow', async () => {
+  it('report why a resize is pending or has failed', async () => {
     stage.create()
     await stage.settle()
     stage.kubelet.stop()
@@ -203,7 +203,7 @@ describe('volumes in use', () => {
     expect(stage.condition('StorageReady')).toMatchObject({ reason: 'VolumeProblem', message })
   })
 
-  it('that were grown by others are no fault, and are not shrunk', async () => {
+  it('that were expanded externally are not an error, and are not shrunk', async () => {
     stage.create()
     await stage.settle()
     const requests = { storage: '30Gi' }
@@ -212,7 +212,7 @@ describe('volumes in use', () => {
     expect(sizeOf(0)).toContain('30Gi')
   })
 
-  it('can be several a node, and more of them later', async () => {
+  it('can be added to an existing node', async () => {
     stage.create(withVolumes([{ id: 0, size: '10Gi' }]))
     await stage.settle()
     const two = [

@@ -23,7 +23,7 @@ function addReplica(): void {
   if (topic !== undefined) topic.replicas = topic.replicas.map(() => [0, 1, 2])
 }
 
-it('stay ready, and tell, while they have another number of replicas than the spec', async () => {
+it('topics stay ready and report ReplicasDiffer if their replica count is off', async () => {
   stage.change(spec(3))
   await stage.pass()
   expect(stage.condition('TopicsReady')).toMatchObject({ status: 'True', reason: 'ReplicasDiffer' })
@@ -33,7 +33,7 @@ it('stay ready, and tell, while they have another number of replicas than the sp
   expect(stage.condition('TopicsReady')?.reason).toBe('TopicsReady')
 })
 
-it('stay ready with the extra replicas of a move', async () => {
+it('topics stay ready with the extra replicas of a reassignment', async () => {
   addReplica()
   stage.cluster.reassigning = 2
   await stage.pass()

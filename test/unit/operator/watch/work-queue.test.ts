@@ -42,7 +42,7 @@ async function settle(): Promise<void> {
 }
 
 describe('the work queue', () => {
-  it('works on a key once at a time, and again when it was told meanwhile', async () => {
+  it('runs one pass per key at a time, and another if the key was added meanwhile', async () => {
     const { queue, passes } = setUp()
     queue.add('a')
     queue.add('a')
@@ -52,7 +52,7 @@ describe('the work queue', () => {
     expect(passes).toHaveLength(2)
   })
 
-  it('works on as many keys as it may', async () => {
+  it('runs no more passes than its concurrency', async () => {
     const { queue, passes } = setUp()
     for (const key of ['a', 'b', 'c']) queue.add(key)
     expect(passes.map(({ key }) => key)).toEqual(['a', 'b'])
@@ -61,7 +61,7 @@ describe('the work queue', () => {
     expect(passes.map(({ key }) => key)).toEqual(['a', 'b', 'c'])
   })
 
-  it('gives slow keys workers of their own, and no more', async () => {
+  it('runs slow keys on a separate, bounded set of workers', async () => {
     const { queue, passes } = setUp(1)
     for (const key of ['slow-1', 'slow-2', 'slow-3', 'a']) queue.add(key)
     expect(queue.counts).toEqual({ known: 4, queued: 2, running: 2 })
@@ -71,7 +71,7 @@ describe('the work queue', () => {
     expect(passes.map(({ key }) => key)).toEqual(['slow-1', 'a', 'slow-3'])
   })
 
-  it('tries again after a failure, with growing patience', async () => {
+  it('retries after a failure, with exponential backoff', async () => {
     const { queue, passes, time } = setUp()
     queue.add('a')
     for (const [index, delayMs] of [100, 200, 400].entries()) {
@@ -84,7 +84,7 @@ describe('the work queue', () => {
     }
   })
 
-  it('lets something newer end the pass under way', async () => {
+  it('aborts the running pass when its key is added with preempt', async () => {
     const { queue, passes, failures } = setUp()
     queue.add('a')
     queue.add('a', { preempt: true })
@@ -95,7 +95,7 @@ describe('the work queue', () => {
     expect(failures).toEqual([])
   })
 
-  it('goes on without a pass that never ends', async () => {
+  it('times out a pass that never ends, and runs the next key', async () => {
     const { queue, passes, failures, time } = setUp(1)
     queue.add('a')
     queue.add('b')
@@ -105,7 +105,7 @@ describe('the work queue', () => {
     expect(passes.map(({ key }) => key)).toEqual(['a', 'b'])
   })
 
-  it('looks again when a pass asked for it, and at the latest after the resync', async () => {
+  it('requeues a key after the delay that its pass returns, or at the resync', async () => {
     const { queue, passes, time } = setUp()
     queue.add('a')
     passes[0]?.done(500)
@@ -118,7 +118,7 @@ describe('the work queue', () => {
     expect(passes).toHaveLength(3)
   })
 
-  it('ends the pass of a key that is forgotten: its name may be used again', async () => {
+  it('aborts the pass of a forgotten key, so that the key can be added again', async () => {
     const { queue, passes, failures } = setUp()
     queue.add('a')
     queue.forget('a')
@@ -128,7 +128,7 @@ describe('the work queue', () => {
     expect(failures).toEqual([])
   })
 
-  it('forgets a key, and stops what is under way when it is closed', async () => {
+  it('does not resync a forgotten key, and aborts running passes on close', async () => {
     const { queue, passes, time } = setUp()
     queue.add('a')
     passes[0]?.done()

@@ -25,14 +25,14 @@ describe('a generated message', () => {
     }
   })
 
-  it('fails to be read with an integer past 2^53', () => {
+  it('fails to decode with an integer of 2^53 or more', () => {
     const past = Buffer.from('088080808080808010', 'hex')
     expect(Append.decode(Buffer.from('08ffffffffffffff0f', 'hex')).term).toBe(2 ** 53 - 1)
     expect(() => Append.decode(past)).toThrow(RangeError)
     expect(() => Append.decode(Buffer.from('08ffffffffffffffffff01', 'hex'))).toThrow(RangeError)
   })
 
-  it('fails to be read when it is cut off', () => {
+  it('fails to decode when truncated', () => {
     const whole = encode(
       Append.encode({ term: 300, entries: [{ term: 1, data: Buffer.from('x') }] }),
     )
@@ -41,7 +41,7 @@ describe('a generated message', () => {
     }
   })
 
-  it('has views of what it was read from as its bytes', () => {
+  it('decodes bytes fields as views of the input buffer', () => {
     const bytes = encode(Entry.encode({ data: Buffer.from('abc') }))
     const { data } = Entry.decode(bytes)
     expect(Buffer.isBuffer(data)).toBe(true)
@@ -56,7 +56,7 @@ describe('a generated message', () => {
     expect([entry.content, entry.data, entry.noop]).toEqual([undefined, null, null])
   })
 
-  it('tells which of a oneof it has, also when that is empty', () => {
+  it('reports which oneof field is set, even if it is empty', () => {
     const empty = Entry.decode(encode(Entry.encode({ data: Buffer.alloc(0) })))
     expect([empty.content, empty.data?.length]).toEqual(['data', 0])
     const message = PeerMessage.decode(encode(PeerMessage.encode({ laterTerm: { term: 7 } })))

@@ -74,12 +74,12 @@ describe('the error table', () => {
     )
   })
 
-  it('says something of its own about every error', () => {
+  it('has a distinct message for every error', () => {
     expect(new Set(errors.map(({ text }) => text)).size).toBe(errors.length)
     for (const { text } of errors) expect(text).toMatch(/^[A-Z].{6,90}\.$/)
   })
 
-  it('takes a code it does not know for an unknown error of the server', () => {
+  it('maps an unknown code to UNKNOWN_SERVER_ERROR', () => {
     expect(errorByCode(31_999).name).toBe('UNKNOWN_SERVER_ERROR')
     expect(errorByName('NOT_COORDINATOR').code).toBe(16)
   })

@@ -30,7 +30,7 @@ describe('records', () => {
     expect(decoded.topicData[0]?.partitionData).toHaveLength(6)
   })
 
-  it('of a fetch response leave as the buffers that were read', () => {
+  it('of a fetch response are written by reference, without a copy', () => {
     const batches = indexes.map((index) => Buffer.alloc(16_384, index))
     const writer = new Writer()
     const partitions = batches.map((records, partitionIndex) => ({
@@ -48,14 +48,14 @@ describe('records', () => {
 })
 
 describe('memory', () => {
-  it('is not taken for elements that a message only claims to have', () => {
+  it('is not allocated for elements that a message only claims to have', () => {
     const claim = Buffer.alloc(64)
     claim.writeUInt32BE(0x7fff_ffff, 0)
     expect(() => metadataRequest.decode(new Reader(claim), 1)).toThrow(DecodeError)
     expect(() => produceRequest.decode(new Reader(claim), 3)).toThrow(DecodeError)
   })
 
-  it('stays within reach for the most elements that a message may have', () => {
+  it('is bounded by a limit of a million elements per message', () => {
     // Two million topics with empty names, two bytes each: the budget stops decoding at a million.
     const request = Buffer.alloc(4 + 2 * 2_000_000)
     request.writeInt32BE(2_000_000, 0)

@@ -46,17 +46,17 @@ describe('keys of __consumer_offsets', () => {
     })
   })
 
-  it('of a type that is not known are told apart from damage', () => {
+  it('of an unknown type are distinguished from corrupt keys', () => {
     expect(decodeGroupRecordKey(ofHex('00630001ff'))).toEqual({ type: 'unknown', recordType: 99 })
     expect(() => decodeGroupRecordKey(ofHex('00'))).toThrow(DecodeError)
     expect(() => decodeGroupRecordKey(ofHex('0001000167'))).toThrow(DecodeError)
   })
 })
 
-describe('values with their version in front', () => {
+describe('values with a version prefix', () => {
   const value = { offset: 7, leaderEpoch: 2, metadata: 'm', commitTimestamp: 1 }
 
-  it('come back whole', () => {
+  it('survive a round trip', () => {
     const bytes = encodeVersioned(offsetCommitValue, value, 3)
     expect(bytes.toString('hex')).toBe('000300000000000000070000000200016d0000000000000001')
     expect(decodeVersioned(offsetCommitValue, bytes)).toEqual({
@@ -82,7 +82,7 @@ describe('the consumer protocol', () => {
     rackId: 'r',
   }
 
-  it('reads a subscription of each version, what it lacks as nothing', () => {
+  it('reads subscriptions of versions 0 and 3, with defaults for missing fields', () => {
     const old = encodeVersioned(consumerProtocolSubscription, subscription, 0)
     expect(decodeConsumerSubscription(old)).toEqual({
       ...subscription,
@@ -94,7 +94,7 @@ describe('the consumer protocol', () => {
     expect(decodeConsumerSubscription(newest)).toEqual(subscription)
   })
 
-  it('reads a newer version as the newest it knows, with more behind it', () => {
+  it('reads a newer version as the newest known one, ignoring trailing bytes', () => {
     const newest = encodeVersioned(consumerProtocolSubscription, subscription, 3)
     const newer = Buffer.concat([newest, Buffer.from([9, 9, 9])])
     newer.writeInt16BE(7, 0)

@@ -1,4 +1,4 @@
-// The header of a batch in place, the walk over batches, and the builder.
+// In-place access to a batch header, iteration over batches, and the builder.
 
 import * as batch from '@samsa/proto/record/batch'
 import { BatchBuilder, encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -27,13 +27,13 @@ describe('crc32c', () => {
     expect(crc32c(Buffer.from('456789'), 0, 6, before)).toBe(0xe3069283)
   })
 
-  it('is 0 of nothing', () => {
+  it('is 0 for an empty buffer', () => {
     expect(crc32c(Buffer.alloc(0))).toBe(0)
   })
 })
 
 describe('the header in place', () => {
-  it('takes a base offset and a leader epoch without a new checksum', () => {
+  it('sets the base offset and leader epoch without changing the checksum', () => {
     const bytes = Buffer.from(one)
     batch.setBaseOffset(bytes, 0, 2 ** 52 + 3)
     batch.setLeaderEpoch(bytes, 0, 8)
@@ -43,7 +43,7 @@ describe('the header in place', () => {
     expect(batch.leaderEpoch(bytes, 0)).toBe(8)
   })
 
-  it('takes the time of the append and keeps the checksum true', () => {
+  it('sets the log append time and keeps the checksum valid', () => {
     const bytes = Buffer.concat([one, one])
     batch.setLogAppendTime(bytes, one.length, 5000)
     checkCrc(bytes, one.length)
@@ -78,23 +78,23 @@ describe('walking batches', () => {
     expect([...batchPositions(Buffer.alloc(0))]).toEqual([])
   })
 
-  it('has no size for a batch that does not lie there whole', () => {
+  it('returns size 0 for an incomplete batch', () => {
     expect(batchSizeAt(three, 0)).toBe(one.length)
     for (let end = 0; end < one.length; end++) expect(batchSizeAt(three, 0, end)).toBe(0)
   })
 
-  it('says what a batch claims where only its first bytes are there', () => {
+  it('reads the claimed size from the first bytes of a batch', () => {
     expect(claimedBatchSize(one.subarray(0, 17), 0)).toBe(one.length)
   })
 
-  it('refuses what cannot be a batch', () => {
+  it('refuses a batch length smaller than a header', () => {
     expect(() => batchSizeAt(Buffer.alloc(100), 0)).toThrow(RecordError)
     const short = Buffer.from(one)
     short.writeInt32BE(0, batch.batchField.batchLength)
     expect(() => batchSizeAt(short, 0)).toThrow(/length 0, less than a header/)
   })
 
-  it('finds a checksum that differs', () => {
+  it('detects a wrong checksum', () => {
     const damaged = Buffer.from(three)
     damaged[damaged.length - 1] = 0x55
     checkCrc(damaged, 0)
@@ -117,7 +117,7 @@ describe('BatchBuilder', () => {
     expect([...decodeRecords(bytes)].map((record) => record.offset)).toEqual([10, 11, 20, 21])
   })
 
-  it('builds a batch without records, as compaction leaves of a producer', () => {
+  it("builds an empty batch, as compaction leaves to keep a producer's state", () => {
     const bytes = encodeBatch([], { baseOffset: 4, lastOffset: 9, producerId: 1, producerEpoch: 0 })
     checkCrc(bytes, 0)
     expect(bytes.length).toBe(batch.batchHeaderBytes)
@@ -125,7 +125,7 @@ describe('BatchBuilder', () => {
     expect([...decodeRecords(bytes)]).toEqual([])
   })
 
-  it('refuses a timestamp that is no integer of 64 bits', () => {
+  it('refuses a timestamp that is not a 64-bit integer', () => {
     for (const timestampMs of [1.5, Number.NaN, 2 ** 63, 2n ** 63n]) {
       const records = [{ key: null, value: null, timestampMs }]
       expect(() => encodeBatch(records)).toThrow(/is no timestamp/)

@@ -28,7 +28,7 @@ describe('compression', () => {
     expect(compressionType(5)).toBeUndefined()
   })
 
-  it('passes what is not compressed', () => {
+  it('passes uncompressed data through', () => {
     expect(decompress(0, zeros, 1)).toBe(zeros)
     expect(compress('none', zeros)).toBe(zeros)
   })
@@ -36,7 +36,7 @@ describe('compression', () => {
   for (const type of codecs) {
     const id = compressionIds[type]
 
-    it(`returns what was compressed with ${type}: nothing, text, noise, and several blocks`, () => {
+    it(`round-trips ${type}: empty input, text, random bytes and several blocks`, () => {
       const contents = [
         Buffer.alloc(0),
         Buffer.from('a'),
@@ -50,7 +50,7 @@ describe('compression', () => {
       }
     })
 
-    it(`ends a bomb of ${type} at the limit, and allows exactly the limit`, () => {
+    it(`stops a ${type} bomb at the limit, and allows exactly the limit`, () => {
       const bomb = compress(type, zeros)
       expect(() => decompress(id, bomb, zeros.length - 1)).toThrow(RecordError)
       expect(() => decompress(id, bomb, 1)).toThrow(/cannot decompress as/)
@@ -80,12 +80,12 @@ describe('snappy', () => {
     expect(decompress(id, snappyRaw('raw block'), 100).toString()).toBe('raw block')
   })
 
-  it('reads streams that were joined', () => {
+  it('reads concatenated streams', () => {
     const joined = Buffer.concat([compress('snappy', zeros), compress('snappy', Buffer.from('x'))])
     expect(decompress(id, joined, 2 * zeros.length)).toHaveLength(zeros.length + 1)
   })
 
-  it('refuses a block that claims more than its bytes can stand for', () => {
+  it('refuses a block that claims more than its bytes can expand to', () => {
     const lie = Buffer.concat([Buffer.from([0xff, 0xff, 0xff, 0xff, 0x03]), Buffer.alloc(1024)])
     expect(() => decompress(id, lie, 2 ** 31)).toThrow(/1073741823 bytes cannot be inside/)
   })
@@ -130,7 +130,7 @@ describe('lz4', () => {
     expect(sound).toBeGreaterThan(100)
   })
 
-  it('reads frames of more blocks than are worth a call each', () => {
+  it('reads frames of many blocks (70) and of few (2)', () => {
     const long = Buffer.concat(Array.from({ length: 70 }, () => Buffer.alloc(65_536, 'abc')))
     const header = Buffer.from('04224d18604082', 'hex')
     const stored = (block: Buffer) => {
@@ -154,7 +154,7 @@ describe('lz4', () => {
     expect(() => decompress(id, frame, mebibyte)).toThrow(/larger than the header allows/)
   })
 
-  it('counts the sequences where the block sizes alone would refuse a frame', () => {
+  it('computes the exact size when the bound from block sizes exceeds the limit', () => {
     // 60 blocks with little noise each: the bound of 255 times their size far exceeds their
     // content.
     const noise = Buffer.concat(
@@ -172,7 +172,7 @@ describe('lz4', () => {
     expect(() => decompress(id, forged, mebibyte)).toThrow(/9223372036854776000 bytes cannot be/)
   })
 
-  it.each(blockEnds)("knows which ends of blocks Java's readers take: %o", (end) => {
+  it.each(blockEnds)("accepts only the block endings that Java's readers accept: %o", (end) => {
     const frame = batchOf(end).subarray(batchHeaderBytes)
     const check = () => checkForReaders(id, frame)
     if (!end.isTaken) {
@@ -183,7 +183,7 @@ describe('lz4', () => {
     expect(decompress(id, frame, mebibyte).equals(recordsOf(end))).toBe(true)
   })
 
-  it("knows that Java's reader refuses blocks that depend on each other", () => {
+  it("refuses dependent blocks, as Java's reader does", () => {
     const frame = compress('lz4', text)
     expect(() => checkForReaders(id, frame)).not.toThrow()
     frame[4] = 0x40
@@ -210,7 +210,7 @@ describe('lz4', () => {
 })
 
 describe('gzip and zstd', () => {
-  it('read some frames of zstd behind each other, and refuse thousands at once', () => {
+  it('read 100 concatenated zstd frames, and refuse more without decoding them all', () => {
     const frame = zstdCompressSync(Buffer.from('x'))
     const frames = (count: number) => Buffer.concat(Array.from({ length: count }, () => frame))
     expect(decompress(4, frames(100), mebibyte).toString()).toBe('x'.repeat(100))

@@ -50,13 +50,13 @@ function packed(like: Buffer, codec: number, content: Buffer): Buffer {
 
 // Without a compiler there is nothing to test.
 describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
-  it.each(codecs)('as Kafka packs them: %s', (codec) => {
+  it.each(codecs)('as Kafka compresses them: %s', (codec) => {
     expect(latest(Buffer.from(golden[codec] ?? '', 'hex'))).toBe(3_000_000_000)
     if (codec === 'none') return
     expect(latest(Buffer.from(golden[`${codec}-large`] ?? '', 'hex'))).toBe(0)
   })
 
-  it.each(codecs)('as we pack them: %s, up to the limit', (compression) => {
+  it.each(codecs)('as Samsa compresses them: %s, up to the size limit', (compression) => {
     const batch = encodeBatch(records, { compression })
     expect(latest(batch)).toBe(999)
     expect(check(batch, { unpackedBytesMax: content.length })).toBe(999)
@@ -65,7 +65,7 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
     expect(tooMuch).toBe(Number.POSITIVE_INFINITY)
   })
 
-  it('as clients in Go and others pack them', () => {
+  it('as Go and other clients compress them: LZ4 with checksums, raw snappy', () => {
     const checksums = { contentChecksum: true, blockChecksums: true }
     expect(latest(packed(plain, compressionIds.lz4, compressFrameSync(content, checksums)))).toBe(
       999,
@@ -77,7 +77,7 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
   it.each([
     { blocks: 'stand alone', flags: 0x68, isTaken: true },
     { blocks: 'may depend on each other', flags: 0x48, isTaken: false },
-  ])('in frames of LZ4 that say their size, if $blocks: $isTaken', ({ flags, isTaken }) => {
+  ])('in LZ4 frames with a content size, if blocks $blocks: $isTaken', ({ flags, isTaken }) => {
     const short = encodeBatch([{ key: null, value: Buffer.alloc(64, 'abcdefgh') }])
     const content = short.subarray(batchHeaderBytes)
     const size = Buffer.alloc(8)
@@ -92,11 +92,11 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
     expect(taken).toHaveLength(isTaken ? 1 : 0)
   })
 
-  it.each(blockEnds)("but no LZ4 block whose end Java's readers refuse: %o", (end) => {
+  it.each(blockEnds)("but not an LZ4 block whose ending Java's readers refuse: %o", (end) => {
     expect(Number.isNaN(latest(batchOf(end)))).toBe(!end.isTaken)
   })
 
-  it('but not what is wrong, or what is seldom right', () => {
+  it('but not accepted if truncated, in two frames, or against the topic rules', () => {
     const batch = encodeBatch(records, { compression: 'zstd' })
     const frame = batch.subarray(batchHeaderBytes)
     expect(latest(batch.subarray(0, -1))).toBeNaN()
@@ -109,12 +109,12 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
     expect(check(keyless, {})).toBe(0)
   })
 
-  it('and takes no lie for much', () => {
+  it('and a snappy block that falsely claims a huge size is not accepted', () => {
     const claim = Buffer.from([0xff, 0xff, 0xff, 0xff, 0x07, 0x04, 0x61, 0x62])
     expect(latest(packed(plain, compressionIds.snappy, claim))).toBeNaN()
   })
 
-  it('and goes on after a batch that was large inside', () => {
+  it('and the memory for a 256 MiB gzip bomb is released afterwards', () => {
     const size = 256 * mebibyte
     const bomb = packed(plain, compressionIds.gzip, gzipSync(Buffer.alloc(size), { level: 1 }))
     const before = process.memoryUsage.rss()
@@ -126,7 +126,7 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
     expect(latest(encodeBatch(records, { compression: 'gzip' }))).toBe(999)
   })
 
-  it('and says so where it is called wrongly', () => {
+  it('and invalid arguments throw a TypeError', () => {
     const call = checkRecords as unknown as (...args: unknown[]) => number
     expect(() => call(plain, mebibyte)).toThrow(TypeError)
     expect(() => call(plain, -1, 0, 0, false)).toThrow(TypeError)
@@ -134,14 +134,14 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
   })
 })
 
-describe.runIf(native.heldMs !== undefined)('the time for which a thread was held', () => {
-  it('has a million for each time that it waited', () => {
+describe.runIf(native.heldMs !== undefined)('native.heldMs', () => {
+  it('grows by a million each time the thread waits', () => {
     const before = native.heldMs?.() ?? 0
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)
     expect((native.heldMs?.() ?? 0) - before).toBeGreaterThanOrEqual(1_000_000)
   })
 
-  it('has also what is done between two ticks of the system', () => {
+  it('also counts work shorter than a scheduler tick', () => {
     const bytes = Buffer.alloc(100_000)
     const times = Array.from({ length: 50 }, () => {
       crc32(bytes)

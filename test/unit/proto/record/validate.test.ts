@@ -55,7 +55,7 @@ describe('validateProduced', () => {
     expect(errorOf(encodeBatch(records, { ...producer, isTransactional: true }))).toBe('accepted')
   })
 
-  it('leaves a sound batch as it is', () => {
+  it('leaves a valid batch unchanged', () => {
     const bytes = encodeBatch(records)
     const before = bytes.toString('hex')
     validateProduced(bytes)
@@ -92,13 +92,13 @@ describe('validateProduced', () => {
     }
   })
 
-  it('does not mind a leader epoch, which is outside the checksum', () => {
+  it('accepts any leader epoch, which is outside the checksum', () => {
     const bytes = encodeBatch(records)
     batch.setLeaderEpoch(bytes, 0, 77)
     expect(errorOf(bytes)).toBe('accepted')
   })
 
-  it('refuses what only a broker may set', () => {
+  it('refuses control batches and header fields that only a broker may set', () => {
     const marker = encodeEndTransactionMarker(
       { type: 'commit', coordinatorEpoch: 0 },
       { producerId: 1, producerEpoch: 0, timestampMs: nowMs },
@@ -133,13 +133,13 @@ describe('validateProduced', () => {
     }
   })
 
-  it('refuses offsets within the batch that are not one after the other', () => {
+  it('refuses non-consecutive offsets within the batch', () => {
     const gap = records.map((record, index) => ({ ...record, offset: index * 2 }))
     const bytes = encodeBatch(gap, { lastOffset: 2 })
     expect(errorOf(bytes)).toBe('INVALID_RECORD: record 1 of the batch has offset 2')
   })
 
-  it('refuses producers without a whole state', () => {
+  it('refuses a missing or invalid producer id, epoch or sequence', () => {
     expect(errorOf(encodeBatch(records, { isTransactional: true }))).toMatch(/^INVALID_RECORD/)
     expect(errorOf(encodeBatch(records, { producerId: 5 }))).toMatch(/^INVALID_RECORD/)
     const noSequence = encodeBatch(records, { producerId: 5, producerEpoch: 0 })
@@ -182,7 +182,7 @@ describe('validateProduced', () => {
     expect(errorOf(untimed, within)).toBe('accepted')
   })
 
-  it('names the records that it refuses a batch for', () => {
+  it('lists the records that caused a batch to be refused', () => {
     const times = [nowMs, -1, 5, nowMs, nowMs + 100]
     const mixed = times.map((timestampMs, index) => {
       const key = index === 3 ? null : Buffer.from('key')
@@ -206,7 +206,7 @@ describe('validateProduced', () => {
     expect(keyless.records.map(({ index }) => index)).toEqual([3])
   })
 
-  it('names a thousand of them at most', () => {
+  it('lists at most 1,000 bad records', () => {
     const many = Array.from({ length: 1500 }, () => ({ key: null, value: null }))
     const refused = badRecordsOf(encodeBatch(many), { keysRequired: true })
     expect(refused.records).toHaveLength(1000)
@@ -216,8 +216,8 @@ describe('validateProduced', () => {
   it.each([
     ['the last record’s', nowMs + 1],
     ['none', -1],
-    ['one far ahead', nowMs * 2],
-  ])('sets a greatest timestamp right that is %s', (_, claimed) => {
+    ['far in the future', nowMs * 2],
+  ])('corrects a max timestamp that is %s', (_, claimed) => {
     const unsorted = [1, 3, 2].map((index) => ({
       key: null,
       value: null,
@@ -234,7 +234,7 @@ describe('validateProduced', () => {
     }
   })
 
-  it('takes times of the whole range of 64 bits', () => {
+  it('accepts timestamps over the whole 64-bit range', () => {
     const nanoseconds = 1_700_000_000_123_456_789n
     const [lowest, highest] = [-(2n ** 63n), 2n ** 63n - 1n]
     for (const times of [
@@ -256,7 +256,7 @@ describe('validateProduced', () => {
     }
   })
 
-  it('finds damage inside a compressed batch, and more than is allowed', () => {
+  it('refuses a compressed batch that is corrupt or decompresses beyond the limit', () => {
     const damaged = changed(
       (bytes) => bytes.fill(0xff, batch.batchHeaderBytes),
       encodeBatch(records, { compression: 'gzip' }),

@@ -19,19 +19,19 @@ describe('fixed-size integers', () => {
     expect(ofHex('400921fb54442d18').float64()).toBe(Math.PI)
   })
 
-  it('takes any byte but 0 for true', () => {
+  it('reads any non-zero byte as true', () => {
     expect(of(0).boolean()).toBe(false)
     expect(of(1).boolean()).toBe(true)
     expect(of(0xff).boolean()).toBe(true)
   })
 
-  it('reads int64 to the ends of what a number holds exactly', () => {
+  it('reads int64 up to the limits of safe integers', () => {
     expect(ofHex('001fffffffffffff').int64()).toBe(Number.MAX_SAFE_INTEGER)
     expect(ofHex('ffe0000000000001').int64()).toBe(Number.MIN_SAFE_INTEGER)
     expect(ofHex('ffffffffffffffff').int64()).toBe(-1)
   })
 
-  it('brings an int64 that a number would round to the nearest exact one', () => {
+  it('clamps an int64 beyond the safe integers', () => {
     expect(ofHex('0020000000000000').int64()).toBe(Number.MAX_SAFE_INTEGER)
     expect(ofHex('7fffffffffffffff').int64()).toBe(Number.MAX_SAFE_INTEGER)
     expect(ofHex('ffe0000000000000').int64()).toBe(Number.MIN_SAFE_INTEGER)
@@ -149,12 +149,12 @@ describe('varints', () => {
 })
 
 describe('strings, bytes and uuids', () => {
-  it('reads text as UTF-8 and puts U+FFFD in the place of what is not', () => {
+  it('reads text as UTF-8 and replaces invalid bytes with U+FFFD', () => {
     expect(ofHex('c3b6e697a5f09f9880').text(9)).toBe('ö日😀')
     expect(ofHex('ff41').text(2)).toBe('\u{fffd}A')
   })
 
-  it('refuses text that is, or becomes by U+FFFD, longer than is allowed', () => {
+  it('refuses text over the length limit, also after U+FFFD replacement', () => {
     const reader = (bytes: Buffer) => new Reader(bytes, 0, bytes.length, 10, 30)
     expect(reader(Buffer.alloc(30, 'a')).text(30)).toHaveLength(30)
     expect(() => reader(Buffer.alloc(31, 'a')).text(31)).toThrow(DecodeError)

@@ -44,7 +44,7 @@ describe('versions of a field', () => {
     },
   )
 
-  it('puts it on the wire only where it belongs', () => {
+  it('encodes the field only in the versions that have it', () => {
     const value = { always: 1, old: 2 }
     expect(encoded(schema, value, 1)).toBe('0102')
     expect(encoded(schema, value, 4)).toBe('01ff')
@@ -62,7 +62,7 @@ describe('versions of a field', () => {
     expect(encoded(schema, { always: 1, late: -1 }, 2)).toBe('0100')
   })
 
-  it('has no version outside of the range, to encode or to decode', () => {
+  it('refuses to encode or decode a version outside the range', () => {
     for (const version of [0, 5, -1]) {
       expect(() => encoded(schema, { always: 1 }, version)).toThrow(EncodeError)
       expect(() => decoded(schema, '0102', version)).toThrow(DecodeError)
@@ -87,7 +87,7 @@ describe('null', () => {
   )
   const nothing = { name: null, data: null, list: null, inner: null }
 
-  it('has its form in each version', () => {
+  it('round-trips in flexible and non-flexible versions', () => {
     expect(encoded(schema, nothing, 1)).toBe('ffffffffffffffffffffff')
     expect(encoded(schema, nothing, 2)).toBe('000000ff00')
     expect(decoded(schema, 'ffffffffffffffffffffff', 1)).toEqual(nothing)
@@ -99,7 +99,7 @@ describe('null', () => {
     expect(() => decoded(schema, 'ffffffffffffffffffffff', 0)).toThrow(DecodeError)
   })
 
-  it('is refused where a type has none', () => {
+  it('is refused for a non-nullable type', () => {
     const strict = message(
       { name: 'Strict', versions: '0-1', flexible: '1+' },
       { name: string, list: array(string), data: bytes },
@@ -113,7 +113,7 @@ describe('null', () => {
     expect(decoded(strict, '01010100', 1)).toEqual({ name: '', list: [], data: Buffer.alloc(0) })
   })
 
-  it('leaves a present struct with its byte in front', () => {
+  it('is distinguished from a present struct by a marker byte', () => {
     const value = { name: 'a', data: Buffer.from([7]), list: [1, 2], inner: { x: 5 } }
     expect(encoded(schema, value, 2)).toBe(hex('026102070301020105 0000'))
     expect(decoded(schema, '0261020703010201050000', 2)).toEqual(value)
@@ -134,7 +134,7 @@ describe('tagged fields', () => {
   )
   const noLeader = { id: -1, epoch: 0 }
 
-  it('are left out when they have their defaults, told or not', () => {
+  it('are omitted when they have their default values, explicit or not', () => {
     expect(encoded(schema, { plain: 1 }, 2)).toBe('0100')
     expect(
       encoded(schema, { plain: 1, first: [], second: '', leader: { id: -1, epoch: 0 } }, 2),
@@ -151,7 +151,7 @@ describe('tagged fields', () => {
     })
   })
 
-  it('are found in any order, as Kafka finds them', () => {
+  it('are read in any order, as in Kafka', () => {
     expect(decoded(schema, hex('0102 05020262 0203020003'), 1)).toMatchObject({
       second: 'b',
       first: [3],
@@ -169,7 +169,7 @@ describe('tagged fields', () => {
     })
   })
 
-  it('are passed over when they are not known', () => {
+  it('are skipped when unknown', () => {
     expect(decoded(schema, hex('0102 0103aabbcc 05020262'), 1)).toMatchObject({ second: 'b' })
   })
 
@@ -202,7 +202,7 @@ describe('defaults', () => {
     },
   )
 
-  it('that are objects belong to one decoded message alone', () => {
+  it('that are objects are not shared between decoded messages', () => {
     const first = decoded(schema, '', 0)
     first.list.push(1)
     first.inner.names.push('x')

@@ -24,7 +24,7 @@ describe('primitives', () => {
     expect(written((w) => w.boolean(false))).toBe('00')
   })
 
-  it('writes int64 to the ends of what a number holds exactly, and as these what is further', () => {
+  it('writes int64 up to the limits of safe integers, and clamps larger values', () => {
     expect(written((w) => w.int64(Number.MAX_SAFE_INTEGER))).toBe('001fffffffffffff')
     expect(written((w) => w.int64(Number.MIN_SAFE_INTEGER))).toBe('ffe0000000000001')
     expect(written((w) => w.int64(-1))).toBe('ffffffffffffffff')
@@ -38,14 +38,14 @@ describe('primitives', () => {
     expect(written((w) => w.exactInt64(2n ** 63n - 1n))).toBe('7fffffffffffffff')
   })
 
-  it('refuses what is no whole number', () => {
+  it('refuses non-integers', () => {
     for (const value of [1.5, Number.NaN]) {
       expect(() => new Writer().int64(value)).toThrow(EncodeError)
       expect(() => new Writer().varlong(value)).toThrow(EncodeError)
     }
   })
 
-  it('writes varints as short as they go', () => {
+  it('writes varints in their shortest form', () => {
     expect(written((w) => w.unsignedVarint(127))).toBe('7f')
     expect(written((w) => w.unsignedVarint(128))).toBe('8001')
     expect(written((w) => w.unsignedVarint(4_294_967_295))).toBe('ffffffff0f')
@@ -73,7 +73,7 @@ describe('primitives', () => {
     expect(written((w) => w.length(0, true))).toBe('01')
   })
 
-  it('refuses a string that an int16 cannot measure, which compact form can', () => {
+  it('refuses a string length above int16, except in compact form', () => {
     expect(() => new Writer().stringLength(32_768, false)).toThrow(EncodeError)
     expect(written((w) => w.stringLength(32_767, false))).toBe('7fff')
     expect(written((w) => w.stringLength(32_768, true))).toBe('818002')
@@ -122,7 +122,7 @@ describe('the buffer', () => {
     expect(chunks[2]?.[0]).toBe(2)
   })
 
-  it('goes on after a reference, also when it grows then', () => {
+  it('keeps writing after a field kept by reference, even if it must grow', () => {
     const large = Buffer.alloc(2000, 1)
     const writer = new Writer(16)
     writer.int8(1)

@@ -34,7 +34,7 @@ describe('a quorum', () => {
     expect(hasQuorum(four, agree(a, b, d))).toBe(true)
   })
 
-  it('is never there without voters', () => {
+  it('is never reached without voters', () => {
     expect(hasQuorum(noVoters, () => true)).toBe(false)
     expect(quorumValue(noVoters, () => 7)).toBe(Number.NEGATIVE_INFINITY)
   })
@@ -53,7 +53,7 @@ describe('a quorum', () => {
     expect(membersOf(withLearners)).toEqual(new Set([a, b, c]))
   })
 
-  it('has reached what its slowest needed voter has', () => {
+  it('has the highest value that a majority of each voter set has reached', () => {
     const match = new Map([
       [a, 9],
       [b, 5],
@@ -66,7 +66,7 @@ describe('a quorum', () => {
   })
 })
 
-describe('a change', () => {
+describe('a membership change', () => {
   it('of voters is joint, and ends with the new ones alone', () => {
     const joint = change(three, { voters: [b, c, d], learners: [a, b] })
     expect(joint).toEqual({ voters: [b, c, d], outgoing: [a, b, c], learners: [a] })
@@ -83,11 +83,11 @@ describe('a change', () => {
     })
   })
 
-  it('to what is there already is none', () => {
+  it('to the current members is a no-op', () => {
     expect(change(three, { voters: [c, a, b, a], learners: [a] })).toBeNull()
   })
 
-  it('does not begin before the one before it has ended', () => {
+  it('cannot begin while the previous one is still joint', () => {
     expect(() => change({ ...three, outgoing: [a] }, { voters: [b], learners: [] })).toThrow(
       'broken invariant',
     )

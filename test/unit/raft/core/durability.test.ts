@@ -15,7 +15,7 @@ describe('durability', () => {
     expect(durability.durableIndex).toBe(9)
   })
 
-  it('does not take the end of an early write for that of a later one at the same place', () => {
+  it('does not count a truncated write for a later write at the same index', () => {
     const durability = new Durability(2)
     const first = durability.issue(4, false)
     durability.truncatedFrom(4)
@@ -26,7 +26,7 @@ describe('durability', () => {
     expect(durability.durableIndex).toBe(4)
   })
 
-  it('forgets what was durable when a truncation takes it back', () => {
+  it('lowers the durable index on a truncation', () => {
     const durability = new Durability(8)
     durability.truncatedFrom(5)
     expect(durability.durableIndex).toBe(4)
@@ -43,7 +43,7 @@ describe('durability', () => {
     expect(durability.durableIndex).toBe(20)
   })
 
-  it('lets a message wait for what it needs and no longer', () => {
+  it('makes a message wait only for the writes that it depends on', () => {
     const durability = new Durability(0)
     expect(durability.waitsFor('everything')).toBeUndefined()
     const ballot = durability.issue(0, true)
@@ -56,7 +56,7 @@ describe('durability', () => {
     expect(durability.waitsFor('everything')).toBe(entries)
   })
 
-  it('refuses the end of a write that nobody asked for', () => {
+  it('refuses the completion of a write that was never issued', () => {
     expect(() => new Durability(0).durable(1)).toThrow('broken invariant')
   })
 })

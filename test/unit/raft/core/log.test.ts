@@ -36,7 +36,7 @@ function snapshotAt(index: number, term: number): SnapshotDescriptor {
 }
 
 describe('a log', () => {
-  it('goes back to the quorum of before when a change is truncated', () => {
+  it('reverts to the previous configuration when a change is truncated', () => {
     const log = new RaftLog(restored())
     log.append(noop(1, 1))
     log.append(configuration(2, 1, 'a', 'b'))
@@ -47,7 +47,7 @@ describe('a log', () => {
     expect(log.configurationAt(1)).toEqual(quorum('a'))
   })
 
-  it('never truncates what is committed, and never loses its place', () => {
+  it('refuses to truncate committed entries, and invalid commits or appends', () => {
     const log = new RaftLog(restored({ entries: [noop(1, 1), noop(2, 1)] }))
     log.commitTo(1)
     expect(() => log.truncateFrom(1)).toThrow('broken invariant')
@@ -57,7 +57,7 @@ describe('a log', () => {
     expect(() => log.append(noop(3, 0))).toThrow('broken invariant')
   })
 
-  it('names each entry to one persist, and again after a truncation', () => {
+  it('returns each entry for persisting once, and its replacement after a truncation', () => {
     const log = new RaftLog(restored())
     log.append(noop(1, 1))
     log.append(noop(2, 1))
@@ -68,7 +68,7 @@ describe('a log', () => {
     expect(log.takeDirty()).toEqual([noop(2, 2)])
   })
 
-  it('forgets entries that a snapshot includes and keeps the term before the rest', () => {
+  it('compacts entries covered by a snapshot, and keeps the last compacted term', () => {
     const entries = [noop(1, 1), configuration(2, 1, 'a', 'b'), noop(3, 2), noop(4, 2)]
     const log = new RaftLog(restored({ entries }))
     log.commitTo(4)
@@ -83,7 +83,7 @@ describe('a log', () => {
     expect(() => log.slice(3, 1)).toThrow('broken invariant')
   })
 
-  it('keeps its quorum when what is forgotten lies before the snapshot of a start', () => {
+  it('keeps its configurations when compacted to before the restored snapshot', () => {
     const log = new RaftLog(
       restored({
         snapshot: snapshotAt(3, 1),
@@ -96,7 +96,7 @@ describe('a log', () => {
     expect(log.configurationAt(4)).toEqual(quorum('a', 'b', 'c'))
   })
 
-  it('becomes the snapshot that takes its place', () => {
+  it('resets to an installed snapshot, and refuses an older one', () => {
     const log = new RaftLog(restored({ entries: [noop(1, 1), noop(2, 1)] }))
     log.reset(snapshotAt(9, 3))
     expect(log.last).toEqual({ index: 9, term: 3 })
@@ -108,7 +108,7 @@ describe('a log', () => {
     expect(() => log.reset(snapshotAt(8, 3))).toThrow('broken invariant')
   })
 
-  it('refuses to start from what does not fit together', () => {
+  it('refuses an inconsistent restored state', () => {
     const gap = restored({ entries: [noop(2, 1)] })
     expect(() => new RaftLog(gap)).toThrow('entry 2 follows 0')
     const short = restored({ entries: [noop(1, 1)], commit: 2 })
@@ -117,7 +117,7 @@ describe('a log', () => {
     expect(() => new RaftLog(besides)).toThrow('the log goes through its snapshot')
   })
 
-  it('bounds what it hands out, but to one entry at the least', () => {
+  it('limits a slice by bytes, but returns at least one entry', () => {
     const data = Buffer.alloc(100)
     const entries = [1, 2, 3].map((index): Entry => ({ type: 'data', index, term: 1, data }))
     const log = new RaftLog(restored({ entries }))

@@ -62,14 +62,14 @@ function silenceUntilItStands(voter: Voter, fromMs: number): number {
   }
 }
 
-describe('a leader that stood still', () => {
-  it('does not hold its own stall against its followers', () => {
+describe('a leader that stalled', () => {
+  it('does not step down because of its own stall', () => {
     const voter = makeLeader(0)
     voter.step(3_000, { type: 'tick' })
     expect(voter.status.role).toBe('leader')
   })
 
-  it('steps down when they stay silent', () => {
+  it('steps down if its followers stay silent afterwards', () => {
     const voter = makeLeader(0)
     voter.step(3_000, { type: 'tick' })
     const endMs = 3_000 + electionTimeoutMinMs + heartbeatMs
@@ -116,13 +116,13 @@ describe('a leader whose disk', () => {
     expect(steppedDownMs).toBeLessThan(5 * electionTimeoutMaxMs)
   })
 
-  it.each([200, 500, 2_000])('takes %i ms for a write leads on', (writeMs) => {
+  it.each([200, 500, 2_000])('takes %i ms per write stays leader', (writeMs) => {
     const voter = makeLeader(0)
     expect(leadOnDisk(voter, writeMs, 60_000)).toBeNull()
     expect(voter.status.applied).toBeLessThan(voter.status.commit)
   })
 
-  it('hangs leads on where nobody else could', () => {
+  it('hangs stays leader if it is the only voter', () => {
     const voter = makeVoter([self])
     const [persist] = voter.step(0, { type: 'tick' }).filter(({ type }) => type === 'persist')
     if (persist?.type !== 'persist') throw new Error('it votes for itself')
@@ -131,8 +131,8 @@ describe('a leader whose disk', () => {
   })
 })
 
-describe('a follower that stood still', () => {
-  it('lets what waits in its sockets be read before it stands', () => {
+describe('a follower that stalled', () => {
+  it('waits for queued messages to be read before it starts an election', () => {
     const voter = makeVoter()
     heartbeat(voter, 0)
     voter.step(5_000, { type: 'tick' })
@@ -141,7 +141,7 @@ describe('a follower that stood still', () => {
     expect(voter.nextDeadlineMs).toBeLessThanOrEqual(5_000 + electionTimeoutMinMs)
   })
 
-  it('stands at last, however late it always is', () => {
+  it('eventually starts an election, even if its timers are always late', () => {
     const voter = makeVoter()
     heartbeat(voter, 0)
     voter.step(2_000, { type: 'tick' })
@@ -150,8 +150,8 @@ describe('a follower that stood still', () => {
   })
 })
 
-describe('a follower of a leader that has been late', () => {
-  it('waits longer than one of a leader that never was', () => {
+describe('a follower whose leader has sent late heartbeats', () => {
+  it('waits twice as long before an election as one with a punctual leader', () => {
     const [calm, busy] = [makeVoter(), makeVoter()]
     for (let ms = 0; ms <= 1_000; ms += heartbeatMs) heartbeat(calm, ms)
     for (const ms of [0, 80, 160, 500, 580, 660, 1_000]) heartbeat(busy, ms)
@@ -160,7 +160,7 @@ describe('a follower of a leader that has been late', () => {
     expect(silenceUntilItStands(busy, 1_000)).toBe(2 * calmMs)
   })
 
-  it('grants nobody a vote meanwhile', () => {
+  it('grants no pre-vote during the longer timeout', () => {
     const voter = makeVoter()
     for (const ms of [0, 350]) heartbeat(voter, ms)
     const message = {
@@ -176,7 +176,7 @@ describe('a follower of a leader that has been late', () => {
     expect(answer(350 + 2 * electionTimeoutMinMs)).toMatchObject([{ message: { granted: true } }])
   })
 
-  it('forgets how late it was after a while, and never waits more than twice as long', () => {
+  it('at most doubles its timeout, and returns to the normal one after a while', () => {
     const patience = new Patience(options)
     expect(patience.factor(0)).toBe(1)
     patience.silenceEnded(1_000, 10_000)

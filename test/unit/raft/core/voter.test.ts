@@ -72,7 +72,7 @@ function appendsTo(to: VoterId, effects: readonly Effect[]) {
 }
 
 describe('a leader', () => {
-  it('has no more appends under way than it may, and goes on when they are answered', () => {
+  it('limits the appends in flight, and sends more when they are acknowledged', () => {
     const harness = new Harness({ inflightAppendsMax: 2 })
     harness.lead()
     const sent = [1, 2, 3, 4].map(
@@ -83,14 +83,14 @@ describe('a leader', () => {
     expect(appendsTo(other, more).flatMap(({ entries }) => entries)).toHaveLength(2)
   })
 
-  it('has no more bytes under way than it may', () => {
+  it('limits the bytes in flight', () => {
     const harness = new Harness({ inflightBytesMax: 1_000, appendBytesMax: 600 })
     harness.lead()
     const effects = harness.propose(...Array.from({ length: 10 }, () => Buffer.alloc(500)))
     expect(appendsTo(other, effects).map(({ entries }) => entries.length)).toEqual([1, 1])
   })
 
-  it('puts what comes together into one persist and one append', () => {
+  it('batches simultaneous proposals into one persist and one append', () => {
     const harness = new Harness()
     harness.lead()
     const inputs = [1, 2, 3].map(
@@ -121,7 +121,7 @@ describe('a leader', () => {
     expect(types()).toContain('proposed')
   })
 
-  it('takes one proposal that is larger than what may be uncommitted, when nothing else is', () => {
+  it('accepts a proposal above the uncommitted limit if nothing else is uncommitted', () => {
     const harness = new Harness({ uncommittedBytesMax: 100 })
     harness.lead()
     expect(harness.propose(Buffer.alloc(500)).map(({ type }) => type)).toContain('proposed')
@@ -136,7 +136,7 @@ describe('a leader', () => {
     ])
   })
 
-  it('refuses more reads than it may hold', () => {
+  it('refuses reads beyond pendingReadsMax', () => {
     const harness = new Harness({ pendingReadsMax: 1 })
     harness.lead()
     harness.step({ type: 'read', requestId: 1 })
@@ -145,7 +145,7 @@ describe('a leader', () => {
     ])
   })
 
-  it('stops when a follower claims more than there is: something is badly wrong', () => {
+  it('throws when a follower acknowledges an index beyond the log', () => {
     const harness = new Harness()
     harness.lead()
     expect(() => harness.receive(other, { type: 'appended', term: 1, matchIndex: 99 })).toThrow(
@@ -153,7 +153,7 @@ describe('a leader', () => {
     )
   })
 
-  it('stops when another leads the same term', () => {
+  it('throws when another voter leads the same term', () => {
     const harness = new Harness()
     harness.lead()
     const heartbeat = { type: 'heartbeat', term: 1, commit: 0, round: 1 } as const
@@ -162,7 +162,7 @@ describe('a leader', () => {
 })
 
 describe('a voter', () => {
-  it('is not moved by a clock that goes back', () => {
+  it('is not affected by a clock that goes back', () => {
     const harness = new Harness()
     harness.nowMs = 10_000
     harness.lead()
@@ -172,7 +172,7 @@ describe('a voter', () => {
     expect(harness.voter.nextDeadlineMs).toBeGreaterThan(10_000)
   })
 
-  it('follows after a restart what it led before, and stands in a later term', () => {
+  it('restarts as a follower after leading, and campaigns in a later term', () => {
     const harness = new Harness(
       {},
       {
@@ -186,7 +186,7 @@ describe('a voter', () => {
     expect(harness.voter.status.term).toBe(5)
   })
 
-  it('asks for votes when its own is on disk, and counts it then', () => {
+  it('requests votes only after its own vote is on disk', () => {
     const harness = new Harness()
     harness.step({ type: 'campaign' })
     const granted = { type: 'vote', term: 1, preVote: true, granted: true } as const
@@ -198,7 +198,7 @@ describe('a voter', () => {
     for (const send of sends) expect(send.after).toBe(persist?.token)
   })
 
-  it('knows as a leader whom it followed before, and forgets it with its office', () => {
+  it('remembers the previous leader while it leads, and forgets it on stepping down', () => {
     const harness = new Harness()
     harness.nowMs = 100
     harness.receive(third, { type: 'heartbeat', term: 0, round: 1, commit: 0 })
@@ -209,7 +209,7 @@ describe('a voter', () => {
     expect(harness.voter.status.followed).toBeNull()
   })
 
-  it('has nothing to take a snapshot of before it has heard of a quorum', () => {
+  it('describes no snapshot before it knows a configuration', () => {
     const harness = new Harness(
       {},
       {

@@ -53,7 +53,7 @@ describe('file storage', () => {
     })
   })
 
-  it('finds again what was written, whatever the power takes', async () => {
+  it('recovers persisted state after a power failure', async () => {
     const directory = await written()
     directory.crash(nothing)
     const { state, damage } = await open(directory)
@@ -63,7 +63,7 @@ describe('file storage', () => {
     expect(state.commit).toBe(4)
   })
 
-  it('keeps apart from a process that it was taken from, and that finishes a write', async () => {
+  it('is not corrupted by a late write from the previous process', async () => {
     const directory = await written()
     const names = directory.names.filter((name) => name.endsWith('.log'))
     const files = await Promise.all(names.map((name) => directory.open(name)))
@@ -91,7 +91,7 @@ describe('file storage', () => {
     expect((await open(directory)).state.entries).toEqual(entries)
   })
 
-  it('takes entries at an index that is there for the new ones', async () => {
+  it('replaces existing entries from the truncation index', async () => {
     const directory = await written()
     const { storage } = await open(directory)
     await storage.persist([
@@ -109,7 +109,7 @@ describe('file storage', () => {
     expect(directory.operations - before).toBe(2)
   })
 
-  it('goes on in new segments, and forgets the oldest by whole ones', async () => {
+  it('rolls segments, and compacts by deleting whole segments', async () => {
     const directory = new MemoryDirectory()
     const { storage } = await open(directory, 200)
     await storage.persist([persist({ ...ballot(1) })])
@@ -129,7 +129,7 @@ describe('file storage', () => {
     expect(state.snapshot?.index).toBe(15)
   })
 
-  it('rewrites entries of an earlier segment, and forgets the earlier one all the same', async () => {
+  it('overwrites entries of an earlier segment, and still compacts afterwards', async () => {
     const directory = new MemoryDirectory()
     const { storage } = await open(directory, 150)
     await storage.persist([persist({ ...ballot(1) })])
@@ -162,7 +162,7 @@ describe('file storage', () => {
     expect(await storage.readSnapshot(next, 0, 1)).toEqual(Buffer.alloc(0))
   })
 
-  it('receives a snapshot in chunks and puts it in the place of the log', async () => {
+  it('receives a snapshot in chunks and replaces the log with it', async () => {
     const from = await open(await written())
     const point = { index: 5, term: 2, configuration: quorum }
     const snapshot = await from.storage.writeSnapshot(point, [Buffer.from('0123456789')])
@@ -186,7 +186,7 @@ describe('file storage', () => {
     expect(state.entries).toEqual([data(6, 2)])
   })
 
-  it('does not install a snapshot that came with an error in it', async () => {
+  it('does not install a received snapshot with a wrong checksum', async () => {
     const { storage } = await open(await written())
     const snapshot = { index: 9, term: 2, configuration: quorum, sizeBytes: 3, checksum: 1 }
     const written3 = await storage.receiveSnapshot(snapshot, 0, Buffer.from('abc'), true)
@@ -194,7 +194,7 @@ describe('file storage', () => {
     await expect(storage.persist([persist({ snapshot })])).rejects.toThrow('broken invariant')
   })
 
-  it('says that a sync has failed, and not that anything was written', async () => {
+  it('rejects a persist whose sync fails', async () => {
     const directory = await written()
     const { storage } = await open(directory)
     directory.failsSync = true
@@ -202,7 +202,7 @@ describe('file storage', () => {
   })
 })
 
-describe('what a full disk had no room for', () => {
+describe('a write that fails on a full disk', () => {
   const bytes = Buffer.from('0123456789')
   const point = { index: 9, term: 2, configuration: quorum }
   const snapshot = { ...point, sizeBytes: bytes.length, checksum: crc32(bytes) }
@@ -247,7 +247,7 @@ describe('what a full disk had no room for', () => {
     }
   })
 
-  it.each(Object.entries(groups))('is not missed at the next start: %s', async (_, { group }) => {
+  it.each(Object.entries(groups))('is not damage at the next start: %s', async (_, { group }) => {
     for (let roomBytes = 0; ; roomBytes += 10) {
       const { directory, storage, error } = await fill(group, roomBytes)
       if (error === null) return expect(roomBytes).toBeGreaterThan(50)
@@ -256,7 +256,7 @@ describe('what a full disk had no room for', () => {
     }
   })
 
-  it('installs a received snapshot whose rename had no room at first', async () => {
+  it('can be retried if it was the rename of a received snapshot', async () => {
     const directory = new MemoryDirectory()
     const { storage } = await open(directory)
     await storage.persist([persist({ ...ballot(2) })])
@@ -268,7 +268,7 @@ describe('what a full disk had no room for', () => {
     expect((await open(directory)).state).toMatchObject({ snapshot })
   })
 
-  it('leaves no part of it behind what is written in its place', async () => {
+  it('leaves no partial data after the write that replaces it', async () => {
     const directory = new MemoryDirectory()
     const { storage } = await open(directory, 100)
     await storage.persist([persist({ ...ballot(2), entries: [data(1, 1)] })])
@@ -288,7 +288,7 @@ describe('what a full disk had no room for', () => {
 })
 
 describe('a damaged file', () => {
-  it('in the middle of the log ends it there, and says so at every start until it is noted', async () => {
+  it('truncates the log there, and is reported at each start until recorded', async () => {
     const directory = await written()
     directory.flipBit('0000000000000001.log', 200)
     for (let start = 0; start < 2; start++) {
@@ -307,14 +307,14 @@ describe('a damaged file', () => {
     expect(directory.names).toContain('0000000000000001.log.damaged')
   })
 
-  it('is not repaired before the voter has noted it', async () => {
+  it('is not repaired before the voter has recorded the damage', async () => {
     const directory = await written()
     directory.flipBit('0000000000000001.log', 200)
     const { storage } = await open(directory)
     await expect(storage.persist([persist({ entries: [] })])).rejects.toThrow('notes first')
   })
 
-  it('at the very end is told from a torn write by the mark behind it', async () => {
+  it("at the log's end is told from a torn write by the mark that follows", async () => {
     const directory = await written()
     const { storage } = await open(directory)
     await storage.persist([persist({ entries: [data(6, 2)] })])
@@ -326,14 +326,14 @@ describe('a damaged file', () => {
     expect(state.entries).toHaveLength(5)
   })
 
-  it('that was cut short after a clean stop is missed', async () => {
+  it('that was truncated after a clean stop is detected', async () => {
     const directory = await written()
     directory.truncate('0000000000000001.log', 150)
     const { damage } = await open(directory)
     expect(damage).toContain('ended at 5 when it was closed')
   })
 
-  it('of the hard state is mended from its copy', async () => {
+  it('of the hard state is repaired from its copy', async () => {
     for (const name of ['hard-state', 'hard-state.copy']) {
       const directory = await written()
       directory.flipBit(name, 30)
@@ -344,7 +344,7 @@ describe('a damaged file', () => {
     }
   })
 
-  it('of the hard state in both copies keeps the voter away', async () => {
+  it('of the hard state in both copies prevents the voter from starting', async () => {
     const directory = await written()
     for (const name of ['hard-state', 'hard-state.copy']) directory.flipBit(name, 30)
     await expect(open(directory)).rejects.toThrow('cannot be read')
@@ -361,7 +361,7 @@ describe('a damaged file', () => {
     expect(state).toMatchObject({ damaged: true, entries: [] })
   })
 
-  it('with the only snapshot of a compacted log leaves nothing', async () => {
+  it('with the only snapshot of a compacted log leaves an empty log', async () => {
     const directory = new MemoryDirectory()
     const { storage } = await open(directory, 100)
     await storage.persist([persist({ ...ballot(1) })])

@@ -73,7 +73,7 @@ describe('a voter on real files', () => {
     await third.node.close()
   })
 
-  it('leads without waiting for an election timeout: nobody else could', async () => {
+  it('leads without waiting for an election timeout if it is the only voter', async () => {
     const hour = { electionTimeoutMinMs: 3_600_000, electionTimeoutMaxMs: 7_200_000 }
     const { node, texts } = await startSole({ ...defaultRaftOptions, ...hour })
     await node.propose([Buffer.from('a')])
@@ -83,7 +83,7 @@ describe('a voter on real files', () => {
 })
 
 describe('a directory', () => {
-  it('reads what is there, and no more', async () => {
+  it('creates, writes, reads, truncates, renames and removes a file', async () => {
     const directory = new NodeRaftDirectory(join(path, 'made'))
     expect(await directory.list()).toEqual([])
     const file = await directory.create('x')
@@ -100,7 +100,7 @@ describe('a directory', () => {
     expect(await directory.list()).toEqual([])
   })
 
-  it('replaces a file that is made anew', async () => {
+  it('empties an existing file on create', async () => {
     await writeFile(join(path, 'x'), 'old')
     const file = await new NodeRaftDirectory(path).create('x')
     expect((await file.read(0, 10)).length).toBe(0)

@@ -23,7 +23,7 @@ function followers(): Member[] {
 }
 
 describe('a quorum of drivers', () => {
-  it('commits what the leader is given, and applies it everywhere', async () => {
+  it('commits proposals to the leader, and applies them on every voter', async () => {
     const leader = await startCluster(3)
     await cluster.propose(leader, 'a', 'b')
     expect(leader.texts).toEqual(['a', 'b'])
@@ -31,7 +31,7 @@ describe('a quorum of drivers', () => {
     await cluster.untilAllHave(['a', 'b', 'c'])
   })
 
-  it('refers to the leader', async () => {
+  it('refuses proposals and reads on a follower with NotLeaderError', async () => {
     const leader = await startCluster(3)
     const [follower] = followers()
     if (follower === undefined) throw new Error('there is a follower')
@@ -42,7 +42,7 @@ describe('a quorum of drivers', () => {
     expect(read).toMatchObject({ status: 'rejected', reason: { name: 'NotLeaderError' } })
   })
 
-  it('writes what comes together with one sync', async () => {
+  it('batches concurrent proposals into few disk operations', async () => {
     const leader = await startCluster(3)
     const before = leader.directory.operations
     const texts = Array.from({ length: 50 }, (_, at) => `${at}`)
@@ -51,7 +51,7 @@ describe('a quorum of drivers', () => {
     expect(leader.directory.operations - before).toBeLessThan(20)
   })
 
-  it('goes on without its leader, which finds everything when it is back', async () => {
+  it('elects a new leader after a crash, and the old one catches up on restart', async () => {
     const first = await startCluster(3)
     await cluster.propose(first, 'a')
     cluster.crash(first)
@@ -71,7 +71,7 @@ describe('a quorum of drivers', () => {
     await cluster.untilAllHave(['a', 'b', 'c'])
   })
 
-  it('says what became of a proposal that a leader took with it', async () => {
+  it('fails the proposal of an isolated leader with LostLeadershipError', async () => {
     const leader = await startCluster(3)
     cluster.isolate(leader)
     const lost = cluster.settled(leader.running.propose([Buffer.from('lost')]))
@@ -91,7 +91,7 @@ describe('a quorum of drivers', () => {
     expect(current.status).toBe('fulfilled')
   })
 
-  it('answers reads at what is applied', async () => {
+  it('answers a read with the applied index', async () => {
     const leader = await startCluster(3)
     await cluster.propose(leader, 'a')
     const result = await cluster.settled(leader.running.read())
@@ -111,7 +111,7 @@ describe('a quorum of drivers', () => {
 })
 
 describe('the quorum', () => {
-  it('grows, and goes on without one of its founders', async () => {
+  it('grows, and keeps working after its founding voter is removed', async () => {
     const leader = await startCluster(1)
     for (const text of ['a', 'b']) await cluster.propose(leader, text)
     const newcomers = [cluster.addMember(), cluster.addMember()]
@@ -142,7 +142,7 @@ describe('a snapshot', () => {
     }
   }
 
-  it('frees the log, and is what a start begins with', async () => {
+  it('lets the log be compacted, and is restored at a restart', async () => {
     const leader = await startCluster(3, { segmentBytesMax: 500 })
     const texts = Array.from({ length: 40 }, (_, at) => `text ${at}`)
     for (const text of texts) await cluster.propose(leader, text)
@@ -169,7 +169,7 @@ describe('a snapshot', () => {
     expect(only.texts).toEqual(['a'])
   })
 
-  it('brings a voter up to date that the log cannot', async () => {
+  it('catches up a voter whose missing entries were compacted', async () => {
     const leader = await startCluster(3)
     const [behind] = followers()
     if (behind === undefined) throw new Error('there is a follower')
@@ -217,7 +217,7 @@ describe('a snapshot', () => {
     expect(behind.faults).toEqual([])
   })
 
-  it('is not taken of what is in one already', async () => {
+  it('is not taken twice at the same index', async () => {
     const leader = await startCluster(1)
     await cluster.propose(leader, 'a')
     const take = () => leader.running.takeSnapshot(leader.appliedIndex, [Buffer.from('["a"]')])
@@ -264,7 +264,7 @@ describe('a voter', () => {
     await proposal
   })
 
-  it('whose disk hangs stops leading, and has all when the disk goes on', async () => {
+  it('whose disk hangs stops leading, and catches up when the disk recovers', async () => {
     const leader = await startCluster(3)
     const disk = Promise.withResolvers<void>()
     leader.directory.busy = disk.promise
@@ -280,7 +280,7 @@ describe('a voter', () => {
   })
 
   it.each(['leader', 'follower'])(
-    'whose disk hangs as a %s does not hoard answers',
+    'whose disk hangs as a %s does not pile up responses',
     async (role) => {
       const first = await startCluster(3)
       const hanging = role === 'leader' ? first : followers()[0]
@@ -305,7 +305,7 @@ describe('a voter', () => {
     },
   )
 
-  it('whose disk is full stops leading though nobody can take over at once', async () => {
+  it('whose disk is full stops leading even if the first transfer fails', async () => {
     const leader = await startCluster(3)
     const others = followers()
     const disks = Promise.withResolvers<void>()
@@ -321,7 +321,7 @@ describe('a voter', () => {
     leader.directory.roomBytes = Number.POSITIVE_INFINITY
   })
 
-  it('that is the only one commits when there is room again, and is not confused by a kill', async () => {
+  it('that is alone commits once its disk has room, and restarts after a full disk', async () => {
     const only = await startCluster(1)
     await cluster.propose(only, 'before')
     only.directory.roomBytes = 70
@@ -343,7 +343,7 @@ describe('a voter', () => {
     expect(only.texts).toEqual(['before', 'y'.repeat(100)])
   })
 
-  it('whose log is damaged says so, heals from its peers, and votes again', async () => {
+  it('whose log is damaged reports it, recovers from its peers, and votes again', async () => {
     const first = await startCluster(3)
     const texts = Array.from({ length: 10 }, (_, at) => `text ${at}`)
     for (const text of texts) await cluster.propose(first, text)
@@ -375,7 +375,7 @@ describe('a voter', () => {
     )
   })
 
-  it('stops when its listener fails, rather than go on with half a state', async () => {
+  it('stops when its listener throws, rather than run on partial state', async () => {
     const leader = await startCluster(1)
     leader.texts.push = () => {
       throw new Error('no')
@@ -385,7 +385,7 @@ describe('a voter', () => {
     expect(leader.faults.map(String)).toEqual(['Error: no'])
   })
 
-  it('closes once, and answers what is asked after that', async () => {
+  it('can be closed twice, and rejects reads afterwards', async () => {
     const leader = await startCluster(1)
     await Promise.all([leader.running.close(), leader.running.close()])
     await expect(leader.running.read()).rejects.toThrow('the voter has stopped')

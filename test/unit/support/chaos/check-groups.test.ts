@@ -29,7 +29,7 @@ function kinds(...happenings: Happening[]): string[] {
 
 const pause = Array.from({ length: 10 }, () => left(99))
 
-describe('a sound history of a group', () => {
+describe('a valid group history', () => {
   it('passes', () => {
     expect(
       kinds(
@@ -57,14 +57,14 @@ describe('a sound history of a group', () => {
   })
 })
 
-describe('of groups is found', () => {
-  it('a member that begins before what was committed', () => {
+describe('the group checker finds', () => {
+  it('a member that starts before the committed offset', () => {
     expect(
       kinds(owns(1), ...read(1, 0, 1), commits(1, 2), givesUp(1), owns(2), ...read(2, 1)),
     ).toEqual(['committed offset went back'])
   })
 
-  it('a member that begins beyond what anybody has read', () => {
+  it('a member that starts beyond the last offset read', () => {
     expect(kinds(owns(1), ...read(1, 0, 1), givesUp(1), owns(2), ...read(2, 3))).toEqual([
       'poll skipped',
     ])
@@ -75,7 +75,7 @@ describe('of groups is found', () => {
     expect(kinds(owns(1), ...read(1, 0, 1, 1))).toEqual(['poll went back'])
   })
 
-  it('two members whose commits are taken', () => {
+  it('two members whose commits for one partition are accepted', () => {
     expect(kinds(owns(1), ...read(1, 0), owns(2), ...pause, commits(1, 1))).toEqual(['two owners'])
   })
 })

@@ -50,7 +50,7 @@ const committed = [begins(0, 0, 1), ending(0), ended(0, 'committed')]
 const aborted = [begins(1, 0), ended(1, 'aborted')]
 const unknown = [begins(2, 0, 1), ending(2), ended(2, 'unknown')]
 
-describe('a sound history of transactions', () => {
+describe('a valid transaction history', () => {
   it('passes', () => {
     expect(
       kinds(
@@ -66,7 +66,7 @@ describe('a sound history of transactions', () => {
     ).toEqual([])
   })
 
-  it('may lack a transaction whose end nobody knows, whole and with its offset', () => {
+  it('may lack both the records and the offset of a transaction with unknown outcome', () => {
     expect(
       kinds(
         ...committed,
@@ -78,14 +78,14 @@ describe('a sound history of transactions', () => {
     ).toEqual([])
   })
 
-  it('may show a transaction as soon as its end was asked for', () => {
+  it('may show a transaction as soon as its commit was requested', () => {
     expect(kinds(begins(0, 0), ending(0), read(0, ...whole(0, 0)), ended(0, 'committed'))).toEqual(
       [],
     )
   })
 })
 
-describe('of transactions is found', () => {
+describe('the transaction checker finds', () => {
   it('an aborted record that was read', () => {
     expect(kinds(...aborted, read(0, ...whole(1, 0)))).toEqual(['aborted read'])
   })
@@ -100,7 +100,7 @@ describe('of transactions is found', () => {
     expect(kinds(...committed, final(0, ...whole(0, 0)), final(1))).toEqual(['lost'])
   })
 
-  it('a transaction of which a part is there', () => {
+  it('a partly visible transaction', () => {
     expect(kinds(...unknown, final(0, ...whole(2, 0)), final(1))).toEqual(['torn transaction'])
   })
 
@@ -132,7 +132,7 @@ describe('of transactions is found', () => {
     ).toEqual([apart])
   })
 
-  it('a transaction that holds its readers back for ever', () => {
+  it('a hanging transaction', () => {
     expect(kinds(...committed, { type: 'hanging', partition: 0, detail: '' })).toEqual([
       'hanging transaction',
     ])

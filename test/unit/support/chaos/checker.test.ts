@@ -66,7 +66,7 @@ const log: SeenRecord[] = [
 ]
 const writes = [sent(0, 3), acked(0, 0, 3)]
 
-describe('a sound history', () => {
+describe('a valid history', () => {
   it('passes', () => {
     expect(
       kinds(
@@ -82,7 +82,7 @@ describe('a sound history', () => {
     ).toEqual([])
   })
 
-  it('may hold what was never acknowledged nor refused', () => {
+  it('may contain or lack a record that was neither acknowledged nor refused', () => {
     expect(kinds(...writes, sent(3), final([...log, [3, 'p:3']]))).toEqual([])
     expect(kinds(...writes, sent(3), final(log))).toEqual([])
   })
@@ -97,15 +97,15 @@ describe('a sound history', () => {
     ).toEqual([])
   })
 
-  it('may begin further back after a rebalance', () => {
+  it('may have a consumer reread records after a rebalance', () => {
     expect(kinds(...writes, polled(log), polled(log, 2), final(log))).toEqual([])
   })
 
-  it('may miss in a copy what retention took from its front', () => {
+  it('may have a replica lack records that retention deleted', () => {
     expect(kinds(...writes, final(log), final(log.slice(1), 'node 2', 1))).toEqual([])
   })
 
-  it('may have an old leader answer with what it knows', () => {
+  it('may have an old leader report a stale high watermark', () => {
     expect(kinds(watermark(5, 2), watermark(3, 1), watermark(6, 2))).toEqual([])
   })
 })
@@ -171,11 +171,11 @@ describe('the checker finds', () => {
     expect(kinds(sent(0, 3), polled(log), final(log.slice(0, 2)))).toEqual(['vanished'])
   })
 
-  it('a record that nobody sent', () => {
+  it('a record that was never sent', () => {
     expect(kinds(...writes, final([...log, [3, 'ghost:0']]))).toEqual(['phantom'])
   })
 
-  it('a record that was refused for certain', () => {
+  it('a record in the log that was definitely refused', () => {
     const refused: Happening = {
       type: 'failed',
       producer: 'p',
@@ -215,7 +215,7 @@ describe('the checker finds', () => {
     expect(kinds(watermark(5, 1), watermark(4, 2))).toEqual(['high watermark went back'])
   })
 
-  it('what a client was told and should not have been', () => {
+  it('an error that a client should not have received', () => {
     expect(kinds({ type: 'complaint', partition: 0, detail: 'OFFSET_OUT_OF_RANGE' })).toEqual([
       'complaint',
     ])
@@ -229,7 +229,7 @@ describe('the checker finds', () => {
     ])
   })
 
-  it('a partition that acknowledges nothing after a heal', () => {
+  it('a partition that acknowledges nothing after a fault is healed', () => {
     const fault: Happening = { type: 'fault', fault: 'kill', phase: 'healed', detail: '' }
     const events = history(fault, sent(0))
     const late = (atMs: number) => ({ ...acked(0, 0), atMs }) as HistoryEvent

@@ -32,7 +32,7 @@ const committed = (atMs: number, offset: number): GroupEvent => ({
   offset,
 })
 
-it('finds nothing wrong with partitions that are handed on', () => {
+it('accepts partitions that are handed over between members', () => {
   const history = [
     assigned('a', 1, 0, 1),
     consumed(2, 0, 9),
@@ -49,12 +49,12 @@ it('finds nothing wrong with partitions that are handed on', () => {
   expect(wrongWith(history)).toEqual([])
 })
 
-it('finds a partition with two owners, also when they are heard of out of order', () => {
+it('finds a partition with two owners, even if the events arrive out of order', () => {
   const history = [assigned('b', 5, 0), assigned('a', 1, 0), revoked('a', 6, 0)]
   expect(wrongWith(history)).toEqual(['partition 0 was given to b while a had it, at 5 for 1 ms'])
 })
 
-it('finds a partition that was given on before its killed owner was gone', () => {
+it('finds a partition that was reassigned before its killed owner was gone', () => {
   expect(wrongWith([assigned('a', 1, 0), assigned('b', 2, 0), gone('a', 3)])).toHaveLength(1)
 })
 
@@ -64,7 +64,7 @@ it('finds a committed offset that goes back', () => {
   ])
 })
 
-it('finds offsets that nobody read', () => {
+it('finds skipped offsets', () => {
   expect(wrongWith([consumed(1, 0, 9), consumed(2, 11, 12)])).toEqual([
     'partition 0: a read on at 11 where the group had come to 10, at 2',
   ])

@@ -24,7 +24,7 @@ function faultsOf(...indexes: number[]): string[] {
   return faultsOfCompacted('state', log, writer)
 }
 
-it('finds nothing, whichever partition is read first', () => {
+it('finds no fault, whichever partition is read first', () => {
   expect(faultsOf(1, 2)).toEqual([])
   expect(faultsOf(2, 0, 1)).toEqual([])
 })

@@ -46,7 +46,7 @@ describe('assertSameRecords', () => {
       /other bytes/,
     ],
     [
-      'a stranger',
+      'a record that was never produced',
       (records) => records.push({ ...at(records, 0), key: 'e', offset: 5 }),
       /never produced/,
     ],

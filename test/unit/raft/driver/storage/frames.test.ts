@@ -18,14 +18,14 @@ const header = encodeHeader({ sequence: 1, base: { index: 0, term: 0 }, resets: 
 const mark = (durableBytes: number) =>
   Buffer.concat(encodeMark({ index: 1, term: 1 }, 0, durableBytes))
 
-it('was durable where a later frame says so, and torn otherwise', () => {
+it('a bad tail counts as durable if a later frame says so, and as torn otherwise', () => {
   const torn = Buffer.alloc(100, 'x')
   expect(wasDurable(Buffer.concat([header, torn, mark(60)]), headerBytes)).toBe(true)
   expect(wasDurable(Buffer.concat([header, torn, mark(30)]), headerBytes)).toBe(false)
   expect(wasDurable(Buffer.concat([header, torn]), headerBytes)).toBe(false)
 })
 
-it('is damage where it begins a hundred thousand frames, which are not all looked at', () => {
+it('a tail with 100,000 frame starts counts as damage, without checksumming them all', () => {
   const beginning = Buffer.alloc(12)
   beginning.write('SRF1')
   beginning.writeUInt32BE(500_000, 4)
