@@ -1,6 +1,6 @@
 // A disk in memory with fault injection: an operation can fail, complete partially, or be the last
 // before a crash. After a crash the disk has the state that a process kill or a power loss would
-// leave. Directory entries become durable in operation order, and only syncDirectory guarantees it.
+// leave. Only syncDirectory guarantees that directory entries are durable.
 
 import { dirname } from 'node:path'
 import { DirectoryLockedError } from '@samsa/broker/disk/directory-lock'
@@ -87,16 +87,20 @@ export class MemoryDisk implements Disk {
 
   /**
    * The disk that a new process finds: all written data after kill -9, only the data on the device
-   * after a power loss.
+   * after a power loss. Unsynced changes of directories survive in operation order, as with a
+   * journal; with 'unordered power' any subset of them does, which POSIX allows.
    */
-  afterCrash(kind: 'process' | 'power', random: () => number): MemoryDisk {
+  afterCrash(kind: 'process' | 'power' | 'unordered power', random: () => number): MemoryDisk {
     this.#crashed = true
     const next = new MemoryDisk()
     let tree = this.#tree
-    if (kind === 'power') {
+    if (kind !== 'process') {
       tree = new Map(this.#durableTree)
-      const kept = Math.floor(random() * (this.#changes.length + 1))
-      for (const change of this.#changes.slice(0, kept)) change.apply(tree)
+      const kept =
+        kind === 'power'
+          ? this.#changes.slice(0, Math.floor(random() * (this.#changes.length + 1)))
+          : this.#changes.filter(() => random() < 0.5)
+      for (const change of kept) change.apply(tree)
     }
     const copies = new Map<MemoryInode, MemoryInode>()
     for (const [path, entry] of tree) {
@@ -105,7 +109,7 @@ export class MemoryDisk implements Disk {
         continue
       }
       const copy =
-        copies.get(entry) ?? (kind === 'power' ? entry.afterPowerLoss(random) : entry.copy())
+        copies.get(entry) ?? (kind === 'process' ? entry.copy() : entry.afterPowerLoss(random))
       copies.set(entry, copy)
       next.#tree.set(path, copy)
     }

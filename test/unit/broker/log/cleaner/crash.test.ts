@@ -65,7 +65,9 @@ async function reopen(disk: MemoryDisk, time: FakeTime) {
   return { manager, log, events }
 }
 
-async function crashAt(step: number, kind: 'process' | 'power'): Promise<void> {
+const kinds = ['process', 'power', 'unordered power'] as const
+
+async function crashAt(step: number, kind: (typeof kinds)[number]): Promise<void> {
   const { disk, time, model, manager, log } = await prepare()
   const end = log.logEndOffset
   const from = disk.operations
@@ -91,8 +93,8 @@ async function crashAt(step: number, kind: 'process' | 'power'): Promise<void> {
   expect(new Set(once).size, where).toBe(once.length)
 }
 
-it.each(['process', 'power'] as const)(
-  'survives a %s crash at every operation',
+it.each(kinds)(
+  'survives a crash at every operation: %s',
   async (kind) => {
     const count = await operationsOfCleaning()
     expect(count).toBeGreaterThan(50)
@@ -102,13 +104,14 @@ it.each(['process', 'power'] as const)(
 )
 
 it('loses nothing if a write of the cleaning fails with ENOSPC', async () => {
-  const count = await operationsOfCleaning()
-  for (let step = 0; step < count; step += 7) {
+  for (let failing = 0; ; failing++) {
     const { disk, time, model, manager, log } = await prepare()
-    const from = disk.operations
-    disk.onOperation = ({ index, kind }): Fault | undefined =>
-      index === from + step && kind === 'write' ? { kind: 'error', code: 'ENOSPC' } : undefined
+    let writes = 0
+    disk.onOperation = ({ kind }): Fault | undefined =>
+      kind === 'write' && writes++ === failing ? { kind: 'error', code: 'ENOSPC' } : undefined
     await cleanAll(manager).catch(() => undefined)
+    // Each write of the cleaning has failed once.
+    if (writes <= failing) return expect(failing).toBeGreaterThan(1)
     disk.onOperation = () => undefined
     expect(await model.faults(log)).toEqual([])
     const again = await reopen(
