@@ -153,8 +153,7 @@ export class RawTransactions {
       this.#ended(number, isCommit ? 'committed' : 'aborted', '')
       return next
     } catch (error) {
-      if (isCommit) return this.#ended(number, 'unknown', (error as Error).message)
-      return this.#giveUp(number, error)
+      return this.#giveUp(number, error, isCommit ? 'unknown' : 'aborted')
     }
   }
 
@@ -171,13 +170,13 @@ export class RawTransactions {
     return null
   }
 
-  /** Without a commit request, these records must never be visible. */
-  #giveUp(number: number, error: unknown): null {
+  /** Without a commit request the outcome is 'aborted': the records must never be visible. */
+  #giveUp(number: number, error: unknown, outcome: Outcome = 'aborted'): null {
     if (error instanceof Refused && !expected.has(error.error)) {
       const detail = `${this.#options.name} in transaction ${number}: ${error.error}`
       this.#history.add({ type: 'complaint', partition: -1, detail })
     }
-    return this.#ended(number, 'aborted', (error as Error).message)
+    return this.#ended(number, outcome, (error as Error).message)
   }
 
   /** Starts a new producer with the same id; its epoch ends the previous one's transaction. */
