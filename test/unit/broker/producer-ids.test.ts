@@ -3,11 +3,18 @@
 import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'
 import { emptyImage } from '@samsa/controller/image/draft'
+import { producerIdBlockSize } from '@samsa/controller/limits'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { describe, expect, it } from 'vitest'
 import { ProducerIds } from '../../../broker/producer-ids.ts'
 import { startLocalNode } from '../../support/admin/local-node.ts'
-import { imageWith } from '../../support/controller/controllers.ts'
+import {
+  imageWith,
+  makeController,
+  registration,
+  soleVoterLog,
+} from '../../support/controller/controllers.ts'
+import { MemoryDirectory } from '../raft/driver/memory-directory.ts'
 
 const image = imageWith([{ id: 1 }])
 
@@ -80,6 +87,20 @@ describe('ProducerIds', () => {
     expect(await ids.next()).toBe(40)
   })
 
+  it('continues after the last allocated block when the controller has restarted', async () => {
+    const directory = new MemoryDirectory()
+    const first = makeController({ log: soleVoterLog(directory) })
+    await first.start()
+    await first.registerBroker(registration({ clusterId: first.image().clusterId }))
+    const before = await new ProducerIds(1, first).next()
+    await first.close()
+    const second = makeController({ log: soleVoterLog(directory) })
+    await second.start()
+    const after = await new ProducerIds(1, second).next()
+    await second.close()
+    expect([before, after]).toEqual([0, producerIdBlockSize])
+  })
+
   it('fails on a broker that is not registered', async () => {
     const controller = { image: () => emptyImage } as unknown as Controller
     await expect(new ProducerIds(1, controller).next()).rejects.toMatchObject({
@@ -91,7 +112,7 @@ describe('ProducerIds', () => {
 describe('InitProducerId', () => {
   const plain = { transactionalId: null, transactionTimeoutMs: 1000 }
 
-  it('gives another id each time, also after a restart of the controller', async () => {
+  it('gives another id each time, across several blocks', async () => {
     const node = await startLocalNode()
     const ids = new Set<number>()
     for (let count = 0; count < 2500; count++) {

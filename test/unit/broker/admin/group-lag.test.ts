@@ -10,14 +10,14 @@ const committed = (groupId: string, topic: string, offsets: readonly (number | b
 })
 const topics = ['orders', 'mails'].map((name): [string, { name: string }] => [name, { name }])
 
-async function lags(groups: readonly ReturnType<typeof committed>[]) {
+async function lags(groups: readonly ReturnType<typeof committed>[], end = 100) {
   const asked: string[] = []
   const found = await groupLags({
     committed: () => groups,
     image: () => ({ topicsByName: new Map(topics) }),
     endOffsets: async ({ name }: { name: string }, partitions: readonly number[]) => {
       asked.push(`${name}:${partitions.join()}`)
-      return new Map(partitions.map((index) => [index, index === 2 ? 'LEADER_NOT_AVAILABLE' : 100]))
+      return new Map(partitions.map((index) => [index, index === 2 ? 'LEADER_NOT_AVAILABLE' : end]))
     },
   } as unknown as Parameters<typeof groupLags>[0])
   return { asked, found }
@@ -43,10 +43,12 @@ it('omits deleted topics and never reports a negative lag', async () => {
   expect(found).toEqual([{ group: 'a', topic: 'orders', records: 0 }])
 })
 
-it('reports only the 1,000 largest lags', async () => {
-  const many = Array.from({ length: 1_200 }, (_, index) =>
-    committed(`g${index}`, 'orders', [index]),
+it('reports only the 1,000 largest lags, largest first', async () => {
+  // Each offset below 1,200 once, out of order.
+  const offsets = Array.from({ length: 1_200 }, (_, index) => (index * 7) % 1_200)
+  const many = offsets.map((offset) => committed(`g${offset}`, 'orders', [offset]))
+  const { found } = await lags(many, 1_200)
+  expect(found.map(({ group, records }) => [group, records])).toEqual(
+    Array.from({ length: 1_000 }, (_, offset) => [`g${offset}`, 1_200 - offset]),
   )
-  const { found } = await lags(many)
-  expect([found.length, found[0]?.group, found.at(-1)?.records]).toEqual([1_000, 'g0', 0])
 })

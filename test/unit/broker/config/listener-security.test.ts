@@ -99,7 +99,7 @@ describe('OAUTHBEARER settings', () => {
   ]
   const jwks = `sasl.oauthbearer.jwks.endpoint.url=${url}`
 
-  it('are the mechanism’s own before those of all', () => {
+  it('are read from the plain keys, the mechanism’s keys and JAAS, with defaults', () => {
     const { config, warnings } = load(
       ...base,
       jwks,
@@ -121,6 +121,18 @@ describe('OAUTHBEARER settings', () => {
       scopeClaim: 'scope',
       subClaim: 'sub',
     })
+  })
+
+  it('of the mechanism override the listener’s, which override the unprefixed ones', () => {
+    const key = 'sasl.oauthbearer.expected.issuer'
+    const ofAll = `${key}=all`
+    const ofListener = `listener.name.sasl_ssl.${key}=listener`
+    const ofMechanism = `listener.name.sasl_ssl.oauthbearer.${key}=mechanism`
+    const issuerWith = (...lines: string[]) =>
+      load(...base, jwks, ...lines).config.listenerSecurity('SASL_SSL').sasl?.oauth?.expectedIssuer
+    expect(issuerWith(ofAll)).toBe('all')
+    expect(issuerWith(ofListener, ofAll)).toBe('listener')
+    expect(issuerWith(ofMechanism, ofListener, ofAll)).toBe('mechanism')
   })
 
   it.each([
@@ -170,10 +182,15 @@ describe('JAAS', () => {
     expect(sasl?.maxReauthMs.get('SCRAM-SHA-512')).toBe(0)
   })
 
-  it.each(['a.B', 'a.B required', 'a.B needed;', 'a.B required x;', 'a.B required x="1;'])(
-    'is refused without being shown: %s',
-    (text) => {
-      expect(() => parseJaas(text)).toThrow(/^sasl.jaas.config cannot be read: expected/)
-    },
-  )
+  it.each([
+    ['a.B', 'a control flag such as required'],
+    ['a.B required', ';'],
+    ['a.B needed;', 'a control flag such as required'],
+    ['a.B required secret;', '='],
+    ['a.B required password="secret"', ';'],
+    ['a.B required password="secret;', 'closed quotes'],
+  ])('is refused with a message that does not quote it: %s', (text, expected) => {
+    const message = `sasl.jaas.config cannot be read: expected ${expected} in module 1`
+    expect(() => parseJaas(text)).toThrow(expect.objectContaining({ message }))
+  })
 })

@@ -164,19 +164,28 @@ describe('a disk that runs full', () => {
     expect(again.baseOffset).toBe(5)
   })
 
-  it('undoes a segment that was begun for what it refused', async () => {
+  it('removes the segments that were begun for refused batches', async () => {
     const { disk, log, time, manager } = await open()
     manager.updateConfig('events', { ...logConfig, segmentBytes: 400 })
     const values = Array.from({ length: 20 }, (_, index) => `${index}-${'x'.repeat(100)}`)
-    disk.capacityBytes = disk.usedBytes + 700
+    // Two batches fit in a segment; the disk runs full within the second segment.
+    disk.capacityBytes = disk.usedBytes + 500
     const appends = values.map((value) => log.append(batchOf([value]), client))
+    expect(log.segmentCount).toBe(11)
     const outcomes = await Promise.allSettled(appends.map((append) => append.written))
-    expect(outcomes.at(-1)?.status).toBe('rejected')
-    const end = log.logEndOffset
-    expect((await readAll(log)).length).toBe(end)
+    expect(outcomes.map(({ status }) => status)).toEqual(
+      values.map((_, index) => (index === 0 ? 'fulfilled' : 'rejected')),
+    )
+    expect(log).toMatchObject({ segmentCount: 2, logEndOffset: 2 })
+    const files = disk.files(log.directory).filter((path) => path.endsWith('.log'))
+    expect(files.map((path) => [Number(path.slice(-24, -4)), disk.inode(path).sizeBytes])).toEqual([
+      [0, log.sizeBytes],
+      [2, 0],
+    ])
+    expect((await readAll(log)).map(([, value]) => value)).toEqual(['first', values[0]])
     disk.capacityBytes = 1_000_000
     await roomAgain(log, time)
-    expect(log.logEndOffset).toBe(end + 1)
+    expect(log.logEndOffset).toBe(3)
   })
 })
 
@@ -236,8 +245,14 @@ describe('a disk below its reserve', () => {
     const { disk, time, log, manager } = await open(10_000)
     disk.capacityBytes = disk.usedBytes + 13_000
     time.advance(1500)
+    let checks = 0
+    disk.onOperation = ({ kind, path }) => {
+      if (kind === 'status' && path === '/data') checks++
+      return undefined
+    }
     await appendAll(log, [batchOf(['looks now'])])
-    await until(() => disk.operations > 0 && !manager.full)
+    await until(() => checks === 1)
+    expect(manager.full).toBe(false)
     // No time passes from here on.
     for (let index = 0; index < 20 && !manager.full; index++) {
       await appendAll(log, [batchOf(['x'.repeat(500)])])
@@ -245,6 +260,7 @@ describe('a disk below its reserve', () => {
       await new Promise((resolve) => setImmediate(resolve))
     }
     expect(manager.full).toBe(true)
+    expect(checks).toBe(2)
     expect(disk.capacityBytes - disk.usedBytes).toBeGreaterThan(8000)
   })
 })

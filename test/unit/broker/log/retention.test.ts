@@ -11,7 +11,6 @@ import {
   appendAll,
   batchOf,
   FakeTime,
-  logConfig,
   openLog,
   openManager,
   RecordedEvents,
@@ -47,6 +46,11 @@ async function append({ log, time }: Fixture, ...values: string[]): Promise<void
 
 async function retain({ time }: Fixture): Promise<void> {
   time.advance(300_000)
+  await settle()
+}
+
+/** Lets background work end: each operation of the disk takes one turn of the event loop. */
+async function settle(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await new Promise((resolve) => setImmediate(resolve))
 }
 
@@ -275,14 +279,20 @@ describe('the files of removed segments', () => {
 })
 
 describe('deleteRecords', () => {
-  it('moves the log start at once and survives a crash', async () => {
-    const fixture = await open({ segmentBytes: 100 })
+  it.each([
+    ['directory entries', 0],
+    ['file contents', 0.999],
+  ])('moves the log start at once, and it survives a loss of unsynced %s', async (_, random) => {
+    // One segment, so that only the checkpoint tells where the log starts.
+    const fixture = await open()
     await append(fixture, 'a', 'b', 'c', 'd')
+    await fixture.log.flush()
     expect(await fixture.log.deleteRecords(2)).toBe(2)
     expect(fixture.log.logStartOffset).toBe(2)
-    const disk = fixture.disk.afterCrash('power', () => 0.999)
+    const disk = fixture.disk.afterCrash('power', () => random)
     const log = await openLog(await openManager(disk))
-    expect(log.logStartOffset).toBe(Math.min(2, log.logEndOffset))
+    expect(log).toMatchObject({ logStartOffset: 2, logEndOffset: 4 })
+    expect((await readAll(log)).map(([, value]) => value)).toEqual(['c', 'd'])
   })
 
   it('makes reads below the new start fail', async () => {
@@ -339,16 +349,15 @@ describe('deleteRecords', () => {
 it('flush.ms flushes what has waited that long', async () => {
   const fixture = await open({ flushMs: 1000 })
   await append(fixture, 'a')
-  fixture.time.advance(999)
   const syncs: string[] = []
   fixture.disk.onOperation = ({ kind, path }) => {
     if (kind === 'sync') syncs.push(path)
     return undefined
   }
-  await new Promise((resolve) => setImmediate(resolve))
+  fixture.time.advance(999)
+  await settle()
   expect(syncs).toEqual([])
   fixture.time.advance(1)
-  await fixture.log.flush()
+  await settle()
   expect(syncs).toContain('/data/events-0/00000000000000000000.log')
-  expect(logConfig.flushMs).toBe(Number.MAX_SAFE_INTEGER)
 })

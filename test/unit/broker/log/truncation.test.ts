@@ -2,6 +2,7 @@
 
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
+import { decodeRecords } from '@samsa/proto/record/records'
 import { describe, expect, it } from 'vitest'
 import {
   appendAll,
@@ -112,21 +113,34 @@ describe('truncateTo', () => {
     expect(log.logEndOffset).toBe(30)
   })
 
-  it('lets a concurrent read finish or fail, and refuses later reads past the end', async () => {
+  it('gives a concurrent read intact records or an error, and refuses later reads', async () => {
     const { log } = await filled()
-    const reading = readFrom(log, 28)
-    const cutting = log.truncateTo(3)
-    const outcome = await reading.then(
-      ({ records }) => records.length,
+    const { records } = await readFrom(log, 28)
+    const [first] = decodeRecords(records)
+    expect(String(first?.value)).toBe('v28')
+    const reading = readFrom(log, 28).then(
+      (read) => read.records,
       (error: { kafkaError?: string }) => error.kafkaError,
     )
-    await cutting
-    // Either completed before the truncation, or refused.
-    expect([expect.any(Number), 'KAFKA_STORAGE_ERROR', 'OFFSET_OUT_OF_RANGE']).toContainEqual(
-      outcome,
-    )
+    await log.truncateTo(3)
+    expect([records, 'KAFKA_STORAGE_ERROR']).toContainEqual(await reading)
     await expect(readFrom(log, 28)).rejects.toMatchObject({ kafkaError: 'OFFSET_OUT_OF_RANGE' })
     expect((await readAll(log)).length).toBe(3)
+  })
+
+  it('fails a read whose records it removes before they are returned', async () => {
+    const { disk, log } = await open()
+    await appendAll(log, [batchOf(['a']), batchOf(['b'])])
+    disk.beforeAnswer = (kind, path) => {
+      if (kind !== 'read' || !path.endsWith('.log')) return undefined
+      disk.beforeAnswer = () => undefined
+      return log.truncateTo(1)
+    }
+    await expect(readFrom(log, 0)).rejects.toMatchObject({
+      kafkaError: 'KAFKA_STORAGE_ERROR',
+      message: expect.stringContaining('was cut while it was read'),
+    })
+    expect(await readAll(log)).toEqual([[0, 'a']])
   })
 
   it('durably lowers the recovery point first, as later appends are not flushed', async () => {

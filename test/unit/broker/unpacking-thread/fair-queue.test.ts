@@ -46,21 +46,15 @@ it('weights work by its cost', async () => {
   expect(await orderOf(pieces)).toEqual(['a1', 'b1', 'b2', 'b3', 'a2', 'b4'])
 })
 
-it('lets nobody wait for ever behind clients that come back after each turn', async () => {
+it('does not let clients that come back after each turn overtake one that waits', async () => {
   const queue = new FairQueue()
-  const second = { waits: true }
+  const order: number[] = []
+  const run = (client: number) => queue.run({ client, cost: 10 }, async () => order.push(client))
   const comesBack = async (client: number) => {
-    for (let turn = 0; second.waits && turn < 100; turn++) {
-      await queue.run({ client, cost: 10 }, () => Promise.resolve())
-    }
+    for (let turn = 0; turn < 3; turn++) await run(client)
   }
-  const first = queue.run({ client: 1, cost: 10 }, () => Promise.resolve())
-  const others = [comesBack(2), comesBack(3)]
-  const done = queue.run({ client: 1, cost: 10 }, async () => {
-    second.waits = false
-  })
-  await Promise.all([first, done, ...others])
-  expect(second.waits).toBe(false)
+  await Promise.all([run(1), comesBack(2), comesBack(3), run(1)])
+  expect(order).toEqual([1, 2, 3, 1, 2, 3, 2, 3])
 })
 
 it('goes on after work that failed', async () => {

@@ -1,7 +1,9 @@
 // Shell completion of a partly typed command line.
 
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { runSamsa } from '../../../support/cli/run-cli.ts'
 import { fakeTopic } from '../../../support/fake-cluster.ts'
 
@@ -47,15 +49,16 @@ it('offers no topic name that a shell would run, or read as an option', async ()
   refresh.mockRestore()
 })
 
-it('offers nothing, and says nothing, where no cluster answers', async () => {
-  const { stdout, stderr } = await runSamsa([
-    '__complete',
-    '--',
-    'topic',
-    'describe',
-    '-b',
-    'x:0',
-    '',
-  ])
-  expect([stdout, stderr]).toEqual(['', ''])
+it('offers nothing and prints no error if the server hangs up without an answer', async () => {
+  let connections = 0
+  const server = createServer((socket) => {
+    connections++
+    socket.destroy()
+  })
+  onTestFinished(() => void server.close())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
+  const result = await runSamsa(['__complete', '--', 'topic', 'describe', '-b', address, ''])
+  expect(result).toMatchObject({ code: 0, stdout: '', stderr: '' })
+  expect(connections).toBeGreaterThan(0)
 })

@@ -3,6 +3,7 @@
 
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
+import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { describe, expect, it, vi } from 'vitest'
 import {
   appendAll,
@@ -88,9 +89,15 @@ describe('a replica that moves', () => {
     expect(await readAll(await openLog(again, config))).toEqual(valuesOf(count))
   })
 
-  it('still knows its producers, epochs and aborted transactions after a start', async () => {
+  it('still knows its producers, epochs and aborted transactions after a restart', async () => {
     const { manager, log, open, disk } = await setUp()
     log.assignEpochStart(3)
+    await appendAll(log, [sequencedBatch({ producerId: 6, sequence: 0, isTransactional: true })], 3)
+    const marker = encodeEndTransactionMarker(
+      { type: 'abort', coordinatorEpoch: 0 },
+      { producerId: 6, producerEpoch: 0, timestampMs: 1_700_000_000_000 },
+    )
+    await log.append(marker, { leaderEpoch: 3, origin: 'coordinator' }).written
     for (let sequence = 0; sequence < 20; sequence++) {
       await log.append(sequencedBatch({ producerId: 5, sequence }), {
         leaderEpoch: 3,
@@ -102,11 +109,14 @@ describe('a replica that moves', () => {
     const again = await openLog(await open(disk.afterCrash('process', () => 0)), config)
     expect(again.directory).toBe('/c/events-0')
     expect(again.latestEpoch).toBe(3)
+    const limits = { maxBytes: 1 << 20, minOneBatch: true, upTo: again.logEndOffset }
+    const read = await again.read({ ...limits, offset: 0, abortedTransactions: true })
+    expect(read.abortedTransactions).toEqual([{ producerId: 6, firstOffset: 0 }])
     const repeated = again.append(sequencedBatch({ producerId: 5, sequence: 19 }), {
       leaderEpoch: 3,
       origin: 'client',
     })
-    expect(repeated).toMatchObject({ duplicate: true, baseOffset: 19 })
+    expect(repeated).toMatchObject({ duplicate: true, baseOffset: 21 })
   })
 
   it('accepts appends while a flush delays the swap', async () => {
@@ -207,13 +217,19 @@ describe('a replica that moves', () => {
     expect(await readAll(log)).toEqual(valuesOf(20))
   })
 
-  it('goes on after a stop, and after a crash', async () => {
-    const { disk, manager, log, open } = await setUp({ config: { moveBytesPerSecond: 10 } })
+  it('finishes its move after a clean stop and a restart', async () => {
+    const rate = { moveBytesPerSecond: 10 }
+    const { disk, manager, log, open, time } = await setUp({ config: rate })
     await fill(log, 20)
     await manager.moveTo('events', 0, '/b')
     await manager.close()
     const second = await open(disk.afterCrash('process', () => 0))
     expect(await homeOf(second)).toEqual(['/a', '/b?'])
+    rate.moveBytesPerSecond = Number.MAX_SAFE_INTEGER
+    // Ends the pause that the old rate may have begun.
+    time.advance(1000)
+    await moved(second, '/b')
+    expect(await readAll(await openLog(second, config))).toEqual(valuesOf(20))
   })
 
   it('stays in service after a start that cannot read the copy', async () => {

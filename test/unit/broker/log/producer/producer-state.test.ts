@@ -102,7 +102,16 @@ describe('sequences', () => {
     log.send({ producerId, sequence: 8 })
   })
 
-  it('of 3,000 unknown producers all get through, though at most 1,000 are tracked', () => {
+  it('of at most 1,000 unknown producers are tracked, and the oldest is forgotten first', () => {
+    const log = new Appender()
+    const send = (id: number) => log.send({ producerId: id, sequence: 1 })
+    for (let id = 0; id < 1_000; id++) expect(() => send(id)).toThrow(sentBack)
+    expect(send(1_000)).toMatchObject({ baseOffset: 0 })
+    expect(() => send(0)).toThrow(sentBack)
+    expect(send(1)).toMatchObject({ baseOffset: 1 })
+  })
+
+  it('of 3,000 unknown producers all get through when resent', () => {
     const log = new Appender()
     const waiting = new Set(Array.from({ length: 3_000 }, (_, id) => id))
     const sendAll = () => {
