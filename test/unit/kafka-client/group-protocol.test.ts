@@ -25,8 +25,11 @@ describe('subscriptions', () => {
     expect(decodeSubscription(newer)).toEqual(['a'])
   })
 
-  it('that are malformed throw a DecodeError', () => {
-    expect(() => decodeSubscription(Buffer.from('00'))).toThrow(DecodeError)
+  it('that are cut off at any byte throw a DecodeError', () => {
+    const bytes = encodeSubscription(['a', 'bc'])
+    for (let length = 0; length < bytes.length; length++) {
+      expect(() => decodeSubscription(bytes.subarray(0, length))).toThrow(DecodeError)
+    }
   })
 })
 

@@ -95,15 +95,19 @@ describe('AppendGate', () => {
     expect(reopened).toEqual([3])
   })
 
-  it('reopens nothing once the term is over', async () => {
-    const { gate, reopened } = setUp()
-    const refused = gate.append(3, 1, () => Promise.reject(new raft.RefusedError('transferring')))
-    await expect(refused).rejects.toThrow(NotLeaderError)
-    gate.close()
-    await turn()
-    await turn()
-    expect(reopened).toEqual([])
-  })
+  it.each(['transferring', 'tooManyUncommitted'] as const)(
+    'does not reopen after a refusal (%s) once the term is over',
+    async (reason) => {
+      const { gate, reopened, timePasses } = setUp()
+      const refused = gate.append(3, 1, () => Promise.reject(new raft.RefusedError(reason)))
+      await expect(refused).rejects.toThrow(NotLeaderError)
+      gate.close()
+      await turn()
+      await turn()
+      timePasses()
+      expect(reopened).toEqual([])
+    },
+  )
 
   it('distinguishes an append that failed from one with an unknown outcome', async () => {
     const { gate } = setUp()

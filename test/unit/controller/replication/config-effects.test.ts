@@ -81,10 +81,16 @@ describe('unclean.leader.election.enable', () => {
 })
 
 describe('a config unrelated to replication', () => {
-  it('looks at no partition', () => {
-    const image = fence(withPartition({ replicas: [1, 2], isr: [1] }, { unclean: false }), 1)
-    const { records } = configure(image, cluster, 'log.retention.ms', '1')
-    expect(records.map(({ type }) => type)).toEqual(['config'])
+  it('changes no partition, not even one that could get a leader', () => {
+    const image = withPartition({ replicas: [1, 2], leader: -1 })
+    for (const [on, name] of [
+      [cluster, 'log.retention.ms'],
+      [topic, 'retention.ms'],
+    ] as const) {
+      expect(configure(image, on, name, '1').records.map(({ type }) => type)).toEqual(['config'])
+      // A config that does concern replication elects one.
+      expect(partition(configure(image, on, minInsync, '2').image).leader).toBe(1)
+    }
   })
 })
 

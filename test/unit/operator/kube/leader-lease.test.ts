@@ -58,29 +58,14 @@ describe('the lease of the operator', () => {
     expect(log).toEqual(['a elected', 'a lost', 'b elected'])
   })
 
-  it('is lost by who cannot renew it before another can have it', async () => {
+  it('is lost while the API server answers 503, and acquired again afterwards', async () => {
     const a = candidate('a')
     await until(() => a.isLeader, 'a leads')
     server.fault = () => ({ status: 503 })
     await until(() => log.includes('a lost'), 'a has lost')
     expect(a.isLeader).toBe(false)
-    const b = candidate('b')
     server.fault = () => undefined
-    await until(() => a.isLeader || b.isLeader, 'somebody leads')
-    expect(a.isLeader && b.isLeader).toBe(false)
-  })
-
-  it('is not taken from who renews it, and is from who is gone', async () => {
-    const a = candidate('a')
-    await until(() => a.isLeader, 'a leads')
-    const b = candidate('b')
-    const before = server.requests.length
-    await until(() => server.requests.length > before + 20, 'some renewals')
-    expect(b.isLeader).toBe(false)
-    server.fault = ({ method }) => (method === 'PUT' ? { status: 503 } : undefined)
-    await until(() => log.includes('a lost'), 'a has lost')
-    server.fault = () => undefined
-    await until(() => a.isLeader || b.isLeader, 'somebody leads')
+    await until(() => a.isLeader, 'a leads again')
   })
 
   it('is lost and acquired again if it expired while it was being read', async () => {
@@ -270,6 +255,22 @@ describe('the lease on a fake clock', () => {
     expect(b.isLeader).toBe(false)
     await pass(4_000)
     expect(b.isLeader).toBe(true)
+  })
+
+  it('stays with a holder that renews it, and passes on only after it is lost', async () => {
+    let isRefused = false
+    const a = start('a', () => {
+      if (isRefused) throw new KubeError(503, 'ServiceUnavailable', 'try again later')
+      return 0
+    })
+    await pass(100)
+    const b = start('b', () => 0)
+    await pass(40_000)
+    expect(events).toEqual(['a elected'])
+    isRefused = true
+    await pass(20_000)
+    expect(events).toEqual(['a elected', 'a lost', 'b elected'])
+    expect([a.isLeader, b.isLeader]).toEqual([false, true])
   })
 
   it('is lost and acquired again if it expired before a renewal was answered', async () => {

@@ -243,12 +243,22 @@ describe('a cluster', () => {
     expect(await settle()).toBeLessThan(8)
   })
 
-  it('makes a pod again that was deleted, with its volume', async () => {
+  it('recreates a deleted pod with the volume that it had', async () => {
     create(specOf())
     await settle()
-    server.store.delete({ collection: 'v1/pods', namespace: 'ns', name: 'c-nodes-1' })
+    const pod = { collection: 'v1/pods', namespace: 'ns', name: 'c-nodes-1' }
+    const claim = { collection: 'v1/persistentvolumeclaims', namespace: 'ns', name: 'data-0-c-1' }
+    const podUid = server.store.get(pod).metadata.uid
+    const claimUid = server.store.get(claim).metadata.uid
+    server.store.delete(pod)
     await settle()
-    expect(pods()).toContain('c-nodes-1')
+    expect(server.store.get(pod).metadata.uid).not.toBe(podUid)
+    expect(server.store.get(pod)['spec']).toMatchObject({
+      volumes: expect.arrayContaining([
+        expect.objectContaining({ persistentVolumeClaim: { claimName: claim.name } }),
+      ]),
+    })
+    expect(server.store.get(claim).metadata.uid).toBe(claimUid)
   })
 
   it('adds controllers and brokers, and removes them after draining them', async () => {

@@ -1,6 +1,6 @@
 // KafkaTopic scenarios.
 
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { AdminError } from '../../../../operator/cluster/admin.ts'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
 import { Patience } from '../../../../operator/reconcile/patience.ts'
@@ -128,13 +128,19 @@ describe('a KafkaTopic', () => {
     expect(await pass('lost')).toBe('ClusterNotFound')
   })
 
-  it('belongs to the older of two resources', async () => {
-    create('t', { clusterRef, partitions: 1, replicas: 1 })
-    create('u', { clusterRef, topicName: 't', partitions: 5, replicas: 1 })
-    server.store.mergePatch(place('u'), { metadata: { creationTimestamp: 'ignored' } })
-    const reasons = [await pass('t'), await pass('u')]
-    expect(reasons.filter((reason) => reason === 'ResourceConflict')).toHaveLength(1)
-    expect(reasons.filter((reason) => reason === 'Ready')).toHaveLength(1)
+  it('belongs to the older of two resources, even if the newer is reconciled first', async () => {
+    // The store takes creation times from the system clock.
+    onTestFinished(() => void vi.useRealTimers())
+    vi.setSystemTime(nowMs - 60_000)
+    create('u', { clusterRef, topicName: 't', partitions: 2, replicas: 1 })
+    vi.setSystemTime(nowMs)
+    create('t', { clusterRef, partitions: 5, replicas: 1 })
+    vi.useRealTimers()
+    expect(await pass('t')).toBe('ResourceConflict')
+    expect(cluster.topics.has('t')).toBe(false)
+    expect(await pass('u')).toBe('Ready')
+    expect(await pass('t')).toBe('ResourceConflict')
+    expect(cluster.topics.get('t')?.replicas).toHaveLength(2)
   })
 
   it('comes from another namespace only where the cluster allows it', async () => {

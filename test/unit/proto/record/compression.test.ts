@@ -1,7 +1,7 @@
 // Each codec: round trips, damage, several frames, and bombs that must end at the limit.
 
 import { randomBytes } from 'node:crypto'
-import { constants, gzipSync, zstdCompressSync } from 'node:zlib'
+import { gzipSync, zstdCompressSync } from 'node:zlib'
 import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import {
   checkForReaders,
@@ -241,7 +241,6 @@ describe('gzip and zstd', () => {
     const strongest = compress('zstd', text, 22)
     expect(decompress(compressionIds.zstd, strongest, text.length).equals(text)).toBe(true)
     expect(strongest.length).toBeLessThan(compress('zstd', text, -5).length)
-    expect(constants.ZSTD_c_compressionLevel).toBeGreaterThan(0)
   })
 })
 

@@ -214,7 +214,8 @@ describe('validateProduced', () => {
   })
 
   it.each([
-    ['the last record’s', nowMs + 1],
+    ['the first record’s', nowMs + 1],
+    ['the last record’s', nowMs + 2],
     ['none', -1],
     ['far in the future', nowMs * 2],
   ])('corrects a max timestamp that is %s', (_, claimed) => {
