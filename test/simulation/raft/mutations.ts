@@ -20,8 +20,13 @@ export interface Mutation {
 }
 
 export interface NumberedMutation extends Mutation {
-  /** Number of the invariant that it breaks (see checker.ts). */
+  /** Number of the invariant that it is meant to break (see checker.ts). */
   readonly breaks: number
+  /**
+   * The invariant's number or the assertion's text that reports it, if not `breaks`: another check
+   * may fail first, and no check reports the numbers 7, 9, 10 and 11.
+   */
+  readonly reportedAs?: number | string
 }
 
 /** Short appends and crashes between any two effects: produces figure 8 of the Raft paper. */
@@ -116,8 +121,12 @@ export const mutations = {
     rules: { gate: (message) => (message.type === 'appended' ? 'ballot' : rules.gate(message)) },
   },
   'the driver sends without waiting for the disk': { breaks: 4, ignoresAfter: true },
-  'the disk ignores flushes': { breaks: 3, flaws: { lies: true } },
-  'two votes in one term': { breaks: 1, rules: { mayVote: () => true } },
+  'the disk ignores flushes': { breaks: 3, reportedAs: 4, flaws: { lies: true } },
+  'two votes in one term': {
+    breaks: 1,
+    reportedAs: 'a leader has voted for itself',
+    rules: { mayVote: () => true },
+  },
   'half of the votes are enough': {
     breaks: 1,
     rules: {
@@ -133,6 +142,7 @@ export const mutations = {
   'votes are given within the lease': { breaks: 5, rules: { holdsLease: () => false } },
   'a joint quorum needs only the new majority': {
     breaks: 6,
+    reportedAs: 2,
     rules: {
       wins: (configuration, granted) => rules.wins(onlyNew(configuration), granted),
       reached: (configuration, valueOf) => rules.reached(onlyNew(configuration), valueOf),
@@ -144,25 +154,34 @@ export const mutations = {
   },
   'reads are answered without asking the quorum': {
     breaks: 10,
+    reportedAs: 3,
     rules: { readConfirmed: () => true },
     faults: stalledLeaders,
   },
-  'a damaged voter votes at once': { breaks: 9, rules: { hasHealed: () => true }, faults: bitRot },
+  'a damaged voter votes at once': {
+    breaks: 9,
+    reportedAs: 2,
+    rules: { hasHealed: () => true },
+    faults: bitRot,
+  },
   'an older snapshot replaces the log': {
     breaks: 8,
+    reportedAs: 'a snapshot never takes back what is committed',
     rules: { isAheadOfCommit: () => true },
     faults: lateSnapshots,
   },
   'received snapshots are not checked': {
     breaks: 8,
+    reportedAs: 'a snapshot is restored as it was made',
     rules: { chunkIntact: () => true },
     flaws: { trustsSnapshots: true },
   },
-  'a wiped disk keeps its voter id': { breaks: 7, wipesKeepIdentity: true },
+  'a wiped disk keeps its voter id': { breaks: 7, reportedAs: 3, wipesKeepIdentity: true },
   'a restart forgets the last term and vote': { breaks: 3, flaws: { forgetsBallot: true } },
   'a leader without a quorum stays leader': { breaks: 5, rules: { hasLostQuorum: () => false } },
   'a leader serves reads on a lease by its own clock': {
     breaks: 11,
+    reportedAs: 3,
     readsByTheClock: true,
     faults: wildClocks,
   },
