@@ -100,10 +100,7 @@ function idleSection(runs: readonly Run[]): string[] {
     const cells = compared.map((system) => format(bestOf(ofRow, system, figure), digits))
     return `| ${title} | ${cells.join(' | ')} |`
   })
-  return [
-    '### A node that nobody talks to',
-    ['| | Samsa | Kafka |', '|--|--|--|', ...lines].join('\n'),
-  ]
+  return ['### An idle node', ['| | Samsa | Kafka |', '|--|--|--|', ...lines].join('\n')]
 }
 
 function bestOf(runs: readonly Run[], system: SystemName, figure: FigureName): number | undefined {

@@ -8,8 +8,8 @@ export class BrokerError extends Error {
   readonly kafkaError: KafkaErrorName
 
   constructor(kafkaError: KafkaErrorName, message: string, options?: ErrorOptions) {
-    // No stack trace: most errors are responses to clients, and a trace took 6 µs, 0.6 s for
-    // 100,000 of them.
+    // No stack trace: most errors are responses to clients, one request can cause 100,000 of
+    // them, and capturing a trace is slow.
     const { stackTraceLimit } = Error
     Error.stackTraceLimit = 0
     super(message, options)

@@ -13,8 +13,8 @@ const sliceMs = 0.2
 
 /**
  * Slices between two minor garbage collections. Objects of long work survive V8's own collections
- * and are then copied, megabytes at once: these collections lowered the p99 of other requests from
- * up to 11 ms to 4-8 ms.
+ * and are then copied, megabytes at once, which delays other requests. Frequent collections keep
+ * each pause short.
  */
 const slicesPerCollection = 4
 

@@ -1,8 +1,6 @@
 // Triggers minor garbage collections for short-lived buffers. grpc-js assembles every message
 // outside V8's heap; V8 reacts to that growth with full collections, though a minor one would free
-// it all. So code that creates or receives many buffers requests minor ones, by bytes. Three nodes
-// replicate 300 MB of 1 KiB records in 8.7 CPU-s with one per MiB, and in 19.7 with none (2-core
-// VM, Node 24, no heap floor).
+// it all. So code that creates or receives many buffers requests minor ones, by bytes.
 
 import { collectYoung, hasHeapFloor } from './garbage.ts'
 

@@ -2,7 +2,7 @@
 // Starts samsa: from the TypeScript source in a checkout, or from the build in an installed
 // package. This file is plain JavaScript, so that old Node versions print a message instead of a
 // stack trace. The compiled program starts at main.js, which makes the same version check. Enables
-// V8's compile cache: a node then starts in 1.5 CPU-s instead of 2.8 (2-core VM, Node 24).
+// V8's compile cache, so that the source is not compiled again at every start.
 
 import { existsSync } from 'node:fs'
 import module from 'node:module'

@@ -1,7 +1,7 @@
 // `npm run build`: builds the release as JavaScript in dist/. `node dist/cli/main.js` runs without
 // TypeScript, and finds its packages in the node_modules above it.
-// Our modules are bundled into one file per command: loading 400 modules one by one took 0.31 CPU-s
-// from exec to the first response; the bundles take 0.14 (2-core VM, Node 24) and 5 MB less memory.
+// Our modules are bundled into one file per command, because loading hundreds of modules one by one
+// costs time and memory at every start.
 
 import { spawnSync } from 'node:child_process'
 import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -30,7 +30,6 @@ const inlined: readonly string[] = [
   'pino',
   '@prometheus-io/client',
   '@kubernetes/client-node',
-  // Bundled, they load in 50 ms instead of 105, with 5 MB less memory.
   '@peculiar/x509',
   'reflect-metadata',
   // Bundled into the console's page.
@@ -40,8 +39,8 @@ const inlined: readonly string[] = [
 /** A file of its own, for proto/grpc/grpc-js.ts to load when it is needed. */
 const loadedLate = '@grpc/grpc-js'
 /**
- * Of this package's 3,000 modules only the configuration is used. Loaded whole it costs 90 MB and
- * 0.5 CPU-s; the used parts alone cost 30 MB and 0.2.
+ * Of this package's 3,000 modules only the configuration is used. The others are left out, because
+ * loading them costs memory and time.
  */
 const withoutSideEffects = /node_modules\/@kubernetes\/client-node\//
 /** Dependencies needed only by unused parts of the bundled packages. */

@@ -1,7 +1,7 @@
 // Second half of `npm run setup:java`: runs a Kafka tool that uses every kind of client (admin,
 // producer, consumer), and archives its loaded classes in .cache/kafka/tools.jsa for all other
-// tools. `kafka-topics --list` then takes 1.0 CPU-s instead of 2.1, most of it before main()
-// (2-core VM, Java 17), and the suites run hundreds of tools.
+// tools. A short-lived tool spends much of its time loading classes, and the suites run hundreds
+// of tools.
 // See `java -XX:ArchiveClassesAtExit`.
 
 import { existsSync, rmSync, statSync } from 'node:fs'

@@ -38,9 +38,8 @@ const openFlags = {
 const writeBuffersMax = 1024
 
 /**
- * Reads of at least this size use at most two of the thread pool's four threads. While 100 readers
- * asked for 50 MB each, a producer's longest wait was 70 to 90 ms without this limit, and mostly 15
- * to 60 ms with it.
+ * Reads of at least this size use at most two of the thread pool's four threads. Otherwise many
+ * large fetches would occupy all of them, and the writes of producers would wait.
  */
 const largeReadBytes = 256 * 1024
 const largeReads = new LimitedTasks(2)

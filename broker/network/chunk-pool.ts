@@ -122,8 +122,8 @@ function* freeEach(buffers: readonly Buffer[]): Generator<void, void, void> {
 }
 
 /**
- * Returns the memory to the system at once; a megabyte takes 0.2 ms. When it was left to the
- * garbage collector, 500 half-received frames of a megabyte grew to 250 MiB before a collection.
+ * Returns the memory to the system at once; a megabyte takes 0.2 ms. Left to the garbage
+ * collector, the chunks of large half-received frames would pile up between collections.
  */
 function free({ buffer }: Buffer): void {
   ;(buffer as ArrayBuffer).transfer(0)

@@ -22,8 +22,8 @@ export interface FrameSender {
 }
 
 /**
- * Frames up to `ordinaryFrameBytesMax` have a limit of their own. With one common limit, 500
- * half-received frames of a megabyte delayed a producer of 20 KiB batches by two seconds.
+ * Frames up to `ordinaryFrameBytesMax` have a limit of their own. With one common limit, large
+ * half-received frames could use it up and delay producers of small batches.
  */
 export class FrameBudgets {
   readonly #ordinary: FrameBudget

@@ -1,5 +1,5 @@
 // Encodes a response to the chunks of its frame, size field included. A large response is encoded
-// in steps that yield to the event loop: the configs of 2,500 topics took 100 ms at once.
+// in steps that yield to the event loop, so that it does not delay other requests.
 
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'

@@ -10,7 +10,7 @@ export const windowOffsetsMax = 50_000
 /** Runs (ranges of offsets with the same state) in a window: about 100 bytes each, 20 stored. */
 export const runsMax = 5_000
 
-/** Share partitions of all groups on a broker; about 4 KB each if few records are acquired. */
+/** Share partitions of all groups on a broker; about 5 KB each if few records are acquired. */
 export const sharePartitionsMax = 100_000
 
 /** Total of the partitions in all share sessions of a broker. */

@@ -37,7 +37,7 @@ export const channelOptions: ChannelOptions = {
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 500,
   // A recreated pod has another address: with grpc-js's 30 s between DNS look-ups, brokers on
-  // Kubernetes took at least 32 s to find a recreated controller.
+  // Kubernetes would need at least that long to find a recreated controller.
   'grpc.dns_min_time_between_resolutions_ms': 500,
   // The callers decide about retries.
   'grpc.enable_retries': 0,

@@ -1,6 +1,6 @@
 // CRC-32C (Castagnoli) of record batches. Uses the CPU instruction if proto/native was built and
-// supports it, otherwise a package that only this file imports. A call costs 0.08 us plus 0.05 us
-// per KiB; with the package 0.25 and 0.23: Node 24, 2-core VM, bench/crc32c.bench.ts.
+// supports it, otherwise a package that only this file imports. docs/PERFORMANCE.md has the cost
+// of both.
 
 import { createRequire } from 'node:module'
 import type * as Packaged from '@node-rs/crc32'

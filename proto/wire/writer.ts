@@ -9,7 +9,8 @@ import { saturated } from './int64.ts'
 const referenceBytesMin = 1024
 const initialBytes = 512
 /**
- * A buffer with this many bytes is not enlarged, but followed by another: copying 50 MB took 20 ms.
+ * A buffer with this many bytes is not enlarged, but followed by another, because copying a large
+ * buffer blocks the event loop.
  */
 const fullBytes = 64 * 1024
 

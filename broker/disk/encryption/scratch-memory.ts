@@ -1,5 +1,5 @@
 // A pool of buffers for stored bytes while they are decrypted, shared by all files of a disk.
-// Allocating for each read costs 0.25 CPU-s more per GB (2-core VM).
+// Allocating for each read would cost more processor time.
 
 /** Maximum size of one read. */
 export const scratchBytes = 512 * 1024

@@ -6,7 +6,7 @@ import { outputChunkBytes, zlib } from './zlib-options.ts'
 
 /**
  * Writers produce one frame, or one per flush. Each frame needs its own decompressor, however small
- * it is: a MiB of empty frames took a minute.
+ * it is: without a limit, a batch of empty frames could block a thread for a long time.
  */
 const framesMax = 100
 /** Output chunk size for frames after the first; otherwise each could allocate a MiB. */
