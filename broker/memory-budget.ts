@@ -80,7 +80,7 @@ export class MemoryBudget {
   /** Like `admit`, for requests that are refused by throwing. */
   require(bytes: number, now: Moment, what = 'members'): void {
     if (this.admit(bytes, now)) return
-    throw new BrokerError(noRoomError, `This coordinator keeps as much about ${what} as it may.`)
+    throw new BrokerError(noRoomError, `This coordinator has reached its memory limit for ${what}.`)
   }
 
   /** Forces a recount: loaded state does not pass through `admit`, and may exceed the limit. */

@@ -89,7 +89,7 @@ export class Console {
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = 'GET', headers, url: target = '/' } = request
-    if (!URL.canParse(target, base)) throw new HttpError(400, 'this is no address of a page')
+    if (!URL.canParse(target, base)) throw new HttpError(400, 'the URL is not valid')
     const url = new URL(target, base)
     const refusal = refusalOf(
       {

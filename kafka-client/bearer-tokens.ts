@@ -129,5 +129,5 @@ function fieldsOf(text: string): Readonly<Record<string, unknown>> {
 
 function checked(token: unknown, from: string): string {
   if (typeof token === 'string' && tokenForm.test(token)) return token
-  throw new AuthenticationError(`what ${from} holds is no token`)
+  throw new AuthenticationError(`${from} did not provide a valid token`)
 }

@@ -22,7 +22,7 @@ export class FrameReader {
       if (first === undefined || first.length < 4) this.#join()
       const sizeBytes = this.#chunks[0]?.readInt32BE(0) ?? 0
       if (sizeBytes < 4 || sizeBytes > responseBytesMax) {
-        throw new Error('what answers there does not speak the Kafka protocol in plain text')
+        throw new Error('the server does not speak the Kafka protocol in plain text')
       }
       if (this.#bufferedBytes < sizeBytes + 4) return
       this.#onFrame(this.#take(sizeBytes))

@@ -137,8 +137,8 @@ const fixes = {
     'The broker goes on without this disk. Replace the disk and restart the broker; the others ' +
     'send it the replicas again.',
   leaderless:
-    'Bring back a broker that has these partitions. Where none comes back, samsa partition elect ' +
-    '--unclean takes what is left, and loses records.',
+    'Bring back a broker that has these partitions. If none comes back, samsa partition elect ' +
+    '--unclean elects an out-of-sync replica, which loses records.',
   offline: 'Look at the log of the leader: the disk is damaged, or a key of encryption is missing.',
   belowMinInsync:
     'Producers with acks=all are refused there until enough replicas are back: start the brokers ' +

@@ -23,7 +23,7 @@ export function parseTarget(option: string, given: string, nowMs = Date.now()): 
   if (/^[+-]\d+$/.test(given)) return { kind: 'shift', by: number }
   if (/^\d+$/.test(given)) return { kind: 'offset', offset: number }
   throw new InputError(
-    `${option} '${given}' is no place in a log: write earliest, latest, an offset, ` +
+    `${option} '${given}' is not a log position: write earliest, latest, an offset, ` +
       'a time such as 2026-01-31T12:00:00Z or -1h, or +N or -N',
   )
 }

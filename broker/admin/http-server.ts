@@ -142,7 +142,7 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
   }
   if (access === 'refused') {
     response.setHeader('WWW-Authenticate', gate?.challenge ?? '')
-    return end(response, 401, 'show who you are\n')
+    return end(response, 401, 'authentication required\n')
   }
   if (path !== '/metrics') return end(response, 404, 'served here: /healthz /readyz /metrics\n')
   const text = await options.registry.metrics()

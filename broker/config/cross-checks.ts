@@ -188,8 +188,8 @@ function checkAuthorizer(values: BrokerValues): void {
   }
   demand(
     name !== '' || !values.flag('samsa.audit.topic.enable'),
-    'samsa.audit.topic.enable needs authorizer.class.name: without one everybody could read and ' +
-      'delete what the audit log says',
+    'samsa.audit.topic.enable needs authorizer.class.name: without one any client could read and ' +
+      'delete the audit log',
   )
 }
 

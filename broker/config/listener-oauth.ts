@@ -58,7 +58,7 @@ export function readOauthConfig(
   if (!isOffered) return null
   if (jwksUrl === null) {
     throw new ConfigError(
-      `OAUTHBEARER needs the keys of who issues the tokens: set ${key('jwks.endpoint.url')}; ` +
+      `OAUTHBEARER needs the keys of the token issuer: set ${key('jwks.endpoint.url')}; ` +
         'tokens without a signature are not taken',
     )
   }

@@ -122,8 +122,8 @@ const keyForm = /\.|^[a-z-]+$/
 function unknownKey(name: string): ConfigError {
   if (!keyForm.test(name)) {
     return new ConfigError(
-      'A line begins with what is no name of a configuration. A value of several lines goes on ' +
-        'where a line ends in a backslash, and has \\n where it is to have a new line itself',
+      'A line does not start with a configuration name. To continue a value on the next line, ' +
+        'end the line with a backslash; for a line break within the value, write \\n',
     )
   }
   const removed =

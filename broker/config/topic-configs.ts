@@ -276,7 +276,7 @@ function checkDelivery(broker: BrokerConfig, overrides: Overrides): void {
   const policy = topicValue(broker, overrides, 'cleanup.policy') as readonly string[]
   if (!policy.includes('compact')) return
   throw new ConfigError(
-    'delivery.target needs cleanup.policy=delete: compaction would remove what waits',
+    'delivery.target needs cleanup.policy=delete: compaction would remove waiting records',
   )
 }
 

@@ -144,7 +144,7 @@ export class ControllerClient extends RemoteController implements Controller {
     const isLate = (error as { readonly code?: number }).code === status.DEADLINE_EXCEEDED
     throw new ControllerError(
       isLate ? 'REQUEST_TIMED_OUT' : 'NETWORK_EXCEPTION',
-      `The controller gave no answer, and may have done what it was asked for: ${message}.`,
+      `The controller gave no answer, and may have carried out the request: ${message}.`,
       { cause: error },
     )
   }

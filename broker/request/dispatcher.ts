@@ -302,7 +302,7 @@ function clientIdOf(frame: Buffer): string | null {
 }
 
 function unservedApi(frame: Buffer, apiKey: number): UnservedRequestError {
-  const hint = 'Turn off what needs it in the client: ApiVersions tells which requests are served.'
+  const hint = 'Disable the client feature that needs it: ApiVersions lists the supported requests.'
   return new UnservedRequestError(`request ${apiKey} is not served`, clientIdOf(frame), hint)
 }
 

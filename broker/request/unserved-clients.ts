@@ -22,7 +22,7 @@ export class UnservedClients {
     { message, clientId, hint }: UnservedRequestError,
   ): void {
     const fields = { remoteHost, clientId, client, request: message, hint }
-    const text = 'a client was disconnected: it asked for what is not served'
+    const text = 'a client was disconnected: it sent an unsupported request'
     const name = JSON.stringify([remoteHost, clientId])
     if (this.#logged.has(name) || this.#logged.size >= loggedClientsMax) {
       this.#events.debug(fields, text)

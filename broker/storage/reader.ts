@@ -135,7 +135,7 @@ export class Reader {
     const { epoch: leaderEpoch, endOffset } = obstacle
     throw new StorageError(
       'OFFSET_OUT_OF_RANGE',
-      `the log no longer has what was read before offset ${offset}`,
+      `the log no longer has the records read before offset ${offset}`,
       { context: { diverging: { leaderEpoch, endOffset } } },
     )
   }

@@ -87,7 +87,7 @@ export function certificatesIn(file: string): ShownCertificate[] {
 /** Validates a name that is used in a file name. */
 export function checkedName(name: string): string {
   if (/^[\w][\w.-]{0,63}$/.test(name)) return name
-  throw new UsageError(`'${name}' is no name for a file: use letters, digits, '.', '_' and '-'`)
+  throw new UsageError(`'${name}' is not a valid file name: use letters, digits, '.', '_' and '-'`)
 }
 
 function oneLine(distinguishedName: string): string {

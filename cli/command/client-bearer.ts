@@ -33,7 +33,7 @@ export function readBearerLogIn({ settings, options, tls }: BearerSettings): Bea
   }
   const endpoint = settings.get(endpointKey)
   if (endpoint === undefined) {
-    throw new UsageError(`set ${endpointKey} to who issues the tokens, or to file:///... with one`)
+    throw new UsageError(`set ${endpointKey} to the issuer's URL, or to file:///... with a token`)
   }
   const url = parseOauthUrl(endpointKey, endpoint)
   const mechanism = 'OAUTHBEARER'
@@ -42,7 +42,7 @@ export function readBearerLogIn({ settings, options, tls }: BearerSettings): Bea
   const clientSecret = settings.get(clientSecretKey) ?? options.get('clientSecret')
   if (clientId === undefined || clientSecret === undefined) {
     throw new UsageError(
-      `who asks for the token is not said: set ${clientIdKey} and ${clientSecretKey}, or clientId ` +
+      `client credentials are missing: set ${clientIdKey} and ${clientSecretKey}, or clientId ` +
         'and clientSecret in sasl.jaas.config',
     )
   }

@@ -190,7 +190,7 @@ function readLogIn(settings: Settings, path: string): ClientLogIn {
   const password = options?.get('password') ?? settings.get('sasl.password')
   if (username === undefined || password === undefined) {
     throw new UsageError(
-      `${path}: nothing says who logs in: set username and password in sasl.jaas.config, or ` +
+      `${path}: the credentials are missing: set username and password in sasl.jaas.config, or ` +
         'sasl.username and sasl.password',
     )
   }

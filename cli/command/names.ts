@@ -32,7 +32,7 @@ function checkTopic({ resourceName, patternType }: Pick<Acl, 'resourceName' | 'p
 /** Clients are matched by IP address; host names are not resolved. */
 export function checkAddress(option: string, address: string): void {
   if (isIP(address) !== 0) return
-  throw new UsageError(`--${option} '${address}' is no IP address: write one, as 10.0.0.1`)
+  throw new UsageError(`--${option} '${address}' is not an IP address, such as 10.0.0.1`)
 }
 
 export function checkUser(name: string): void {

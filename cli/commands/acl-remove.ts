@@ -25,7 +25,7 @@ Example:
     }
     const removed = await removeAcls(cluster, filters)
     if (removed.length === 0) {
-      throw new CommandError("there is no such entry; 'samsa acl list' shows what there is")
+      throw new CommandError("there is no such entry; 'samsa acl list' shows the existing entries")
     }
     if (json) return await printJson(io, removed)
     for (const acl of removed) await write(io.stdout, `removed: ${textOf(acl)}\n`)

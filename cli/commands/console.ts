@@ -42,7 +42,7 @@ Examples:
     if (others.length > 0) throw new UsageError('--listen is one address')
     if (!logIn && !isLoopback(address.host)) {
       throw new UsageError(
-        `--listen ${options.listen} would let all who reach it in: add --log-in, or listen on 127.0.0.1`,
+        `--listen ${options.listen} would admit anyone: add --log-in, or listen on 127.0.0.1`,
       )
     }
     if (logIn && commandConfig === undefined) {
@@ -86,7 +86,5 @@ function isLoopback(host: string): boolean {
 function parseUrl(given: string): URL {
   const url = URL.canParse(given) ? new URL(given) : null
   if (url !== null && /^https?:$/.test(url.protocol) && url.pathname === '/') return url
-  throw new UsageError(
-    `--url '${given}' is no address of a page: write https://console.example.com`,
-  )
+  throw new UsageError(`--url '${given}' is not a valid URL: write https://console.example.com`)
 }

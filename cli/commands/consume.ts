@@ -146,7 +146,7 @@ const notShared = [
   ['fromBeginning', 'set share.auto.offset.reset=earliest for the group'],
   ['to', '--timeout ends the command when nothing comes any more'],
   ['untilEnd', '--timeout ends the command when nothing comes any more'],
-  ['isolation', 'the group says what it sees, by share.isolation.level'],
+  ['isolation', 'the group sets it with share.isolation.level'],
   ['groupInstance', 'members of a share group have no names'],
 ] as const
 

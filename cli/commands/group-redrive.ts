@@ -94,7 +94,7 @@ function timeMs(option: string, given: string | undefined): number | undefined {
   if (given === undefined) return undefined
   const target = parseTarget(option, given)
   if (target.kind === 'time') return target.timeMs
-  throw new UsageError(`${option} '${given}' is no time: write 2026-01-31T12:00:00Z or -1h`)
+  throw new UsageError(`${option} '${given}' is not a time: write 2026-01-31T12:00:00Z or -1h`)
 }
 
 function columns(missing: readonly string[]) {

@@ -67,7 +67,7 @@ export function laterHeaders(options: LaterValues): Header[] {
 function timeMs(given: string): number {
   const parsed = parseTimeMs(given)
   if (parsed !== undefined) return parsed
-  throw new UsageError(`--deliver-at '${given}' is no time: write 2026-01-31T18:00:00Z`)
+  throw new UsageError(`--deliver-at '${given}' is not a time: write 2026-01-31T18:00:00Z`)
 }
 
 /** Throws if the topic would ignore the headers; passes if the user may not read its configs. */

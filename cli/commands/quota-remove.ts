@@ -23,7 +23,7 @@ Example:
     if (present.length === 0 || missing !== undefined) {
       throw new CommandError(
         `${entityText(entity)} has no quota${missing === undefined ? '' : ` ${missing}`}` +
-          "; 'samsa quota list' shows what there is",
+          "; 'samsa quota list' shows the existing quotas",
       )
     }
     const removed = positionals.length === 0 ? present : positionals

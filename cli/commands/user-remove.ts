@@ -23,7 +23,7 @@ remove them with 'samsa acl remove' and 'samsa quota remove'.`,
       if (mechanisms.length === 0) {
         throw new CommandError(
           `user ${user} has no SCRAM password${options.mechanism ? ` of ${options.mechanism}` : ''}` +
-            "; 'samsa user list' shows who has",
+            "; 'samsa user list' shows the users that have one",
         )
       }
       await alterScram(cluster, user, { set: [], remove: mechanisms })

@@ -87,7 +87,7 @@ export class LengthPrefixedReader implements RecordReader {
     if (this.#withHeaders) {
       const count = cursor.int32()
       if (count < 0 || count > headersMax) {
-        throw new CommandError(`${where}: ${count} is no number of headers`)
+        throw new CommandError(`${where}: ${count} is not a valid header count`)
       }
       for (let index = 0; index < count; index++) {
         const key = cursor.bytes(where)
@@ -120,7 +120,9 @@ class Cursor {
     const sizeBytes = this.int32()
     if (sizeBytes === -1) return null
     if (sizeBytes < 0 || sizeBytes > recordBytesMax) {
-      throw new CommandError(`${where}: ${sizeBytes} is no size; is the input length-prefixed?`)
+      throw new CommandError(
+        `${where}: ${sizeBytes} is not a valid size; is the input length-prefixed?`,
+      )
     }
     this.#need(sizeBytes)
     this.position += sizeBytes

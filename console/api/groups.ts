@@ -213,7 +213,7 @@ async function moveOffsets({ cluster, names, fields }: Call): Promise<void> {
   const { members, type } = await describeGroup(cluster, groupId)
   if (members.length > 0) {
     const what = members.length === 1 ? 'a member' : `${members.length} members`
-    throw new HttpError(409, `${groupId} has ${what}: stop what reads, then move the offsets`)
+    throw new HttpError(409, `${groupId} has ${what}: stop its consumers, then move the offsets`)
   }
   const offsets = listField(fields, 'moves', 10_000).map((one) => ({
     topic: textField(one, 'topic'),

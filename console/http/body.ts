@@ -16,6 +16,6 @@ export async function readFields(request: IncomingMessage, bytesMax: number): Pr
   try {
     return JSON.parse(Buffer.concat(chunks).toString('utf8'))
   } catch {
-    throw new HttpError(400, 'the request is no JSON')
+    throw new HttpError(400, 'the request is not valid JSON')
   }
 }

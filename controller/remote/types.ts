@@ -48,7 +48,7 @@ export function oneOf<const T extends string>(words: readonly [T, ...T[]]): Type
       if (word !== undefined) return word
       return reader === null
         ? words[0]
-        : reader.fail(`${index} is no index into ${words.join(', ')}`)
+        : reader.fail(`${index} is not an index into ${words.join(', ')}`)
     },
     (word) => {
       const index = words.indexOf(word)

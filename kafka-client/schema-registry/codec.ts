@@ -31,6 +31,6 @@ function checkJson(text: string): void {
   try {
     JSON.parse(text)
   } catch (error) {
-    throw new SchemaError(`it is no JSON: ${(error as Error).message}`)
+    throw new SchemaError(`it is not valid JSON: ${(error as Error).message}`)
   }
 }

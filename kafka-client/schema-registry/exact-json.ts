@@ -14,6 +14,6 @@ export function parseExactly(text: string): unknown {
   try {
     return JSON.parse(text, visit) as unknown
   } catch (error) {
-    throw new SchemaError(`it is no JSON: ${(error as Error).message}`)
+    throw new SchemaError(`it is not valid JSON: ${(error as Error).message}`)
   }
 }

@@ -74,7 +74,7 @@ export class SchemaRegistry {
 
   #strange(): SchemaError {
     return new SchemaError(
-      `${this.#options.url.href} is no schema registry with Confluent's API: that of Apicurio is ` +
+      `${this.#options.url.href} is not a schema registry with Confluent's API: Apicurio's is ` +
         'at /apis/ccompat/v7',
     )
   }

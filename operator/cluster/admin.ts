@@ -98,7 +98,7 @@ export interface ClusterAdmin {
     throttle: number | null,
     signal: AbortSignal,
   ): Promise<void>
-  /** Removes the replication throttles of all topics and running brokers, whoever has set them. */
+  /** Removes all replication throttles of topics and running brokers, also those set by others. */
   removeThrottles(signal: AbortSignal): Promise<void>
   unregisterBroker(id: number, signal: AbortSignal): Promise<void>
   addVoter(

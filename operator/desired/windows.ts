@@ -52,7 +52,7 @@ export function problemOf({ schedule }: Window): string | null {
 export function parseSchedule(schedule: string): (time: Date) => boolean {
   const parts = schedule.trim().split(/\s+/)
   if (parts.length !== fields.length) {
-    throw new WindowError(`'${schedule}' is no cron line: it needs five fields`)
+    throw new WindowError(`'${schedule}' is not a cron expression: it needs five fields`)
   }
   const sets = parts.map((part, index) => parseField(part, fields[index] as CronField, schedule))
   const [minutes, hours, days, months, weekdays] = sets as [Set, Set, Set, Set, Set]

@@ -257,6 +257,6 @@ function parsed(line: string): unknown {
   try {
     return JSON.parse(line)
   } catch {
-    throw new KubeError(500, 'BadStream', 'the watch sent what is no JSON', null)
+    throw new KubeError(500, 'BadStream', 'the watch sent invalid JSON', null)
   }
 }

@@ -45,7 +45,7 @@ export function kubeAccess({ context, file }: KubeConfigChoice = {}): KubeAccess
   const authorize = async (options: RequestOptions) => {
     const own: RequestOptions = {}
     await config.applyToHTTPSOptions(own).catch((error: Error) => {
-      throw new KubeConfigError(`the kubeconfig is no use: ${error.message}`, { cause: error })
+      throw new KubeConfigError(`the kubeconfig cannot be used: ${error.message}`, { cause: error })
     })
     const { agent, headers, ...credentials } = own
     Object.assign(options, credentials)

@@ -58,7 +58,7 @@ export class WatchProbe {
       const isBehind = await hasNews()
       if (isOver()) return
       if (!isBehind) return this.#wait()
-      this.#after(graceMs, () => onDead(new Error('the watch does not tell what has changed')))
+      this.#after(graceMs, () => onDead(new Error('the watch has stopped reporting changes')))
     } catch (error) {
       if (isOver()) return
       if (error instanceof KubeUnreachableError) onDead(error)

@@ -144,7 +144,7 @@ async function keepAuthority(
   const facts = readCertificate(now['ca.crt'])
   const { 'ca.crt': certificate = '', 'ca.key': key = '' } = now
   if (facts === null || !isPair(facts, key)) {
-    outcome.problems.push(`Secret ${keysName}: ca.crt and ca.key are no pair`)
+    outcome.problems.push(`Secret ${keysName}: ca.crt and ca.key do not match`)
     return null
   }
   if (facts.untilMs <= nowMs) outcome.problems.push(`Secret ${keysName}: its authority is over`)

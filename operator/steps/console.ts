@@ -57,7 +57,7 @@ export const webConsole: Step = {
     }
     const trusted = await trustedOf(pass, listener)
     if (trusted === undefined) {
-      return { finding: bad('NoAuthority', 'what brokers are known by is not made yet'), againMs }
+      return { finding: bad('NoAuthority', 'the CA of the brokers does not exist yet'), againMs }
     }
     const user = await keepUser(pass, listener, present)
     if (user === null) {

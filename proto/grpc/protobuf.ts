@@ -35,7 +35,7 @@ function readQuick(reader: Reader): number | null {
 function checked(read: ReadInteger): ReadInteger {
   return function readChecked() {
     const value = read.call(this)
-    if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is no safe integer`)
+    if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`)
     return value
   }
 }

@@ -37,7 +37,7 @@ export function checkedTimestamp(value: Timestamp): Timestamp {
   if (Number.isSafeInteger(value)) return value
   const big = typeof value === 'bigint' || Number.isInteger(value) ? BigInt(value) : null
   if (big === null || BigInt.asIntN(64, big) !== big) {
-    throw new EncodeError(`${value} is no timestamp, which is an integer of 64 bits`)
+    throw new EncodeError(`${value} is not a timestamp (a 64-bit integer)`)
   }
   return exactTimestamp(big)
 }

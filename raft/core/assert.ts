@@ -10,7 +10,7 @@ export function assert(condition: boolean, message: string): asserts condition {
 }
 
 export function assertNever(value: never): never {
-  throw new BrokenInvariantError(`broken invariant: ${JSON.stringify(value)} is no known case`)
+  throw new BrokenInvariantError(`broken invariant: ${JSON.stringify(value)} is not a known case`)
 }
 
 /** Returns the value; fails when it is null or undefined. */

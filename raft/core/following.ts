@@ -79,7 +79,7 @@ export class Following {
     // The leader sends a commit index that this log has acknowledged. Only damage could have
     // removed those entries since, and then this voter is in a later term, where this heartbeat is
     // refused.
-    assert(message.commit <= log.lastIndex, 'a heartbeat commits what was acknowledged')
+    assert(message.commit <= log.lastIndex, 'a heartbeat commits only acknowledged entries')
     this.#commitTo(message.commit)
     outbox.send(from, { type: 'heartbeatAck', term: message.term, round: message.round })
   }

@@ -380,7 +380,7 @@ export class Leadership {
   #sendAppend(to: VoterId, progress: Progress, isQuestion: boolean): boolean {
     const { log, options, outbox } = this.#parts
     const previousIndex = progress.next - 1
-    const previousTerm = known(log.termAt(previousIndex), 'a term before what is sent')
+    const previousTerm = known(log.termAt(previousIndex), 'a term for the previous entry')
     const isFull = progress.state === 'replicate' && progress.inflight.isFull(options)
     const entries = isFull ? [] : log.slice(progress.next, options.appendBytesMax)
     if (entries.length === 0 && !isQuestion && progress.sentCommit >= log.commit) return false

@@ -58,7 +58,7 @@ export class RaftLog {
       'the log goes through its snapshot',
     )
     const commit = Math.max(start, restored.commit)
-    assert(damaged || commit <= this.lastIndex, 'what was committed is in the log')
+    assert(damaged || commit <= this.lastIndex, 'the stored commit index is within the log')
     this.#commit = Math.min(commit, this.lastIndex)
     this.#applied = 0
   }
@@ -177,13 +177,13 @@ export class RaftLog {
 
   commitTo(index: LogIndex): void {
     assert(index >= this.#commit, 'the commit index never falls')
-    assert(index <= this.lastIndex, 'what is committed is in the log')
+    assert(index <= this.lastIndex, 'the commit index is within the log')
     this.#commit = index
   }
 
   appliedTo(index: LogIndex): void {
     assert(index >= this.#applied, 'the applied index never falls')
-    assert(index <= this.#commit, 'only what is committed is applied')
+    assert(index <= this.#commit, 'only committed entries are applied')
     this.#applied = index
   }
 
@@ -199,7 +199,7 @@ export class RaftLog {
 
   /** Replaces the whole log by the snapshot. */
   reset(snapshot: SnapshotDescriptor): void {
-    assert(snapshot.index >= this.#commit, 'a snapshot never takes back what is committed')
+    assert(snapshot.index >= this.#commit, 'a snapshot never lowers the commit index')
     this.#base = { index: snapshot.index, term: snapshot.term }
     this.#entries = []
     this.#snapshot = snapshot
@@ -210,7 +210,7 @@ export class RaftLog {
 
   /** Records a snapshot of the applied state; the log itself is not shortened. */
   snapshotTaken(snapshot: SnapshotDescriptor): void {
-    assert(snapshot.index <= this.#applied, 'a snapshot holds only what is applied')
+    assert(snapshot.index <= this.#applied, 'a snapshot holds only applied entries')
     assert(snapshot.index > (this.#snapshot?.index ?? 0), 'snapshots go forward')
     assert(this.termAt(snapshot.index) === snapshot.term, 'the log goes through its snapshot')
     this.#snapshot = snapshot
@@ -218,9 +218,9 @@ export class RaftLog {
 
   /** Drops entries up to `index` from memory. */
   compact(index: LogIndex): void {
-    assert(index <= (this.#snapshot?.index ?? 0), 'only what a snapshot includes is forgotten')
+    assert(index <= (this.#snapshot?.index ?? 0), 'only entries in a snapshot are compacted')
     const count = index - this.#base.index
-    assert(count > 0 && index < this.#dirtyFrom, 'only what is written is forgotten')
+    assert(count > 0 && index < this.#dirtyFrom, 'only written entries are compacted')
     this.#base = { index, term: known(this.termAt(index), 'a term') }
     this.#entries = this.#entries.slice(count)
     const first = this.#configurations.findLastIndex((each) => each.index <= index)

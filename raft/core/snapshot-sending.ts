@@ -21,7 +21,7 @@ export class SnapshotSending {
    */
   begin(to: VoterId, progress: Progress, nowMs: number): boolean {
     if (!this.#isInTouch(progress, nowMs)) return false
-    const snapshot = known(this.#parts.log.snapshot, 'a snapshot of what was compacted')
+    const snapshot = known(this.#parts.log.snapshot, 'a snapshot of the compacted log')
     progress.sendSnapshot(snapshot, nowMs)
     this.#sendNext(to, progress, nowMs)
     return true

@@ -22,7 +22,10 @@ export function admitGroup(
 ): void {
   const { groups } = step.state
   if (replaced === undefined && groups.size >= groupsPerPartitionMax) {
-    throw new BrokerError('POLICY_VIOLATION', 'This coordinator keeps as many groups as it may.')
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      'This coordinator has reached its maximum number of groups.',
+    )
   }
   const { groupId } = made
   if (replaced === undefined) step.offsetMemory.require(groupBytes(groupId), step.now, 'groups')

@@ -155,13 +155,13 @@ export class ShareStateShard implements Core {
           token,
         )
       case 'write': {
-        assert(known !== null, 'only what is there is written to')
+        assert(known !== null, 'the share state exists before a write')
         // Only reads raise the leader epoch.
         const change = { ...request.write, leaderEpoch: -1 }
         return this.#update(step, entry, { known, change, token })
       }
       case 'read': {
-        assert(known !== null, 'only what is there is read')
+        assert(known !== null, 'the share state exists before a read')
         const { leaderEpoch } = request
         if (leaderEpoch === -1 || leaderEpoch === known.leaderEpoch) {
           return respond(step, token, { error: null, state: stateOf(known) })

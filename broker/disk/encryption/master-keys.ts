@@ -90,7 +90,7 @@ export class MasterKeys {
 
   #requireSame(id: string, key: KeyObject): void {
     if (this.#keys.get(id)?.equals(key) !== false) return
-    throw new KeyFileError(`${this.path} has another key "${id}" than before: name new keys anew`)
+    throw new KeyFileError(`${this.path} has another key "${id}" than before: give it a new id`)
   }
 }
 
@@ -102,7 +102,7 @@ function parseKeys(path: string, content: Buffer): MasterKey[] {
     const secret = Buffer.from(text, 'base64')
     if (id === '' || id.length > keyIdBytesMax || secret.length !== keyBytes) {
       const form = `an id of at most ${keyIdBytesMax} letters, = and ${keyBytes} bytes in base64`
-      throw new KeyFileError(`line ${index + 1} of ${path} is no key: it takes ${form}`)
+      throw new KeyFileError(`line ${index + 1} of ${path} is not a key: expected ${form}`)
     }
     if (keys.some((known) => known.id === id)) {
       throw new KeyFileError(`${path} has two keys with the id "${id}"`)

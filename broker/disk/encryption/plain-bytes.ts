@@ -20,7 +20,7 @@ export class PlainBytes {
     const pieces: Buffer[] = []
     for (let missing = size; missing > 0; ) {
       const buffer = this.#buffers[this.#index]
-      assert(buffer !== undefined, 'the buffers hold what is left')
+      assert(buffer !== undefined, 'the buffers hold the remaining bytes')
       const piece = buffer.subarray(this.#taken, this.#taken + missing)
       pieces.push(piece)
       missing -= piece.length

@@ -139,7 +139,7 @@ export class LeaseCore {
   }
 
   #taken(nowMs: number): LeaseStep {
-    assert(this.#taking !== null, 'what was taken was asked for')
+    assert(this.#taking !== null, 'a lease is taken only after a request')
     this.#generation = this.#taking.generation
     this.#untilMs = this.#beganMs + this.#times.leaseMs
     return this.#pause(nowMs)
@@ -150,7 +150,7 @@ export class LeaseCore {
    * taken. A retry of the same one would find its file and mistake it for another process's.
    */
   #halfTaken(): void {
-    assert(this.#taking !== null, 'what was made was asked for')
+    assert(this.#taking !== null, 'a lease is half taken only after a request')
     this.#generation = this.#taking.generation
     this.#untilMs = Number.NEGATIVE_INFINITY
   }

@@ -58,7 +58,7 @@ export function caughtUp({ lag, perSecond, hasMembers }: Distance): string {
   if (perSecond === null) return 'not known yet'
   // A rate that would take over a day to change the lag by its own size is treated as noise.
   const isSteady = Math.abs(perSecond) * daySeconds < lag
-  if (isSteady) return hasMembers ? 'keeps pace' : 'nobody reads'
+  if (isSteady) return hasMembers ? 'keeps pace' : 'no consumers'
   if (perSecond > 0) return `no: ${short(perSecond)}/s more`
   return `in ${duration((lag / -perSecond) * 1000)}`
 }

@@ -332,8 +332,7 @@ function quotas(
   if (all === null) return null
   const add = () => open?.((onClose) => h(SetQuota, { onClose, onDone }))
   const button = open === null ? null : h('button', { type: 'button', onClick: add }, 'Set a quota')
-  if (all.length === 0)
-    return empty('Nobody has a quota.', 'Every client may use what it can. ', button)
+  if (all.length === 0) return empty('No quotas are set.', 'Clients are not throttled. ', button)
   return h(
     'div',
     null,

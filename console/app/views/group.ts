@@ -195,7 +195,7 @@ function partitions({ partitions: all, members: there }: GroupView): JSX.Element
         isExtra: true,
         cell: ({ memberId }) =>
           memberId === null
-            ? h('i', { class: 'none' }, 'nobody')
+            ? h('i', { class: 'none' }, 'unassigned')
             : visible(client.get(memberId) ?? memberId),
         sort: ({ memberId }) => memberId,
       },
@@ -230,7 +230,7 @@ function partitions({ partitions: all, members: there }: GroupView): JSX.Element
 
 function members({ members: all }: GroupView): JSX.Element {
   if (all.length === 0)
-    return empty('Nobody reads now.', 'The group keeps its offsets, and goes on from them.')
+    return empty('No active members.', 'The group keeps its offsets and resumes from them.')
   return h(Table<GroupView['members'][number]>, {
     label: 'Members',
     rows: all,

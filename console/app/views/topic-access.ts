@@ -15,7 +15,7 @@ export function TopicAccess({ topic }: { readonly topic: string }): JSX.Element 
   if (data.reason !== null) return empty('Everybody may use this topic.', data.reason)
   if (data.rights.length === 0) {
     return empty(
-      'No entry gives anybody a right to this topic.',
+      'No entry grants access to this topic.',
       'Super users may do everything. ',
       h('a', { href: '/access' }, 'Add an entry'),
     )

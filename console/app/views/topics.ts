@@ -167,7 +167,7 @@ function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Element {
       value: partitions,
       onInput: setPartitions,
       type: 'number',
-      hint: 'More let more consumers of a group read at once. Empty: what the cluster has as its default',
+      hint: 'More let more consumers of a group read at once. Empty: the default of the cluster',
     }),
     field({
       label: 'Copies',

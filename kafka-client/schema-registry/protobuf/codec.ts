@@ -21,7 +21,7 @@ export function protobufCodec(schema: Schema): Codec {
         const type = messageAt(messages, indexesIn(reader))
         return protojson.toJsonString(type, type.decode(reader))
       } catch (error) {
-        throw new SchemaError(`it is no message of its schema: ${(error as Error).message}`)
+        throw new SchemaError(`it does not match its schema: ${(error as Error).message}`)
       }
     },
     encode(json) {
@@ -31,7 +31,7 @@ export function protobufCodec(schema: Schema): Codec {
         const message = protojson.fromJson(type, fields)
         return Buffer.concat([firstMessage, type.encode(message).finish()])
       } catch (error) {
-        throw new SchemaError(`it is no ${type.name}: ${(error as Error).message}`)
+        throw new SchemaError(`it is not a valid ${type.name}: ${(error as Error).message}`)
       }
     },
   }

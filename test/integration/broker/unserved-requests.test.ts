@@ -19,7 +19,7 @@ function frameOf(apiKey: number, version: number, clientId: string): Buffer {
 it('logs an unsupported API or version once per client', async () => {
   const told: object[] = []
   const info = (fields: object, message: string) => {
-    if (message.includes('asked for what is not served')) told.push(fields)
+    if (message.includes('sent an unsupported request')) told.push(fields)
   }
   const node = await startTestNode([], { events: { info } })
   try {

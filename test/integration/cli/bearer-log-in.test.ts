@@ -152,14 +152,14 @@ describe('samsa with OAUTHBEARER', () => {
       async () => byFile(await token({ aud: 'canary' })),
       /does not let the bearer of the token in: .*invalid_token/,
     ],
-    ['a file without a token', () => byFile('no canary'), /what .* holds is no token/],
+    ['a file without a token', () => byFile('no canary'), /did not provide a valid token/],
     [
       'a file that is not there',
       () => [`${urlKey}=file:///nowhere/at-all`],
       /no token in \/nowhere/,
     ],
     ['no issuer', () => [], /set sasl\.oauthbearer\.token\.endpoint\.url/],
-    ['no client', () => [`${urlKey}=${issuer.tokenUrl}`], /who asks for the token is not said/],
+    ['no client', () => [`${urlKey}=${issuer.tokenUrl}`], /client credentials are missing/],
     ['an issuer in clear', () => [`${urlKey}=http://issuer/token`], /unprotected: use https:/],
     [
       'a class of its own',

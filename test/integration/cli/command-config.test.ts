@@ -135,7 +135,11 @@ describe('samsa --command-config', () => {
       { lines: ['security.protocol=SSL', ...trusted] },
       /closed the connection: it may ask for TLS or a log-in/,
     ],
-    ['a file without a user', { lines: [...overTls, 'sasl.mechanism=PLAIN'] }, /who logs in/],
+    [
+      'a file without a user',
+      { lines: [...overTls, 'sasl.mechanism=PLAIN'] },
+      /credentials are missing/,
+    ],
     ['no mechanism', { lines: overTls }, /sasl\.mechanism is one of PLAIN/],
     ['another protocol', { lines: ['security.protocol=TLS'] }, /security\.protocol is one of/],
     [

@@ -178,7 +178,7 @@ describe('samsa acl', () => {
     ['a pattern', ['--topic', 'shop.*'], 'write --topic shop. --prefixed'],
     ['no name', ['--topic', 'my shop'], 'write letters, digits'],
     ['the beginning *', ['--topic', '*', '--prefixed'], 'or * alone for every topic'],
-    ['a host name', ['--topic', '*', '--host', 'localhost'], 'is no IP address'],
+    ['a host name', ['--topic', '*', '--host', 'localhost'], 'is not an IP address'],
     ['a user in small letters', ['--topic', '*', '--principal', 'user:a'], 'begins with User:'],
     ['a user alone', ['--topic', '*', '--principal', 'alice'], 'begins with User:'],
   ])('refuses a deny ACL that could never match: %s', async (_, args, fix) => {
@@ -241,7 +241,9 @@ describe('samsa quota', () => {
     expect(await set('--user', 'a', '--default-user', 'producer_byte_rate=1')).toContain('exclude')
     expect(await set('--user', 'a', '--ip', '::1', 'producer_byte_rate=1')).toContain('stand alone')
     expect(await set('--user', 'User:a', 'producer_byte_rate=1')).toContain("write 'a'")
-    expect(await set('--ip', 'localhost', 'connection_creation_rate=1')).toContain('no IP address')
+    expect(await set('--ip', 'localhost', 'connection_creation_rate=1')).toContain(
+      'not an IP address',
+    )
     expect(await set('--user', 'a', 'request_percentage=much')).toContain('is not a number')
     expect(await set('--user', 'a', 'shoe_size=44')).toContain('there is no quota shoe_size')
   })

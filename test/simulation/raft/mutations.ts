@@ -166,7 +166,7 @@ export const mutations = {
   },
   'an older snapshot replaces the log': {
     breaks: 8,
-    reportedAs: 'a snapshot never takes back what is committed',
+    reportedAs: 'a snapshot never lowers the commit index',
     rules: { isAheadOfCommit: () => true },
     faults: lateSnapshots,
   },

@@ -23,7 +23,7 @@ it('says when a group will have read everything', () => {
   expect(told(600, -10)).toBe('in 1 min')
   expect(told(600, 12.4)).toBe('no: 12/s more')
   expect(told(1_000_000, 0.1)).toBe('keeps pace')
-  expect(told(600, 0, false)).toBe('nobody reads')
+  expect(told(600, 0, false)).toBe('no consumers')
 })
 
 describe('numbers', () => {

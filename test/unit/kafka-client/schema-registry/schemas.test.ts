@@ -63,7 +63,7 @@ it("encodes JSON with a subject's latest schema, and refuses invalid input", asy
   expect(fails('{"id":1,"price":"1.005","at":0}')).toThrow('price is not')
   expect(fails('{"id":1,"at":0}')).toThrow('price is missing, and has no default')
   expect(fails('{"id":1,"colour":1}')).toThrow('has a field colour')
-  expect(fails('id=1')).toThrow('it is no JSON')
+  expect(fails('id=1')).toThrow('it is not valid JSON')
 })
 
 it.each([
@@ -141,7 +141,7 @@ it('reads and writes Protobuf messages, and reads nested message types', async (
   // Two zigzag-encoded indexes: the second message, then its first nested message.
   const inner = Buffer.concat([Buffer.of(4, 2, 0), numbers])
   expect(await read(framed(2, inner))).toMatchObject({ json: '{"deltas":["-3","4"]}' })
-  expect(() => write(Buffer.from('{"orderId":"x"}'))).toThrow('it is no Order')
+  expect(() => write(Buffer.from('{"orderId":"x"}'))).toThrow('it is not a valid Order')
 })
 
 it('reports why a record is unreadable, and asks for a missing schema only once', async () => {
@@ -171,7 +171,7 @@ it('follows no redirect, and refuses an HTML response', async () => {
   await elsewhere.close()
   registry.answer = (response) => response.end('<html>')
   expect(await read(framed(2, Buffer.of(0)))).toMatchObject({
-    reason: expect.stringMatching(/no schema registry with/),
+    reason: expect.stringMatching(/not a schema registry with/),
   })
 })
 

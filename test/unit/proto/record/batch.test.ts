@@ -128,7 +128,7 @@ describe('BatchBuilder', () => {
   it('refuses a timestamp that is not a 64-bit integer', () => {
     for (const timestampMs of [1.5, Number.NaN, 2 ** 63, 2n ** 63n]) {
       const records = [{ key: null, value: null, timestampMs }]
-      expect(() => encodeBatch(records)).toThrow(/is no timestamp/)
+      expect(() => encodeBatch(records)).toThrow(/is not a timestamp/)
     }
   })
 })

@@ -112,7 +112,7 @@ describe('a log', () => {
     const gap = restored({ entries: [noop(2, 1)] })
     expect(() => new RaftLog(gap)).toThrow('entry 2 follows 0')
     const short = restored({ entries: [noop(1, 1)], commit: 2 })
-    expect(() => new RaftLog(short)).toThrow('what was committed is in the log')
+    expect(() => new RaftLog(short)).toThrow('the stored commit index is within the log')
     const besides = restored({ snapshot: snapshotAt(1, 2), entries: [noop(1, 1)] })
     expect(() => new RaftLog(besides)).toThrow('the log goes through its snapshot')
   })

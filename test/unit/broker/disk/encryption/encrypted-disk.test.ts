@@ -162,15 +162,15 @@ describe('keys', () => {
     expect((await keys.newest()).id).toBe('b')
     expect(troubles).toEqual([
       '/keys has no key',
-      '/keys has another key "a" than before: name new keys anew',
+      '/keys has another key "a" than before: give it a new id',
     ])
   })
 
   it.each([
     ['', '/keys has no key'],
     ['# a remark\n\n', '/keys has no key'],
-    ['a = c2hvcnQ=', 'line 1 of /keys is no key'],
-    [`${keyFile('a')}nonsense`, 'line 2 of /keys is no key'],
+    ['a = c2hvcnQ=', 'line 1 of /keys is not a key'],
+    [`${keyFile('a')}nonsense`, 'line 2 of /keys is not a key'],
     [keyFile('a', 'a'), '/keys has two keys with the id "a"'],
   ])('are refused if the key file is invalid: %j', async (content, message) => {
     const readFile = async () => Buffer.from(content)
