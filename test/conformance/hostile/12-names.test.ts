@@ -7,7 +7,7 @@ import { dirname } from 'node:path'
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { batchRecords } from '@samsa/proto/record/records'
+import { decodeRecords } from '@samsa/proto/record/records'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { AttackedNode } from '../../support/conformance/attacked-node.ts'
 import { answerBytes } from '../../support/conformance/raw-connections.ts'
@@ -60,13 +60,21 @@ conformanceSuite('12. names', [], () => {
   it.each(properties)('%s is a topic, a header and a key like any other', async (name) => {
     expect(await create(name)).toBe(errorCodes.NONE)
     const headers = [{ key: name, value: Buffer.from(name) }]
-    const records = encodeBatch([{ key: Buffer.from(name), value: Buffer.from(name), headers }])
+    const record = { key: Buffer.from(name), value: Buffer.from(name), headers }
+    const records = encodeBatch([record])
     expect(await produceRaw(client, { topic: name, records })).toEqual({
       error: 'NONE',
       baseOffset: 0,
     })
-    const [record] = [...batchRecords(records)]
-    expect(record?.headers).toEqual(headers)
+    const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }]
+    const fetched = await client.send('fetch', 12, {
+      maxWaitMs: 0,
+      minBytes: 1,
+      sessionEpoch: -1,
+      topics: [{ topic: name, partitions }],
+    })
+    const stored = fetched.responses[0]?.partitions[0]?.records ?? Buffer.alloc(0)
+    expect([...decodeRecords(stored)]).toMatchObject([record])
     const set = { name, configOperation: 0, value: '1' }
     const resources = [{ resourceType: 2, resourceName: name, configs: [set] }]
     const { responses } = await client.send('incrementalAlterConfigs', 1, {

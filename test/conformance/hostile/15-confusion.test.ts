@@ -13,17 +13,33 @@ const count = 100_000
 const many = <T>(one: T): T[] => Array.from({ length: count }, () => one)
 const anyOf = { partition: 0, partitionIndex: 0, fetchOffset: 0, partitionMaxBytes: 1_048_576 }
 
-/** Requests with 100,000 items, mostly the same one repeated. */
-const requests: readonly (readonly [ApiName, number, object])[] = [
+/** Requests with 100,000 items, mostly the same one repeated. `items` is for the title. */
+const requests: readonly (readonly [
+  api: ApiName,
+  version: number,
+  body: object,
+  items?: string,
+])[] = [
   ['metadata', 9, { topics: many({ name: 'wide' }), allowAutoTopicCreation: false }],
-  ['describeConfigs', 4, describedConfigs(many({ resourceType: 4, resourceName: '1' }))],
-  ['describeConfigs', 4, describedConfigs(many({ resourceType: 2, resourceName: 'wide' }))],
+  [
+    'describeConfigs',
+    4,
+    describedConfigs(many({ resourceType: 4, resourceName: '1' })),
+    'times one broker',
+  ],
+  [
+    'describeConfigs',
+    4,
+    describedConfigs(many({ resourceType: 2, resourceName: 'wide' })),
+    'times one topic',
+  ],
   [
     'describeConfigs',
     4,
     describedConfigs(
       many({ resourceType: 32 }).map((one, n) => ({ ...one, resourceName: `${n}` })),
     ),
+    'different groups',
   ],
   ['createTopics', 7, { topics: many(newTopic('twice')), timeoutMs: 10_000, validateOnly: false }],
   ['deleteTopics', 5, { topicNames: many('nothing'), timeoutMs: 10_000 }],
@@ -77,18 +93,20 @@ conformanceSuite('15. protocol confusion', [], () => {
   })
   afterAll(() => node?.close())
 
-  it.each(requests)('withstands 100,000 repeated items in %s', async (api, version, request) => {
-    const frame = requestFrame(api, version, request as never)
-    let answered = 0
-    await node.withstands({
-      name: `${count} times the same in ${api}`,
-      peakMiBMax: 400,
-      run: async ({ port }) => {
-        answered = await answerBytes(port, frame)
-      },
+  for (const [api, version, request, items = 'repeated items'] of requests) {
+    it(`withstands 100,000 ${items} in ${api}`, async () => {
+      const frame = requestFrame(api, version, request as never)
+      let answered = 0
+      await node.withstands({
+        name: `${count} ${items} in ${api}`,
+        peakMiBMax: 400,
+        run: async ({ port }) => {
+          answered = await answerBytes(port, frame)
+        },
+      })
+      console.log(`asked with ${frame.length} bytes, answered with ${answered}`)
     })
-    console.log(`asked with ${frame.length} bytes, answered with ${answered}`)
-  })
+  }
 })
 
 function describedConfigs(resources: readonly object[]) {

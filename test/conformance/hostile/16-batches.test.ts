@@ -3,6 +3,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import * as batch from '@samsa/proto/record/batch'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -10,6 +11,7 @@ import { type Cluster, startCluster } from '../../support/conformance/cluster.ts
 import { createTopic, endOffsets } from '../../support/conformance/kafkajs-client.ts'
 import { produceRaw } from '../../support/conformance/raw-produce.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
+import { targetKind } from '../../support/conformance/target.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 import { KafkaClient } from '../../support/kafka-client.ts'
 
@@ -32,27 +34,58 @@ const int32 =
   (bytes) =>
     bytes.writeInt32BE(value, at)
 
-/** Corruptions of a valid batch; the checksum is recomputed afterwards. */
-const lies: readonly (readonly [string, Lie, BatchOptions?])[] = [
-  ['one record too many', int32(4, field.recordCount)],
-  ['2^31 - 1 records', int32(0x7fff_ffff, field.recordCount)],
-  ['no records', int32(0, field.recordCount)],
-  ['a last offset of 2^31 - 1', int32(0x7fff_ffff, field.lastOffsetDelta)],
-  ['a negative last offset', int32(-1, field.lastOffsetDelta)],
-  ['a base offset of 2^52', (bytes) => batch.setBaseOffset(bytes, 0, 2 ** 52)],
-  ['a length beyond their end', int32(0x7fff_ffff, field.batchLength)],
-  ['a length of 0', int32(0, field.batchLength)],
-  ['a timestamp of -2^63', (bytes) => bytes.writeBigInt64BE(-(2n ** 63n), field.baseTimestamp)],
-  ['a far-future timestamp', (bytes) => batch.writeInt64(bytes, 2 ** 52, field.baseTimestamp)],
-  ['to be control batches', attributes(attribute.control)],
-  ['an unknown codec', attributes(7)],
-  ['gzip for uncompressed records', attributes(1)],
-  ['LogAppendTime', attributes(attribute.logAppendTime)],
-  ['a transaction without a producer', attributes(attribute.transactional)],
-  ['the legacy format (magic 1)', (bytes) => bytes.writeInt8(1, field.magic)],
-  ['a stale producer epoch', (bytes) => bytes.writeInt16BE(2, field.producerEpoch), producer],
-  ['an out-of-order sequence', int32(7, field.baseSequence), producer],
-  ['fewer records than they hold compressed', int32(2, field.recordCount), { compression: 'gzip' }],
+/** Corruptions of a valid batch, and their errors; the checksum is recomputed afterwards. */
+const lies: readonly (readonly [string, KafkaErrorName, Lie, BatchOptions?])[] = [
+  ['one record too many', 'INVALID_RECORD', int32(4, field.recordCount)],
+  ['2^31 - 1 records', 'INVALID_RECORD', int32(0x7fff_ffff, field.recordCount)],
+  ['no records', 'INVALID_RECORD', int32(0, field.recordCount)],
+  ['a last offset of 2^31 - 1', 'INVALID_RECORD', int32(0x7fff_ffff, field.lastOffsetDelta)],
+  ['a negative last offset', 'INVALID_RECORD', int32(-1, field.lastOffsetDelta)],
+  ['a base offset of 2^52', 'INVALID_RECORD', (bytes) => batch.setBaseOffset(bytes, 0, 2 ** 52)],
+  ['a length beyond their end', 'CORRUPT_MESSAGE', int32(0x7fff_ffff, field.batchLength)],
+  ['a length of 0', 'CORRUPT_MESSAGE', int32(0, field.batchLength)],
+  [
+    'a timestamp of -2^63',
+    'INVALID_TIMESTAMP',
+    (bytes) => bytes.writeBigInt64BE(-(2n ** 63n), field.baseTimestamp),
+  ],
+  [
+    'a far-future timestamp',
+    'INVALID_TIMESTAMP',
+    (bytes) => batch.writeInt64(bytes, 2 ** 52, field.baseTimestamp),
+  ],
+  ['to be control batches', 'INVALID_RECORD', attributes(attribute.control)],
+  ['an unknown codec', 'UNSUPPORTED_COMPRESSION_TYPE', attributes(7)],
+  ['gzip for uncompressed records', 'CORRUPT_MESSAGE', attributes(1)],
+  ['LogAppendTime', 'INVALID_TIMESTAMP', attributes(attribute.logAppendTime)],
+  [
+    'a transaction without a producer',
+    'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+    attributes(attribute.transactional),
+  ],
+  ['the legacy format (magic 1)', 'INVALID_RECORD', (bytes) => bytes.writeInt8(1, field.magic)],
+  [
+    'a stale producer epoch',
+    'INVALID_PRODUCER_EPOCH',
+    (bytes) => bytes.writeInt16BE(2, field.producerEpoch),
+    producer,
+  ],
+  [
+    'an out-of-order sequence',
+    'OUT_OF_ORDER_SEQUENCE_NUMBER',
+    int32(7, field.baseSequence),
+    producer,
+  ],
+  [
+    'fewer records than they hold compressed',
+    'INVALID_RECORD',
+    (bytes) => {
+      // The header agrees with itself, so only decompressing the records shows the lie.
+      bytes.writeInt32BE(2, field.recordCount)
+      bytes.writeInt32BE(1, field.lastOffsetDelta)
+    },
+    { compression: 'gzip' },
+  ],
 ]
 
 conformanceSuite('16. record batches', [], () => {
@@ -73,7 +106,7 @@ conformanceSuite('16. record batches', [], () => {
 
   const end = async () => (await endOffsets(cluster.bootstrap, topic)).get(0)
 
-  for (const [claim, lie, options = {}] of lies) {
+  for (const [claim, error, lie, options = {}] of lies) {
     it(`that claim ${claim} are refused whole`, async () => {
       const before = await end()
       const bytes = Buffer.from(encodeBatch(records, options))
@@ -83,7 +116,10 @@ conformanceSuite('16. record batches', [], () => {
       bytes.writeInt32BE(size, field.batchLength)
       batch.updateCrc(bytes, 0)
       bytes.writeInt32BE(claimed, field.batchLength)
-      expect((await produceRaw(client, { topic, records: bytes })).error).not.toBe('NONE')
+      const answer = await produceRaw(client, { topic, records: bytes })
+      // The errors are Samsa's; Apache Kafka only has to refuse.
+      if (targetKind() === 'samsa') expect(answer.error).toBe(error)
+      else expect(answer.error).not.toBe('NONE')
       expect(await end()).toBe(before)
     })
   }

@@ -1,11 +1,12 @@
 // Produce, Fetch and ListOffsets against a real node, with raw frames: behaviour that clients rely
 // on but do not expose.
 
+import { RecordsWait } from '@samsa/broker/partition-io/wait'
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
@@ -103,7 +104,11 @@ describe('produce and fetch', () => {
   it('completes a waiting fetch when records arrive', async () => {
     const { name } = await createTopic()
     const consumer = await node.connect()
-    const waiting = fetch(name, 0, { maxWaitMs: 20_000, via: consumer })
+    const begin = vi.spyOn(RecordsWait.prototype, 'begin')
+    onTestFinished(() => begin.mockRestore())
+    // Longer than the test may take, so that only the records can end the wait.
+    const waiting = fetch(name, 0, { maxWaitMs: 600_000, via: consumer })
+    await vi.waitFor(() => expect(begin).toHaveBeenCalled(), 10_000)
     await produce(name, batchOf(['late']))
     expect((await waiting).values).toEqual(['late'])
   })

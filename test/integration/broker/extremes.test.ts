@@ -17,7 +17,8 @@ import { coordinatorPartitions, Witness } from '../../support/witness.ts'
 
 const isWhole = process.env['SAMSA_EXTREMES'] === 'all'
 const oneIn = isWhole ? 1 : 5
-const checkedEvery = 500
+/** Requests sent between two checks of the witness. */
+const checkedEvery = isWhole ? 500 : 100
 /** APIs for which the client chooses how long the broker waits. */
 const mayWait: ReadonlySet<ApiName> = new Set(['fetch', 'joinGroup', 'syncGroup', 'produce'])
 const waitMs = 20
@@ -115,6 +116,7 @@ it('extreme values are answered and harm no other client', { timeout: 1_800_000 
   await witness.begin()
   const findings: string[] = []
   let count = 0
+  let sentCount = 0
   for (const request of extremes()) {
     if (count++ % oneIn !== 0) continue
     const { api, version, what } = request
@@ -122,11 +124,11 @@ it('extreme values are answered and harm no other client', { timeout: 1_800_000 
     const name = `${api} ${version}, ${what}`
     if (outcome.startsWith('the')) findings.push(`${name}: ${outcome}`)
     for (const line of told.splice(0)) findings.push(`${name}: ${line}`)
-    if (count % checkedEvery === 0) await witness.check()
+    if (++sentCount % checkedEvery === 0) await witness.check()
   }
   await witness.check()
   expect(findings).toEqual([])
-  expect(count / oneIn).toBeGreaterThan(400)
+  expect(sentCount).toBeGreaterThan(400)
   await node.restart()
   const after = new Witness(await node.connect(), 'witness')
   await after.begin()

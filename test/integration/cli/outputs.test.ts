@@ -18,8 +18,9 @@ describe('a command', () => {
     expect(status).toBe(1)
   })
 
-  it('succeeds when stderr is on a full disk', { timeout }, () => {
-    expect(shell('--help 2> /dev/full').status).toBe(0)
+  it('keeps its exit code when stderr is on a full disk', { timeout }, () => {
+    // An unknown command is reported on stderr and exits with 2; a crash would exit with 1.
+    expect(shell('no-such-command 2> /dev/full').status).toBe(2)
   })
 
   it('exits with 0 when the reader closes the pipe', { timeout }, () => {

@@ -128,9 +128,8 @@ describe('records', () => {
     const input = [1_000, 2_000, 3_000]
       .map((timestamp) => `${JSON.stringify({ value: `at ${timestamp}`, timestamp })}\n`)
       .join('')
-    await samsa(
-      ['topic', 'create', 'times', '--config', 'message.timestamp.before.max.ms=-1'].slice(0, 3),
-    )
+    // The records are from 1970, so the default retention would delete them.
+    await samsa(['topic', 'create', 'times', '--config', 'retention.ms=-1'])
     await samsa(['produce', '--topic', 'times', '--format', 'json'], { input })
     const from = async (where: string) =>
       (await samsa(['consume', '--topic', 'times', `--from=${where}`, '--until-end'])).stdout

@@ -4,10 +4,12 @@
 import { connect, type SamsaClient } from '@samsa/client/client'
 import type { ReceivedRecord } from '@samsa/client/reader'
 import { decodeRecords } from '@samsa/proto/record/records'
+import { Partitioners } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { freePort } from '../../support/conformance/ports.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
+import { TransactionalClient } from '../../support/transactional-client.ts'
 
 let node: TestNode
 let kafka: KafkaClient
@@ -16,7 +18,12 @@ let topicCount = 0
 
 beforeAll(async () => {
   const port = await freePort()
-  node = await startTestNode([`samsa.grpc.listener=127.0.0.1:${port}`])
+  node = await startTestNode([
+    `samsa.grpc.listener=127.0.0.1:${port}`,
+    'transaction.state.log.num.partitions=1',
+    'transaction.state.log.replication.factor=1',
+    'transaction.state.log.min.isr=1',
+  ])
   kafka = await node.connect()
   client = await connect({ bootstrap: `127.0.0.1:${node.grpcPort}` })
 })
@@ -42,6 +49,15 @@ async function take(records: AsyncIterable<ReceivedRecord>, count: number) {
   return taken
 }
 
+/** By kafkajs's port of the Java partitioner, which shares no code with Samsa's. */
+function javaPartitionOf(key: string, partitionCount: number): number {
+  const partitionMetadata = Array.from({ length: partitionCount }, (_, partitionId) => {
+    return { partitionId, partitionErrorCode: 0, leader: 1, replicas: [1], isr: [1] }
+  })
+  const message = { key, value: null }
+  return Partitioners.DefaultPartitioner()({ topic: 'any', partitionMetadata, message })
+}
+
 describe('a producer and a reader', () => {
   it('carry keys, values, headers, nulls and times', async () => {
     const topic = await createTopic()
@@ -65,7 +81,7 @@ describe('a producer and a reader', () => {
     expect(second).toMatchObject({ key: null, value: null, offset: 1 })
   })
 
-  it('keep the order within each partition, and spread keys over all partitions', async () => {
+  it('keep the order within each partition, and place keys as Java clients do', async () => {
     const topic = await createTopic(4)
     const producer = client.producer({ bufferBytes: 20_000, batchBytes: 1_000 })
     const keys = Array.from({ length: 2_000 }, (_, index) => `key-${index % 50}`)
@@ -81,12 +97,11 @@ describe('a producer and a reader', () => {
       expect(values).toEqual(values.toSorted((a, b) => a - b))
       expect(values.length).toBeGreaterThan(0)
     }
-    // The keys are spread over all four partitions.
-    const places = new Map(keys.map((key, index) => [key, appended[index]?.partition]))
-    expect(new Set(places.values()).size).toBe(4)
+    const places = appended.map(({ partition }) => partition)
+    expect(places).toEqual(keys.map((key) => javaPartitionOf(key, 4)))
   })
 
-  it('read between offsets, committed records only, and from a time', async () => {
+  it('read between offsets and from a time', async () => {
     const topic = await createTopic()
     const producer = client.producer()
     for (const timestampMs of [100, 200, 300]) {
@@ -104,6 +119,20 @@ describe('a producer and a reader', () => {
     expect(await values({ isolation: 'read_committed' })).toEqual(['100', '200', '300'])
     expect(await values({ until: () => 2 })).toEqual(['100', '200'])
     expect(await values({ from: 'latest' })).toEqual([])
+  })
+
+  it('skip the records of an aborted transaction only with read_committed', async () => {
+    const topic = await createTopic()
+    const writer = new TransactionalClient('writer', { connect: async () => kafka }, kafka)
+    expect(await writer.init()).toBe('NONE')
+    expect(await writer.produce(topic, 0, 'aborted')).toBe('NONE')
+    expect(await writer.abort()).toBe('NONE')
+    expect(await writer.produce(topic, 0, 'committed')).toBe('NONE')
+    expect(await writer.commit()).toBe('NONE')
+    const all = await take(client.reader({ topic, isolation: 'read_uncommitted' }), 2)
+    expect(all.map(({ value }) => String(value))).toEqual(['aborted', 'committed'])
+    const committed = await take(client.reader({ topic, isolation: 'read_committed' }), 1)
+    expect(committed.map(({ value }) => String(value))).toEqual(['committed'])
   })
 
   it('lose and duplicate nothing across a broker restart', async () => {

@@ -1,7 +1,7 @@
 // The directory lock: one holder per machine, released when its process ends.
 
 import { spawn } from 'node:child_process'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -18,10 +18,13 @@ afterEach(async () => {
   await rm(folder, { recursive: true })
 })
 
-it('allows one holder at a time per directory', async () => {
+it('allows one holder at a time per directory, also through a symbolic link', async () => {
   const unlock = await lockDirectory(folder)
-  await expect(lockDirectory(join(folder, '.'))).rejects.toBeInstanceOf(DirectoryLockedError)
+  await expect(lockDirectory(folder)).rejects.toBeInstanceOf(DirectoryLockedError)
   const other = await mkdtemp(join(tmpdir(), 'samsa-lock-'))
+  const link = join(other, 'link')
+  await symlink(folder, link)
+  await expect(lockDirectory(link)).rejects.toBeInstanceOf(DirectoryLockedError)
   await (await lockDirectory(other))()
   await rm(other, { recursive: true })
   await unlock()

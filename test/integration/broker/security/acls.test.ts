@@ -70,7 +70,9 @@ async function tries(action: () => Promise<unknown>): Promise<string> {
     await action()
     return 'done'
   } catch (error) {
-    return (error as { type?: string; message: string }).type ?? (error as Error).message
+    // createTopics wraps the error of each topic.
+    const [first = error] = (error as { errors?: unknown[] }).errors ?? []
+    return (first as { type?: string }).type ?? (first as Error).message
   }
 }
 
@@ -140,7 +142,13 @@ describe('ACLs', () => {
       tries(() => admin.createPartitions({ topicPartitions: [{ topic: 'orders', count: 9 }] })),
     ])
     await admin.disconnect()
-    expect(refused.every((answer) => answer !== 'done')).toBe(true)
+    expect(refused).toEqual([
+      'TOPIC_AUTHORIZATION_FAILED',
+      'TOPIC_AUTHORIZATION_FAILED',
+      'CLUSTER_AUTHORIZATION_FAILED',
+      'CLUSTER_AUTHORIZATION_FAILED',
+      'TOPIC_AUTHORIZATION_FAILED',
+    ])
   })
 
   it('can be described and deleted, which revokes the access', async () => {

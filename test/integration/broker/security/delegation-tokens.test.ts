@@ -100,6 +100,36 @@ describe('a delegation token', () => {
     expect(await client.send('renewDelegationToken', 2, renewal)).toMatchObject(refused)
   })
 
+  it("gives its owner's rights, not those of its requester or a renewer", async () => {
+    const root = await as('root')
+    const names = ['ada', 'bob']
+    // Each user may describe the topic of their own name.
+    const creations = names.map((name) => ({
+      resourceType: 2,
+      resourceName: name,
+      resourcePatternType: 3,
+      principal: `User:${name}`,
+      host: '*',
+      operation: 8,
+      permissionType: 3,
+    }))
+    const { results } = await root.send('createAcls', 3, { creations })
+    expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0])
+    const forAda = { ...plainRequest, ownerPrincipalType: 'User', ownerPrincipalName: 'ada' }
+    const { tokenId, hmac } = await root.send('createDelegationToken', 3, forAda)
+    const { client, answer } = await byToken({ tokenId, hmac: Buffer.from(hmac) })
+    expect(answer.errorCode).toBe(0)
+    const { topics } = await client.send('metadata', 9, {
+      topics: names.map((name) => ({ name })),
+      allowAutoTopicCreation: false,
+    })
+    // Only a user who may describe a topic learns that it does not exist.
+    expect(Object.fromEntries(topics.map(({ name, errorCode }) => [name, errorCode]))).toEqual({
+      ada: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+      bob: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+    })
+  })
+
   it('is created and described in versions 1 and 2', async () => {
     const ada = await as('ada')
     for (const version of [1, 2]) {

@@ -34,10 +34,10 @@ afterAll(async () => {
   await node.close()
 })
 
-async function createTopic(configs: Record<string, string> = {}, numPartitions = 1) {
+async function createTopic(configs: Record<string, string> = {}, numPartitions = 1, via = kafka) {
   const name = `storage-${topicCount++}`
   const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
-  const { topics } = await kafka.send('createTopics', 7, {
+  const { topics } = await via.send('createTopics', 7, {
     topics: [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: entries }],
     timeoutMs: 5_000,
   })
@@ -429,9 +429,23 @@ describe('health', () => {
     expect(unknown.code).toBe(status.NOT_FOUND)
   })
 
-  it('sends NOT_SERVING to a watcher when the node stops, and ends the watch', async () => {
+  it('sends NOT_SERVING when the node stops, and ends watches and reads', async () => {
     const stopping = await startTestNode(['samsa.grpc.listener=127.0.0.1:0'])
     const client = new StorageClient(stopping.grpcPort)
+    const admin = await stopping.connect()
+    const topic = await createTopic({}, 1, admin)
+    const reading = Promise.withResolvers<void>()
+    const readEnded = failureOf(
+      client.read({ topic }).take(() => {
+        reading.resolve()
+        return false
+      }),
+    )
+    await reading.promise
+    // The node is not ready while a log is being opened.
+    await vi.waitFor(async () => {
+      expect(await client.call(Health.check, {})).toMatchObject({ status: Serving.SERVING })
+    }, 10_000)
     const seen: number[] = []
     const watch = openServerStream(client.client, Health.watch, {})
     const ended = new Promise<void>((resolve) => {
@@ -443,6 +457,10 @@ describe('health', () => {
     await stopping.close()
     await ended
     expect(seen).toEqual([Serving.SERVING, Serving.NOT_SERVING])
+    expect(await readEnded).toMatchObject({
+      code: status.UNAVAILABLE,
+      failure: { name: 'LEADER_NOT_AVAILABLE', message: 'this broker is stopping' },
+    })
     client.close()
   })
 })

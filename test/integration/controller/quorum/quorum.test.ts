@@ -149,8 +149,10 @@ describe('a quorum under load', () => {
       expect(running.status().voters).toHaveLength(3)
       await until('all have all', () => includesInOrder(recorder.texts, acknowledged))
     }
-    const [one, two, three] = quorum.members.map(({ recorder }) => recorder.texts.join(' '))
-    await until('all are level', () => one === two && two === three)
+    await until('all are level', () => {
+      const [one, two, three] = quorum.members.map(({ recorder }) => recorder.texts.join(' '))
+      return one === two && two === three
+    })
   })
 })
 

@@ -30,6 +30,26 @@ afterAll(async () => {
 const newTopic = (name: string, config: Record<string, string> = {}) =>
   admin.createTopic({ name, partitions: 2, replicas: 1, config }, signal)
 
+/** The throttles that are set for topic t and broker 1, read without the admin under test. */
+async function throttles() {
+  const client = await node.connect()
+  const { results } = await client.send('describeConfigs', 4, {
+    resources: [
+      { resourceType: 2, resourceName: 't', configurationKeys: null },
+      { resourceType: 4, resourceName: '1', configurationKeys: null },
+    ],
+  })
+  await client.close()
+  expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0])
+  const defaultSource = 5
+  const set = results
+    .flatMap(({ configs }) => configs)
+    .filter(
+      ({ name, configSource }) => name.includes('.throttled.') && configSource !== defaultSource,
+    )
+  return Object.fromEntries(set.map(({ name, value }) => [name, value]))
+}
+
 describe('a cluster', () => {
   it('is described with its brokers, quorum, and the min ISR of each partition', async () => {
     await newTopic('t', { 'min.insync.replicas': '2' })
@@ -109,13 +129,20 @@ describe('a topic', () => {
     })
   })
 
-  it('shows no reassignment throttles among its configs or the broker defaults', async () => {
+  it('has throttles set and removed, which its configs and the broker defaults omit', async () => {
     await newTopic('t')
     const moves = [{ topic: 't', partition: 0, replicas: [1] }]
     await admin.reassign(moves, 1_000_000, signal)
+    await expect.poll(throttles, { timeout: 10_000 }).toEqual({
+      'leader.replication.throttled.replicas': '0:1',
+      'follower.replication.throttled.replicas': '',
+      'leader.replication.throttled.rate': '1000000',
+      'follower.replication.throttled.rate': '1000000',
+    })
     expect((await admin.topic('t', signal))?.config).toEqual({})
     expect(await admin.brokerDefaults(signal)).toEqual({})
     await admin.removeThrottles(signal)
+    await expect.poll(throttles, { timeout: 10_000 }).toEqual({})
     expect((await admin.describe(signal)).reassigning).toBe(0)
   })
 })
