@@ -3,8 +3,7 @@
 
 import { join } from 'node:path'
 import type { MetadataImage } from '@samsa/controller/image'
-import type { QuorumEvents } from '@samsa/controller/quorum/quorum-options'
-import { RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
+import { type QuorumEvents, RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
 import type { Address } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { Logger } from '@samsa/proto/logger'

@@ -4,10 +4,11 @@
 
 import { crc32 } from 'node:zlib'
 import type { Address } from '@samsa/proto/address'
+import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { DescribeResponseInit } from '@samsa/proto/grpc/gen/raft'
 import { assert } from '@samsa/raft/core/assert'
 import { membersOf, noVoters, votersOf } from '@samsa/raft/core/configuration'
-import { defaultRaftOptions } from '@samsa/raft/core/options'
+import { defaultRaftOptions, type RaftOptions } from '@samsa/raft/core/options'
 import {
   type Configuration,
   type Entry,
@@ -16,6 +17,8 @@ import {
   type VoterId,
   voterId,
 } from '@samsa/raft/core/types'
+import type { RaftClock } from '@samsa/raft/driver/clock'
+import type { RaftDirectory } from '@samsa/raft/driver/directory'
 import { RefusedError } from '@samsa/raft/driver/errors'
 import { FileStorage } from '@samsa/raft/driver/file-storage'
 import { type RaftListener, RaftNode } from '@samsa/raft/driver/raft-node'
@@ -32,7 +35,7 @@ import {
   type QuorumStatus,
 } from '../metadata-log.ts'
 import type { AddVoter, VoterReference } from '../requests.ts'
-import { QuorumAddresses } from './addresses.ts'
+import { QuorumAddresses, type StaticVoter } from './addresses.ts'
 import { AppendGate } from './append-gate.ts'
 import { decodeBatch, encodeBatch } from './batch-format.ts'
 import { Formation } from './formation.ts'
@@ -40,7 +43,6 @@ import { FoundedMark } from './founded-mark.ts'
 import { asControllerError, Membership } from './membership.ts'
 import { OffsetMap } from './offset-map.ts'
 import { Peers } from './peers.ts'
-import type { QuorumOptions } from './quorum-options.ts'
 import {
   type JoiningNode,
   type QuorumMember,
@@ -57,6 +59,56 @@ const inboxMessagesMax = 10_000
 const soleVoterReadyWithinMs = 30_000
 
 const unknownLeader: QuorumLeader = { leaderId: -1, epoch: -1 }
+
+/** For log lines and metrics. */
+export interface QuorumEvents {
+  /** This node waits for the other configured voters before founding a quorum. */
+  forming(): void
+  founding(): void
+  /** This node is not a member: it waits to be added, or asks for it if `asks` is set. */
+  waiting(asks: boolean): void
+  /** A peer, or the leader that this node asked to join, refused this node. */
+  refused(peer: VoterId | null, reason: string): void
+  /** Files were damaged; their contents are restored from the other voters. */
+  damaged(what: string): void
+  /** The log's disk is full and writes wait, or there is space again. */
+  diskFull(isFull: boolean): void
+  quorumChanged(voters: readonly VoterId[]): void
+}
+
+export interface QuorumOptions {
+  readonly nodeId: number
+  /** Id of the log's directory, from its meta.properties. */
+  readonly directoryId: string
+  readonly directory: RaftDirectory
+  /** controller.quorum.voters; includes this node if it founds the quorum with them. */
+  readonly voters: readonly StaticVoter[]
+  /** controller.quorum.bootstrap.servers */
+  readonly bootstrapServers: readonly Address[]
+  /** controller.quorum.auto.join.enable */
+  readonly autoJoin: boolean
+  /** Address of this node's Raft service, as the other nodes reach it. */
+  readonly ownAddress: () => Address
+  /** Empty until known. */
+  readonly clusterId: () => string
+  /** The address that a controller registered in the metadata; null if there is none. */
+  readonly registeredAddress: (nodeId: number) => Address | null
+  /** Used for connections to other controllers. */
+  readonly credentials: NodeCredentials
+  /** Whether the caller is authenticated as that node. */
+  readonly isNode: (call: { getPeer(): string }, nodeId: number) => boolean
+  readonly clock: RaftClock
+  /** Wall-clock time. */
+  readonly nowMs: () => number
+  /** Uniform in [0, 1). */
+  readonly random: () => number
+  readonly events: QuorumEvents
+  /** Overrides of Raft's default timeouts. */
+  readonly timing?: Pick<
+    RaftOptions,
+    'heartbeatMs' | 'electionTimeoutMinMs' | 'electionTimeoutMaxMs'
+  >
+}
 
 export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember {
   readonly id: VoterId

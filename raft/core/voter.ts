@@ -13,14 +13,36 @@ import type { Input } from './inputs.ts'
 import { Leadership } from './leadership.ts'
 import { RaftLog } from './log.ts'
 import type { Message, RequestVote, Vote } from './messages.ts'
-import { checkOptions } from './options.ts'
+import { checkOptions, type RaftOptions } from './options.ts'
 import { Outbox } from './outbox.ts'
 import type { VoterParts } from './parts.ts'
-import type { Candidacy, Role } from './role.ts'
-import { rules as productionRules } from './rules.ts'
+import { rules as productionRules, type Rules } from './rules.ts'
 import { type VoterStatus, voterStatus } from './status.ts'
-import type { LogIndex, SnapshotDescriptor, Term, VoterId } from './types.ts'
-import type { VoterSetup } from './voter-setup.ts'
+import type { LogIndex, RestoredState, SnapshotDescriptor, Term, VoterId } from './types.ts'
+
+interface Candidacy {
+  readonly type: 'preCandidate' | 'candidate'
+  /** This election was started by a leadership transfer, so leases do not apply. */
+  readonly isTransfer: boolean
+  readonly votes: Map<VoterId, boolean>
+}
+
+type Role =
+  | { readonly type: 'follower' }
+  | Candidacy
+  | { readonly type: 'leader'; readonly leadership: Leadership }
+
+export interface VoterSetup {
+  readonly id: VoterId
+  readonly options: RaftOptions
+  readonly restored: RestoredState
+  readonly nowMs: number
+  /** Uniform in [0, 1), and differs between voters. */
+  readonly random: () => number
+  readonly checksum: (bytes: Buffer) => number
+  /** Replaced only by tests. */
+  readonly rules?: Rules
+}
 
 export class Voter {
   readonly id: VoterId

@@ -3,16 +3,23 @@
 // depend on the state of the group.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { Clock, Timers } from '../../clock.ts'
+import type { MatchPattern } from '../../pattern-thread/patterns.ts'
 import { keyPartition } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
-import type { MarkerBatch } from '../partition-writer.ts'
+import type { MarkerBatch, PartitionWriter } from '../partition-writer.ts'
+import type { Persister } from '../share/persister.ts'
 import { joinError, syncError } from './classic/answers.ts'
 import { describeError } from './consumer/describe.ts'
 import { heartbeatError as consumerHeartbeatError } from './consumer/heartbeat.ts'
 import { heartbeatProblem } from './consumer/request-check.ts'
-import { type CoordinatorMemory, coordinatorMemory } from './coordinator-memory.ts'
-import type { GroupCaller, GroupCoordinatorOptions } from './coordinator-options.ts'
-import type { DeletedTopic, RequestEvent } from './events.ts'
+import {
+  type CoordinatorMemory,
+  type CoordinatorMemoryOptions,
+  coordinatorMemory,
+} from './coordinator-memory.ts'
+import type { Asker, DeletedTopic, RequestEvent } from './events.ts'
+import type { GroupConfig } from './group-config.ts'
 import { type CommittedTopic, LedGroups } from './led-groups.ts'
 import { identifierBytesMax } from './limits.ts'
 import type {
@@ -63,6 +70,39 @@ import type { StateTopics } from './share/state-partitions.ts'
 import { describeStreamsError } from './streams/describe.ts'
 import type { StreamsHeartbeatResult } from './streams/heartbeat-result.ts'
 import { streamsHeartbeatError, streamsHeartbeatProblem } from './streams/request-check.ts'
+import type { TopicsView } from './topics-view.ts'
+
+/** The caller of a request; part of the handler's RequestContext. */
+export interface GroupCaller {
+  readonly apiVersion: number
+  readonly clientId: string | null
+  readonly clientHost: string
+  readonly principal: string
+  readonly signal: AbortSignal
+}
+
+export interface GroupCoordinatorOptions extends CoordinatorMemoryOptions {
+  readonly config: () => GroupConfig
+  /** The current topics of the cluster. */
+  readonly topics: () => TopicsView
+  /** Whether a pattern of this caller may match the topic. */
+  readonly mayDescribe: (asker: Asker, topic: string) => boolean
+  readonly matchPattern: MatchPattern
+  /** Stores the state of share partitions. */
+  readonly persister: Persister
+  /** Number of partitions of `__consumer_offsets`, also before the topic exists. */
+  readonly partitionCount: () => number
+  readonly writer: PartitionWriter
+  readonly clock: Clock
+  readonly timers: Timers
+  /** Returns a random UUID in its usual text form, for member ids. */
+  readonly newUuid: () => string
+  /**
+   * Reports an error of a partition. It is loaded again if it failed to load, broke an invariant,
+   * or a write has an uncertain result; not for other errors, such as an unreadable record.
+   */
+  readonly onFault: (partition: number, error: unknown) => void
+}
 
 /** For requests without a client connection. */
 const forGood = new AbortController().signal
