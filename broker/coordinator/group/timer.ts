@@ -1,6 +1,7 @@
 // Each group has one timer, set to the earliest of its deadlines.
 
 import { appendBytesMax } from '../limits.ts'
+import { earliest, type MemberDeadlines } from './member-deadlines.ts'
 import type { Step } from './step.ts'
 
 export interface Timed {
@@ -15,11 +16,10 @@ export function arm(step: Step, group: Timed, deadlineMs: number): void {
   step.schedule(group.groupId, deadlineMs)
 }
 
-/** The deadlines of a group's members, in any of the newer protocols. */
-export interface MemberTimes<Deadlines> {
+/** A group of any of the newer protocols. */
+interface TimedMembers extends Timed {
   readonly members: ReadonlyMap<string, unknown>
-  readonly deadlines: Map<string, Deadlines>
-  readonly earliest: (deadlines: Deadlines) => number
+  readonly deadlines: Map<string, MemberDeadlines>
 }
 
 const tombstonesPerMember = 3
@@ -30,13 +30,13 @@ const tombstoneOverheadBytes = 32
  * The ids of the members that have missed a deadline, as many as one write can remove: a larger one
  * would be refused each time. The timer fires again at once for the others.
  */
-export function overdueMembers<D>(step: Step, { groupId }: Timed, times: MemberTimes<D>): string[] {
+export function overdueMembers(step: Step, group: TimedMembers): string[] {
   const overdue: string[] = []
   let bytes = 0
-  for (const memberId of times.members.keys()) {
-    const deadlines = times.deadlines.get(memberId)
-    if (deadlines === undefined || times.earliest(deadlines) > step.now.monotonicMs) continue
-    const idBytes = Buffer.byteLength(groupId) + Buffer.byteLength(memberId)
+  for (const memberId of group.members.keys()) {
+    const deadlines = group.deadlines.get(memberId)
+    if (deadlines === undefined || earliest(deadlines) > step.now.monotonicMs) continue
+    const idBytes = Buffer.byteLength(group.groupId) + Buffer.byteLength(memberId)
     bytes += tombstonesPerMember * (idBytes + tombstoneOverheadBytes)
     if (overdue.length > 0 && bytes > appendBytesMax) break
     overdue.push(memberId)
@@ -45,17 +45,16 @@ export function overdueMembers<D>(step: Step, { groupId }: Timed, times: MemberT
 }
 
 /** Sets the group's timer to the next deadline of a member, or to `ownMs` if that is earlier. */
-export function armForMembers<D>(
+export function armForMembers(
   step: Step,
-  group: Timed,
-  times: MemberTimes<D>,
+  group: TimedMembers,
   ownMs = Number.POSITIVE_INFINITY,
 ): void {
   let nextMs = ownMs
-  for (const [memberId, deadlines] of times.deadlines) {
+  for (const [memberId, deadlines] of group.deadlines) {
     // The member was replaced by another with its instance id, or removed by a failed write.
-    if (!times.members.has(memberId)) times.deadlines.delete(memberId)
-    else nextMs = Math.min(nextMs, times.earliest(deadlines))
+    if (!group.members.has(memberId)) group.deadlines.delete(memberId)
+    else nextMs = Math.min(nextMs, earliest(deadlines))
   }
   arm(step, group, nextMs)
 }

@@ -3,6 +3,7 @@
 // code that handles requests and timeouts.
 
 import { noDeadline } from '../classic/classic-member.ts'
+import type { MemberDeadlines } from '../member-deadlines.ts'
 import { type ConsumerMember, isReconciled, regexOf } from './consumer-member.ts'
 import type { AssignedPartitions, Partitions } from './partitions.ts'
 
@@ -14,18 +15,6 @@ export interface ResolvedRegex {
   /** The TopicsView.version of the topics that the pattern was matched against. */
   readonly version: number
   readonly timestampMs: number
-}
-
-/** Monotonic times at which a member is removed unless it responds before. */
-export interface MemberDeadlines {
-  /** The connection of its last heartbeat; null if that is closed, undefined if unknown. */
-  connection?: object | null
-  sessionMs: number
-  /** Deadline for giving up partitions. */
-  rebalanceMs: number
-  /** Deadline for JoinGroup or SyncGroup; only for members of the classic protocol. */
-  joinMs: number
-  syncMs: number
 }
 
 interface Subscribers {

@@ -7,6 +7,7 @@ import { ClassicGroup, consumerProtocolType } from '../classic/classic-group.ts'
 import { type ClassicMember, metadataFor, noDeadline } from '../classic/classic-member.ts'
 import { extendSession as extendClassicSession } from '../classic/membership.ts'
 import { prepareRebalance } from '../classic/rebalance.ts'
+import { restartDeadlines } from '../deadlines.ts'
 import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
@@ -14,7 +15,6 @@ import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { writeAssignment } from './consumer-protocol.ts'
 import type { ConsumerGroupRecord } from './consumer-records.ts'
-import { onConsumerGroupLoaded } from './deadlines.ts'
 import { noPartitions } from './partitions.ts'
 
 /** Whether the group becomes a classic one when these members leave. */
@@ -53,7 +53,7 @@ export function downgradeGroup(step: Step, changes: Changes, downgrade: Downgrad
   for (const record of groupTombstones(group)) changeConsumer(changes, record)
   step.state.groups.set(group.groupId, classic)
   changes.add([groupRecord(classic, ({ assignment }) => assignment)], () => {
-    onConsumerGroupLoaded(step, group)
+    restartDeadlines(step, group)
     // The result of resolving its patterns may have arrived meanwhile, and been ignored.
     group.resolvingRegexes = false
   })

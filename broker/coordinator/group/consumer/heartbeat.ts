@@ -6,7 +6,9 @@ import { BrokerError } from '../../../errors.ts'
 import { admitGroup, checkSize } from '../admission.ts'
 import { attempt } from '../attempt.ts'
 import type { Changes } from '../changes.ts'
+import { extendSession } from '../deadlines.ts'
 import type { ConsumerHeartbeatEvent } from '../events.ts'
+import { deadlinesOf } from '../member-deadlines.ts'
 import { heartbeatGrowth } from '../member-memory.ts'
 import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
@@ -21,7 +23,6 @@ import {
   sortedTopics,
   staticLeaveEpoch,
 } from './consumer-member.ts'
-import { deadlinesOf, extendSession } from './deadlines.ts'
 import { memberForHeartbeat } from './identify.ts'
 import { leaveConsumerGroup } from './leave.ts'
 import { samePartitions, toTopicPartitions } from './partitions.ts'

@@ -4,12 +4,12 @@
 import { BrokerError } from '../../../errors.ts'
 import { checkEpoch } from '../admission.ts'
 import type { Changes } from '../changes.ts'
+import { deadlinesOf } from '../member-deadlines.ts'
 import type { ConsumerHeartbeatRequest } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, joinEpoch, newMember, staticLeaveEpoch } from './consumer-member.ts'
-import { deadlinesOf } from './deadlines.ts'
 import { isWithin, noPartitions } from './partitions.ts'
 
 interface Asking {

@@ -1,6 +1,7 @@
 // Implements GroupKind for groups of the consumer protocol (KIP-848).
 
 import { joinInPlaceOf } from '../classic/make-room.ts'
+import { onDisconnected, restartDeadlines } from '../deadlines.ts'
 import type { RequestEvent } from '../events.ts'
 import { type GroupKind, sinceCommit } from '../kind.ts'
 import type { Step } from '../step.ts'
@@ -13,7 +14,6 @@ import {
 } from './classic-members.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { decodeConsumerRecord, encodeConsumerRecord, isConsumerKey } from './consumer-records.ts'
-import { onConsumerGroupLoaded, onDisconnected } from './deadlines.ts'
 import { listedConsumerGroup } from './describe.ts'
 import { groupTombstones } from './downgrade.ts'
 import {
@@ -25,8 +25,8 @@ import { onConsumerTimeout } from './timeouts.ts'
 
 export const consumerKind: GroupKind<ConsumerGroup> = {
   listed: listedConsumerGroup,
-  onLoaded: onConsumerGroupLoaded,
-  onRestored: onConsumerGroupLoaded,
+  onLoaded: restartDeadlines,
+  onRestored: restartDeadlines,
   onTimeout: onConsumerTimeout,
   onDisconnected,
   onRequest: onClassicRequest,

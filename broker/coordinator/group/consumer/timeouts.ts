@@ -7,20 +7,15 @@ import { noDeadline } from '../classic/classic-member.ts'
 import { commitChanges } from '../commit-changes.ts'
 import type { Step } from '../step.ts'
 import { armForMembers, overdueMembers } from '../timer.ts'
-import type { ConsumerGroup, MemberDeadlines } from './consumer-group.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
 import { removeMembers } from './leave.ts'
 
 export function onConsumerTimeout(step: Step, group: ConsumerGroup): void {
   group.timerAtMs = noDeadline
-  const times = { members: group.members, deadlines: group.deadlines, earliest }
-  const members = overdueMembers(step, group, times).flatMap((id) => group.members.get(id) ?? [])
+  const members = overdueMembers(step, group).flatMap((id) => group.members.get(id) ?? [])
   const changes = new Changes(step.state, group.groupId)
   removeMembers(step, changes, { group, members })
   commitChanges(step, changes, null)
   // If the group was converted meanwhile, the new one has its own timer.
-  if (step.state.groups.get(group.groupId) === group) armForMembers(step, group, times)
-}
-
-function earliest({ sessionMs, rebalanceMs, joinMs, syncMs }: MemberDeadlines): number {
-  return Math.min(sessionMs, rebalanceMs, joinMs, syncMs)
+  if (step.state.groups.get(group.groupId) === group) armForMembers(step, group)
 }

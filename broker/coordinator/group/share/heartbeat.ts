@@ -8,12 +8,12 @@ import { attempt } from '../attempt.ts'
 import type { Changes } from '../changes.ts'
 import { joinEpoch, leaveEpoch } from '../consumer/consumer-member.ts'
 import { samePartitions, toTopicPartitions } from '../consumer/partitions.ts'
+import { extendSession } from '../deadlines.ts'
 import type { ShareHeartbeatEvent } from '../events.ts'
 import { heartbeatGrowth } from '../member-memory.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeShare } from './apply.ts'
-import { extendSession } from './deadlines.ts'
 import { leaveShareGroup, notAShareGroup, unknownShareMember } from './leave.ts'
 import { shareHeartbeatError } from './request-check.ts'
 import { ShareGroup } from './share-group.ts'
@@ -69,7 +69,7 @@ function beat(step: Step, changes: Changes, event: ShareHeartbeatEvent): ShareHe
   refreshTarget(step, changes, group)
   const member = reconcileShareMember(step, changes, { group, member: told })
   if (missing.size > 0) askForState(step, changes, { group, topics: missing })
-  changes.afterwards(() => extendSession(step, group, memberId))
+  changes.afterwards(() => extendSession(step, group, { memberId }))
   return answer(step, group, { request, before, member })
 }
 

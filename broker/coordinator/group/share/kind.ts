@@ -2,9 +2,9 @@
 // consumers' offsets do not find them.
 
 import { joinError } from '../classic/answers.ts'
+import { restartDeadlines } from '../deadlines.ts'
 import type { GroupKind } from '../kind.ts'
 import { applyShareRecord } from './apply.ts'
-import { onShareGroupLoaded, onShareTimeout } from './deadlines.ts'
 import { listedShareGroup } from './describe.ts'
 import { deleteStateFirst, forgetTopics } from './offsets.ts'
 import type { ShareGroup } from './share-group.ts'
@@ -14,11 +14,12 @@ import {
   isShareKey,
   type ShareGroupRecord,
 } from './share-records.ts'
+import { onShareTimeout } from './timeouts.ts'
 
 export const shareKind: GroupKind<ShareGroup> = {
   listed: listedShareGroup,
-  onLoaded: onShareGroupLoaded,
-  onRestored: onShareGroupLoaded,
+  onLoaded: restartDeadlines,
+  onRestored: restartDeadlines,
   onTimeout: onShareTimeout,
   onRequest(step, _, event) {
     if (event.type !== 'joinGroup') return false

@@ -49,6 +49,6 @@ export function removeShareMembers(
   }
   refreshEpoch(step, changes, { group, must: true })
   changes.afterwards(() => {
-    for (const memberId of memberIds) group.sessions.delete(memberId)
+    for (const memberId of memberIds) group.deadlines.delete(memberId)
   })
 }

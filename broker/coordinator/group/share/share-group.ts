@@ -1,9 +1,10 @@
 // A share group (KIP-932): its members and targets, and which share partitions have a state at the
-// share coordinator. Only apply.ts changes these; fields that are not stored, such as sessions, are
-// set by the code that handles requests and timeouts.
+// share coordinator. Only apply.ts changes these; fields that are not stored, such as deadlines,
+// are set by the code that handles requests and timeouts.
 
 import { noDeadline } from '../classic/classic-member.ts'
 import { noPartitions, type Partitions } from '../consumer/partitions.ts'
+import type { MemberDeadlines } from '../member-deadlines.ts'
 import type { ShareMember } from './share-member.ts'
 
 export interface StateTopic {
@@ -43,8 +44,7 @@ export class ShareGroup {
   readonly members = new Map<string, ShareMember>()
   readonly targets = new Map<string, Partitions>()
   statePartitions = noState
-  /** Monotonic time at which each member's session ends. */
-  readonly sessions = new Map<string, number>()
+  readonly deadlines = new Map<string, MemberDeadlines>()
   /** By topic id: partitions whose state was requested; empty after loading. */
   readonly asked = new Map<string, Map<number, Asked>>()
   /** The last request for a state failed, so members use the normal heartbeat interval. */

@@ -9,6 +9,7 @@ import type { Changes } from '../changes.ts'
 import { noDeadline } from '../classic/classic-member.ts'
 import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../consumer/consumer-member.ts'
 import { metadataHash } from '../consumer/metadata-hash.ts'
+import { extendSession, limitRevocation } from '../deadlines.ts'
 import type { StreamsHeartbeatEvent } from '../events.ts'
 import { heartbeatGrowth } from '../member-memory.ts'
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from '../messages.ts'
@@ -16,7 +17,6 @@ import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
 import { changeStreams } from './apply.ts'
 import { checkTasks, configureTopology, isReady } from './configured-topology.ts'
-import { extendSession, limitRevocation } from './deadlines.ts'
 import { endpointsOf } from './endpoints.ts'
 import type { StreamsHeartbeatResult } from './heartbeat-result.ts'
 import { groupForHeartbeat, memberForHeartbeat } from './identify.ts'
@@ -64,7 +64,7 @@ function beat(step: Step, changes: Changes, event: StreamsHeartbeatEvent): Strea
     owned: ownedOf(request),
   })
   changes.afterwards(() => {
-    extendSession(step, group, memberId)
+    extendSession(step, group, { memberId })
     if (request.shutdownApplication) group.shutdownAskedBy ??= memberId
   })
   return answer(step, group, { request, before, member, status })

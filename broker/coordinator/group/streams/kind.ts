@@ -2,9 +2,9 @@
 
 import { joinError } from '../classic/answers.ts'
 import { joinInPlaceOf } from '../classic/make-room.ts'
+import { restartDeadlines } from '../deadlines.ts'
 import { type GroupKind, sinceCommit } from '../kind.ts'
 import { applyStreamsRecord } from './apply.ts'
-import { onStreamsGroupLoaded } from './deadlines.ts'
 import { listedStreamsGroup } from './describe.ts'
 import {
   validateStreamsCommit,
@@ -18,8 +18,8 @@ import { streamsTombstones } from './tombstones.ts'
 
 export const streamsKind: GroupKind<StreamsGroup> = {
   listed: listedStreamsGroup,
-  onLoaded: onStreamsGroupLoaded,
-  onRestored: onStreamsGroupLoaded,
+  onLoaded: restartDeadlines,
+  onRestored: restartDeadlines,
   onTimeout: onStreamsTimeout,
   onRequest(step, group, event) {
     if (event.type !== 'joinGroup') return false

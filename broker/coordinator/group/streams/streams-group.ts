@@ -4,6 +4,7 @@
 // start afresh at a new coordinator.
 
 import { noDeadline } from '../classic/classic-member.ts'
+import type { MemberDeadlines } from '../member-deadlines.ts'
 import type { ConfiguredTopology } from './configured-topology.ts'
 import { isReconciled, type StreamsMember } from './streams-member.ts'
 import type { OwnedTasks, TargetTasks } from './tasks.ts'
@@ -11,13 +12,6 @@ import { noTasks, taskRoles } from './tasks.ts'
 import { readersOf, type Subtopology, type Topology } from './topology.ts'
 
 export type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable'
-
-/** Monotonic times at which a member is removed unless it responds before. */
-export interface StreamsDeadlines {
-  sessionMs: number
-  /** Deadline for giving up tasks. */
-  rebalanceMs: number
-}
 
 type Role = (typeof taskRoles)[number]
 
@@ -35,7 +29,7 @@ export class StreamsGroup {
   topology: Topology | null = null
   readonly members = new Map<string, StreamsMember>()
   readonly targets = new Map<string, TargetTasks>()
-  readonly deadlines = new Map<string, StreamsDeadlines>()
+  readonly deadlines = new Map<string, MemberDeadlines>()
   /** The topology combined with the existing topics; null before the first comparison. */
   configured: ConfiguredTopology | null = null
   /** The member that requested a shutdown of the whole application. */

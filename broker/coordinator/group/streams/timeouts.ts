@@ -8,13 +8,12 @@ import { commitChanges } from '../commit-changes.ts'
 import type { Step } from '../step.ts'
 import { armForMembers, overdueMembers } from '../timer.ts'
 import { removeStreamsMembers } from './leave.ts'
-import type { StreamsDeadlines, StreamsGroup } from './streams-group.ts'
+import type { StreamsGroup } from './streams-group.ts'
 import { refreshTarget } from './target.ts'
 
 export function onStreamsTimeout(step: Step, group: StreamsGroup): void {
   group.timerAtMs = noDeadline
-  const times = { members: group.members, deadlines: group.deadlines, earliest }
-  const overdue = overdueMembers(step, group, times)
+  const overdue = overdueMembers(step, group)
   const changes = new Changes(step.state, group.groupId)
   if (group.initialDelayUntilMs <= step.now.monotonicMs) {
     group.initialDelayUntilMs = noDeadline
@@ -22,9 +21,5 @@ export function onStreamsTimeout(step: Step, group: StreamsGroup): void {
   }
   removeStreamsMembers(changes, group, overdue)
   commitChanges(step, changes, null)
-  armForMembers(step, group, times, group.initialDelayUntilMs)
-}
-
-function earliest({ sessionMs, rebalanceMs }: StreamsDeadlines): number {
-  return Math.min(sessionMs, rebalanceMs)
+  armForMembers(step, group, group.initialDelayUntilMs)
 }

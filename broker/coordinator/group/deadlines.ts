@@ -1,28 +1,27 @@
-// Session and rebalance timeouts of members of a consumer group. Deadlines are not stored: after a
-// change of the coordinator every member gets its full time.
+// Session and rebalance timeouts of members of consumer, share and streams groups. Deadlines are
+// not stored: after a change of the coordinator every member gets its full time.
 
-import { noDeadline } from '../classic/classic-member.ts'
-import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
-import type { ConsumerGroup, MemberDeadlines } from './consumer-group.ts'
-import type { ConsumerMember } from './consumer-member.ts'
+import { noDeadline } from './classic/classic-member.ts'
+import type { ConsumerGroup } from './consumer/consumer-group.ts'
+import type { ConsumerMember } from './consumer/consumer-member.ts'
+import { deadlinesOf } from './member-deadlines.ts'
+import type { ShareGroup } from './share/share-group.ts'
+import type { Step } from './step.ts'
+import type { StreamsGroup } from './streams/streams-group.ts'
+import type { StreamsMember } from './streams/streams-member.ts'
+import { arm } from './timer.ts'
 
-export function deadlinesOf(group: ConsumerGroup, memberId: string): MemberDeadlines {
-  const known = group.deadlines.get(memberId)
-  if (known !== undefined) return known
-  const none: MemberDeadlines = {
-    sessionMs: noDeadline,
-    rebalanceMs: noDeadline,
-    joinMs: noDeadline,
-    syncMs: noDeadline,
-  }
-  group.deadlines.set(memberId, none)
-  return none
+type HeartbeatGroup = ConsumerGroup | ShareGroup | StreamsGroup
+
+interface SessionMember {
+  readonly memberId: string
+  /** A member of the classic protocol has its own session timeout. */
+  readonly classic?: ConsumerMember['classic']
 }
 
 /** Call this when the member has sent a request. */
-export function extendSession(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
-  const { sessionTimeoutMs } = step.config.consumer.settings(group.groupId)
+export function extendSession(step: Step, group: HeartbeatGroup, member: SessionMember): void {
+  const { sessionTimeoutMs } = step.config[group.type].settings(group.groupId)
   const timeoutMs = member.classic?.sessionTimeoutMs ?? sessionTimeoutMs
   const deadlines = deadlinesOf(group, member.memberId)
   deadlines.sessionMs = step.now.monotonicMs + timeoutMs
@@ -42,11 +41,19 @@ export function onDisconnected(
 }
 
 /**
- * Sets the rebalance timeout for a member that must give up partitions, and clears it for others.
+ * Sets the rebalance timeout for a member that must give up partitions or tasks, and clears it for
+ * others.
  */
-export function limitRevocation(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
+export function limitRevocation(
+  step: Step,
+  group: HeartbeatGroup,
+  member: ConsumerMember | StreamsMember,
+): void {
   const deadlines = deadlinesOf(group, member.memberId)
-  if (member.classic !== null || member.state !== 'UnrevokedPartitions') {
+  const mustRevoke =
+    member.state === 'UnrevokedTasks' ||
+    (member.state === 'UnrevokedPartitions' && member.classic === null)
+  if (!mustRevoke) {
     deadlines.rebalanceMs = noDeadline
     return
   }
@@ -71,10 +78,12 @@ export function limitSync(step: Step, group: ConsumerGroup, member: ConsumerMemb
 }
 
 /** Called when the shard has been loaded, or the group was restored after a failed write. */
-export function onConsumerGroupLoaded(step: Step, group: ConsumerGroup): void {
+export function restartDeadlines(step: Step, group: HeartbeatGroup): void {
   group.timerAtMs = noDeadline
   for (const member of group.members.values()) {
     extendSession(step, group, member)
-    limitRevocation(step, group, member)
+    // Members of a share group never have to give anything up.
+    if ('rebalanceTimeoutMs' in member) limitRevocation(step, group, member)
   }
+  if (group.type === 'streams') arm(step, group, group.initialDelayUntilMs)
 }
