@@ -1,6 +1,7 @@
 // Runs a limited number of tasks at a time and queues the rest in order, so that other work waits
 // behind a few of them, not behind thousands, and their memory does not add up.
 
+/** If a slot is free, the task starts synchronously, inside `run`. */
 export class LimitedTasks {
   readonly #atOnceMax: number
   #running = 0
@@ -26,5 +27,29 @@ export class LimitedTasks {
       if (next === undefined) this.#running--
       else next()
     }
+  }
+}
+
+/**
+ * Runs tasks one after the other, such as the changes of a log's files, which must not overlap.
+ * Unlike LimitedTasks(1), it never starts a task before `run` has returned. Callers rely on that:
+ * LogDirectory stores the returned promise in a field that the task clears when it starts.
+ */
+export class SerialTasks {
+  #last: Promise<unknown> = Promise.resolve()
+  #count = 0
+
+  /** Starts `task` when the earlier tasks have settled, whatever their outcome. */
+  run<T>(task: () => Promise<T>): Promise<T> {
+    this.#count++
+    const done = this.#last.then(task).finally(() => {
+      this.#count--
+    })
+    this.#last = done.catch(() => undefined)
+    return done
+  }
+
+  get isIdle(): boolean {
+    return this.#count === 0
   }
 }

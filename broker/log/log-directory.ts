@@ -2,6 +2,7 @@
 // disk error takes it offline until a restart; when the disk is full, appends are refused until
 // there is space again.
 
+import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../clock.ts'
 import type { DirectoryLock, Disk, DiskSpace } from '../disk/disk.ts'
@@ -19,7 +20,6 @@ import type { LogEnvironment } from './log-environment.ts'
 import type { LogManagerConfig } from './log-manager.ts'
 import { WriteScheduler } from './log-writer.ts'
 import type { SegmentContext } from './segment.ts'
-import { SerialTasks } from './serial-tasks.ts'
 
 export interface DirectoryOptions {
   readonly path: string

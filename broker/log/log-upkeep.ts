@@ -3,6 +3,7 @@
 // write itself waits for the queue.
 
 import { join } from 'node:path'
+import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { replaceFile } from '../disk/atomic-file.ts'
 import { isDiskFull } from '../disk/disk-errors.ts'
 import { BrokerError } from '../errors.ts'
@@ -19,7 +20,6 @@ import type { LogWriter, WriteCycle } from './log-writer.ts'
 import { encodeSnapshot } from './producer/producer-snapshot.ts'
 import { decideRetention } from './retention.ts'
 import { Segment } from './segment.ts'
-import { SerialTasks } from './serial-tasks.ts'
 
 export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   readonly #state: LogState

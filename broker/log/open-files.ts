@@ -1,10 +1,10 @@
 // Limits the open file descriptors of all logs: a file is opened when it is used, and those used
 // least recently are closed. Owns the descriptors of segments and their indexes.
 
+import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Disk, DiskFile, OpenMode } from '../disk/disk.ts'
 import { BrokerError } from '../errors.ts'
 import type { FileRange } from '../file-range.ts'
-import { SerialTasks } from './serial-tasks.ts'
 
 export class OpenFiles {
   readonly disk: Disk

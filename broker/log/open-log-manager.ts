@@ -3,7 +3,7 @@
 // affect logs in others.
 
 import { dirname, join } from 'node:path'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { LimitedTasks, SerialTasks } from '@samsa/proto/limited-tasks'
 import { DirectoryLockedError } from '../disk/directory-lock.ts'
 import type { Disk } from '../disk/disk.ts'
 import { isDiskFull } from '../disk/disk-errors.ts'
@@ -34,7 +34,6 @@ import { ReplicaMoves } from './move/replica-moves.ts'
 import { OpenFiles } from './open-files.ts'
 import type { PartitionLog, TopicId } from './partition-log.ts'
 import { ProducerMemory } from './producer/producer-memory.ts'
-import { SerialTasks } from './serial-tasks.ts'
 
 /**
  * Rejects if a directory belongs to another node or cluster, or is locked by another process, or if

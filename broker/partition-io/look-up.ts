@@ -1,12 +1,12 @@
 // Looks up offsets of a led partition: the start or end of the log, or by timestamp. Used by
 // ListOffsets and the storage API.
 
+import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { decompressedBytesMaxDefault } from '@samsa/proto/record/limits'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { BrokerError } from '../errors.ts'
 import { unpackedTimesMax } from '../log/limits.ts'
 import type { PartitionLog, TimestampedOffset, UnpackBatch } from '../log/partition-log.ts'
-import { SerialTasks } from '../log/serial-tasks.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
 import { visibleEnd } from './read.ts'

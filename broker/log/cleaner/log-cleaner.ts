@@ -2,12 +2,12 @@
 // then the dirtiest. Owns the selection and the metrics; a `CleanWorker` does the work. An error in
 // one log does not stop the cleaner; a damaged log is not cleaned again, as in Kafka.
 
+import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../../clock.ts'
 import { isDiskFull, isSystemError } from '../../disk/disk-errors.ts'
 import { Background } from '../background.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
-import { SerialTasks } from '../serial-tasks.ts'
 import type { CleanLimits, CleanResult, CleanWorker } from './clean-job.ts'
 import { type CleanPlan, dirtyRatio } from './clean-plan.ts'
 import { CleanerStats } from './cleaner-stats.ts'

@@ -2,7 +2,7 @@
 
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { LogDirectoryDescription, LogManager } from '@samsa/broker/log/log-manager'
-import { SerialTasks } from '@samsa/broker/log/serial-tasks'
+import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { type ModelDisk, replicaKey, StoredReplica } from './model-disk.ts'
 import { ModelLog, type ModelLogWorld } from './model-log.ts'
 
