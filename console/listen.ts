@@ -3,6 +3,7 @@
 
 import type { Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import type { Address } from '@samsa/proto/address'
 import { connectionsMax, headerBytesMax, requestTimeoutMs } from './limits.ts'
 import type { Console } from './server.ts'
 
@@ -15,7 +16,7 @@ export interface RunningConsole {
 
 /** `open` is called at the first request, or earlier through the result's open(). */
 export async function listen(
-  { host, port }: { readonly host: string; readonly port: number },
+  { host, port }: Address,
   open: () => Promise<Console>,
 ): Promise<RunningConsole> {
   let opened: Promise<Console> | undefined

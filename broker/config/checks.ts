@@ -3,6 +3,7 @@
 
 import { isIPv4 } from 'node:net'
 import { topicNameProblem } from '@samsa/controller/topic-names'
+import type { Address } from '@samsa/proto/address'
 import { FilterError } from '../filter/filter-error.ts'
 import { parseFilter } from '../filter/parse.ts'
 import { ConfigError, type ConfigValue, formatValue, invalidValue } from './value.ts'
@@ -192,13 +193,8 @@ export const hostAndPort: Check = accepts('host:port', (value) =>
   value === null || parseHostPort(String(value)) !== null ? undefined : 'Expected host:port',
 )
 
-export interface HostPort {
-  /** Without brackets; '' for all addresses. */
-  readonly host: string
-  readonly port: number
-}
-
-export function parseHostPort(text: string): HostPort | null {
+/** The host has no brackets, and is '' for all addresses. */
+export function parseHostPort(text: string): Address | null {
   const match = /^(?:[A-Z_]+:\/\/)?(?:\[([0-9a-zA-Z%._:]*)\]|([0-9a-zA-Z\-%._]*)):(\d{1,5})$/.exec(
     text,
   )

@@ -1,14 +1,15 @@
 // The HTTP port: its address, TLS, and who may read /metrics. It is named SAMSA_HTTP in
 // listener.security.protocol.map and in config keys. Pure.
 
-import { type HostPort, isLoopback, parseHostPort } from './checks.ts'
+import type { Address } from '@samsa/proto/address'
+import { isLoopback, parseHostPort } from './checks.ts'
 import type { BrokerValues } from './layers.ts'
 import { readTlsConfig, type TlsConfig } from './listener-tls.ts'
 import { ListenerValues } from './listener-values.ts'
 import { httpName, type Listeners } from './listeners.ts'
 import { ConfigError } from './value.ts'
 
-export interface HttpConfig extends HostPort {
+export interface HttpConfig extends Address {
   /** Null for plaintext. */
   readonly tls: TlsConfig | null
   /** A file with one token per line. */

@@ -2,6 +2,7 @@
 // otherwise by forwarding the request.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
+import type { Address } from '@samsa/proto/address'
 import type {
   CommittedOffset,
   CommittedOffsetInit,
@@ -17,7 +18,7 @@ import { grpcAddress, leaderOf } from './partitions.ts'
 
 /** Forwards the request to another broker; rejects with a StorageError. */
 export type AskPeer = (
-  address: { readonly host: string; readonly port: number },
+  address: Address,
   request: FetchCommittedOffsetsRequest,
   signal: AbortSignal,
 ) => Promise<readonly CommittedOffset[]>

@@ -7,6 +7,7 @@ import {
   type PartitionImage,
   type TopicImage,
 } from '@samsa/controller/image'
+import type { Address } from '@samsa/proto/address'
 import type { LeaderInit } from '@samsa/proto/grpc/gen/storage'
 import type { Partition } from '../replica/partition.ts'
 import type { Services } from '../services.ts'
@@ -65,7 +66,7 @@ export function leaderOf(
 }
 
 /** The address of a broker's storage API; empty and 0 if it is not alive or has none. */
-export function grpcAddress(image: MetadataImage, nodeId: number): { host: string; port: number } {
+export function grpcAddress(image: MetadataImage, nodeId: number): Address {
   const broker = image.brokers.get(nodeId)
   const endpoint = broker?.endpoints.find(({ listener }) => listener === grpcListenerName)
   if (broker === undefined || broker.fenced || endpoint === undefined) return { host: '', port: 0 }

@@ -2,6 +2,7 @@
 // streams, passes them to the pure SessionTracker, and carries out its effects. Itself decides only
 // who may register.
 
+import type { Address } from '@samsa/proto/address'
 import type {
   BrokerAnswerInit,
   Heartbeat,
@@ -47,7 +48,7 @@ export interface BrokerSessionsOptions {
   readonly session: SessionOptions
   readonly clock: SessionsClock
   /** Whether the address refuses connections, so that no process can be there. Never rejects. */
-  readonly isRefused: (address: { host: string; port: number }) => Promise<boolean>
+  readonly isRefused: (address: Address) => Promise<boolean>
   readonly leader: () => QuorumLeaderInit
   readonly events: Logger
 }

@@ -2,6 +2,7 @@
 // those that need a restart. The list of controllers needs none: nodes read it at their first
 // start, and later learn the voters from the quorum.
 
+import type { Address } from '@samsa/proto/address'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { hostPlaceholder } from './addresses.ts'
 import { encryptionSettings } from './encryption.ts'
@@ -24,7 +25,7 @@ export interface NodeFacts {
   /** Includes those being removed: with new ones only, a new node would found another cluster. */
   readonly controllers: readonly NodeName[]
   /** The node's external addresses by listener name. */
-  readonly addresses: ReadonlyMap<string, { readonly host: string; readonly port: number }>
+  readonly addresses: ReadonlyMap<string, Address>
   /** Whether brokers apply a config without a restart. */
   readonly isDynamic: (name: string) => boolean
 }
