@@ -213,7 +213,11 @@ describe('the metadata image', () => {
   })
 
   it('never has a partition led from outside its ISR or by a fenced broker', () => {
-    fc.assert(fc.property(lives, (life) => checkPartitions(live(life, () => undefined))))
+    fc.assert(
+      fc.property(lives, (life) => {
+        live(life, ({ image }) => checkPartitions(image))
+      }),
+    )
   })
 
   it('never decreases an epoch or the next producer id', () => {

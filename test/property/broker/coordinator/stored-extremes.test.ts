@@ -110,7 +110,9 @@ it('the transaction coordinator works after replaying extreme records', () => {
   const memory = new MemoryBudget({ count: () => 0, bytesMax: Number.POSITIVE_INFINITY })
   const recordKey = encodeVersioned(transactionLogKey, { transactionalId: 'tx' }, 0)
   const findings: string[] = []
+  let count = 0
   for (const { what, value } of extremeValues('TransactionLogValue')) {
+    count++
     const shard = new TransactionShard()
     const fault = faultOf(shard, { key: recordKey, value }, () => {
       for (const type of ['loaded', 'abortTimedOut', 'removeExpired'] as const) {
@@ -120,5 +122,6 @@ it('the transaction coordinator works after replaying extreme records', () => {
     })
     if (fault !== null) findings.push(`${what}: ${fault}`)
   }
+  expect(count).toBeGreaterThan(0)
   expect(findings).toEqual([])
 })

@@ -25,6 +25,8 @@ const event = fc.record({
   types: fc.array(fc.constantFrom(1, 2, 3, 3), { minLength: 6, maxLength: 6 }),
 })
 
+type Event = typeof event extends fc.Arbitrary<infer E> ? E : never
+
 /** Deliberate leader bugs, each with the check that must detect it. */
 const mistakes = {
   'archives a record before its letter is committed': 'has a dead letter',
@@ -118,7 +120,13 @@ class Run {
     return this.#opened.deadLetters
   }
 
-  async apply({ kind, size, types }: typeof event extends fc.Arbitrary<infer E> ? E : never) {
+  /** After `finishAll`, these records were rejected or have reached the delivery limit. */
+  get unaccepted(): number[] {
+    const offsets = Array.from({ length: this.#produced }, (_, offset) => offset)
+    return offsets.filter((offset) => !this.accepted.has(offset))
+  }
+
+  async apply({ kind, size, types }: Event) {
     const { partition, time, persister, deadLetters } = this.#opened
     if (kind === 'produce') await this.#produce(size)
     else if (kind === 'take') this.#held.push(...(await takeFrom(this.#shared, size)).offsets)
@@ -149,8 +157,10 @@ class Run {
     for (const [index, offset] of offsets.entries()) {
       const type = types[index] ?? 1
       const said = [{ firstOffset: offset, lastOffset: offset, acknowledgeTypes: [type] }]
+      // A late acknowledgement for a record before the start offset succeeds without an effect.
+      const isLate = offset < (this.#shared.deliveries?.startOffset ?? 0)
       void this.#shared.acknowledge(1, said).then((error) => {
-        if (error !== null) return
+        if (error !== null || isLate) return
         if (type === 1) this.accepted.add(offset)
         if (type === 3) this.rejected.add(offset)
       })
@@ -180,13 +190,27 @@ function guarantees(mistake: Mistake | null) {
     await run.finishAll()
     const { offsets } = run.letters
     expect(offsets, 'no letter is there twice').toEqual([...new Set(offsets)])
-    for (const offset of run.rejected) expect(offsets, 'has a dead letter').toContain(offset)
+    for (const offset of [...run.rejected, ...run.unaccepted]) {
+      expect(offsets, 'has a dead letter').toContain(offset)
+    }
     for (const offset of run.accepted) expect(offsets).not.toContain(offset)
   })
 }
 
-it('writes exactly one dead letter per rejected record, and none for an accepted one', async () => {
-  await fc.assert(guarantees(null), { numRuns: 60 })
+/** Random histories rarely reach the delivery limit; these do, by releases or expired locks. */
+function historiesAtLimit(): [Event[]][] {
+  return (['finish', 'time'] as const).flatMap((ending) =>
+    faults.map((fault): [Event[]] => {
+      const delivery = ['take', ending] as const
+      const history = ['produce', ...delivery, ...delivery, fault, ...delivery, 'kill'] as const
+      return [history.map((kind) => ({ kind, size: 6, types: [2, 2, 2, 2, 2, 2] }))]
+    }),
+  )
+}
+
+it('writes one dead letter for each record that is not accepted, and no others', async () => {
+  const examples = historiesAtLimit()
+  await fc.assert(guarantees(null), { numRuns: 60 + examples.length, examples })
 })
 
 it.each(Object.keys(mistakes) as Mistake[])('detects a leader that %s', async (mistake) => {

@@ -38,7 +38,7 @@ it('offers the earliest available records of the highest available priority', ()
   )
 })
 
-it('gives each record to one worker at a time, until it is done', async () => {
+it('gives each record to one of three workers at a time, until it is accepted', async () => {
   const batch = fc.array(
     fc.nat(9).map((value) => Math.max(0, value - 5)),
     {
@@ -62,18 +62,26 @@ it('gives each record to one worker at a time, until it is done', async () => {
       const count = batches.flat().length
       const finished = new Set<number>()
       const releases = new Set<number>()
+      const holders = new Map<number, number>()
       for (let step = 0; finished.size < count; step++) {
         expect(step, 'steps').toBeLessThan(20 * count)
         const { recordsMax, isReleased } = steps[step % steps.length] ??
           steps[0] ?? { recordsMax: 1, isReleased: false }
-        const { offsets } = await takeFrom(shared, recordsMax)
-        for (const offset of offsets) {
-          expect(finished.has(offset)).toBe(false)
+        // A worker holds its records until its next turn, while the other two take theirs.
+        const worker = 1 + (step % 3)
+        for (const [offset, holder] of holders) {
+          if (holder !== worker) continue
           const type = isReleased && !releases.has(offset) ? 2 : 1
           if (type === 1) finished.add(offset)
           releases.add(offset)
+          holders.delete(offset)
           const said = { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [type] }
-          expect(await shared.acknowledge(1, [said])).toBeNull()
+          expect(await shared.acknowledge(worker, [said])).toBeNull()
+        }
+        for (const offset of (await takeFrom(shared, recordsMax, worker)).offsets) {
+          expect(finished.has(offset), 'is already accepted').toBe(false)
+          expect(holders.has(offset), 'is already held').toBe(false)
+          holders.set(offset, worker)
         }
       }
       expect(persister.writes.at(-1)?.startOffset).toBe(count)

@@ -1,6 +1,7 @@
 // The storage API's custom codecs compared with the generated code: requests decode identically,
-// records round-trip through a batch, and arbitrary bytes at most throw an Error.
+// records round-trip through a batch, and arbitrary bytes at most cause a decoding error.
 
+import { BrokerError } from '@samsa/broker/errors'
 import { decodeAppend, decodeStreamAppends } from '@samsa/broker/storage/append-decoding'
 import { unpackedRecords } from '@samsa/broker/storage/batches-to-records'
 import { batchOfRecords } from '@samsa/broker/storage/records-to-batch'
@@ -61,6 +62,34 @@ const plain = ({ topic, topicId, partition, acks, timeoutMs }: AppendRequest) =>
 }
 const rules = { batchBytesMax: 1 << 20, nowMs: 1234 }
 
+/** The plain errors of protobufjs for malformed input. */
+const malformed = /^(invalid (\w+ encoding|wire type|end group tag)|illegal tag|max depth)/
+
+/** Whether a decoder refused its input on purpose, rather than failing because of a bug. */
+function isRefusal(error: unknown): boolean {
+  if (error instanceof BrokerError) return error.kafkaError === 'INVALID_RECORD'
+  if (!(error instanceof Error)) return false
+  // Node's own errors have a code. Only the one for invalid UTF-8 is expected.
+  if ('code' in error) return error.code === 'ERR_ENCODING_INVALID_ENCODED_DATA'
+  return error instanceof RangeError || (error.name === 'Error' && malformed.test(error.message))
+}
+
+/** A valid message with one byte replaced: random bytes rarely reach the nested fields. */
+const damaged = fc
+  .tuple(
+    fc.oneof(
+      append.map(encodeAppend),
+      append.map(({ data, ...fields }) => {
+        const appends = [{ id: 1, append: { ...fields, ...data } }]
+        return AppendStreamRequest.encode({ appends }).finish()
+      }),
+      fc.record({ records, producer }).map((value) => Records.encode(value).finish()),
+    ),
+    fc.nat(),
+    fc.nat(255),
+  )
+  .map(([valid, at, byte]) => valid.map((old, index) => (index === at % valid.length ? byte : old)))
+
 describe('append requests', () => {
   it('decode as the generated code decodes them', () => {
     fc.assert(
@@ -96,22 +125,23 @@ describe('append requests', () => {
     )
   })
 
-  it('are refused by an error, whatever the bytes', () => {
+  it('are decoded or refused with a decoding error, whatever the bytes', () => {
+    const decoders = [
+      decodeAppend,
+      decodeStreamAppends,
+      (from: Buffer) => batchOfRecords(from, rules),
+    ]
     fc.assert(
-      fc.property(fc.uint8Array({ maxLength: 60 }), (array) => {
-        for (const decode of [decodeAppend, decodeStreamAppends]) {
+      fc.property(fc.oneof(fc.uint8Array({ maxLength: 60 }), damaged), (array) => {
+        for (const decode of decoders) {
           try {
             decode(Buffer.from(array))
           } catch (error) {
-            expect(error).toBeInstanceOf(Error)
+            expect(isRefusal(error), String(error)).toBe(true)
           }
         }
-        try {
-          batchOfRecords(Buffer.from(array), rules)
-        } catch (error) {
-          expect(error).toBeInstanceOf(Error)
-        }
       }),
+      { numRuns: 300 },
     )
   })
 })
@@ -169,7 +199,7 @@ describe('records', () => {
 })
 
 describe('batches in a response', () => {
-  it('decode unchanged, whatever the other response fields are', () => {
+  it('decode unchanged, and are not copied unless many transactions were aborted', () => {
     const progress = fc.record({
       nextOffset: fc.maxSafeInteger(),
       highWatermark: fc.maxSafeInteger(),
@@ -180,7 +210,13 @@ describe('batches in a response', () => {
         const buffer = Buffer.alloc(headroomBytes + array.length)
         buffer.set(array, headroomBytes)
         const content = batchesContent(buffer, headroomBytes, array.length)
-        const decoded = ReadResponse.decode(encodeReadResponse({ progress: said, content }))
+        const encoded = encodeReadResponse({ progress: said, content })
+        // Seven aborted transactions fit into the headroom, even with the longest numbers.
+        if (said.abortedTransactions.length <= 7) {
+          expect(encoded.buffer === buffer.buffer, 'shares the memory').toBe(true)
+          expect(encoded.byteOffset + encoded.length).toBe(buffer.byteOffset + buffer.length)
+        }
+        const decoded = ReadResponse.decode(encoded)
         expect(decoded.batches.equals(array)).toBe(true)
         expect(decoded.nextOffset).toBe(said.nextOffset)
         expect(decoded.abortedTransactions).toHaveLength(said.abortedTransactions.length)

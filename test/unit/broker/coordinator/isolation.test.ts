@@ -106,7 +106,7 @@ describe('a record that cannot be read', () => {
   })
 })
 
-it('a group whose requests break the core again and again is refused for a while', async () => {
+it('a group whose requests break the core twice is refused for ten minutes', async () => {
   await coordinator.led.onElected(0, 0)
   const join = async () => {
     const request = {
@@ -132,4 +132,8 @@ it('a group whose requests break the core again and again is refused for a while
     'UNKNOWN_SERVER_ERROR',
   ])
   expect(faults).toHaveLength(2)
+  time.advance(599_999)
+  expect(await commit('bad')).toBe('UNKNOWN_SERVER_ERROR')
+  time.advance(1)
+  expect(await commit('bad')).toBe('NONE')
 })

@@ -45,8 +45,12 @@ describe('FindCoordinator', () => {
     expect(topic?.partitions).toHaveLength(7)
   })
 
-  it('makes it once, though many ask at the same moment', async () => {
+  it('creates __consumer_offsets once for concurrent requests, and answers them all', async () => {
     node = await startLocalGroups([])
+    const topicIds = new Set<string>()
+    node.controller.subscribe(({ topicsById }) => {
+      for (const { id, name } of topicsById.values()) if (name === offsetsTopic) topicIds.add(id)
+    })
     const answers = await Promise.all([find(3), find(4), find(2), find(6)])
     for (const answer of answers) {
       const { errorCode, coordinators } = answer as {
@@ -55,6 +59,7 @@ describe('FindCoordinator', () => {
       }
       expect(coordinators[0]?.errorCode ?? errorCode).toBe(errorCodes.NONE)
     }
+    expect(topicIds.size).toBe(1)
   })
 
   it('waits for a coordinator that is loading, and polls it rarely', async () => {

@@ -33,7 +33,7 @@ async function createTopic(name: string): Promise<void> {
  * The node's image with one more broker that is a replica of everything, fenced or without the
  * listener.
  */
-function withSecondBroker(changes: Partial<BrokerImage>) {
+function withSecondBroker(changes: Partial<BrokerImage>, leader = 2) {
   return (): MetadataImage => {
     const image = node.controller.image()
     const first = image.brokers.get(1)
@@ -51,7 +51,7 @@ function withSecondBroker(changes: Partial<BrokerImage>) {
             ...partition,
             replicas: [2, 1],
             isr: [2, 1],
-            leader: 2,
+            leader,
           })),
         },
       ]),
@@ -107,16 +107,30 @@ describe('Metadata', () => {
     ])
   })
 
-  it('of version 0 leaves replicas that are gone out, and says so', async () => {
+  it('omits fenced replicas and reports REPLICA_NOT_AVAILABLE, only in version 0', async () => {
+    node = await startLocalNode({
+      services: { metadata: () => withSecondBroker({ fenced: true }, 1)() },
+    })
+    await createTopic('t')
+    const first = await ask(0, [{ name: 't' }])
+    expect(first.topics[0]?.partitions).toMatchObject([
+      { errorCode: errorCodes.REPLICA_NOT_AVAILABLE, replicaNodes: [1], isrNodes: [1] },
+    ])
+    const later = await ask(1, [{ name: 't' }])
+    expect(later.topics[0]?.partitions).toMatchObject([
+      { errorCode: errorCodes.NONE, replicaNodes: [2, 1], isrNodes: [2, 1] },
+    ])
+    expect(later.brokers).toMatchObject([{ nodeId: 1 }])
+  })
+
+  it('reports a fenced leader in version 0 as LEADER_NOT_AVAILABLE', async () => {
     node = await startLocalNode({
       services: { metadata: () => withSecondBroker({ fenced: true })() },
     })
     await createTopic('t')
-    const first = await ask(0, [{ name: 't' }])
-    expect(first.topics[0]?.partitions[0]).toMatchObject({ replicaNodes: [1] })
-    const later = await ask(1, [{ name: 't' }])
-    expect(later.topics[0]?.partitions[0]).toMatchObject({ replicaNodes: [2, 1] })
-    expect(later.brokers).toMatchObject([{ nodeId: 1 }])
+    expect((await ask(0, [{ name: 't' }])).topics[0]?.partitions).toMatchObject([
+      { errorCode: errorCodes.LEADER_NOT_AVAILABLE, replicaNodes: [1] },
+    ])
   })
 
   it('reports a leader without the listener as unavailable before version 6', async () => {

@@ -192,7 +192,7 @@ describe('a member of a share group', () => {
     expect(await fetching).toMatchObject({ acknowledged: 'NONE', acquired: [] })
   })
 
-  it('waits for others to release, lose or finish what they have', async () => {
+  it('waits for records that another member releases, or whose lock expires', async () => {
     const { partition, connect, time } = await openGroup()
     await partition.produce(1)
     const [first, second, third] = [connect(), connect(), connect()]
@@ -205,6 +205,18 @@ describe('a member of a share group', () => {
     await settled()
     time.advance(30_000)
     expect((await other).acquired).toEqual([[0, 0]])
+  })
+
+  it('waits at the limit of record locks until another member accepts a record', async () => {
+    const { partition, connect } = await openGroup({ recordLocksMax: 1 })
+    await partition.produce(1)
+    await partition.produce(1)
+    const [first, second] = [connect(), connect()]
+    expect((await first.fetch()).acquired).toEqual([[0, 0]])
+    const fetching = second.fetch({ maxWaitMs: 60_000 })
+    expect(await Promise.race([fetching, settled()])).toBeUndefined()
+    expect(await first.acknowledge([ack('accept', 0)])).toBe('NONE')
+    expect((await fetching).acquired).toEqual([[1, 1]])
   })
 
   // KAFKA-19015

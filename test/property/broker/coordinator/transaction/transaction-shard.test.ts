@@ -3,7 +3,6 @@
 
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { SendMarkersEffect } from '../../../../../broker/coordinator/transaction/step.ts'
 import { type Producer, TransactionDriver } from '../../../../support/transaction-driver.ts'
 
 const id = 'tx'
@@ -26,11 +25,12 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   }),
 )
 
-/** Tracks each producer's view, newest last, and the outcome in every marker. */
+/** Tracks each producer's view, newest last, and the outcome of the latest transaction. */
 class World {
   readonly d = new TransactionDriver()
   readonly producers: Producer[] = []
-  readonly #verdicts = new Map<string, boolean>()
+  /** From the first response or marker with an outcome; null until then. */
+  #isCommit: boolean | null = null
   #epochs = new Map<number, number>()
 
   run(one: Step): void {
@@ -45,7 +45,11 @@ class World {
       }
       case 'add': {
         const producer = this.#pick(one.who)
-        if (producer !== undefined) d.add(id, producer, one.partition)
+        if (producer === undefined) break
+        const state = d.known(id)?.state
+        const isIdle = state === 'Empty' || state === 'CompleteCommit' || state === 'CompleteAbort'
+        // Only the start of the next transaction allows another outcome.
+        if (d.add(id, producer, one.partition) === 'NONE' && isIdle) this.#isCommit = null
         break
       }
       case 'end': {
@@ -56,11 +60,11 @@ class World {
         if (answer?.error !== 'NONE') break
         // Only the newest producer can end a transaction successfully.
         expect(producer.producerId).toBe(before?.producerId)
+        if (before?.state === 'Ongoing') this.#note(one.commit)
         this.producers.push(answer)
         break
       }
       case 'markers':
-        this.#note(d.markers)
         d.writeMarkers()
         break
       case 'fail':
@@ -77,7 +81,7 @@ class World {
         d.fail()
         break
     }
-    this.#note(d.markers)
+    for (const { isCommit } of d.markers) this.#note(isCommit)
     this.#checkEpoch()
   }
 
@@ -85,14 +89,9 @@ class World {
     return this.producers.at(-1 - who)
   }
 
-  #note(markers: readonly SendMarkersEffect[]): void {
-    const known = this.d.known(id)
-    for (const { producerId, producerEpoch, isCommit } of markers) {
-      const start = known?.startMs ?? 0
-      const key = `${producerId}/${producerEpoch}/${start}/${known?.lastUpdateMs}`
-      expect(this.#verdicts.get(key) ?? isCommit).toBe(isCommit)
-      this.#verdicts.set(key, isCommit)
-    }
+  #note(isCommit: boolean): void {
+    this.#isCommit ??= isCommit
+    expect(isCommit, 'the outcome of one transaction').toBe(this.#isCommit)
   }
 
   #checkEpoch(): void {
@@ -106,7 +105,7 @@ class World {
 describe('transactions', () => {
   it('have one outcome and never hang, under random requests and failures', () => {
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+      fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const world = new World()
         for (const one of steps) {
           world.d.nowMs += 1

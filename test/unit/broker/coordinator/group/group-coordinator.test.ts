@@ -202,11 +202,17 @@ describe('a group on a loaded partition', () => {
     return (await joining).memberId
   }
 
-  it('goes from joining over its assignment to heartbeats and commits', async () => {
+  it('serves a member’s JoinGroup, SyncGroup, heartbeats and commits', async () => {
     const memberId = await joined()
     expect(memberId).toBe('c-1')
     const synced = await coordinator.syncGroup(syncRequest(memberId), caller())
     expect(String(synced.assignment)).toBe('all of it')
+    // Together the two waits exceed the session timeout, so the first heartbeat must renew it.
+    const beat = { groupId: 'g', generationId: 1, memberId, groupInstanceId: null }
+    for (const waitMs of [9_000, 9_000]) {
+      time.advance(waitMs)
+      expect(await coordinator.heartbeat(beat, caller())).toEqual({ errorCode: errorCodes.NONE })
+    }
     const request = { ...commitRequest(7), memberId, generationIdOrMemberEpoch: 1 }
     expect(commitCode(await coordinator.commitOffsets(request, caller()))).toBe(errorCodes.NONE)
     expect(await committed()).toBe(7)

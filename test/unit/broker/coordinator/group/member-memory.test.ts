@@ -32,7 +32,7 @@ it('refuses a member beyond the limit, in any group, until others have left', ()
   expect(driver.take().at(-1)).toMatch(/^b joinGroup: generation 1/)
 })
 
-it('does not count what members had that are gone', () => {
+it('does not count JoinGroups that were refused for an unknown member id', () => {
   const driver = limited(100_000)
   for (let round = 0; round < 50; round++) {
     driver.join('a', { memberId: 'unknown', protocols: protocolsOf(20_000) })

@@ -128,7 +128,7 @@ describe('a later rebalance', () => {
     expect(driver.take()).toEqual(['a joinGroup: generation 2 range leads a-1'])
   })
 
-  it('keeps a static member that does not join, and asks for it until its session ends', () => {
+  it('keeps a static member that does not rejoin, until it also misses SyncGroup', () => {
     const driver = new GroupDriver()
     const options = { groupInstanceId: 'i', rebalanceTimeoutMs: 5_000, sessionTimeoutMs: 30_000 }
     driver.join('s', options)
@@ -140,6 +140,18 @@ describe('a later rebalance', () => {
     driver.join('a', { version: 3, rebalanceTimeoutMs: 5_000, topics: ['u'] })
     driver.advance(5_000)
     expect(driver.take()).toEqual(['a joinGroup: generation 2 range leads i-1,a-2'])
+    driver.sync('a', 2)
+    driver.take()
+    driver.advance(4_999)
+    driver.heartbeat('a', 2)
+    driver.advance(1)
+    driver.heartbeat('a', 2)
+    driver.join('a', { version: 3, rebalanceTimeoutMs: 5_000, topics: ['u'] })
+    expect(driver.take()).toEqual([
+      'a heartbeat: NONE',
+      'a heartbeat: REBALANCE_IN_PROGRESS',
+      'a joinGroup: generation 3 range leads a-2',
+    ])
   })
 
   it('is postponed while only static members remain and none has rejoined', () => {

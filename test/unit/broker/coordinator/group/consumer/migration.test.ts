@@ -1,13 +1,16 @@
 // Migration between protocols (KIP-848): a non-empty classic group admits a consumer-protocol
 // member and keeps working, then becomes classic again when the last such member leaves.
 
-import { writeAssignment } from '@samsa/broker/coordinator/group/consumer/consumer-protocol'
-import { decodeConsumerAssignment } from '@samsa/proto/kafka/consumer-protocol'
+import {
+  consumerProtocolAssignment,
+  decodeConsumerAssignment,
+} from '@samsa/proto/kafka/consumer-protocol'
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { beforeEach, expect, it } from 'vitest'
 import type { MigrationPolicy } from '../../../../../../broker/coordinator/group/group-config.ts'
 import { memberProtocolsBytesMax } from '../../../../../../broker/coordinator/group/limits.ts'
-import { TestMember, topicIdOf, topicsNamed } from '../../../../../support/consumer-member.ts'
+import { TestMember, topicsNamed } from '../../../../../support/consumer-member.ts'
 import { subscription } from '../../../../../support/consumer-protocol.ts'
 import { GroupDriver } from '../../../../../support/group-driver.ts'
 
@@ -48,14 +51,11 @@ function heartbeat(who: string, generationId: number): number {
 }
 
 /** A classic group of one member with all partitions, in generation 1. */
-function classicGroup(): void {
+function classicGroup(userData: Buffer | null = null): void {
   join('old')
   driver.advance(3_000)
-  const all = writeAssignment(
-    new Map([[topicIdOf('t'), new Set([0, 1, 2, 3])]]),
-    subscription(['t']),
-    driver.topics,
-  )
+  const assignedPartitions = [{ topic: 't', partitions: [0, 1, 2, 3] }]
+  const all = encodeVersioned(consumerProtocolAssignment, { assignedPartitions, userData }, 0)
   driver.ask('old', {
     type: 'syncGroup',
     groupId: 'g',
@@ -226,17 +226,21 @@ it('the migration policy can forbid upgrades and downgrades', () => {
   expect(driver.shard.state.groups.get('g')?.type).toBe('consumer')
 })
 
-it('an empty group of either kind makes room for the other, and keeps its offsets', () => {
+it('an empty group of either kind is replaced by the other kind, and keeps its offsets', () => {
   const fresh = new TestMember(driver, 'new', { topics: ['t'] })
   fresh.beat()
   fresh.leave()
+  driver.commit('admin', { 't-0': 5 })
   join('old')
   expect(driver.shard.state.classicGroup('g')?.members.size).toBe(1)
+  expect(driver.committed()).toEqual(['t-0=5'])
   driver.leave('old')
   fresh.beat()
   expect([fresh.lastError, fresh.owned.size]).toEqual([0, 4])
+  expect(driver.committed()).toEqual(['t-0=5'])
   driver.restart()
   expect(driver.shard.state.groups.get('g')?.type).toBe('consumer')
+  expect(driver.committed()).toEqual(['t-0=5'])
 })
 
 it('an empty consumer group is not replaced for a JoinGroup with an unknown member id', () => {
@@ -278,7 +282,17 @@ it('a consumer group limits a classic member’s protocols as a classic group do
   expect(driver.take()).toEqual(['old joinGroup: MESSAGE_TOO_LARGE'])
 })
 
-it('a group of another assignor of its own is not upgraded', () => {
+it('a group whose assignments have user data of a custom assignor is not upgraded', () => {
+  classicGroup(Buffer.from('state of the assignor'))
+  new TestMember(driver, 'new', { topics: ['t'] }).beat()
+  expect([...driver.responses.values()].at(-1)).toMatchObject({
+    errorCode: errorCodes.GROUP_ID_NOT_FOUND,
+    errorMessage: expect.stringContaining('custom assignor'),
+  })
+  expect(driver.shard.state.classicGroup('g')?.state).toBe('Stable')
+})
+
+it('a group with a protocol type other than "consumer" is not upgraded', () => {
   driver.join('old', { protocolType: 'connect' })
   driver.join('old', { protocolType: 'connect' })
   driver.advance(3_000)

@@ -12,8 +12,9 @@ import type {
   ShareHeartbeatResponse,
 } from '../../../../../../broker/coordinator/group/messages.ts'
 import type { StateFailures } from '../../../../../../broker/coordinator/group/share/state-job.ts'
-import { topicsNamed } from '../../../../../support/consumer-member.ts'
+import { TestMember, topicIdOf, topicsNamed } from '../../../../../support/consumer-member.ts'
 import { GroupDriver } from '../../../../../support/group-driver.ts'
+import { StreamsTestMember } from '../../../../../support/streams-member.ts'
 
 let driver: GroupDriver
 
@@ -137,9 +138,22 @@ describe('a member', () => {
     expect(beat('b').error).toBe('GROUP_MAX_SIZE_REACHED')
   })
 
-  it('does not get into a group of another kind, nor others into its own', () => {
+  it('cannot join a classic group', () => {
     driver.join('c')
     expect(beat('a', { groupId: 'g' }).error).toBe('GROUP_ID_NOT_FOUND')
+  })
+
+  it('that uses the classic, consumer or streams protocol cannot join a share group', () => {
+    joined('a')
+    driver.take()
+    driver.join('classic')
+    expect(driver.take()).toEqual(['classic joinGroup: INCONSISTENT_GROUP_PROTOCOL'])
+    const consumer = new TestMember(driver, 'consumer', { topics: ['t'] })
+    for (const member of [consumer, new StreamsTestMember(driver, 'streams')]) {
+      member.beat()
+      expect(member.lastError, member.memberId).toBe(errorCodes.GROUP_ID_NOT_FOUND)
+    }
+    expect([...group().members.keys()]).toEqual(['a'])
   })
 })
 
@@ -184,14 +198,30 @@ describe('the state of partitions', () => {
     expect(driver.stateJobs).toEqual([])
   })
 
-  it('is made for partitions and topics that come later, also under an old name', () => {
+  it('is initialized for partitions that are added later', () => {
     joined('a')
     driver.topics = topicsNamed({ t: 3, u: 1 }, 2)
     beat('a', { memberEpoch: 2 })
     expect(driver.endStateJob().topics.get(topicId())?.partitions).toEqual(new Set([2]))
-    const old = topicId()
-    driver.feed({ type: 'topicsDeleted', topics: [{ name: 't', id: old }] })
+  })
+
+  it('is dropped with its topic, and initialized for a new topic with the same name', () => {
+    const { epoch: memberEpoch } = joined('a')
+    driver.deleteTopics([{ name: 't', id: topicId() }])
     expect(group().statePartitions.initialized.size).toBe(0)
+    const recreated = { id: topicIdOf('recreated'), name: 't', partitionCount: 2 }
+    driver.topics = {
+      ...topicsNamed({ t: 2 }, 2),
+      byName: (name) => (name === recreated.name ? recreated : undefined),
+      byId: (id) => (id === recreated.id ? recreated : undefined),
+    }
+    const { epoch } = beat('a', { memberEpoch })
+    const { what, topics } = driver.endStateJob()
+    expect([what, [...topics.keys()]]).toEqual(['initialize', [recreated.id]])
+    // The minimum interval between two assignments.
+    driver.advance(1_000)
+    expect(beat('a', { memberEpoch: epoch }).partitions).toEqual([0, 1])
+    expect([...group().target('a').keys()]).toEqual([recreated.id])
   })
 
   it('is not initialized if the write of the group’s records fails', () => {
