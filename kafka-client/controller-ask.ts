@@ -4,7 +4,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { PeerCertificate } from 'node:tls'
 import type { ChannelCredentials } from '@grpc/grpc-js'
-import { type ArgumentsOf, methods, type RemoteMethod } from '@samsa/controller/remote/methods'
+import { type ArgumentsOf, methods, type RemoteMethod } from '@samsa/controller/methods'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import { Controller as ControllerService } from '@samsa/proto/grpc/gen/controller'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'

@@ -3,7 +3,7 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
-import { methods } from '@samsa/controller/remote/methods'
+import { methods } from '@samsa/controller/methods'
 import type { ControllerRegistration } from '@samsa/controller/requests'
 import { errorOf } from '@samsa/controller/service/refusal'
 import type { Logger } from '@samsa/proto/logger'

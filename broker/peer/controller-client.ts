@@ -9,10 +9,10 @@ import type { MetadataImage } from '@samsa/controller/image'
 import {
   type ArgumentsOf,
   methods,
-  RemoteController,
   type RemoteMethod,
   type ResultOf,
-} from '@samsa/controller/remote/methods'
+} from '@samsa/controller/methods'
+import { RemoteController } from '@samsa/controller/remote-calls'
 import { errorOf } from '@samsa/controller/service/refusal'
 import type { AskAnswer } from '@samsa/proto/grpc/gen/controller'
 import { status } from '@samsa/proto/grpc/status-codes'

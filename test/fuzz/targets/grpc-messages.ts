@@ -3,8 +3,7 @@
 
 import { decodeAppend, decodeStreamAppends } from '@samsa/broker/storage/append-decoding'
 import { batchOfRecords } from '@samsa/broker/storage/records-to-batch'
-import { methods } from '@samsa/controller/remote/methods'
-import * as schemas from '@samsa/controller/remote/schemas'
+import { methods } from '@samsa/controller/methods'
 import * as controller from '@samsa/proto/grpc/gen/controller'
 import * as health from '@samsa/proto/grpc/gen/health'
 import * as raft from '@samsa/proto/grpc/gen/raft'
@@ -48,10 +47,9 @@ const readers: readonly ((bytes: Buffer) => unknown)[] = [
   ...remote.map((codec) => (bytes: Buffer) => onlyDecodeError(() => codec.result.decode(bytes))),
 ]
 
-const context = { version: 0, flexible: true }
-const remoteTypes = Object.values(schemas).map((type) => ({
-  decode: (reader: Reader) => type.codec(context).read(reader),
-}))
+const remoteTypes = remote
+  .flatMap((codec) => [codec.arguments, codec.result])
+  .map((codec) => ({ decode: (reader: Reader) => codec.read(reader) }))
 
 export const grpcMessages: Target = {
   name: 'grpc-messages',

@@ -53,8 +53,7 @@ const controller: readonly Layer[] = [
     values: ['controller', 'raft', 'proto/grpc'],
     packages: ['@grpc/grpc-js', 'node:zlib'],
   },
-  // Encoding of requests and responses; streams and sockets around the pure session logic.
-  { path: 'controller/remote', values: ['controller', 'proto/wire', 'proto/kafka/errors.ts'] },
+  // Streams and sockets around the pure session logic.
   { path: 'controller/sessions', values: ['controller/assert.ts'], types: ['controller/image.ts'] },
   {
     path: 'controller/service',
@@ -93,7 +92,7 @@ const kafkaClient: readonly Layer[] = [
   // Requests that the Kafka protocol lacks.
   {
     path: 'kafka-client/controller-ask.ts',
-    values: ['kafka-client', 'controller/remote', 'proto/grpc'],
+    values: ['kafka-client', 'controller/methods.ts', 'proto/grpc'],
     packages: ['@grpc/grpc-js', 'node:crypto', 'node:tls'],
   },
   // Record schemas from a schema registry; each format uses its own package.

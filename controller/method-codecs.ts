@@ -1,9 +1,9 @@
-// Additional types for the schemas of controller requests: names encoded as numbers, maps, and
-// argument tuples.
+// The building blocks of methods.ts: the codecs of a method's arguments and result, and wire types
+// for names encoded as numbers, maps and argument tuples.
 
 import { errorByCode, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { EncodeError } from '@samsa/proto/wire/errors'
-import type { Reader } from '@samsa/proto/wire/reader'
+import { Reader } from '@samsa/proto/wire/reader'
 import type { Codec, Type } from '@samsa/proto/wire/type'
 import {
   array,
@@ -15,8 +15,54 @@ import {
   struct,
   uint16,
 } from '@samsa/proto/wire/types'
-import { securityProtocols } from '../endpoints.ts'
-import type { ConfigOverrides } from '../image.ts'
+import { Writer } from '@samsa/proto/wire/writer'
+import { securityProtocols } from './endpoints.ts'
+import type { ConfigOverrides } from './image.ts'
+
+interface BytesCodec<T> {
+  encode(value: T): Buffer
+  /** Throws a DecodeError. */
+  decode(bytes: Buffer): T
+  read(reader: Reader): T
+}
+
+export interface MethodCodec<Arguments, Result> {
+  readonly arguments: BytesCodec<Arguments>
+  readonly result: BytesCodec<Result>
+  /** Safe to repeat when it is unknown whether the first call was carried out. */
+  readonly isRepeatable: boolean
+}
+
+const context = { version: 0, flexible: true }
+
+/** The codec is created on first use, as a node needs few of them at start. */
+function bytesCodec<T>(type: Type<T>): BytesCodec<T> {
+  let made: Codec<T> | undefined
+  const codec = () => (made ??= type.codec(context))
+  const read = (reader: Reader) => codec().read(reader)
+  return {
+    read,
+    encode(value) {
+      const writer = new Writer()
+      codec().write(writer, value)
+      return writer.toBuffer()
+    },
+    decode(bytes) {
+      const reader = new Reader(bytes)
+      const value = read(reader)
+      if (reader.remaining > 0) reader.fail(`${reader.remaining} bytes too many`)
+      return value
+    },
+  }
+}
+
+export function method<A, R>(args: Type<A>, result: Type<R>): MethodCodec<A, R> {
+  return { arguments: bytesCodec(args), result: bytesCodec(result), isRepeatable: false }
+}
+
+export function repeatable<A, R>(args: Type<A>, result: Type<R>): MethodCodec<A, R> {
+  return { ...method(args, result), isRepeatable: true }
+}
 
 /** Derives a type from another one by converting its values. */
 export function mapped<Wire, WireIn, Value>(

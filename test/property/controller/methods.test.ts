@@ -2,17 +2,16 @@
 
 import {
   type ArgumentsOf,
-  isRemoteMethod,
   methods,
   type RemoteMethod,
   type ResultOf,
-  serveRemote,
-} from '@samsa/controller/remote/methods'
+} from '@samsa/controller/methods'
+import { isRemoteMethod, serveRemote } from '@samsa/controller/remote-calls'
 import { errors } from '@samsa/proto/kafka/errors'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { anyController } from '../../../support/controller/any-controller.ts'
+import { anyController } from '../../support/controller/any-controller.ts'
 
 const int16 = fc.integer({ min: -32_768, max: 32_767 })
 const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 })
