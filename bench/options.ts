@@ -22,6 +22,8 @@ export interface BenchOptions {
   nodeFlags: readonly string[]
   /** Whether docs/PERFORMANCE.md is written. */
   writesPage: boolean
+  /** Whether a missed requirement makes the bench fail. */
+  checks: boolean
   /** Files of saved results, which are shown instead of measuring. */
   from: readonly string[]
 }
@@ -40,6 +42,7 @@ Usage: npm run bench -- [options]
   --no-bystander        leaves out the second half of each run (see below): half the time
   --systems NAME,...    samsa, kafka (default both), samsa-encrypted: with encrypted segments
   --page                writes the results to docs/PERFORMANCE.md
+  --check               exits with 1 if a figure misses what is required
   --from FILE,...       shows kept results, of several files together, and measures nothing
   --page-cache-mb N     file written and deleted before each measured run (default 5000; 0: none)
   --data-dir DIR        where the systems keep their data (default bench/data); 40 GB at full scale
@@ -58,7 +61,7 @@ time of the broker, rate, and latency as the client sees it; and done once more 
 who sends one small record every 2 ms: the p99.9 and the longest of its answers. \`idle\` takes 10 s
 a round.
 The ratio is Samsa's figure divided by Kafka's; beside it stands what is required and what is aimed
-at. Nothing fails by its figures.
+at. Nothing fails by its figures without --check.
 
 Needs Java and the jars of \`npm run setup:java\`. Samsa runs from dist/ where \`npm run build\`
 made it, from source otherwise. Every run is printed, and kept as JSON in bench/results.`
@@ -92,6 +95,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       port: { type: 'string', default: '12000' },
       'node-flags': { type: 'string', default: '' },
       page: { type: 'boolean', default: false },
+      check: { type: 'boolean', default: false },
       from: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
@@ -111,6 +115,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     port: number('port', values.port),
     nodeFlags: values['node-flags'].split(' ').filter((flag) => flag !== ''),
     writesPage: values.page,
+    checks: values.check,
     from: values.from === undefined ? [] : values.from.split(','),
   }
 }

@@ -4,8 +4,9 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
 import type { SystemName } from './options.ts'
+import { requirementOf } from './requirements.ts'
 import { best, type FigureName, type Run } from './results.ts'
-import { idleLimits, rowNames, rows, type Share } from './rows.ts'
+import { rowNames, rows } from './rows.ts'
 import { systems } from './systems.ts'
 
 interface ShownFigure {
@@ -96,22 +97,13 @@ function titleOf(workload: Run['workload']): string {
 
 /** The required and the target value of a figure, if it has any. */
 function limitsOf(workload: Run['workload'], figure: FigureName): readonly [string, string] {
-  if (workload === 'idle') {
-    const name = figure === 'residentIdleMb' ? 'residentMb' : 'cpuMsPerSecond'
-    if (figure !== 'residentIdleMb' && figure !== 'idleCpuMsPerSecond') return ['', '']
-    return [`<= ${idleLimits.required[name]}`, `${idleLimits.aim[name]}`]
-  }
-  if (workload === 'cluster-kill' || workload === 'node' || workload === 'cluster') return ['', '']
-  const { required, aim } = rows[workload]
-  const isCost = figure === 'cpuSecondsPerGb' || figure === 'cpuMicrosecondsPerRecord'
-  const pick = (share: Share | undefined) => {
-    if (figure === 'recordsPerSecond') return share?.rate
-    return isCost ? share?.cost : undefined
-  }
-  const [most, wanted] = [pick(required), pick(aim)]
+  const limit = requirementOf(workload, figure)
+  if (limit === null) return ['', '']
+  const { bound, required, aim } = limit
+  const unit = limit.isRatio ? 'x' : ''
   return [
-    most === undefined ? '' : `${isCost ? '<=' : '>='} ${most}x`,
-    wanted === undefined ? '' : `${wanted}x`,
+    required === undefined ? '' : `${bound} ${required}${unit}`,
+    aim === undefined ? '' : `${aim}${unit}`,
   ]
 }
 

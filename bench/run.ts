@@ -8,6 +8,7 @@ import { measureAll } from './measure.ts'
 import { type BenchOptions, help, parseOptions } from './options.ts'
 import { writePage } from './page.ts'
 import { machineLines, printComparison, printRun } from './report.ts'
+import { misses } from './requirements.ts'
 import { type Results, type Run, readResults, resultsFile, saveResults } from './results.ts'
 
 async function main(): Promise<void> {
@@ -20,6 +21,8 @@ async function main(): Promise<void> {
   const results = options.from.length > 0 ? kept(options) : await measured(options, args)
   printComparison(results.runs, options.systems)
   if (options.writesPage) console.log(`\nwritten: ${writePage(results)}`)
+  const missed = options.checks ? misses(results.runs) : []
+  if (missed.length > 0) throw new Error(`requirements are missed:\n  ${missed.join('\n  ')}`)
 }
 
 /** Saved after every run, so that an interrupted bench keeps its figures. */
