@@ -91,10 +91,14 @@ export class AttackedNode {
     const underAttack = all.flatMap((round) => round.underAttackMs)
     const peak = Math.max(...all.map((round) => round.peakMiB))
     const cpu = all.reduce((sum, round) => sum + round.cpuSeconds, 0) / all.length
-    const compared = this.#other === null ? '' : `${p99(elsewhere)} ms with the attack elsewhere, `
+    const [attackedMs, baselineMs] = [p99(underAttack), p99(elsewhere)]
+    const compared =
+      this.#other === null
+        ? ''
+        : ` (${(attackedMs / baselineMs).toFixed(1)} times that with the attack elsewhere)`
     const figures =
       `${cpu.toFixed(1)} CPU-s; memory ${before.toFixed(0)} MiB, ${peak.toFixed(0)} at most; the honest client's p99 ` +
-      `${compared}${p99(underAttack)} ms under it, ` +
+      `${attackedMs.toFixed(1)} ms${compared}, ` +
       `${Math.max(...underAttack).toFixed(0)} at most (${underAttack.length} sends)`
     console.log(`${name}: ${figures}`)
     expectFigure(peak, totalMiBMax ?? before + peakMiBMax, 'MiB in the attack')
@@ -156,9 +160,9 @@ async function startOne(options: ClusterOptions): Promise<Cluster> {
   return cluster
 }
 
-function p99(times: readonly number[]): string {
+function p99(times: readonly number[]): number {
   const sorted = times.toSorted((a, b) => a - b)
-  return (sorted[Math.floor(sorted.length * 0.99)] ?? Number.NaN).toFixed(1)
+  return sorted[Math.floor(sorted.length * 0.99)] ?? Number.NaN
 }
 
 /** Processor time of all threads; the system counts in ticks of 10 ms. */

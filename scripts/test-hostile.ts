@@ -1,0 +1,22 @@
+// `npm run test:hostile`: runs the attacks, and turns --check into SAMSA_TEST_FIGURES=check.
+
+import { spawnSync } from 'node:child_process'
+
+const help = `Attacks a node of its own beside an honest client, and prints memory use and latency.
+
+Usage: npm run test:hostile -- [--check] [options of vitest]
+
+  --check  also fails on time and memory, which needs an idle machine`
+
+function main(args: readonly string[]): number {
+  if (args.includes('--help')) {
+    console.log(help)
+    return 0
+  }
+  const env = { ...process.env, ...(args.includes('--check') && { SAMSA_TEST_FIGURES: 'check' }) }
+  const others = args.filter((arg) => arg !== '--check')
+  const vitest = ['run', '--project', 'conformance', 'test/conformance/hostile', ...others]
+  return spawnSync('node_modules/.bin/vitest', vitest, { stdio: 'inherit', env }).status ?? 1
+}
+
+process.exitCode = main(process.argv.slice(2))
