@@ -2,6 +2,7 @@
 // more (Java, Go, kcat, root) and have their own npm scripts.
 
 import { defineConfig } from 'vitest/config'
+import { ChangedFirst } from './scripts/changed-first.ts'
 
 /** As nodes are started: see broker/garbage.ts. */
 const execArgv = ['--expose-gc']
@@ -9,6 +10,7 @@ const setupFiles = ['test/support/fresh-seed.ts']
 
 export default defineConfig({
   test: {
+    sequence: { sequencer: ChangedFirst },
     projects: [
       {
         test: {

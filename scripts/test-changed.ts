@@ -1,8 +1,8 @@
 // `npm run test:changed`: the part of `npm test` that belongs to the files being worked on.
 
-import { execFileSync, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
-import { testsOf } from './tests-of.ts'
+import { filesChangedSince, testsOf } from './tests-of.ts'
 
 const help = `Runs the tests in the folders of changed files. npm test runs all.
 
@@ -10,23 +10,12 @@ Usage: npm run test:changed -- [COMMIT]
 
   COMMIT  changes count from this commit on (default HEAD: those that are not committed)`
 
-function git(...args: string[]): string[] {
-  const output = execFileSync('git', args, {
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
-  return output.split('\n').filter((line) => line !== '')
-}
-
 function main(since = 'HEAD'): number {
   if (since === '--help') {
     console.log(help)
     return 0
   }
-  const changed = [
-    ...git('diff', '--name-only', since, '--'),
-    ...git('ls-files', '--others', '--exclude-standard'),
-  ]
+  const changed = filesChangedSince(since)
   const all = globSync('test/**/*.test.ts', { exclude: ['test/conformance/**'] })
   const tests = testsOf(changed, all)
   console.log(`${changed.length} changed files: ${tests.length} of ${all.length} test files`)

@@ -12,6 +12,8 @@ it.each([
   [[], []],
   [['broker/log/segment.ts'], log],
   [['broker/log/cleaner/clean-log.ts'], [cleaner]],
+  [['broker/log/untested/deeper/file.ts'], log],
+  [['package.json', 'untested/file.ts'], []],
   [
     [cleaner, 'README.md'],
     [cleaner, docs],
