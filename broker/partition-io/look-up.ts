@@ -54,7 +54,7 @@ export class LookUps {
     const found = sought === 'latest' ? null : await this.#recordAt(log, sought)
     if (found !== null && found.offset < end) return found
     if (!isCaughtUp) {
-      throw new BrokerError('OFFSET_NOT_AVAILABLE', 'what is committed is not known yet')
+      throw new BrokerError('OFFSET_NOT_AVAILABLE', 'the high watermark is not known yet')
     }
     return sought === 'latest' ? { offset: end, timestamp: -1, leaderEpoch: log.latestEpoch } : null
   }

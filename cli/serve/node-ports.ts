@@ -54,7 +54,7 @@ function portError(use: PortUse, error: NodeJS.ErrnoException, choose: string): 
   const address = `${host === '' ? '0.0.0.0' : host}:${port}`
   const cause = { cause: error }
   if (error.code === 'EADDRINUSE') {
-    const fix = `stop what listens there, or ${choose}`
+    const fix = `stop the process that listens there, or ${choose}`
     return new CommandError(
       `${address} is in use already, which ${setting} asks for; ${fix}`,
       1,

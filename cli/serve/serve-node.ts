@@ -136,7 +136,7 @@ function startError(error: unknown): unknown {
     port?: number
   }
   if (code === 'EADDRINUSE') {
-    const fix = 'stop what listens there, or choose another port'
+    const fix = 'stop the process that listens there, or choose another port'
     return new CommandError(`${address ?? ''}:${port ?? ''} is in use already; ${fix}`, 1, cause)
   }
   if (code === 'EACCES' || code === 'EROFS' || code === 'ENOSPC') {

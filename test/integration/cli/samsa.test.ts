@@ -319,7 +319,7 @@ describe('dev and node', () => {
     expect(await second.ended).toBe(1)
     expect(second.stderr).toBe(
       `samsa: 127.0.0.1:${port} is in use already, which PLAINTEXT in listeners asks for; ` +
-        'stop what listens there, or choose another --port\n',
+        'stop the process that listens there, or choose another --port\n',
     )
     rmSync(other, { recursive: true })
   })

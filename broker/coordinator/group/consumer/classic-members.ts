@@ -203,7 +203,7 @@ export function syncClassically(step: Step, group: ConsumerGroup, event: SyncGro
     ) {
       throw new BrokerError(
         'INCONSISTENT_GROUP_PROTOCOL',
-        'That is not what the member joined with.',
+        'The member joined with a different protocol.',
       )
     }
     if (group.groupEpoch > member.memberEpoch && member.state !== 'UnrevokedPartitions') {

@@ -36,7 +36,7 @@ it('reports a port in use with the setting that configures it', async () => {
     await take(first + index)
     await expect(refuseTakenPorts(uses, 'choose another --port')).rejects.toThrow(
       `${host}:${first + index} is in use already, which ${setting} asks for; ` +
-        'stop what listens there, or choose another --port',
+        'stop the process that listens there, or choose another --port',
     )
     await new Promise((resolve) => taken?.close(resolve))
   }
