@@ -1,5 +1,5 @@
 // Converts a Records message to a record batch in one pass over its bytes, without an object per
-// record. Throws RangeError for invalid bytes, and BrokerError for invalid records.
+// record. Throws the decoder's errors for invalid bytes, and BrokerError for invalid records.
 
 import { protobuf } from '@samsa/proto/grpc/protobuf'
 import {

@@ -98,7 +98,7 @@ function completeJoin(step: Step, group: ClassicGroup): void {
   assert(group.state === 'PreparingRebalance', 'a join completes once')
   group.joinPhase = null
   for (const member of group.members.values()) {
-    // A static member keeps its place until its session ends.
+    // A static member keeps its place until its session ends or it misses the SyncGroup deadline.
     if (member.awaitingJoin === null && member.groupInstanceId === null) {
       removeMember(step, group, member)
     }
