@@ -1,6 +1,6 @@
 // The metadata image: the state of the cluster at one offset of the metadata log. Immutable; a
-// change creates a new image that shares the unchanged parts. Only the controller's replay creates
-// images; brokers read them.
+// change creates a new image that shares the unchanged parts. Controllers and brokers each build
+// their images by replaying the log (replay.ts); other code only reads them.
 
 export type BrokerId = number
 /** A topic's UUID, as Kafka prints it: 22 characters of URL-safe base64. */
@@ -206,8 +206,8 @@ export function configOverrides(
 export const lostDirectoryId = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
 /**
- * Whether the id is one of the 100 reserved values, such as unassigned, lost or migrating
- * (KIP-858).
+ * Whether the id names no real directory: it is malformed, or one of the 100 reserved values, such
+ * as unassigned, lost or migrating (KIP-858).
  */
 export function isReservedDirectory(directoryId: string): boolean {
   const bytes = Buffer.from(directoryId, 'base64url')
@@ -219,8 +219,8 @@ export function isReservedDirectory(directoryId: string): boolean {
 /**
  * The log directories that a broker registers. The ids of offline ones may be unreadable, so the
  * incarnation id is added as a placeholder for them. It holds no replica, but controllers of every
- * release count it as a directory, and so do not treat the last online one as a replacement for all
- * the others.
+ * release count it as a directory, and so do not mistake a broker with one directory left online
+ * for a broker that keeps all its replicas in one.
  */
 export function registeredDirectories(of: {
   readonly onlineIds: readonly string[]

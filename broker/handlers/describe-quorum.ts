@@ -76,7 +76,7 @@ function replicaOf(replica: QuorumReplica) {
   }
 }
 
-/** As registered by the controller; before that, this node knows only its own listeners. */
+/** A controller's registered listeners. Unregistered, it has none, unless it is this node. */
 function nodeOf(nodeId: number, services: Services) {
   const own = nodeId === services.nodeId ? services.config().controllerListeners : []
   const endpoints = services.metadata().controllers.get(nodeId)?.endpoints ?? own

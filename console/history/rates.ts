@@ -29,7 +29,7 @@ export function lagsOf(
   return lags
 }
 
-/** Sizes of the leader replicas: the bytes produced, without replication. */
+/** The size of each partition's log at its leader, so that other replicas are not counted. */
 export function leaderSizes({ partitions, sizes }: Survey): Map<string, number> {
   const found = new Map<string, number>()
   for (const { topic, index, leader } of partitions) {

@@ -1,4 +1,4 @@
-// Policies of a KafkaCluster: certificates, updates, metrics, rebalancing, deletion.
+// Policies of a KafkaCluster: certificates, encryption, updates, metrics, rebalancing, deletion.
 
 import { flag, integer, list, object, oneOf, required, text } from './schema.ts'
 

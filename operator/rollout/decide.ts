@@ -117,7 +117,10 @@ function choose(ordered: readonly RolloutNode[], facts: RolloutFacts): Choice {
   return { ids: [...ids], blockedBy: [] }
 }
 
-/** The other voters that have caught up with the leader must be a majority. */
+/**
+ * The other voters that have caught up with the leader must be a majority. In a quorum of one or
+ * two they cannot be, so there all the others suffice.
+ */
 function quorumBlockers({ id, pod }: RolloutNode, { voters, caughtUp }: QuorumFacts): string[] {
   if (!voters.includes(id) || voters.length === 1) return []
   const others = voters.filter((voter) => voter !== id && caughtUp.includes(voter)).length

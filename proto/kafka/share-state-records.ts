@@ -1,6 +1,6 @@
 // The records of __share_group_state in Kafka's own format (KIP-932): the whole state of a share
 // partition, and what has changed since. A key starts with an int16 that says which of the two it
-// is, a value with the version of its schema; versioned.ts handles both.
+// is (broker/coordinator/share/state-records.ts), a value with its schema version (versioned.ts).
 
 import { message } from '../wire/message.ts'
 import { array, int8, int16, int32, int64, string, tagged, uuid } from '../wire/types.ts'

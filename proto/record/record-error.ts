@@ -1,5 +1,5 @@
-// Errors for record bytes that break the format. Each names the Kafka error to return to the
-// producer, so that the produce path needs no mapping of its own.
+// Errors for record bytes that break the format or a limit. A RecordError names the Kafka error to
+// return to the producer, so that the produce path needs no mapping of its own.
 
 /** The protocol's errors for damaged or refused records. */
 export type RecordErrorCode =

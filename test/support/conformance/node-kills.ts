@@ -19,7 +19,7 @@ export class NodeKills {
   readonly #done: Promise<void>
   #count = 0
 
-  /** Starts immediately; the first kill follows after the first interval. */
+  /** Starts immediately; the first kill follows after `everyMs - awayMs`. */
   constructor(cluster: Cluster, options: NodeKillsOptions) {
     this.#cluster = cluster
     this.#options = options

@@ -1,6 +1,6 @@
-// A replica is written to while it moves between two log directories, and the node crashes at each
-// operation of the disk, or the other directory's disk fails there: one whole log is left, with all
-// that was acknowledged, and goes on.
+// Appends to a replica while it moves between two log directories. At each disk operation in turn,
+// the node crashes or the destination disk fails. One complete log must remain, hold every
+// acknowledged record and accept new ones.
 
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import { describe, expect, it, vi } from 'vitest'
