@@ -9,6 +9,7 @@ import type {
   PartitionWriter,
   RecordVisitor,
 } from '../../broker/coordinator/partition-writer.ts'
+import { turns } from './turns.ts'
 
 interface Stored extends KeyValueRecord {
   readonly transactionOf: number | null
@@ -91,6 +92,4 @@ function entries(records: readonly KeyValueRecord[], kind: BatchKind | undefined
 }
 
 /** Waits until everything that is due in this turn of the event loop has happened. */
-export async function settle(): Promise<void> {
-  for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve))
-}
+export const settle = () => turns(5)

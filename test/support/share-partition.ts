@@ -29,6 +29,7 @@ import { decodeRecords } from '@samsa/proto/record/records'
 import { ModelStore } from '../property/broker/share-partition/model.ts'
 import { appendAll, batchOf, FakeTime, openLog, openManager, topicId } from './disk/log-fixture.ts'
 import { MemoryDisk } from './disk/memory-disk.ts'
+import { turns } from './turns.ts'
 
 export const shareSettings: ShareGroupSettings = {
   recordLockDurationMs: 30_000,
@@ -47,9 +48,7 @@ export const shareSettings: ShareGroupSettings = {
 }
 
 /** Yields to the event loop until pending work has run. */
-export async function settled(): Promise<void> {
-  for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve))
-}
+export const settled = () => turns(5)
 
 /** One share partition's state, by the rules of the share coordinator. */
 export class MemoryPersister implements Persister {

@@ -241,3 +241,13 @@ export class TransactionalClient {
     return values
   }
 }
+
+/** A client that has its producer id; throws if it gets none. */
+export async function initializedClient(
+  ...args: ConstructorParameters<typeof TransactionalClient>
+): Promise<TransactionalClient> {
+  const client = new TransactionalClient(...args)
+  const error = await client.init()
+  if (error !== 'NONE') throw new Error(`no producer id: ${error}`)
+  return client
+}

@@ -7,6 +7,7 @@ import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
 import { createTopic } from '../../support/conformance/kafkajs-client.ts'
+import { produceRow } from '../../support/conformance/raw-produce.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { KafkaClient } from '../../support/kafka-client.ts'
 
@@ -32,17 +33,7 @@ conformanceSuite('produced batches', [], () => {
     await cluster?.close()
   })
 
-  async function produce(topic: string, records: Buffer) {
-    const { responses } = await client.send('produce', 9, {
-      transactionalId: null,
-      acks: -1,
-      timeoutMs: 30_000,
-      topicData: [{ name: topic, partitionData: [{ index: 0, records }] }],
-    })
-    const row = responses[0]?.partitionResponses[0]
-    if (row === undefined) throw new Error('there is no answer')
-    return row
-  }
+  const produce = (topic: string, records: Buffer) => produceRow(client, { topic, records })
 
   async function offsetAt(name: string, timestamp: Timestamp) {
     const partitions = [{ partitionIndex: 0, timestamp }]

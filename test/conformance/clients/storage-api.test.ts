@@ -10,7 +10,7 @@ import { run } from '../../support/conformance/processes.ts'
 import { samsaGrpcPort } from '../../support/conformance/samsa-server.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { grpcurlPath, repositoryDir } from '../../support/conformance/target.ts'
-import { createTopic } from '../../support/storage/topics.ts'
+import { createTopicAt } from '../../support/topics.ts'
 
 const service = 'samsa.storage.v1.Storage'
 
@@ -53,7 +53,7 @@ conformanceSuite('the storage API', ['grpcurl', 'python'], () => {
   })
 
   it('appends and reads with grpcurl', async () => {
-    const topic = await createTopic(cluster.port, 'by-grpcurl')
+    const topic = await createTopicAt(cluster.port, 'by-grpcurl')
     const value = Buffer.from('hello').toString('base64')
     const headers = [{ key: 'h', value }]
     const records = [{ value, headers, timestampMs: '7' }, { key: value }]
@@ -81,7 +81,7 @@ conformanceSuite('the storage API', ['grpcurl', 'python'], () => {
   })
 
   it('serves grpcio: idempotent appends, reads, offsets and errors', async () => {
-    const topic = await createTopic(cluster.port, 'by-grpcio')
+    const topic = await createTopicAt(cluster.port, 'by-grpcio')
     const proto = join(repositoryDir, 'proto/grpc/storage.proto')
     const { stdout } = await python('storage.py', [address, proto, topic])
     const values = Array.from({ length: 100 }, (_, index) => `v${index}`)

@@ -4,7 +4,8 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
-import { nameOf, TransactionalClient } from '../../support/transactional-client.ts'
+import { createTopic } from '../../support/topics.ts'
+import { initializedClient, TransactionalClient } from '../../support/transactional-client.ts'
 
 const topic = 'compacted'
 const patience = { timeout: 20_000, interval: 20 }
@@ -25,23 +26,11 @@ beforeAll(async () => {
     'min.cleanable.dirty.ratio': '0',
     'segment.ms': '50',
   }
-  const asked = {
-    name: topic,
-    numPartitions: 1,
-    replicationFactor: 1,
-    assignments: [],
-    configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
-  }
-  const { topics } = await client.send('createTopics', 7, { topics: [asked], timeoutMs: 10_000 })
-  expect(nameOf(topics[0]?.errorCode ?? -1)).toBe('NONE')
+  await createTopic(client, topic, { configs })
 })
 afterAll(() => node?.close())
 
-async function producer(id: string): Promise<TransactionalClient> {
-  const made = new TransactionalClient(id, { connect: async () => client }, client)
-  expect(await made.init()).toBe('NONE')
-  return made
-}
+const producer = (id: string) => initializedClient(id, { connect: async () => client }, client)
 
 it('read_committed hides aborted and open records across compaction and a restart', async () => {
   const one = await producer('one')

@@ -4,11 +4,13 @@
 import { RecordsWait } from '@samsa/broker/partition-io/wait'
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
-import { decodeRecords } from '@samsa/proto/record/records'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { keylessBatch, valuesIn } from '../../support/batches.ts'
+import { produceRow } from '../../support/conformance/raw-produce.ts'
 import { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
+import { createTopic } from '../../support/topics.ts'
 
 let node: TestNode
 let client: KafkaClient
@@ -20,42 +22,11 @@ beforeAll(async () => {
 })
 afterAll(() => node.close())
 
-async function createTopic(configs: Record<string, string> = {}, numPartitions = 1) {
-  const name = `topic-${topicCount++}`
-  const { topics } = await client.send('createTopics', 7, {
-    topics: [
-      {
-        name,
-        numPartitions,
-        replicationFactor: 1,
-        assignments: [],
-        configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
-      },
-    ],
-    timeoutMs: 5_000,
-  })
-  expect(topics[0]?.errorCode).toBe(0)
-  return { name, topicId: topics[0]?.topicId ?? '' }
-}
+const freshTopic = (configs: Record<string, string> = {}, partitions = 1) =>
+  createTopic(client, `topic-${topicCount++}`, { configs, partitions })
 
-function batchOf(values: readonly string[], options: BatchOptions = {}): Buffer {
-  const timestampMs = Date.now()
-  return encodeBatch(
-    values.map((value) => ({ key: null, value: Buffer.from(value), timestampMs })),
-    options,
-  )
-}
-
-async function produce(name: string, records: Buffer | null, { acks = -1, via = client } = {}) {
-  const { responses } = await via.send('produce', 9, {
-    acks,
-    timeoutMs: 5_000,
-    topicData: [{ name, partitionData: [{ index: 0, records }] }],
-  })
-  const row = responses[0]?.partitionResponses[0]
-  if (row === undefined) throw new Error('no answer for the partition')
-  return row
-}
+const produce = (topic: string, records: Buffer | null, { acks = -1, via = client } = {}) =>
+  produceRow(via, { topic, records, acks, timeoutMs: 5_000 })
 
 interface FetchOptions {
   readonly maxWaitMs?: number
@@ -76,16 +47,19 @@ async function fetch(topic: string, fetchOffset: number, options: FetchOptions =
   const row = responses[0]?.partitions[0]
   if (row === undefined) throw new Error('no answer for the partition')
   const records = row.records ?? Buffer.alloc(0)
-  return { ...row, values: [...decodeRecords(records)].map((r) => r.value?.toString()) }
+  return { ...row, values: valuesIn(records) }
 }
 
 const code = (name: KafkaErrorName) => errorCodes[name]
 
 describe('produce and fetch', () => {
   it('returns appended records from the fetch offset, by topic name and by id', async () => {
-    const { name, topicId } = await createTopic()
-    expect(await produce(name, batchOf(['a', 'b']))).toMatchObject({ errorCode: 0, baseOffset: 0 })
-    expect(await produce(name, batchOf(['c']))).toMatchObject({ errorCode: 0, baseOffset: 2 })
+    const { name, topicId } = await freshTopic()
+    expect(await produce(name, keylessBatch(['a', 'b']))).toMatchObject({
+      errorCode: 0,
+      baseOffset: 0,
+    })
+    expect(await produce(name, keylessBatch(['c']))).toMatchObject({ errorCode: 0, baseOffset: 2 })
     expect((await fetch(name, 0)).values).toEqual(['a', 'b', 'c'])
     // An offset inside a batch gives the whole batch; the client skips.
     expect((await fetch(name, 1)).values).toEqual(['a', 'b', 'c'])
@@ -102,20 +76,20 @@ describe('produce and fetch', () => {
   })
 
   it('completes a waiting fetch when records arrive', async () => {
-    const { name } = await createTopic()
+    const { name } = await freshTopic()
     const consumer = await node.connect()
     const begin = vi.spyOn(RecordsWait.prototype, 'begin')
     onTestFinished(() => begin.mockRestore())
     // Longer than the test may take, so that only the records can end the wait.
     const waiting = fetch(name, 0, { maxWaitMs: 600_000, via: consumer })
     await vi.waitFor(() => expect(begin).toHaveBeenCalled(), 10_000)
-    await produce(name, batchOf(['late']))
+    await produce(name, keylessBatch(['late']))
     expect((await waiting).values).toEqual(['late'])
   })
 
   it('waits for min.bytes, and returns the available records after the maximum wait', async () => {
-    const { name } = await createTopic()
-    await produce(name, batchOf(['small']))
+    const { name } = await freshTopic()
+    await produce(name, keylessBatch(['small']))
     const startedMs = performance.now()
     const { values } = await fetch(name, 0, { maxWaitMs: 200, minBytes: 100_000 })
     expect(values).toEqual(['small'])
@@ -123,56 +97,58 @@ describe('produce and fetch', () => {
   })
 
   it('gives one whole batch however small the limit (KIP-74)', async () => {
-    const { name } = await createTopic()
-    await produce(name, batchOf(['x'.repeat(5_000)]))
-    await produce(name, batchOf(['second']))
+    const { name } = await freshTopic()
+    await produce(name, keylessBatch(['x'.repeat(5_000)]))
+    await produce(name, keylessBatch(['second']))
     expect((await fetch(name, 0, { maxBytes: 10 })).values).toEqual(['x'.repeat(5_000)])
   })
 
   it('refuses offsets outside the log', async () => {
-    const { name } = await createTopic()
-    await produce(name, batchOf(['a']))
+    const { name } = await freshTopic()
+    await produce(name, keylessBatch(['a']))
     expect((await fetch(name, 1)).errorCode).toBe(0)
     expect((await fetch(name, 2)).errorCode).toBe(code('OFFSET_OUT_OF_RANGE'))
     expect((await fetch(name, -5)).errorCode).toBe(code('OFFSET_OUT_OF_RANGE'))
   })
 
   it('appends pipelined requests of one connection in order', async () => {
-    const { name } = await createTopic()
-    const sent = Array.from({ length: 100 }, (_, index) => produce(name, batchOf([`v${index}`])))
+    const { name } = await freshTopic()
+    const sent = Array.from({ length: 100 }, (_, index) =>
+      produce(name, keylessBatch([`v${index}`])),
+    )
     const offsets = (await Promise.all(sent)).map(({ baseOffset }) => baseOffset)
     expect(offsets).toEqual(Array.from({ length: 100 }, (_, index) => index))
     expect((await fetch(name, 0)).values).toHaveLength(100)
   })
 
   it('sends no answer to acks=0, and closes the connection when the append fails', async () => {
-    const { name } = await createTopic()
+    const { name } = await freshTopic()
     const producer = await node.connect()
-    const unanswered = produce(name, batchOf(['quiet']), { acks: 0, via: producer })
+    const unanswered = produce(name, keylessBatch(['quiet']), { acks: 0, via: producer })
     const refused = expect(unanswered).rejects.toThrow('closed')
     await vi.waitFor(async () => expect((await fetch(name, 0)).values).toEqual(['quiet']))
-    const failing = produce('no-such-topic', batchOf(['lost']), { acks: 0, via: producer })
+    const failing = produce('no-such-topic', keylessBatch(['lost']), { acks: 0, via: producer })
     await expect(failing).rejects.toThrow('closed')
     await refused
   })
 
   it('refuses anything but one valid batch with valid acks, and appends nothing', async () => {
-    const { name } = await createTopic()
-    const damaged = batchOf(['damaged'])
+    const { name } = await freshTopic()
+    const damaged = keylessBatch(['damaged'])
     damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1)
     expect((await produce(name, damaged)).errorCode).toBe(code('CORRUPT_MESSAGE'))
     expect((await produce(name, null)).errorCode).toBe(code('INVALID_RECORD'))
-    const two = Buffer.concat([batchOf(['a']), batchOf(['b'])])
+    const two = Buffer.concat([keylessBatch(['a']), keylessBatch(['b'])])
     expect((await produce(name, two)).errorCode).toBe(code('INVALID_RECORD'))
-    expect((await produce(name, batchOf(['c']), { acks: 7 })).errorCode).toBe(
+    expect((await produce(name, keylessBatch(['c']), { acks: 7 })).errorCode).toBe(
       code('INVALID_REQUIRED_ACKS'),
     )
-    expect((await produce(name, batchOf(['fine']))).baseOffset).toBe(0)
+    expect((await produce(name, keylessBatch(['fine']))).baseOffset).toBe(0)
   })
 
   it('refuses a produce to an internal topic, except from __admin_client', async () => {
     await client.send('findCoordinator', 4, { keyType: 0, coordinatorKeys: ['readers'] })
-    const refused = await produce('__consumer_offsets', batchOf(['forged']))
+    const refused = await produce('__consumer_offsets', keylessBatch(['forged']))
     expect(refused.errorCode).toBe(code('INVALID_TOPIC_EXCEPTION'))
     const tool = await KafkaClient.connect({ port: node.port, clientId: '__admin_client' })
     // The topic is compacted, so it rejects records without a key.
@@ -183,13 +159,13 @@ describe('produce and fetch', () => {
   })
 
   it('answers a repeated idempotent batch with its first offset, also after a restart', async () => {
-    const { name } = await createTopic()
+    const { name } = await freshTopic()
     const { producerId, producerEpoch } = await client.send('initProducerId', 4, {
       transactionalId: null,
       transactionTimeoutMs: 60_000,
     })
     const batch = (baseSequence: number) =>
-      batchOf([`s${baseSequence}`], { producerId, producerEpoch, baseSequence })
+      keylessBatch([`s${baseSequence}`], { producerId, producerEpoch, baseSequence })
     expect((await produce(name, batch(0))).baseOffset).toBe(0)
     expect((await produce(name, batch(1))).baseOffset).toBe(1)
     expect((await produce(name, batch(0))).baseOffset).toBe(0)
@@ -212,7 +188,7 @@ describe('list offsets and delete records', () => {
   }
 
   it('finds the earliest, latest and max-timestamp offsets, and offsets by time', async () => {
-    const { name } = await createTopic()
+    const { name } = await freshTopic()
     const at = (timestampMs: number, value: string) =>
       encodeBatch([{ key: null, value: Buffer.from(value), timestampMs }])
     const startMs = Date.now() - 10_000
@@ -227,8 +203,8 @@ describe('list offsets and delete records', () => {
   })
 
   it('moves the start of the log, and not past its end', async () => {
-    const { name } = await createTopic()
-    await produce(name, batchOf(['a', 'b', 'c']))
+    const { name } = await freshTopic()
+    await produce(name, keylessBatch(['a', 'b', 'c']))
     const remove = async (offset: number) => {
       const { topics } = await client.send('deleteRecords', 2, {
         topics: [{ name, partitions: [{ partitionIndex: 0, offset }] }],

@@ -8,8 +8,10 @@ import { batchPositions } from '@samsa/proto/record/batches'
 import { batchRecords } from '@samsa/proto/record/records'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
+import { produceRow } from '../../support/conformance/raw-produce.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
+import { askForTopic } from '../../support/topics.ts'
 
 let node: TestNode
 let client: KafkaClient
@@ -21,11 +23,9 @@ beforeAll(async () => {
 })
 afterAll(() => node.close())
 
-async function create(name: string, configs: Record<string, string> = {}, numPartitions = 1) {
-  const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
-  const topic = { name, numPartitions, replicationFactor: 1, assignments: [], configs: entries }
-  const { topics } = await client.send('createTopics', 7, { topics: [topic], timeoutMs: 5_000 })
-  return { errorCode: topics[0]?.errorCode, message: topics[0]?.errorMessage }
+async function create(name: string, configs: Record<string, string> = {}, partitions = 1) {
+  const { errorCode, errorMessage } = await askForTopic(client, name, { configs, partitions })
+  return { errorCode, message: errorMessage }
 }
 
 /** Creates a target topic and a delay topic that delivers to it. */
@@ -51,14 +51,8 @@ function record(value: string, headers: Record<string, string | number> = {}): R
   }
 }
 
-async function produce(name: string, records: readonly RecordInput[]) {
-  const { responses } = await client.send('produce', 9, {
-    acks: -1,
-    timeoutMs: 5_000,
-    topicData: [{ name, partitionData: [{ index: 0, records: encodeBatch(records) }] }],
-  })
-  return responses[0]?.partitionResponses[0]
-}
+const produce = (topic: string, records: readonly RecordInput[]) =>
+  produceRow(client, { topic, records: encodeBatch(records), timeoutMs: 5_000 })
 
 async function read(topic: string, partition = 0) {
   const { responses } = await client.send('fetch', 12, {
@@ -246,7 +240,7 @@ describe('a topic with delivery.target', () => {
     await vi.waitFor(async () => expect(await values(target)).toEqual(['now']), until)
     const env = { SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${node.port}` }
     const { stdout } = await runSamsa(['topic', 'held', later, '--json'], { env })
-    const dueMs = Number(appended?.logAppendTimeMs) + delayMs
+    const dueMs = appended.logAppendTimeMs + delayMs
     expect(JSON.parse(stdout).records).toContainEqual(
       expect.objectContaining({ offset: 0, dueMs, isOnItsWay: false }),
     )

@@ -1,13 +1,13 @@
 // Batches with large contents are validated on another thread; the only visible effect is that the
 // event loop stays free.
 
-import { errorCodes } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { produceRaw } from '../../support/conformance/raw-produce.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
+import { createTopic } from '../../support/topics.ts'
 
 const MiB = 1024 * 1024
 let node: TestNode
@@ -19,12 +19,8 @@ beforeAll(async () => {
 })
 afterAll(() => node.close())
 
-async function create(name: string, configs: Readonly<Record<string, string>>): Promise<void> {
-  const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
-  const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: entries }
-  const { topics } = await client.send('createTopics', 7, { topics: [topic], timeoutMs: 5_000 })
-  expect(topics[0]?.errorCode).toBe(errorCodes.NONE)
-}
+const create = (name: string, configs: Readonly<Record<string, string>>) =>
+  createTopic(client, name, { configs })
 
 async function sizesOf(name: string): Promise<(number | undefined)[]> {
   const partition = { partition: 0, fetchOffset: 0, partitionMaxBytes: 10 * MiB }

@@ -1,9 +1,10 @@
 // Client quotas on a real node: set, described and enforced, as seen in responses and metrics.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { keylessBatch } from '../../support/batches.ts'
+import { sendProduce } from '../../support/conformance/raw-produce.ts'
 import { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
@@ -33,17 +34,10 @@ async function connect(clientId: string): Promise<KafkaClient> {
   return client
 }
 
-const batch = (bytes: number) => {
-  return encodeBatch([{ key: null, value: Buffer.alloc(bytes), timestampMs: Date.now() }])
-}
+const batch = (bytes: number) => keylessBatch([Buffer.alloc(bytes)])
 
-function produce(client: KafkaClient, bytes: number) {
-  return client.send('produce', 9, {
-    acks: 1,
-    timeoutMs: 5_000,
-    topicData: [{ name: topic, partitionData: [{ index: 0, records: batch(bytes) }] }],
-  })
-}
+const produce = (client: KafkaClient, bytes: number) =>
+  sendProduce(client, { topic, records: batch(bytes), acks: 1, timeoutMs: 5_000 })
 
 function fetch(client: KafkaClient) {
   return client.send('fetch', 12, {

@@ -1,10 +1,11 @@
 // Transactional batches that are in flight behind one that got a retriable error.
 
 import { expect, it, onTestFinished } from 'vitest'
+import { produceRaw } from '../../support/conformance/raw-produce.ts'
 import { sequencedBatch } from '../../support/disk/log-fixture.ts'
 import { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode } from '../../support/node.ts'
-import { nameOf, TransactionalClient } from '../../support/transactional-client.ts'
+import { TransactionalClient } from '../../support/transactional-client.ts'
 
 const topic = 'orders'
 const transactionalId = 'shop'
@@ -22,10 +23,7 @@ it('transactional batches stay in order if the first finds no coordinator', asyn
   const producerId = 0
   const produce = async (sequence: number) => {
     const records = sequencedBatch({ producerId, sequence, isTransactional: true })
-    const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }]
-    const request = { transactionalId, acks: -1, timeoutMs: 30_000, topicData }
-    const { responses } = await client.send('produce', 12, request)
-    return nameOf(responses[0]?.partitionResponses[0]?.errorCode ?? -1)
+    return (await produceRaw(client, { topic, records, transactionalId, version: 12 })).error
   }
 
   // There is no coordinator until a client looks for one.

@@ -6,10 +6,17 @@ import { transactionTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { produceRaw } from '../../support/conformance/raw-produce.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode } from '../../support/node.ts'
 import { startThreeNodes, type ThreeNodes } from '../../support/replica/three-nodes.ts'
-import { nameOf, TransactionalClient, whileRetriable } from '../../support/transactional-client.ts'
+import { createTopic } from '../../support/topics.ts'
+import {
+  initializedClient,
+  nameOf,
+  TransactionalClient,
+  whileRetriable,
+} from '../../support/transactional-client.ts'
 
 let nodes: ThreeNodes
 let client: KafkaClient
@@ -33,25 +40,16 @@ beforeAll(async () => {
 }, 60_000)
 afterAll(() => nodes?.close())
 
-async function createTopic(via = client, replicationFactor = 3): Promise<string> {
-  const name = `topic-${names++}`
-  const topic = { name, numPartitions: 3, replicationFactor, assignments: [], configs: [] }
-  const { topics } = await via.send('createTopics', 7, { topics: [topic], timeoutMs: 10_000 })
-  expect(nameOf(topics[0]?.errorCode ?? -1)).toBe('NONE')
-  return name
-}
+const freshTopic = async (via = client, replicationFactor = 3) =>
+  (await createTopic(via, `topic-${names++}`, { partitions: 3, replicationFactor })).name
 
-async function producer(id = `tx-${names++}`): Promise<TransactionalClient> {
-  const made = new TransactionalClient(id, cluster, client)
-  expect(await made.init()).toBe('NONE')
-  return made
-}
+const producer = (id = `tx-${names++}`) => initializedClient(id, cluster, client)
 
 const patience = { timeout: 20_000, interval: 20 }
 
 describe('read_committed consumers', () => {
   it('see committed transactions whole, and no aborted or open ones', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const one = await producer()
     const other = await producer()
     await one.produce(topic, 0, 'a', 'b')
@@ -80,7 +78,7 @@ describe('read_committed consumers', () => {
     try {
       let only = await node.connect()
       const single = { connect: async () => only }
-      const topic = await createTopic(only, 1)
+      const topic = await freshTopic(only, 1)
       const one = new TransactionalClient('one', single, only)
       const open = new TransactionalClient('open', single, only)
       for (const each of [one, open]) expect(await each.init()).toBe('NONE')
@@ -112,7 +110,7 @@ describe('read_committed consumers', () => {
 
 describe('a producer', () => {
   it('that disconnects during EndTxn has all or none of its records committed', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const dying = await producer()
     await dying.produce(topic, 0, 'a')
     await dying.produce(topic, 2, 'b')
@@ -134,7 +132,7 @@ describe('a producer', () => {
   })
 
   it('whose EndTxn is late does not end the next transaction', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const one = await producer()
     const { producerId, producerEpoch, transactionalId } = one
     await one.produce(topic, 0, 'a')
@@ -152,7 +150,7 @@ describe('a producer', () => {
   })
 
   it('is fenced by a new one with its id, and its open transaction is aborted', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const old = await producer('fenced')
     await old.produce(topic, 0, 'a')
     const next = await producer('fenced')
@@ -164,7 +162,7 @@ describe('a producer', () => {
   })
 
   it('whose transaction times out gets TRANSACTION_ABORTABLE, and can continue', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const slow = new TransactionalClient('slow', cluster, client)
     expect(await slow.init({ timeoutMs: 1 })).toBe('NONE')
     await slow.produce(topic, 0, 'a')
@@ -181,7 +179,7 @@ describe('a producer', () => {
   })
 
   it('with transaction version 1 writes only to partitions that it has added', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const one = await producer()
     const { transactionalId, producerId, producerEpoch } = one
     const leader = await one.leaderOf(topic, 0)
@@ -190,13 +188,7 @@ describe('a producer', () => {
         [{ key: null, value: Buffer.from('a'), timestampMs: Date.now() }],
         { producerId, producerEpoch, baseSequence: 0, isTransactional: true },
       )
-      const { responses } = await leader.send('produce', 9, {
-        transactionalId,
-        acks: -1,
-        timeoutMs: 5_000,
-        topicData: [{ name: topic, partitionData: [{ index: 0, records }] }],
-      })
-      return nameOf(responses[0]?.partitionResponses[0]?.errorCode ?? -1)
+      return (await produceRaw(leader, { topic, records, transactionalId, timeoutMs: 5_000 })).error
     }
     expect(await produce()).toBe('INVALID_TXN_STATE')
     const added = await (await one.coordinator()).send('addPartitionsToTxn', 3, {
@@ -223,7 +215,7 @@ describe('a producer', () => {
   })
 
   it('with transaction version 1 may list a topic twice in AddPartitionsToTxn', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const one = await producer()
     const coordinator = await one.coordinator()
     await coordinator.send('addPartitionsToTxn', 3, {
@@ -239,7 +231,7 @@ describe('a producer', () => {
   })
 
   it('with transaction version 1 cannot add an internal topic to a transaction', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const one = await producer()
     const added = await (await one.coordinator()).send('addPartitionsToTxn', 3, {
       v3AndBelowTransactionalId: one.transactionalId,
@@ -275,7 +267,7 @@ describe('a coordinator that moves in mid-commit', () => {
   }
 
   it('completes every commit and abort on all partitions', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const one = await producer('moving')
     const index = keyPartition('moving', 3)
     const committed: string[] = []
@@ -304,7 +296,7 @@ describe('a coordinator that moves in mid-commit', () => {
 
 describe("a group's offsets", () => {
   it('are committed with the transaction, and unstable until then', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const group = 'group-of-transactions'
     const one = await producer()
     expect(await one.commitOffset(group, topic, 5)).toBe('NONE')
@@ -327,7 +319,7 @@ describe("a group's offsets", () => {
 
 describe('admin APIs', () => {
   it('list and describe open transactions and their producers', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const one = await producer('shown')
     await one.produce(topic, 1, 'a')
     const coordinator = await one.coordinator()

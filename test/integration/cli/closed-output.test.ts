@@ -5,16 +5,15 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'
+import { type CliOptions, runSamsaAt } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 const closed = { outputError: 'EPIPE' }
 let node: TestNode
 let dir = ''
 
-function samsa(line: string, options: CliOptions = {}) {
-  return runSamsa([...line.split(' '), '-b', `127.0.0.1:${node.port}`], options)
-}
+const samsa = (line: string, options: CliOptions = {}) =>
+  runSamsaAt(node.port, line.split(' '), options)
 
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'samsa-closed-'))

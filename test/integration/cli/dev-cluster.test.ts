@@ -6,7 +6,7 @@ import { createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { runSamsa } from '../../support/cli/run-cli.ts'
+import { runSamsa, runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
@@ -41,29 +41,19 @@ afterAll(async () => {
   rmSync(dataDir, { recursive: true, force: true })
 })
 
-async function samsa(...args: string[]): Promise<string> {
-  const bootstrap = ids.map((id) => `127.0.0.1:${port + id - 1}`).join(',')
-  const { code, stdout, stderr } = await runSamsa([...args, '--bootstrap-server', bootstrap])
-  expect(`${code} ${stderr}`).toBe('0 ')
-  return stdout
-}
+const everyNode = () => ids.map((id) => `127.0.0.1:${port + id - 1}`).join(',')
+const samsa = async (...args: string[]) =>
+  succeeded(await runSamsaAt(everyNode(), args), 'empty stderr').stdout
 
 async function json<T>(...args: string[]): Promise<T> {
   return JSON.parse(await samsa(...args, '--json')) as T
 }
 
 /** Runs a command that reports its progress on stderr. */
-async function moves(...args: string[]): Promise<void> {
-  const { code, stderr } = await runSamsa([...args, '--bootstrap-server', `127.0.0.1:${port}`])
-  if (code !== 0) throw new Error(stderr)
-}
+const moves = (...args: string[]) => samsaOutput(port, args)
 
-async function produce(topic: string, input: string): Promise<void> {
-  const args = ['produce', '--topic', topic, '--key-separator', ':', '--quiet']
-  const bootstrap = ['--bootstrap-server', `127.0.0.1:${port}`]
-  const { code, stderr } = await runSamsa([...args, ...bootstrap], { input })
-  if (code !== 0) throw new Error(stderr)
-}
+const produce = (topic: string, input: string) =>
+  samsaOutput(port, ['produce', '--topic', topic, '--key-separator', ':', '--quiet'], { input })
 
 interface Described {
   readonly leader: number

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'
+import { type CliOptions, runSamsa, succeeded } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
@@ -30,12 +30,8 @@ afterAll(async () => {
 })
 
 /** The address comes from the environment, as in a shell that has it set. */
-async function samsa(args: readonly string[], options: CliOptions = {}): Promise<string> {
-  const env = { SAMSA_BOOTSTRAP_SERVER: server }
-  const { code, stdout, stderr } = await runSamsa(args, { env, ...options })
-  expect({ code, stderr }).toEqual({ code: 0, stderr })
-  return stdout
-}
+const samsa = async (args: readonly string[], options: CliOptions = {}) =>
+  succeeded(await runSamsa(args, { env: { SAMSA_BOOTSTRAP_SERVER: server }, ...options })).stdout
 const consume = (...args: string[]) => samsa(['consume', '--quiet', ...args])
 
 describe('samsa consume', () => {

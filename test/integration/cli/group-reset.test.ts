@@ -1,18 +1,14 @@
 // `samsa group reset` on a cluster whose brokers each lead several partitions of the topic.
 
 import { expect, it, onTestFinished } from 'vitest'
-import { runSamsa } from '../../support/cli/run-cli.ts'
+import { samsaOutput } from '../../support/cli/run-cli.ts'
 import { startCluster } from '../../support/conformance/cluster.ts'
 
 it('resets each partition to its own end offset', { timeout: 180_000 }, async () => {
   const configs = { 'offsets.topic.num.partitions': '1' }
   const cluster = await startCluster({ kind: 'samsa', nodes: 3, configs })
   onTestFinished(() => cluster.close())
-  const samsa = async (args: string[], input = '') => {
-    const { code, stdout, stderr } = await runSamsa([...args, '-b', cluster.bootstrap], { input })
-    if (code !== 0) throw new Error(stderr)
-    return stdout
-  }
+  const samsa = (args: string[], input = '') => samsaOutput(cluster.bootstrap, args, { input })
   const ends = [1, 2, 3, 4, 5, 6]
   await samsa(['topic', 'create', 'orders', '--partitions', String(ends.length)])
   for (const [partition, end] of ends.entries()) {

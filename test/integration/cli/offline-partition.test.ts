@@ -5,15 +5,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { runSamsa } from '../../support/cli/run-cli.ts'
+import { runSamsaAt } from '../../support/cli/run-cli.ts'
 import { keyFile } from '../../support/disk/encryption.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 let node: TestNode
 let folder = ''
 
-const run = (args: readonly string[], input = '') =>
-  runSamsa([...args, '--bootstrap-server', `127.0.0.1:${node.port}`], { input })
+const run = (args: readonly string[], input = '') => runSamsaAt(node.port, args, { input })
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'samsa-keys-'))

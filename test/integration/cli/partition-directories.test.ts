@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'
+import { type CliOptions, runSamsa, runSamsaAt, succeeded } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 const value = 'x'.repeat(1000)
@@ -23,15 +23,11 @@ let node: TestNode
 let dir = ''
 let directories: string[] = []
 
-async function samsa(args: readonly string[], options: CliOptions = {}): Promise<string> {
-  const result = await runSamsa([...args, '--bootstrap-server', `127.0.0.1:${node.port}`], options)
-  expect(result.stderr).not.toMatch(/^samsa: /m)
-  expect(result.code).toBe(0)
-  return result.stdout
-}
+const samsa = async (args: readonly string[], options: CliOptions = {}) =>
+  succeeded(await runSamsaAt(node.port, args, options), 'no error line').stdout
 
 async function failing(args: readonly string[]): Promise<string> {
-  const result = await runSamsa([...args, '--bootstrap-server', `127.0.0.1:${node.port}`])
+  const result = await runSamsaAt(node.port, args)
   expect(result.code).toBeGreaterThan(0)
   return result.stderr
 }

@@ -1,7 +1,7 @@
 // `samsa produce` with delayed delivery and with record expiry.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'
+import { type CliOptions, runSamsaAt } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 let node: TestNode
@@ -14,9 +14,8 @@ beforeAll(async () => {
 })
 afterAll(() => node?.close())
 
-async function samsa(args: readonly string[], options: CliOptions = {}) {
-  return await runSamsa([...args, '--bootstrap-server', `127.0.0.1:${node.port}`], options)
-}
+const samsa = (args: readonly string[], options: CliOptions = {}) =>
+  runSamsaAt(node.port, args, options)
 
 const produce = (...args: string[]) => ['produce', '--topic', 'mails.later', '--quiet', ...args]
 

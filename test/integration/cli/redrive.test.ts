@@ -3,7 +3,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { runSamsa } from '../../support/cli/run-cli.ts'
+import { runSamsa, samsaOutput } from '../../support/cli/run-cli.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
@@ -25,12 +25,7 @@ beforeAll(async () => {
 })
 afterAll(() => node?.close())
 
-async function samsa(args: readonly string[], input = ''): Promise<string> {
-  const all = [...args, '--bootstrap-server', `127.0.0.1:${node.port}`]
-  const { code, stdout, stderr } = await runSamsa(all, { input })
-  expect({ code, stderr }).toEqual({ code: 0, stderr })
-  return stdout
-}
+const samsa = (args: readonly string[], input = '') => samsaOutput(node.port, args, { input })
 
 /** Makes a group member accept or reject `count` records. */
 async function finish(client: KafkaClient, count: number, type: 'accept' | 'reject') {

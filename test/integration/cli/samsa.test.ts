@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'
+import { type CliOptions, runSamsa, runSamsaAt, succeeded } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 
@@ -29,12 +29,8 @@ afterAll(async () => {
 })
 
 /** Runs a command against the node and expects it to succeed. */
-async function samsa(args: readonly string[], options: CliOptions = {}) {
-  const result = await runSamsa([...args, '--bootstrap-server', `127.0.0.1:${port}`], options)
-  expect(result.stderr).not.toMatch(/^samsa: /m)
-  expect(result.code).toBe(0)
-  return result
-}
+const samsa = async (args: readonly string[], options: CliOptions = {}) =>
+  succeeded(await runSamsaAt(port, args, options), 'no error line')
 
 async function json(args: readonly string[], options: CliOptions = {}): Promise<unknown> {
   const { stdout } = await samsa([...args, '--json'], options)
@@ -43,7 +39,7 @@ async function json(args: readonly string[], options: CliOptions = {}): Promise<
 
 /** Runs a command against the node and expects it to fail with one line. */
 async function failing(args: readonly string[]): Promise<string> {
-  const result = await runSamsa([...args, '--bootstrap-server', `127.0.0.1:${port}`])
+  const result = await runSamsaAt(port, args)
   expect(result.code).toBe(1)
   return result.stderr
 }

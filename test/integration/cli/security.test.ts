@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
 import { readSecret, secretOf } from '@samsa/cli/command/secret'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'
+import { type CliOptions, runSamsaAt, succeeded } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 let node: TestNode
@@ -25,14 +25,10 @@ afterAll(async () => {
 })
 
 const run = (args: readonly string[], options: CliOptions = {}) =>
-  runSamsa([...args, '--bootstrap-server', `127.0.0.1:${node.port}`], options)
+  runSamsaAt(node.port, args, options)
 
-async function samsa(args: readonly string[], options: CliOptions = {}): Promise<string> {
-  const { code, stdout, stderr } = await run(args, options)
-  expect(stderr).toBe('')
-  expect(code).toBe(0)
-  return stdout
-}
+const samsa = async (args: readonly string[], options: CliOptions = {}) =>
+  succeeded(await run(args, options), 'empty stderr').stdout
 
 async function json(...args: string[]): Promise<unknown> {
   return JSON.parse(await samsa([...args, '--json']))

@@ -1,7 +1,7 @@
 // `samsa consume --share` on a real node: acknowledgements determine what happens to records.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'
+import { type CliOptions, runSamsaAt } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 let node: TestNode
@@ -17,9 +17,8 @@ beforeAll(async () => {
 })
 afterAll(() => node?.close())
 
-async function samsa(args: readonly string[], options: CliOptions = {}) {
-  return await runSamsa([...args, '--bootstrap-server', `127.0.0.1:${node.port}`], options)
-}
+const samsa = (args: readonly string[], options: CliOptions = {}) =>
+  runSamsaAt(node.port, args, options)
 
 /** Creates a topic with these lines, and a group that starts at the earliest offset. */
 async function fill(topic: string, ...lines: string[]): Promise<void> {

@@ -3,10 +3,11 @@
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { runSamsa } from '../../support/cli/run-cli.ts'
+import { runSamsaAt } from '../../support/cli/run-cli.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
-import { nameOf, TransactionalClient } from '../../support/transactional-client.ts'
+import { createTopic } from '../../support/topics.ts'
+import { initializedClient, nameOf } from '../../support/transactional-client.ts'
 
 const topic = 'written'
 const patience = { timeout: 10_000, interval: 20 }
@@ -23,27 +24,13 @@ beforeAll(async () => {
     'transaction.partition.verification.enable=false',
   ])
   client = await node.connect()
-  const asked = {
-    name: topic,
-    numPartitions: 2,
-    replicationFactor: 1,
-    assignments: [],
-    configs: [],
-  }
-  const { topics } = await client.send('createTopics', 7, { topics: [asked], timeoutMs: 10_000 })
-  expect(nameOf(topics[0]?.errorCode ?? -1)).toBe('NONE')
+  await createTopic(client, topic, { partitions: 2 })
 })
 afterAll(() => node?.close())
 
-async function txn(...args: string[]) {
-  return runSamsa(['txn', ...args, '--bootstrap-server', `127.0.0.1:${node.port}`])
-}
+const txn = (...args: string[]) => runSamsaAt(node.port, ['txn', ...args])
 
-async function producer(id: string): Promise<TransactionalClient> {
-  const made = new TransactionalClient(id, { connect: async () => client }, client)
-  expect(await made.init()).toBe('NONE')
-  return made
-}
+const producer = (id: string) => initializedClient(id, { connect: async () => client }, client)
 
 describe('samsa txn', () => {
   it('lists transactional ids, all of them or those in a state', async () => {

@@ -3,12 +3,13 @@
 
 import { connect, type SamsaClient } from '@samsa/client/client'
 import type { ReceivedRecord } from '@samsa/client/reader'
-import { decodeRecords } from '@samsa/proto/record/records'
 import { Partitioners } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { valuesIn } from '../../support/batches.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
+import { createTopic } from '../../support/topics.ts'
 import { TransactionalClient } from '../../support/transactional-client.ts'
 
 let node: TestNode
@@ -32,13 +33,8 @@ afterAll(async () => {
   await node.close()
 })
 
-async function createTopic(numPartitions = 1) {
-  const name = `client-${topicCount++}`
-  const topic = { name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }
-  const { topics } = await kafka.send('createTopics', 7, { topics: [topic], timeoutMs: 5_000 })
-  expect(topics[0]?.errorCode).toBe(0)
-  return name
-}
+const freshTopic = async (partitions = 1) =>
+  (await createTopic(kafka, `client-${topicCount++}`, { partitions })).name
 
 async function take(records: AsyncIterable<ReceivedRecord>, count: number) {
   const taken: ReceivedRecord[] = []
@@ -60,7 +56,7 @@ function javaPartitionOf(key: string, partitionCount: number): number {
 
 describe('a producer and a reader', () => {
   it('carry keys, values, headers, nulls and times', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const producer = client.producer({ compression: 'zstd' })
     const sent = { topic, key: 'k', value: 'v', headers: { h: 'x', none: null }, timestampMs: 7 }
     expect(await producer.send(sent)).toEqual({ topic, partition: 0, offset: 0 })
@@ -82,7 +78,7 @@ describe('a producer and a reader', () => {
   })
 
   it('keep the order within each partition, and place keys as Java clients do', async () => {
-    const topic = await createTopic(4)
+    const topic = await freshTopic(4)
     const producer = client.producer({ bufferBytes: 20_000, batchBytes: 1_000 })
     const keys = Array.from({ length: 2_000 }, (_, index) => `key-${index % 50}`)
     const appended = await Promise.all(
@@ -102,7 +98,7 @@ describe('a producer and a reader', () => {
   })
 
   it('read between offsets and from a time', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const producer = client.producer()
     for (const timestampMs of [100, 200, 300]) {
       await producer.send({ topic, value: String(timestampMs), timestampMs })
@@ -122,7 +118,7 @@ describe('a producer and a reader', () => {
   })
 
   it('skip the records of an aborted transaction only with read_committed', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const writer = new TransactionalClient('writer', { connect: async () => kafka }, kafka)
     expect(await writer.init()).toBe('NONE')
     expect(await writer.produce(topic, 0, 'aborted')).toBe('NONE')
@@ -136,7 +132,7 @@ describe('a producer and a reader', () => {
   })
 
   it('lose and duplicate nothing across a broker restart', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const producer = client.producer()
     const reading = take(client.reader({ topic }), 300)
     const sending: Promise<unknown>[] = []
@@ -155,7 +151,7 @@ describe('a producer and a reader', () => {
   })
 
   it('write records that Kafka clients can read', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     await client.producer({ acks: 'leader' }).send({ topic, value: 'hello' })
     const { responses } = await kafka.send('fetch', 12, {
       maxWaitMs: 0,
@@ -167,13 +163,13 @@ describe('a producer and a reader', () => {
       sessionEpoch: -1,
     })
     const records = responses[0]?.partitions[0]?.records ?? Buffer.alloc(0)
-    expect([...decodeRecords(records)].map(({ value }) => value?.toString())).toEqual(['hello'])
+    expect(valuesIn(records)).toEqual(['hello'])
   })
 })
 
 describe('error handling', () => {
   it('rejects with the Kafka error name as the code', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const producer = client.producer()
     const large = producer.send({ topic, value: Buffer.alloc(2 << 20) })
     await expect(large).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE', isAmbiguous: false })
@@ -200,7 +196,7 @@ describe('error handling', () => {
 
 describe('queries', () => {
   it('find offsets and describe topics', async () => {
-    const topic = await createTopic(2)
+    const topic = await freshTopic(2)
     const producer = client.producer()
     await producer.send({ topic, partition: 1, value: 'a', timestampMs: 100 })
     expect(await client.listOffsets(topic, 'latest')).toMatchObject([
@@ -218,7 +214,7 @@ describe('queries', () => {
 
 describe('a client that is closed twice', () => {
   it('delivers what was sent before either call returns', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const own = await connect({ bootstrap: `127.0.0.1:${node.grpcPort}` })
     const sent = own.producer().send({ topic, value: 'last' })
     const closed = Promise.all([own.close(), own.close()])

@@ -5,7 +5,7 @@ import { connect } from '@samsa/client/client'
 import { describe, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
 import { samsaGrpcPort } from '../../support/conformance/samsa-server.ts'
-import { createTopic } from '../../support/storage/topics.ts'
+import { createTopicAt } from '../../support/topics.ts'
 
 const partitions = 3
 
@@ -50,7 +50,7 @@ type Disturb = (nodes: Cluster['nodes'], whileGone: () => Promise<void>) => Prom
 
 async function appendAndRead(cluster: Cluster, disturb: Disturb): Promise<void> {
   const shape = { partitions, replicationFactor: 3, configs: { 'min.insync.replicas': '2' } }
-  const topic = await createTopic(cluster.port, 'leaders', shape)
+  const topic = await createTopicAt(cluster.port, 'leaders', shape)
   const bootstrap = cluster.nodes.map(({ port }) => `127.0.0.1:${samsaGrpcPort(port)}`)
   const client = await connect({ bootstrap })
   const leaving = new AbortController()

@@ -39,6 +39,41 @@ export async function runSamsa(
   return { code, stdout: bytes.toString(), stderr: errors.toString(), bytes }
 }
 
+/** Runs a command against a port of this machine, or against a list of addresses. */
+export function runSamsaAt(
+  server: number | string,
+  args: readonly string[],
+  options: CliOptions = {},
+): Promise<CliResult> {
+  const bootstrap = typeof server === 'number' ? `127.0.0.1:${server}` : server
+  return runSamsa([...args, '--bootstrap-server', bootstrap], options)
+}
+
+/** Throws unless the command ended with 0 and its stderr is as expected. */
+export function succeeded(
+  result: CliResult,
+  expected: 'any stderr' | 'no error line' | 'empty stderr' = 'any stderr',
+): CliResult {
+  const { code, stderr } = result
+  if (code !== 0) throw new Error(`samsa ended with ${code}: ${stderr}`)
+  const isAsExpected = {
+    'any stderr': true,
+    'no error line': !/^samsa: /m.test(stderr),
+    'empty stderr': stderr === '',
+  }
+  if (!isAsExpected[expected]) throw new Error(`expected ${expected}, but got: ${stderr}`)
+  return result
+}
+
+/** The stdout of a command that must end with 0. */
+export async function samsaOutput(
+  server: number | string,
+  args: readonly string[],
+  options: CliOptions = {},
+): Promise<string> {
+  return succeeded(await runSamsaAt(server, args, options)).stdout
+}
+
 function failing(code: string): Writable {
   const error = Object.assign(new Error(code), { code })
   return new Writable({ write: (_chunk, _encoding, done) => done(error) }).on('error', () => {})

@@ -4,7 +4,6 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { credentials, Server, ServerCredentials } from '@grpc/grpc-js'
 import type {
   CommittedBatch,
@@ -18,22 +17,19 @@ import { Raft, type RaftHandlers } from '@samsa/proto/grpc/gen/raft'
 import { serverOptions } from '@samsa/proto/grpc/options'
 import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'
 import { systemClock } from '@samsa/raft/driver/system-clock'
+import { freePort } from '../conformance/ports.ts'
+import { waitFor } from '../conformance/wait.ts'
 
-const stepMs = 2
+/** Node n listens on the base port plus n, so that many ports must be free. */
+const nodeIdMax = 5
 
 /** Polls until `look` returns a result. */
-export async function until<T>(
+export function until<T>(
   what: string,
   look: () => T | undefined | null | false,
-  withinMs = 15_000,
+  timeoutMs = 15_000,
 ): Promise<T> {
-  const deadlineMs = performance.now() + withinMs
-  for (;;) {
-    const seen = look()
-    if (seen !== undefined && seen !== null && seen !== false) return seen
-    if (performance.now() > deadlineMs) throw new Error(`${what}: not within ${withinMs} ms`)
-    await sleep(stepMs)
-  }
+  return waitFor<T>(() => look() ?? undefined, { what, timeoutMs, everyMs: 2 })
 }
 
 /** Records a log's deliveries; the replicated state is the list of record texts. */
@@ -191,19 +187,21 @@ export class QuorumCluster {
     for (const { nodeId } of this.#voters) this.addMember(nodeId)
   }
 
-  static async create(basePort: number, voterCount: number): Promise<QuorumCluster> {
+  static async create(voterCount: number): Promise<QuorumCluster> {
+    const basePort = await freePort(Array.from({ length: nodeIdMax }, (_, index) => index + 1))
     const path = await mkdtemp(join(tmpdir(), 'samsa-quorum-'))
     return new QuorumCluster(path, basePort, voterCount)
   }
 
   addMember(nodeId: number, directory = 'a'): Member {
     const path = join(this.#path, `${nodeId}-${directory}`)
-    const member = new Member(nodeId, this.#basePort + nodeId, path, directory)
+    const member = new Member(nodeId, this.voterOf(nodeId).port, path, directory)
     this.members.push(member)
     return member
   }
 
   voterOf(nodeId: number): StaticVoter {
+    if (nodeId > nodeIdMax) throw new Error(`there is no port for node ${nodeId}`)
     return { nodeId, host: '127.0.0.1', port: this.#basePort + nodeId }
   }
 

@@ -1,7 +1,7 @@
 // Fills a cluster with every kind of user data, using clients and commands.
 
 import kafkajs from 'kafkajs'
-import { runSamsa } from '../cli/run-cli.ts'
+import { runSamsa, samsaOutput } from '../cli/run-cli.ts'
 import { kafkaJs } from '../conformance/kafkajs-client.ts'
 
 const topic = 'orders'
@@ -9,11 +9,7 @@ const compacted = 'state'
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
 export async function fill(bootstrap: string): Promise<void> {
-  const samsa = async (args: readonly string[], input = '') => {
-    const all = [...args, '--bootstrap-server', bootstrap]
-    const { code, stderr } = await runSamsa(all, { input })
-    if (code !== 0) throw new Error(`samsa ${args.join(' ')} ended with ${code}: ${stderr}`)
-  }
+  const samsa = (args: readonly string[], input = '') => samsaOutput(bootstrap, args, { input })
   const small = ['--config', 'segment.bytes=1048576', '--config', 'retention.ms=-1']
   await samsa(['topic', 'create', topic, '--partitions', '3', ...small])
   await samsa(['topic', 'create', compacted, '--config', 'cleanup.policy=compact'])

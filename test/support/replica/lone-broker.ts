@@ -20,6 +20,7 @@ import {
 } from '@samsa/proto/grpc/gen/replication'
 import { FakeTime, logConfig, openManager, RecordedEvents, topicId } from '../disk/log-fixture.ts'
 import { MemoryDisk } from '../disk/memory-disk.ts'
+import { turns } from '../turns.ts'
 
 export const lagTimeMaxMs = 30_000
 
@@ -53,9 +54,7 @@ export function imageWith(
 }
 
 /** Runs all pending work that does not wait for a timer or a blocked disk operation. */
-export async function quiet(): Promise<void> {
-  for (let turn = 0; turn < 100; turn++) await new Promise(setImmediate)
-}
+export const quiet = () => turns(100)
 
 /** A stream that broker 2 has opened. */
 export interface StreamOfFollower {

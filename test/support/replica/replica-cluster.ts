@@ -29,9 +29,16 @@ import type {
   AssignDirectoriesResult,
 } from '@samsa/controller/requests'
 import { plainCredentials } from '@samsa/proto/grpc/credentials'
+import { waitFor } from '../conformance/wait.ts'
 import { decideContext } from '../controller/controllers.ts'
 import { suiteDisk } from '../disk/encryption.ts'
-import { cleanWorkerOn, logConfig, managerConfig, RecordedEvents } from '../disk/log-fixture.ts'
+import {
+  batchOf,
+  cleanWorkerOn,
+  logConfig,
+  managerConfig,
+  RecordedEvents,
+} from '../disk/log-fixture.ts'
 import { MemoryDisk } from '../disk/memory-disk.ts'
 
 export const topicName = 'events'
@@ -322,11 +329,18 @@ export async function startReplicaCluster(
   }
 }
 
-/** Polls until `look` returns true; throws on timeout. */
-export async function until(what: string, look: () => boolean): Promise<void> {
-  const deadlineMs = performance.now() + 10_000
-  while (!look()) {
-    if (performance.now() > deadlineMs) throw new Error(`${what}: not in time`)
-    await new Promise((resolve) => setTimeout(resolve, 5))
-  }
+/** Appends and waits as a producer with acks=all does; the error is null if it is committed. */
+export async function produceBatch({ leading }: TestBroker, batch: Buffer, timeoutMs = 5_000) {
+  const append = leading.append(batch, 'client')
+  await append.written
+  return { append, error: await leading.committed(append, timeoutMs) }
 }
+
+/** Produces one record, and resolves with the error or null. */
+export async function produce(broker: TestBroker, value: string, timeoutMs?: number) {
+  return (await produceBatch(broker, batchOf([value]), timeoutMs)).error
+}
+
+/** Polls until `look` returns true; throws on timeout. */
+export const until = (what: string, look: () => boolean) =>
+  waitFor(look, { what, timeoutMs: 10_000, everyMs: 5 })

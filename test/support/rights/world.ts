@@ -2,9 +2,9 @@
 // some have names that begin with `mine` and some do not. Created once; the requests change nothing
 // that is visible in a response.
 
-import { setTimeout as delay } from 'node:timers/promises'
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import { waitFor } from '../conformance/wait.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { aclsOf, password, principals, userOf } from './principals.ts'
 
@@ -293,10 +293,6 @@ function succeeded(what: string, errorCode: number): void {
   if (errorCode !== 0) throw new Error(`${what}: ${errorByCode(errorCode).name}`)
 }
 
-async function until(what: string, isDone: () => Promise<boolean>): Promise<void> {
-  const endMs = Date.now() + deadlineMs
-  while (!(await isDone())) {
-    if (Date.now() > endMs) throw new Error(`${what}: not within ${deadlineMs} ms`)
-    await delay(50)
-  }
+function until(what: string, isDone: () => Promise<boolean>): Promise<boolean> {
+  return waitFor(isDone, { what, timeoutMs: deadlineMs })
 }

@@ -4,8 +4,8 @@
 import { SamsaError } from '@samsa/client/errors'
 import { PartitionQueue, type QueueOptions } from '@samsa/client/partition-queue'
 import { baseSequence, producerId } from '@samsa/proto/record/batch'
-import { decodeRecords } from '@samsa/proto/record/records'
 import { describe, expect, it } from 'vitest'
+import { valuesIn } from '../../support/batches.ts'
 
 interface Sent {
   readonly producerId: number
@@ -28,7 +28,7 @@ function queueOf(answers: (SamsaError | null)[], options: Partial<QueueOptions> 
     requestTimeoutMs: 1_000,
     signal: new AbortController().signal,
     append: async (batch) => {
-      const values = [...decodeRecords(batch)].map(({ value }) => value?.toString())
+      const values = valuesIn(batch)
       sent.push({ producerId: producerId(batch, 0), sequence: baseSequence(batch, 0), values })
       const answer = answers.shift() ?? null
       if (answer !== null) throw answer

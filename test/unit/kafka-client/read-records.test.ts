@@ -5,6 +5,7 @@ import { endOfBatches, readRecords } from '@samsa/kafka-client/read-records'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { describe, expect, it } from 'vitest'
+import { valuesOf } from '../../support/batches.ts'
 
 const batch = (baseOffset: number, values: readonly string[], options: BatchOptions = {}) =>
   encodeBatch(
@@ -32,9 +33,6 @@ const chunk = (
   records: Buffer.concat(batches),
   abortedTransactions,
 })
-
-const valuesOf = (records: Iterable<{ value: Buffer | null }>) =>
-  [...records].map(({ value }) => value?.toString())
 
 describe('readRecords', () => {
   it('skips records before the fetch offset, as a fetch returns whole batches', () => {

@@ -6,6 +6,7 @@ import { setBaseOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import * as fc from 'fast-check'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { keylessBatch } from '../../support/batches.ts'
 import { fakeCluster, fakeTopic } from '../../support/fake-cluster.ts'
 
 const kept = (partition: number, offset: number, timestampMs: number): Kept<string> => {
@@ -75,12 +76,8 @@ describe('a page read backwards', () => {
   const bytesMax = 100 * valueBytes
   /** Compaction has left the first 2,000 records, which are large, and the very last one. */
   const end = 100_000
-  const batchAt = (offset: number) => {
-    const value = Buffer.alloc(valueBytes)
-    const batch = encodeBatch([{ key: null, value, headers: [], timestampMs: offset }])
-    setBaseOffset(batch, 0, offset)
-    return batch
-  }
+  const batchAt = (baseOffset: number) =>
+    keylessBatch([Buffer.alloc(valueBytes)], { baseOffset, timestampMs: baseOffset })
   let bytes = 0
   const cluster = fakeCluster({
     topics: [fakeTopic('sparse')],

@@ -1,7 +1,7 @@
 // The size limit of a fetch from many partitions of a real node.
 
-import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { expect, it, onTestFinished } from 'vitest'
+import { keylessBatch } from '../../../support/batches.ts'
 import { produceRaw } from '../../../support/conformance/raw-produce.ts'
 import { startTestNode } from '../../../support/node.ts'
 
@@ -9,8 +9,7 @@ const topic = 'wide'
 const partitionMaxBytes = 100_000
 const maxBytes = 3 * partitionMaxBytes
 
-const batchOf = (bytes: number) =>
-  encodeBatch([{ key: null, value: Buffer.alloc(bytes), timestampMs: Date.now() }])
+const batchOf = (bytes: number) => keylessBatch([Buffer.alloc(bytes)])
 
 it('counts the bytes that were read, not the limits of the partitions', async () => {
   const node = await startTestNode([])

@@ -2,7 +2,7 @@
 // cluster with an authorizer, where the storage API is off.
 
 import { expect, it, onTestFinished } from 'vitest'
-import { runSamsa } from '../../../support/cli/run-cli.ts'
+import { samsaOutput } from '../../../support/cli/run-cli.ts'
 import { startCluster } from '../../../support/conformance/cluster.ts'
 
 const configs = {
@@ -14,11 +14,7 @@ const configs = {
 it('reports the lag of partitions led by other brokers', { timeout: 180_000 }, async () => {
   const cluster = await startCluster({ kind: 'samsa', nodes: 3, configs })
   onTestFinished(() => cluster.close())
-  const samsa = async (args: string[], input = '') => {
-    const { code, stdout, stderr } = await runSamsa([...args, '-b', cluster.bootstrap], { input })
-    if (code !== 0) throw new Error(stderr)
-    return stdout
-  }
+  const samsa = (args: string[], input = '') => samsaOutput(cluster.bootstrap, args, { input })
   await samsa(['topic', 'create', 'orders', '--partitions', '3'])
   await samsa(['group', 'reset', 'billing', '--topic', 'orders', '--to', 'earliest'])
   for (const partition of ['0', '1', '2']) {

@@ -11,6 +11,7 @@ import { produceRaw } from '../../../support/conformance/raw-produce.ts'
 import { waitFor } from '../../../support/conformance/wait.ts'
 import { batchOf } from '../../../support/disk/log-fixture.ts'
 import { KafkaClient } from '../../../support/kafka-client.ts'
+import { askForTopic } from '../../../support/topics.ts'
 
 const silent = { debug() {}, info() {}, warn() {}, error() {} }
 const timeoutMs = 20_000
@@ -51,12 +52,8 @@ const startBroker = (id: number) =>
     'samsa.grpc.listener=127.0.0.1:0',
   ])
 
-async function createTopic(name: string, brokerIdsOfIt: readonly number[]): Promise<string> {
-  const assignments = [{ partitionIndex: 0, brokerIds: brokerIdsOfIt }]
-  const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }
-  const { topics } = await client.send('createTopics', 7, { topics: [topic], timeoutMs })
-  return topics[0]?.errorMessage ?? 'created'
-}
+const tryTopic = async (name: string, replicas: readonly number[]) =>
+  (await askForTopic(client, name, { replicas, timeoutMs })).errorMessage ?? 'created'
 
 const produce = (topic: string, acks: number) =>
   produceRaw(client, { topic, acks, records: batchOf(['a']) })
@@ -89,8 +86,8 @@ afterAll(async () => {
 
 describe('a cluster without controllers', () => {
   it('accepts records, stays ready, and creates topics once a controller is back', async () => {
-    expect(await createTopic('three', brokerIds)).toBe('created')
-    expect(await createTopic('alone', [1])).toBe('created')
+    expect(await tryTopic('three', brokerIds)).toBe('created')
+    expect(await tryTopic('alone', [1])).toBe('created')
     await accepts('three')
     await accepts('alone')
     await controller.close()
@@ -108,7 +105,7 @@ describe('a cluster without controllers', () => {
     expect([...errors]).toEqual(['NONE'])
     expect(await Promise.all(brokers.map(isReady))).toEqual(['ok', 'ok', 'ok'])
     controller = await startController()
-    await waitFor(async () => (await createTopic('after', brokerIds)) === 'created', {
+    await waitFor(async () => (await tryTopic('after', brokerIds)) === 'created', {
       what: 'a topic to be created',
       timeoutMs,
     })

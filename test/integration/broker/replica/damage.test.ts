@@ -4,6 +4,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { batchOf, readAll } from '../../../support/disk/log-fixture.ts'
 import {
+  produceBatch,
   type ReplicaCluster,
   startReplicaCluster,
   type TestBroker,
@@ -20,10 +21,7 @@ const healed =
   'damage was found in a log, which is dropped and healed from its peers: nothing is lost'
 
 async function produce(broker: TestBroker, value: string): Promise<void> {
-  const { leading } = broker
-  const append = leading.append(batchOf([value.padEnd(500, '.')]), 'client')
-  await append.written
-  expect(await leading.committed(append, 5000)).toBeNull()
+  expect((await produceBatch(broker, batchOf([value.padEnd(500, '.')]))).error).toBeNull()
 }
 
 async function startWith(

@@ -4,19 +4,12 @@
 import { registerBroker } from '@samsa/controller/cluster'
 import { expect, it } from 'vitest'
 import { decideContext } from '../../../support/controller/controllers.ts'
-import { batchOf } from '../../../support/disk/log-fixture.ts'
 import {
+  produce,
   startReplicaCluster,
-  type TestBroker,
   topicId,
   until,
 } from '../../../support/replica/replica-cluster.ts'
-
-async function produce({ leading }: TestBroker, value: string): Promise<unknown> {
-  const append = leading.append(batchOf([value]), 'client')
-  await append.written
-  return leading.committed(append, 5_000)
-}
 
 it('a broker whose disk failed stays out of the ISR after it registers again', async () => {
   const cluster = await startReplicaCluster(3, { minInsyncReplicas: 2 })

@@ -5,6 +5,7 @@ import type { Append } from '@samsa/broker/log/partition-log'
 import { afterEach, describe, expect, it } from 'vitest'
 import { batchOf, readAll } from '../../../support/disk/log-fixture.ts'
 import {
+  produceBatch,
   type ReplicaCluster,
   startReplicaCluster,
   type TestBroker,
@@ -27,15 +28,14 @@ async function leader(id: number): Promise<TestBroker> {
 
 /** Appends and waits as a producer with acks=all does. */
 async function produce(
-  { leading }: TestBroker,
+  broker: TestBroker,
   baseSequence: number,
   { count = 1, producerEpoch = 0 }: { count?: number; producerEpoch?: number } = {},
 ): Promise<Append> {
   const values = Array.from({ length: count }, (_, index) => `${baseSequence + index}`)
   const of = { ...options(baseSequence), producerEpoch }
-  const append = leading.append(batchOf(values, of), 'client')
-  await append.written
-  expect(await leading.committed(append, 5_000)).toBeNull()
+  const { append, error } = await produceBatch(broker, batchOf(values, of))
+  expect(error).toBeNull()
   return append
 }
 

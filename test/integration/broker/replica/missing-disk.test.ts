@@ -5,7 +5,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { runSamsa } from '../../../support/cli/run-cli.ts'
+import { runSamsaAt } from '../../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../../support/node.ts'
 
 let node: TestNode | null = null
@@ -23,11 +23,8 @@ async function start(...logDirs: string[]): Promise<void> {
   node = await startTestNode([`log.dirs=${logDirs.join()}`, `metadata.log.dir=${dir}/metadata`])
 }
 
-function samsa(command: string, input = '') {
-  return runSamsa([...command.split(' '), '--bootstrap-server', `127.0.0.1:${node?.port}`], {
-    input,
-  })
-}
+const samsa = (command: string, input = '') =>
+  runSamsaAt(`127.0.0.1:${node?.port}`, command.split(' '), { input })
 
 async function records(): Promise<string> {
   return (await samsa('consume --topic orders --from-beginning --until-end')).stdout

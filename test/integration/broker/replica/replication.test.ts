@@ -2,11 +2,11 @@
 // leaders change, followers lag and logs diverge.
 
 import { messageBytesMax } from '@samsa/proto/grpc/options'
-import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { batchOf, readAll } from '../../../support/disk/log-fixture.ts'
+import { readAll } from '../../../support/disk/log-fixture.ts'
 import {
+  produce,
   type ReplicaCluster,
   startReplicaCluster,
   type TestBroker,
@@ -21,18 +21,6 @@ async function leader(id: number): Promise<TestBroker> {
   const broker = cluster.broker(id)
   await until(`broker ${id} leads`, () => broker.partition.leading !== null)
   return broker
-}
-
-/** Appends and waits as a producer with acks=all does. */
-async function produce(
-  broker: TestBroker,
-  value: string,
-  timeoutMs = 5000,
-): Promise<KafkaErrorName | null> {
-  const { leading } = broker
-  const append = leading.append(batchOf([value]), 'client')
-  await append.written
-  return (await leading.committed(append, timeoutMs)) ?? null
 }
 
 function ends(): (number | undefined)[] {

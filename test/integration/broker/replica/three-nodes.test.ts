@@ -4,9 +4,11 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { sendProduce } from '../../../support/conformance/raw-produce.ts'
 import { batchOf } from '../../../support/disk/log-fixture.ts'
 import type { KafkaClient } from '../../../support/kafka-client.ts'
 import { startThreeNodes, type ThreeNodes } from '../../../support/replica/three-nodes.ts'
+import { createTopic } from '../../../support/topics.ts'
 
 let nodes: ThreeNodes
 let clients: Map<number, KafkaClient>
@@ -27,21 +29,8 @@ function client(id: number): KafkaClient {
 }
 
 /** A topic of one partition: its first replica leads it. */
-async function createTopic(name: string, replicas: number[], configs: Record<string, string> = {}) {
-  const { topics } = await client(1).send('createTopics', 7, {
-    topics: [
-      {
-        name,
-        numPartitions: -1,
-        replicationFactor: -1,
-        assignments: [{ partitionIndex: 0, brokerIds: replicas }],
-        configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
-      },
-    ],
-    timeoutMs: 5_000,
-  })
-  expect(topics[0]?.errorCode).toBe(0)
-  const topicId = topics[0]?.topicId ?? ''
+async function ledTopic(name: string, replicas: number[], configs: Record<string, string> = {}) {
+  const { topicId } = await createTopic(client(1), name, { replicas, configs })
   await vi.waitFor(async () => {
     for (const id of nodes.ids) {
       const answer = await client(id).send('metadata', 12, {
@@ -54,12 +43,9 @@ async function createTopic(name: string, replicas: number[], configs: Record<str
   return topicId
 }
 
-async function produce(id: number, name: string, values: string[], version = 12) {
-  const { responses, nodeEndpoints } = await client(id).send('produce', version, {
-    acks: -1,
-    timeoutMs: 5_000,
-    topicData: [{ name, partitionData: [{ index: 0, records: batchOf(values) }] }],
-  })
+async function produce(id: number, topic: string, values: string[], version = 12) {
+  const request = { topic, records: batchOf(values), version, timeoutMs: 5_000 }
+  const { responses, nodeEndpoints } = await sendProduce(client(id), request)
   return { row: responses[0]?.partitionResponses[0], nodeEndpoints }
 }
 
@@ -100,7 +86,7 @@ async function fetch(id: number, topicId: string, name: string, options: Fetch =
 
 describe('a broker that does not lead the partition', () => {
   it('returns the leader and its endpoint in the Produce response', async () => {
-    await createTopic('hinted', [2, 3])
+    await ledTopic('hinted', [2, 3])
     const { row, nodeEndpoints } = await produce(3, 'hinted', ['a'])
     expect(row?.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
     expect(row?.currentLeader).toEqual({ leaderId: 2, leaderEpoch: 0 })
@@ -111,7 +97,7 @@ describe('a broker that does not lead the partition', () => {
   })
 
   it('returns the leader and its endpoint in a Fetch response if it has no replica', async () => {
-    const topicId = await createTopic('hinted-fetch', [2, 3])
+    const topicId = await ledTopic('hinted-fetch', [2, 3])
     const { row, nodeEndpoints } = await fetch(1, topicId, 'hinted-fetch')
     expect(row.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
     expect(row.currentLeader).toEqual({ leaderId: 2, leaderEpoch: 0 })
@@ -119,7 +105,7 @@ describe('a broker that does not lead the partition', () => {
   })
 
   it('returns no leader endpoint in Produce version 9', async () => {
-    await createTopic('older', [2])
+    await ledTopic('older', [2])
     const { row, nodeEndpoints } = await produce(1, 'older', ['a'], 9)
     expect(row?.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
     expect(nodeEndpoints).toEqual([])
@@ -128,7 +114,7 @@ describe('a broker that does not lead the partition', () => {
 
 describe('a rack-aware consumer', () => {
   it('is redirected to the follower in its rack, and reads committed records there', async () => {
-    const topicId = await createTopic('racks', [1, 2, 3])
+    const topicId = await ledTopic('racks', [1, 2, 3])
     expect((await produce(1, 'racks', ['a', 'b'])).row?.errorCode).toBe(errorCodes.NONE)
     const sent = await fetch(1, topicId, 'racks', { rackId: 'rack-3' })
     expect(sent.row).toMatchObject({ errorCode: 0, preferredReadReplica: 3 })
@@ -139,7 +125,7 @@ describe('a rack-aware consumer', () => {
   })
 
   it('stays with the leader if no follower is in its rack', async () => {
-    const topicId = await createTopic('stays', [1, 2])
+    const topicId = await ledTopic('stays', [1, 2])
     await produce(1, 'stays', ['a'])
     for (const rackId of ['rack-1', 'rack-3', '']) {
       const read = await fetch(1, topicId, 'stays', { rackId })
@@ -149,7 +135,7 @@ describe('a rack-aware consumer', () => {
   })
 
   it('gets errors from a follower for a future offset or epoch, or an old version', async () => {
-    const topicId = await createTopic('ahead', [1, 2])
+    const topicId = await ledTopic('ahead', [1, 2])
     await produce(1, 'ahead', ['a'])
     const ahead = await fetch(2, topicId, 'ahead', { fetchOffset: 100 })
     expect(ahead.row.errorCode).toBe(errorCodes.OFFSET_NOT_AVAILABLE)
@@ -161,12 +147,12 @@ describe('a rack-aware consumer', () => {
 })
 
 it('accepts a write if min.insync.replicas exceeds the replication factor', async () => {
-  await createTopic('few', [1, 2], { 'min.insync.replicas': '3' })
+  await ledTopic('few', [1, 2], { 'min.insync.replicas': '3' })
   expect((await produce(1, 'few', ['a'])).row?.errorCode).toBe(errorCodes.NONE)
 })
 
 it('reports replication in the metrics', async () => {
-  await createTopic('measured', [1, 2, 3])
+  await ledTopic('measured', [1, 2, 3])
   await produce(1, 'measured', ['x'.repeat(1000)])
   const answer = await globalThis.fetch(`http://127.0.0.1:${nodes.httpPort(1)}/metrics`)
   const text = await answer.text()

@@ -12,12 +12,13 @@ import { Storage } from '@samsa/proto/grpc/gen/storage'
 import { Transactions } from '@samsa/proto/grpc/gen/transactions'
 import type { Method } from '@samsa/proto/grpc/service'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { decodeRecords } from '@samsa/proto/record/records'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { valuesIn } from '../../../support/batches.ts'
 import { runSamsa } from '../../../support/cli/run-cli.ts'
 import { batchOf } from '../../../support/disk/log-fixture.ts'
 import { Authority } from '../../../support/tls/node-certificates.ts'
 import { nodeIds, TlsNodes } from '../../../support/tls/tls-nodes.ts'
+import { createTopic } from '../../../support/topics.ts'
 
 const within = { timeout: 30_000 }
 let nodes: TlsNodes
@@ -28,22 +29,8 @@ beforeAll(async () => {
 afterAll(() => nodes.close(), 60_000)
 
 /** A topic of one partition on all three nodes: the first replica leads it. */
-async function createTopic(name: string, replicas: readonly number[]): Promise<void> {
-  const client = await nodes.connect(replicas[0] ?? 0)
-  const { topics } = await client.send('createTopics', 7, {
-    topics: [
-      {
-        name,
-        numPartitions: -1,
-        replicationFactor: -1,
-        assignments: [{ partitionIndex: 0, brokerIds: [...replicas] }],
-        configs: [],
-      },
-    ],
-    timeoutMs: 10_000,
-  })
-  expect(topics[0]?.errorCode).toBe(errorCodes.NONE)
-}
+const topicOn = async (name: string, replicas: readonly number[]) =>
+  createTopic(await nodes.connect(replicas[0] ?? 0), name, { replicas })
 
 async function partitionOf(at: number, name: string) {
   const client = await nodes.connect(at)
@@ -82,7 +69,7 @@ async function valuesOf(id: number, name: string): Promise<(string | undefined)[
     forgottenTopicsData: [],
   })
   const records = responses[0]?.partitions[0]?.records ?? null
-  return records === null ? [] : [...decodeRecords(records)].map(({ value }) => value?.toString())
+  return records === null ? [] : valuesIn(records)
 }
 
 async function inSync(at: number, name: string): Promise<number[]> {
@@ -256,14 +243,14 @@ describe('an inter-node port', () => {
 
 describe('nodes with certificates from one CA', () => {
   it('form a cluster and replicate', async () => {
-    await createTopic('replicated', [1, 2, 3])
+    await topicOn('replicated', [1, 2, 3])
     const send = await producer(1, 'replicated')
     await vi.waitFor(async () => expect(await send('a')).toBe(errorCodes.NONE), within)
     await vi.waitFor(async () => expect(await inSync(1, 'replicated')).toEqual([1, 2, 3]), within)
   }, 60_000)
 
   it('rotate CA and keys under load, with no failed request and no restart', async () => {
-    await createTopic('rotated', [2, 3, 1])
+    await topicOn('rotated', [2, 3, 1])
     const send = await producer(2, 'rotated')
     // Retry until the metadata has reached the partition's leader.
     await vi.waitFor(async () => expect(await send('first')).toBe(errorCodes.NONE), within)
@@ -319,7 +306,7 @@ describe('nodes with certificates from one CA', () => {
   }, 60_000)
 
   it('fail over when the partition leader stops', async () => {
-    await createTopic('failed-over', [1, 2, 3])
+    await topicOn('failed-over', [1, 2, 3])
     const send = await producer(1, 'failed-over')
     await vi.waitFor(async () => expect(await send('before')).toBe(errorCodes.NONE), within)
     await nodes.stop(1)

@@ -11,13 +11,15 @@ import {
   type ServerReflectionResponse,
 } from '@samsa/proto/grpc/gen/reflection'
 import { Acks, Form, Isolation, Position, Storage } from '@samsa/proto/grpc/gen/storage'
-import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
+import { type BatchOptions } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { keylessBatch, valuesIn, valuesOf } from '../../../support/batches.ts'
 import { runSamsa } from '../../../support/cli/run-cli.ts'
 import type { KafkaClient } from '../../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../../support/node.ts'
 import { failureOf, StorageClient } from '../../../support/storage/storage-client.ts'
+import { createTopic } from '../../../support/topics.ts'
 
 let node: TestNode
 let kafka: KafkaClient
@@ -34,24 +36,11 @@ afterAll(async () => {
   await node.close()
 })
 
-async function createTopic(configs: Record<string, string> = {}, numPartitions = 1, via = kafka) {
-  const name = `storage-${topicCount++}`
-  const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
-  const { topics } = await via.send('createTopics', 7, {
-    topics: [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: entries }],
-    timeoutMs: 5_000,
-  })
-  expect(topics[0]?.errorCode).toBe(0)
-  return name
-}
+const freshTopic = async (configs: Record<string, string> = {}, partitions = 1, via = kafka) =>
+  (await createTopic(via, `storage-${topicCount++}`, { configs, partitions })).name
 
-function batchOf(values: readonly string[], options: BatchOptions = {}): Buffer {
-  const timestampMs = 1_700_000_000_000
-  return encodeBatch(
-    values.map((value) => ({ key: null, value: Buffer.from(value), timestampMs })),
-    options,
-  )
-}
+const batchOf = (values: readonly string[], options: BatchOptions = {}) =>
+  keylessBatch(values, { ...options, timestampMs: 1_700_000_000_000 })
 
 const recordsOf = (...values: string[]) => ({
   records: values.map((value) => ({ value: Buffer.from(value) })),
@@ -66,7 +55,7 @@ async function fetchByKafka(topic: string): Promise<(string | undefined)[]> {
     sessionEpoch: -1,
   })
   const records = responses[0]?.partitions[0]?.records ?? Buffer.alloc(0)
-  return [...decodeRecords(records)].map(({ value }) => value?.toString())
+  return valuesIn(records)
 }
 
 async function produceByKafka(topic: string, records: Buffer): Promise<void> {
@@ -86,13 +75,13 @@ async function bytesOut(topic: string): Promise<number> {
   return Number(line?.slice(name.length))
 }
 
-const valuesOf = (
+const valuesRead = (
   responses: readonly { readonly records: { readonly value: Buffer | null }[] }[],
-) => responses.flatMap(({ records }) => records.map(({ value }) => value?.toString()))
+) => responses.flatMap(({ records }) => valuesOf(records))
 
 describe('append', () => {
   it('accepts records and batches, which a Kafka client can read', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const first = await storage.append({ topic, records: recordsOf('a', 'b') })
     expect(first).toMatchObject({ baseOffset: 0, logAppendTimeMs: -1 })
     expect((await storage.append({ topic, batch: batchOf(['c']) })).baseOffset).toBe(2)
@@ -100,7 +89,7 @@ describe('append', () => {
   })
 
   it('keeps keys, headers and timestamps, and defaults the timestamp to now', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const before = Date.now()
     const headers = [{ key: 'h', value: Buffer.from('1') }, { key: 'none' }]
     const key = Buffer.from('k')
@@ -119,7 +108,7 @@ describe('append', () => {
   })
 
   it('stores a repeated idempotent append once, and refuses a gap', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const { producerId: id, producerEpoch: epoch } = await storage.call(Storage.initProducer, {})
     const append = (baseSequence: number) =>
       storage.append({
@@ -138,14 +127,14 @@ describe('append', () => {
   })
 
   it('answers at once with ACKS_NONE, and appends', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const answer = await storage.append({ topic, acks: Acks.ACKS_NONE, records: recordsOf('a') })
     expect(answer.baseOffset).toBe(-1)
     await vi.waitFor(async () => expect(await fetchByKafka(topic)).toEqual(['a']))
   })
 
   it('rejects each invalid request with its error name and gRPC status', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const damaged = batchOf(['x'])
     damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1)
     const large = { topic, records: { records: [{ value: Buffer.alloc(2 << 20) }] } }
@@ -172,7 +161,7 @@ describe('append', () => {
 
 describe('a stream of appends', () => {
   it('keeps the order, answers each append, and continues after a failed one', async () => {
-    const topic = await createTopic({}, 2)
+    const topic = await freshTopic({}, 2)
     const call = storage.appendStream()
     const results = await Promise.all([
       ...Array.from({ length: 200 }, (_, index) =>
@@ -205,7 +194,7 @@ describe('a stream of appends', () => {
 
 describe('cancel', () => {
   it('keeps a delayed record from being delivered', async () => {
-    const topic = await createTopic({ 'queue.enable': 'true' })
+    const topic = await freshTopic({ 'queue.enable': 'true' })
     const delayed = (id: string) => ({
       value: Buffer.from(id),
       headers: [
@@ -220,7 +209,7 @@ describe('cancel', () => {
   })
 
   it('is refused without a delay id, and on a topic without delayed delivery', async () => {
-    const [queue, plain] = [await createTopic({ 'queue.enable': 'true' }), await createTopic()]
+    const [queue, plain] = [await freshTopic({ 'queue.enable': 'true' }), await freshTopic()]
     for (const request of [{ topic: queue }, { topic: plain, delayId: 'a' }]) {
       const refused = await failureOf(storage.call(Storage.cancel, request))
       expect(refused).toMatchObject({ failure: { name: 'INVALID_REQUEST' } })
@@ -231,55 +220,55 @@ describe('cancel', () => {
 
 describe('read', () => {
   it('returns what Kafka clients produced, as records or as batches', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     await produceByKafka(topic, batchOf(['a', 'b', 'c'], { compression: 'gzip' }))
     await produceByKafka(topic, batchOf(['d']))
     const records = await storage.read({ topic, offset: 1, endOffset: 4 }).all()
     expect(records[0]).toMatchObject({ nextOffset: 1, highWatermark: 4 })
-    expect(valuesOf(records)).toEqual(['b', 'c', 'd'])
+    expect(valuesRead(records)).toEqual(['b', 'c', 'd'])
     expect(records.at(-1)?.nextOffset).toBe(4)
     const read = storage.read({ topic, offset: 1, endOffset: 4, form: Form.FORM_BATCHES })
     const batches = Buffer.concat((await read.all()).map((response) => response.batches))
-    const values = [...decodeRecords(batches)].map(({ value }) => value?.toString())
+    const values = valuesIn(batches)
     expect(values).toEqual(['a', 'b', 'c', 'd'])
   })
 
   it('stops before endOffset', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     await storage.append({ topic, records: recordsOf('a', 'b', 'c') })
     const responses = await storage.read({ topic, endOffset: 2 }).all()
-    expect(valuesOf(responses)).toEqual(['a', 'b'])
+    expect(valuesRead(responses)).toEqual(['a', 'b'])
     expect(responses.at(-1)?.nextOffset).toBe(2)
   })
 
   it('streams records as they are appended', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const read = storage.read({ topic, position: Position.POSITION_LATEST })
     const started = Promise.withResolvers<void>()
     const taken = read.take((responses) => {
       started.resolve()
-      return valuesOf(responses).length === 2
+      return valuesRead(responses).length === 2
     })
     await started.promise
     await storage.append({ topic, records: recordsOf('one') })
     await storage.append({ topic, records: recordsOf('two') })
-    expect(valuesOf(await taken)).toEqual(['one', 'two'])
+    expect(valuesRead(await taken)).toEqual(['one', 'two'])
   })
 
   it('starts at a timestamp, or at the log end if no record is that late', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     for (const timestampMs of [100, 200, 300]) {
       const value = Buffer.from(String(timestampMs))
       await storage.append({ topic, records: { records: [{ value, timestampMs }] } })
     }
     const responses = await storage.read({ topic, timestampMs: 150, endOffset: 3 }).all()
-    expect(valuesOf(responses)).toEqual(['200', '300'])
+    expect(valuesRead(responses)).toEqual(['200', '300'])
     const [late] = await storage.read({ topic, timestampMs: 999 }).take(() => true)
     expect(late?.nextOffset).toBe(3)
   })
 
   it("starts at a group's committed offset, or at the fallback position", async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     await storage.append({ topic, records: recordsOf('a', 'b', 'c') })
     const group = { groupId: 'readers', otherwise: Position.POSITION_LATEST }
     const [fresh] = await storage.read({ topic, group }).take(() => true)
@@ -300,13 +289,13 @@ describe('read', () => {
       expect(topics[0]?.partitions[0]?.errorCode).toBe(0)
     })
     const responses = await storage.read({ topic, group, endOffset: 3 }).all()
-    expect(valuesOf(responses)).toEqual(['b', 'c'])
+    expect(valuesRead(responses)).toEqual(['b', 'c'])
     const committed = await storage.call(Storage.fetchCommittedOffsets, { groupId: 'readers' })
     expect(committed.offsets).toMatchObject([{ topic, partition: 0, offset: 1 }])
   })
 
   it('rejects each invalid request with its error name', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const cases = [
       [{ topic: 'no-such' }, 'UNKNOWN_TOPIC_OR_PARTITION'],
       [{ topic, offset: 5 }, 'OFFSET_OUT_OF_RANGE'],
@@ -323,7 +312,7 @@ describe('read', () => {
   })
 
   it('ends with an error when the topic is deleted', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const read = storage.read({ topic })
     const ended = failureOf(read.all())
     const started = new Promise((resolve) => read.stream.once('data', resolve))
@@ -333,7 +322,7 @@ describe('read', () => {
   })
 
   it('buffers little for a stalled reader, which still gets every record', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     const value = Buffer.alloc(100_000, 'x')
     const call = storage.appendStream()
     const appends = Array.from({ length: 250 }, () =>
@@ -369,7 +358,7 @@ describe('read', () => {
 
 describe('offsets and topics', () => {
   it('lists offsets by position and timestamp, with errors per partition', async () => {
-    const topic = await createTopic()
+    const topic = await freshTopic()
     for (const timestampMs of [100, 300, 200]) {
       await storage.append({ topic, records: { records: [{ timestampMs }] } })
     }
@@ -390,7 +379,7 @@ describe('offsets and topics', () => {
   })
 
   it('describes topics by name, and all of them page by page', async () => {
-    const names = [await createTopic({}, 3), await createTopic()]
+    const names = [await freshTopic({}, 3), await freshTopic()]
     const named = await storage.call(Storage.describeTopics, { topics: [...names, 'no-such'] })
     expect(named.clusterId).not.toBe('')
     expect(named.brokers).toMatchObject([{ nodeId: 1, port: node.grpcPort }])
@@ -433,7 +422,7 @@ describe('health', () => {
     const stopping = await startTestNode(['samsa.grpc.listener=127.0.0.1:0'])
     const client = new StorageClient(stopping.grpcPort)
     const admin = await stopping.connect()
-    const topic = await createTopic({}, 1, admin)
+    const topic = await freshTopic({}, 1, admin)
     const reading = Promise.withResolvers<void>()
     const readEnded = failureOf(
       client.read({ topic }).take(() => {

@@ -5,11 +5,9 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { type Member, QuorumCluster, until } from '../../../support/controller/quorum-cluster.ts'
 
 let cluster: QuorumCluster | null = null
-let ports = 31_300
 
 async function create(voterCount: number): Promise<QuorumCluster> {
-  ports += 20
-  cluster = await QuorumCluster.create(ports, voterCount)
+  cluster = await QuorumCluster.create(voterCount)
   return cluster
 }
 

@@ -8,11 +8,9 @@ import { type Member, QuorumCluster, until } from '../../../support/controller/q
 const timeoutMs = 60_000
 
 let cluster: QuorumCluster | null = null
-let ports = 23_100
 
 async function create(voterCount: number): Promise<QuorumCluster> {
-  ports += 20
-  cluster = await QuorumCluster.create(ports, voterCount)
+  cluster = await QuorumCluster.create(voterCount)
   return cluster
 }
 

@@ -12,11 +12,9 @@ import { expectFigure } from '../../../support/conformance/figures.ts'
 import { type Member, QuorumCluster, until } from '../../../support/controller/quorum-cluster.ts'
 
 let cluster: QuorumCluster | null = null
-let ports = 31_000
 
 async function create(voterCount: number): Promise<QuorumCluster> {
-  ports += 20
-  cluster = await QuorumCluster.create(ports, voterCount)
+  cluster = await QuorumCluster.create(voterCount)
   return cluster
 }
 

@@ -28,6 +28,7 @@ import {
   topicId,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+import { turns } from '../../../support/turns.ts'
 
 const partitionCount = 3
 const correlationId = 7
@@ -254,7 +255,7 @@ function encodeFetch(
 
 /** Runs all pending work that does not wait for a timer. */
 async function settled(): Promise<void> {
-  for (let turn = 0; turn < 8; turn++) await new Promise((resolve) => setImmediate(resolve))
+  await turns(8)
 }
 
 let wentStraight = 0

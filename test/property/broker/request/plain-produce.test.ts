@@ -33,6 +33,7 @@ import {
   topicId,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+import { turns } from '../../../support/turns.ts'
 
 interface Place {
   readonly topic: string
@@ -290,7 +291,7 @@ function straight(frame: Buffer, services: Services): Promise<Buffer> | null {
 async function settle(world: World, answers: Promise<Buffer | null>[]): Promise<unknown[]> {
   const settled = Promise.allSettled(answers)
   await world.logs()
-  for (let turn = 0; turn < 20; turn++) await new Promise((next) => setImmediate(next))
+  await turns(20)
   world.time.advance(10_000)
   return (await settled).map((one) => (one.status === 'fulfilled' ? one.value : String(one.reason)))
 }

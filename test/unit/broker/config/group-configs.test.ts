@@ -1,29 +1,23 @@
 // Bounds of a group's own configs, and the rules of client metrics subscriptions.
 
-import { resolveBrokerConfig } from '@samsa/broker/config/broker-config'
 import {
   groupValue,
   InvalidClientMetrics,
   validateClientMetrics,
   validateGroupOverrides,
 } from '@samsa/broker/config/group-configs'
-import { fileLayer } from '@samsa/broker/config/layers'
 import { ConfigError } from '@samsa/broker/config/value'
 import { describe, expect, it } from 'vitest'
-
-function broker(settings: Record<string, string> = {}) {
-  const least = { 'node.id': '1', 'process.roles': 'broker' }
-  return resolveBrokerConfig(fileLayer(new Map(Object.entries({ ...least, ...settings }))))
-}
+import { brokerWith } from '../../../support/broker-config.ts'
 
 function validate(settings: Record<string, string>, brokerSettings: Record<string, string> = {}) {
-  validateGroupOverrides(broker(brokerSettings), new Map(Object.entries(settings)))
+  validateGroupOverrides(brokerWith(brokerSettings), new Map(Object.entries(settings)))
 }
 
 describe('a group’s configs', () => {
   it('default to the broker’s values', () => {
     const name = 'consumer.session.timeout.ms'
-    const server = broker({ 'group.consumer.session.timeout.ms': '50000' })
+    const server = brokerWith({ 'group.consumer.session.timeout.ms': '50000' })
     expect(groupValue(server, new Map(), name)).toBe(50_000)
     expect(groupValue(server, new Map([[name, '46000']]), name)).toBe(46_000)
     expect(groupValue(server, new Map(), 'share.auto.offset.reset')).toBe('latest')

@@ -1,18 +1,12 @@
 // The settings of share groups: the broker's, a group's own, and the forms of an offset reset.
 
-import { resolveBrokerConfig } from '@samsa/broker/config/broker-config'
 import { validateGroupOverrides } from '@samsa/broker/config/group-configs'
-import { fileLayer } from '@samsa/broker/config/layers'
 import { shareGroupSettings } from '@samsa/broker/config/share-groups'
 import { describe, expect, it } from 'vitest'
-
-function broker(settings: Record<string, string> = {}) {
-  const least = { 'node.id': '1', 'process.roles': 'broker' }
-  return resolveBrokerConfig(fileLayer(new Map(Object.entries({ ...least, ...settings }))))
-}
+import { brokerWith } from '../../../support/broker-config.ts'
 
 function settingsOf(own: Record<string, string>, ofBroker: Record<string, string> = {}) {
-  return shareGroupSettings(broker(ofBroker), new Map(Object.entries(own)))
+  return shareGroupSettings(brokerWith(ofBroker), new Map(Object.entries(own)))
 }
 
 describe('the settings of a share group', () => {
@@ -84,10 +78,10 @@ it.each([
   ['errors.deadletterqueue.topic.name', 'dlq.a b', 'Topic name is invalid'],
   ['share.release.backoff.max.ms', '60001', 'less than or equal to group.share.max.release'],
 ])('refuses the group config %s=%s', (name, value, message) => {
-  expect(() => validateGroupOverrides(broker(), new Map([[name, value]]))).toThrow(message)
+  expect(() => validateGroupOverrides(brokerWith(), new Map([[name, value]]))).toThrow(message)
 })
 
 it('raises a broker’s share session limit to the maximum group size', () => {
-  const { shareGroups } = broker({ 'group.share.max.share.sessions': '10' })
+  const { shareGroups } = brokerWith({ 'group.share.max.share.sessions': '10' })
   expect(shareGroups.maxShareSessions).toBe(200)
 })

@@ -1,7 +1,5 @@
 // A topic's settings, resolved from its overrides and the broker's settings.
 
-import { resolveBrokerConfig } from '@samsa/broker/config/broker-config'
-import { fileLayer } from '@samsa/broker/config/layers'
 import {
   resolveTopicConfig,
   topicConfigs,
@@ -9,11 +7,7 @@ import {
   validateTopicOverrides,
 } from '@samsa/broker/config/topic-configs'
 import { describe, expect, it } from 'vitest'
-
-function broker(settings: Record<string, string> = {}) {
-  const least = { 'node.id': '1', 'process.roles': 'broker' }
-  return resolveBrokerConfig(fileLayer(new Map(Object.entries({ ...least, ...settings }))))
-}
+import { brokerWith } from '../../../support/broker-config.ts'
 
 function overrides(settings: Record<string, string>) {
   return new Map(Object.entries(settings))
@@ -25,12 +19,12 @@ describe('a topic without overrides', () => {
   it('has Kafka’s defaults on a broker without settings', () => {
     for (const { name, internal, type } of topicConfigs.definitions) {
       if (internal) continue
-      const text = topicText(broker(), none, name)
+      const text = topicText(brokerWith(), none, name)
       expect(text, `${name} (${type})`).toBe(
-        topicText(broker(), overrides({ [name]: text ?? '' }), name),
+        topicText(brokerWith(), overrides({ [name]: text ?? '' }), name),
       )
     }
-    expect(resolveTopicConfig(broker(), none)).toMatchObject({
+    expect(resolveTopicConfig(brokerWith(), none)).toMatchObject({
       cleanupPolicy: { compact: false, delete: true },
       compressionType: 'producer',
       flushMessages: Number.MAX_SAFE_INTEGER,
@@ -60,14 +54,14 @@ describe('a topic without overrides', () => {
     [{ 'log.cleanup.policy': 'compact' }, { cleanupPolicy: { compact: true, delete: false } }],
     [{ 'min.insync.replicas': '2' }, { minInsyncReplicas: 2 }],
   ])('follows the broker’s %j', (settings, expected) => {
-    expect(resolveTopicConfig(broker(settings), none)).toMatchObject(expected)
+    expect(resolveTopicConfig(brokerWith(settings), none)).toMatchObject(expected)
   })
 })
 
 describe('a topic’s overrides', () => {
   it('win over the broker', () => {
     const topic = overrides({ 'retention.ms': '5', 'cleanup.policy': 'compact,delete' })
-    expect(resolveTopicConfig(broker({ 'log.retention.ms': '9' }), topic)).toMatchObject({
+    expect(resolveTopicConfig(brokerWith({ 'log.retention.ms': '9' }), topic)).toMatchObject({
       retentionMs: 5,
       cleanupPolicy: { compact: true, delete: true },
     })
@@ -75,15 +69,15 @@ describe('a topic’s overrides', () => {
 
   it('report 64-bit values without losing precision', () => {
     const topic = overrides({ 'retention.bytes': '9223372036854775807' })
-    expect(topicText(broker(), topic, 'retention.bytes')).toBe('9223372036854775807')
-    const server = broker({ 'log.retention.ms': '9007199254740993' })
+    expect(topicText(brokerWith(), topic, 'retention.bytes')).toBe('9223372036854775807')
+    const server = brokerWith({ 'log.retention.ms': '9007199254740993' })
     expect(topicText(server, none, 'retention.ms')).toBe('9007199254740993')
   })
 
   it.each([{ 'queue.enable': 'true' }, { 'queue.enable': 'false' }, { 'delivery.target': 'b' }])(
     'ignore the broker’s default of compaction in a topic with %j',
     (settings) => {
-      const server = broker({ 'log.cleanup.policy': 'compact,delete' })
+      const server = brokerWith({ 'log.cleanup.policy': 'compact,delete' })
       expect(resolveTopicConfig(server, overrides(settings)).cleanupPolicy).toEqual({
         compact: false,
         delete: true,
@@ -93,7 +87,7 @@ describe('a topic’s overrides', () => {
 
   it('may set an empty cleanup.policy', () => {
     const topic = overrides({ 'cleanup.policy': '' })
-    expect(resolveTopicConfig(broker(), topic).cleanupPolicy).toEqual({
+    expect(resolveTopicConfig(brokerWith(), topic).cleanupPolicy).toEqual({
       compact: false,
       delete: false,
     })
@@ -101,7 +95,7 @@ describe('a topic’s overrides', () => {
 
   it('may go below the minimum segment size with internal.segment.bytes, for tests', () => {
     const topic = overrides({ 'internal.segment.bytes': '500', 'segment.bytes': '2000000' })
-    expect(resolveTopicConfig(broker(), topic).segmentBytes).toBe(500)
+    expect(resolveTopicConfig(brokerWith(), topic).segmentBytes).toBe(500)
   })
 })
 
@@ -120,13 +114,13 @@ describe('validation', () => {
     [{ 'queue.enable': 'false', 'cleanup.policy': 'compact' }, 'remove queue.enable'],
     [{ 'queue.enable': 'true', 'cleanup.policy': 'compact,delete' }, 'needs cleanup.policy=delete'],
   ])('refuses %j', (settings, message) => {
-    expect(() => validateTopicOverrides(broker(), overrides(settings))).toThrow(message)
+    expect(() => validateTopicOverrides(brokerWith(), overrides(settings))).toThrow(message)
   })
 
   it('detects a conflict between a topic override and a broker default', () => {
-    const server = broker({ 'log.cleaner.max.compaction.lag.ms': '5' })
+    const server = brokerWith({ 'log.cleaner.max.compaction.lag.ms': '5' })
     const topic = overrides({ 'min.compaction.lag.ms': '9007199254740993' })
     expect(() => validateTopicOverrides(server, topic)).toThrow('(9007199254740993) >')
-    expect(() => validateTopicOverrides(broker(), topic)).not.toThrow()
+    expect(() => validateTopicOverrides(brokerWith(), topic)).not.toThrow()
   })
 })

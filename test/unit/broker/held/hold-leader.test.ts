@@ -10,7 +10,6 @@ import { HoldReplica, type HoldReplicaOptions } from '@samsa/broker/held/hold-re
 import type { Indexes } from '@samsa/broker/held/index-feed'
 import type { ReadOptions } from '@samsa/broker/log/partition-log'
 import type { AppendOnceRequest } from '@samsa/broker/partition-io/append-once'
-import { setBaseOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -26,11 +25,8 @@ const underWay = {
   offsets,
 }
 
-function batchAt(offset: number): Buffer {
-  const batch = encodeBatch([{ key: null, value: Buffer.from(`${offset}`) }])
-  setBaseOffset(batch, 0, offset)
-  return batch
-}
+const batchAt = (baseOffset: number) =>
+  encodeBatch([{ key: null, value: Buffer.from(`${baseOffset}`) }], { baseOffset })
 
 /** A leadership that begins with a part in flight. Its reads complete when the test says so. */
 function lead(indexes: HoldIndexes, commit?: Promise<null>) {

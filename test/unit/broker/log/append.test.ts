@@ -25,6 +25,7 @@ import {
   sequencedBatch,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+import { turns } from '../../../support/turns.ts'
 
 const client = { leaderEpoch: 5, origin: 'client' } as const
 const now = new FakeTime().now
@@ -120,7 +121,7 @@ describe('an append', () => {
     const flushed = log.flush()
     await reached.promise
     const { written } = log.append(batchOf(['b']), client)
-    for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve))
+    await turns(20)
     expect(log.logEndOffset).toBe(1)
     held.resolve()
     await Promise.all([flushed, written])

@@ -1,6 +1,5 @@
 // A follower of a compacted log may be truncated at an offset that no batch ends at.
 
-import { setBaseOffset } from '@samsa/proto/record/batch'
 import { expect, it } from 'vitest'
 import { batchOf, openLog, openManager, readAll } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
@@ -8,11 +7,7 @@ import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 const config = { segmentBytes: 1000 }
 const large = 'x'.repeat(900)
 
-function batchAt(offset: number, value: string): Buffer {
-  const batch = batchOf([value])
-  setBaseOffset(batch, 0, offset)
-  return batch
-}
+const batchAt = (baseOffset: number, value: string) => batchOf([value], { baseOffset })
 
 it.each([
   ['the first append begins a segment', [large, 'b']],

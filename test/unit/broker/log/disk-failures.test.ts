@@ -3,6 +3,7 @@
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import { describe, expect, it } from 'vitest'
+import { waitFor } from '../../../support/conformance/wait.ts'
 import {
   appendAll,
   batchOf,
@@ -202,7 +203,7 @@ describe('a disk that runs full during background maintenance', () => {
     await roomAgain(log, time)
     failing(disk, ({ path }) => path.includes('leader-epoch'), 'ENOSPC')
     time.advance(1000)
-    await until(() => events.messages('warn').includes('upkeep of a log failed'))
+    await until('the warning', () => events.messages('warn').includes('upkeep of a log failed'))
     expect(log.online).toBe(true)
     disk.onOperation = () => undefined
     await log.flush()
@@ -232,7 +233,7 @@ describe('a disk below its reserve', () => {
     disk.capacityBytes = disk.usedBytes + 9000
     time.advance(1500)
     await appendAll(log, [batchOf(['noticed after this'])])
-    await until(() => manager.full)
+    await until('a full disk', () => manager.full)
     expect(() => log.append(batchOf(['x']), client)).toThrow(/reserved/)
     expect(events.messages('error')).toEqual(['the disk is nearly full: writes are refused'])
     expect((await readAll(log)).length).toBe(2)
@@ -251,7 +252,7 @@ describe('a disk below its reserve', () => {
       return undefined
     }
     await appendAll(log, [batchOf(['looks now'])])
-    await until(() => checks === 1)
+    await until('the first check', () => checks === 1)
     expect(manager.full).toBe(false)
     // No time passes from here on.
     for (let index = 0; index < 20 && !manager.full; index++) {
@@ -299,12 +300,8 @@ async function roomAgain(log: PartitionLog, time: FakeTime): Promise<void> {
   }
 }
 
-async function until(condition: () => boolean): Promise<void> {
-  const deadline = Date.now() + 5000
-  while (!condition()) {
-    if (Date.now() > deadline) throw new Error('the condition never came true')
-    await new Promise((resolve) => setImmediate(resolve))
-  }
+function until(what: string, look: () => boolean): Promise<boolean> {
+  return waitFor(look, { what, timeoutMs: 5_000, everyMs: 1 })
 }
 
 it('a new topic has no records of a deleted one whose folder could not be renamed', async () => {

@@ -17,6 +17,7 @@ import {
   topicId,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+import { turns } from '../../../support/turns.ts'
 
 const client = { leaderEpoch: 0, origin: 'client' } as const
 
@@ -421,5 +422,5 @@ describe('describe', () => {
 
 /** Runs all pending operations of the in-memory disk. */
 async function settle(): Promise<void> {
-  for (let turn = 0; turn < 200; turn++) await new Promise((resolve) => setImmediate(resolve))
+  await turns(200)
 }

@@ -6,6 +6,7 @@ import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import { decodeRecords } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { describe, expect, it } from 'vitest'
+import { valuesIn } from '../../../support/batches.ts'
 import {
   appendAll,
   batchOf,
@@ -24,23 +25,19 @@ async function open(
 
 const whole = { maxBytes: 1 << 20, minOneBatch: true, abortedTransactions: false }
 
-function valuesOf(records: Buffer): string[] {
-  return [...decodeRecords(records)].map((record) => record.value?.toString() ?? '')
-}
-
 describe('a read', () => {
   it('begins with the batch that holds the offset', async () => {
     const { log } = await open()
     await appendAll(log, [batchOf(['a', 'b', 'c']), batchOf(['d'])])
     const { records, nextOffset } = await log.read({ ...whole, offset: 1, upTo: 4 })
-    expect(valuesOf(records)).toEqual(['a', 'b', 'c', 'd'])
+    expect(valuesIn(records)).toEqual(['a', 'b', 'c', 'd'])
     expect(nextOffset).toBe(4)
   })
 
   it('returns only whole batches below `upTo`', async () => {
     const { log } = await open()
     await appendAll(log, [batchOf(['a', 'b']), batchOf(['c', 'd'])])
-    expect(valuesOf((await log.read({ ...whole, offset: 0, upTo: 3 })).records)).toEqual(['a', 'b'])
+    expect(valuesIn((await log.read({ ...whole, offset: 0, upTo: 3 })).records)).toEqual(['a', 'b'])
     expect(await log.read({ ...whole, offset: 2, upTo: 3 })).toMatchObject({ nextOffset: 2 })
     expect((await log.read({ ...whole, offset: 3, upTo: 3 })).records.length).toBe(0)
   })
@@ -58,7 +55,7 @@ describe('a read', () => {
       [0, 1],
     ] as const) {
       const read = await log.read({ ...whole, offset: 1, upTo: 6, maxBytes })
-      expect([valuesOf(read.records).length, read.nextOffset]).toEqual([count, 1 + count])
+      expect([valuesIn(read.records).length, read.nextOffset]).toEqual([count, 1 + count])
     }
     const none = await log.read({
       ...whole,
@@ -131,7 +128,7 @@ describe('a read', () => {
       reads.map(async (offset) => {
         const { records } = await log.read({ ...whole, offset, upTo: 240, maxBytes: 1 })
         const batch = Math.floor(offset / 2)
-        expect(valuesOf(records)).toEqual([`${batch}-a`, `${batch}-b`])
+        expect(valuesIn(records)).toEqual([`${batch}-a`, `${batch}-b`])
       }),
     )
   })
@@ -149,7 +146,7 @@ describe('a read', () => {
       [40, 'b'],
       [90, 'c'],
     ])
-    expect(valuesOf((await log.read({ ...whole, offset: 41, upTo: 91 })).records)).toEqual(['c'])
+    expect(valuesIn((await log.read({ ...whole, offset: 41, upTo: 91 })).records)).toEqual(['c'])
   })
 
   it('returns a 3 MB batch whole, even with a small maxBytes', async () => {

@@ -17,6 +17,7 @@ import {
   readAll,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+import { turns } from '../../../support/turns.ts'
 
 const hourMs = 3_600_000
 
@@ -51,7 +52,7 @@ async function retain({ time }: Fixture): Promise<void> {
 
 /** Lets background work end: each operation of the disk takes one turn of the event loop. */
 async function settle(): Promise<void> {
-  for (let turn = 0; turn < 200; turn++) await new Promise((resolve) => setImmediate(resolve))
+  await turns(200)
 }
 
 function segmentsOf({ disk }: Fixture): number[] {

@@ -7,8 +7,8 @@ import { ClientAppends } from '@samsa/broker/partition-io/client-appends'
 import type { Leading } from '@samsa/broker/replica/leading'
 import type { Partition } from '@samsa/broker/replica/partition'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { decodeRecords } from '@samsa/proto/record/records'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { valuesIn } from '../../../support/batches.ts'
 import { openLog, openManager, readFrom } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 
@@ -63,7 +63,7 @@ function write(
 }
 
 const valuesOf = (records: Buffer | null) =>
-  records === null ? null : Array.from(decodeRecords(records), ({ value }) => String(value))
+  records === null ? null : valuesIn(records).map(String)
 
 async function all(): Promise<string[] | null> {
   return valuesOf((await readFrom(log, 0, 1_000_000)).records)

@@ -1,16 +1,11 @@
 // A followed partition on a real log: which batches it accepts after an append has failed.
 
-import { setBaseOffset, setLeaderEpoch } from '@samsa/proto/record/batch'
 import { expect, it } from 'vitest'
 import { batchOf } from '../../../support/disk/log-fixture.ts'
 import { imageWith, LoneBroker, quiet } from '../../../support/replica/lone-broker.ts'
 
-function batchAt(offset: number): Buffer {
-  const batch = batchOf([`record ${offset}`])
-  setBaseOffset(batch, 0, offset)
-  setLeaderEpoch(batch, 0, 0)
-  return batch
-}
+const batchAt = (baseOffset: number) =>
+  batchOf([`record ${baseOffset}`], { baseOffset, leaderEpoch: 0 })
 
 it('ignores batches sent after a refused one, and requests that one again', async () => {
   const broker = await LoneBroker.open()

@@ -21,6 +21,7 @@ import { waitFor } from '../../../../support/conformance/wait.ts'
 import { CompactedHistory } from '../../../../support/disk/compacted-history.ts'
 import { suiteSettings } from '../../../../support/disk/encryption.ts'
 import { KafkaClient } from '../../../../support/kafka-client.ts'
+import { createTopic } from '../../../../support/topics.ts'
 
 const topic = 'compacted'
 const batchesPerRound = 90
@@ -78,7 +79,7 @@ async function startNode(): Promise<{ node: SamsaProcess; client: KafkaClient }>
   return { node, client: await KafkaClient.connect({ port }) }
 }
 
-async function createTopic(client: KafkaClient): Promise<void> {
+async function createCompacted(client: KafkaClient): Promise<void> {
   const configs = {
     'cleanup.policy': 'compact',
     'segment.bytes': '1048576',
@@ -86,20 +87,7 @@ async function createTopic(client: KafkaClient): Promise<void> {
     'delete.retention.ms': '200',
     'file.delete.delay.ms': '300',
   }
-  const { topics } = await client.send('createTopics', 4, {
-    topics: [
-      {
-        name: topic,
-        numPartitions: 1,
-        replicationFactor: 1,
-        assignments: [],
-        configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
-      },
-    ],
-    timeoutMs: 10_000,
-    validateOnly: false,
-  })
-  expect(topics[0]?.errorCode).toBe(0)
+  await createTopic(client, topic, { configs })
 }
 
 const logsDir = () => join(dataDir, 'logs')
@@ -163,7 +151,7 @@ const activeBase = () =>
 
 it('loses nothing to kill -9 at ten moments of a cleaning', async () => {
   let { node, client } = await startNode()
-  await createTopic(client)
+  await createCompacted(client)
   // The broker makes the folder after the controller has answered.
   await waitFor(() => existsSync(partitionDir()), { what: 'the log', timeoutMs: 10_000 })
   for (const moment of moments) {

@@ -10,10 +10,7 @@ import {
 } from '../../../../support/disk/compacted-log.ts'
 import { appendAll, openManager } from '../../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../../support/disk/memory-disk.ts'
-
-async function turns(count: number): Promise<void> {
-  for (let turn = 0; turn < count; turn++) await new Promise(setImmediate)
-}
+import { turns } from '../../../../support/turns.ts'
 
 it('copies an index that is renamed while the move looks for it', async () => {
   const disk = new MemoryDisk()

@@ -18,6 +18,7 @@ import {
   sequencedBatch,
 } from '../../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../../support/disk/memory-disk.ts'
+import { turns } from '../../../../support/turns.ts'
 
 const logDirs = ['/a', '/b', '/c']
 const config = { segmentBytes: 700, indexIntervalBytes: 100 }
@@ -132,7 +133,7 @@ describe('a replica that moves', () => {
     const flushed = log.flush()
     await manager.moveTo('events', 0, '/b')
     await isPrepared.promise
-    for (let turn = 0; turn < 50; turn++) await new Promise(setImmediate)
+    await turns(50)
     await fill(log, 1, 5)
     hold.resolve()
     await flushed
@@ -321,7 +322,7 @@ describe('a move', () => {
     await vi.waitFor(() => expect(tries).toBe(1))
     for (let second = 0; second < 600; second++) {
       time.advance(1000)
-      for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate)
+      await turns(10)
     }
     expect(tries).toBeGreaterThan(2)
     expect(tries).toBeLessThan(10)
