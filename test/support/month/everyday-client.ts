@@ -18,6 +18,10 @@ import { waitFor } from '../conformance/wait.ts'
 export interface Entry {
   readonly topic: string
   readonly partition: number
+  /**
+   * NaN if the client does not know it: librdkafka takes the acknowledgement of a later batch as
+   * that of an earlier one whose outcome was unknown.
+   */
   readonly offset: number
   /** `NAME number`. */
   readonly text: string

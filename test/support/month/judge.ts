@@ -2,7 +2,7 @@
 // client has read all records.
 
 import type { ReadRecord } from '../conformance/records.ts'
-import type { EverydayClient } from './everyday-client.ts'
+import type { Entry, EverydayClient } from './everyday-client.ts'
 
 /** The number of keys per writer: record n has key n modulo this number. */
 const keysOfCompacted = 7
@@ -14,10 +14,14 @@ export function faultsOfPlain(
   writer: EverydayClient,
 ): string[] {
   const texts = new Map(log.map((one) => [placeOf(one), one.value.toString()]))
+  const isThere = (entry: Entry) =>
+    Number.isNaN(entry.offset)
+      ? log.some((one) => one.partition === entry.partition && one.value.toString() === entry.text)
+      : texts.get(placeOf(entry)) === entry.text
   return [
     ...givenUp(topic, writer),
     ...writer.acknowledged
-      .filter((one) => one.topic === topic && texts.get(placeOf(one)) !== one.text)
+      .filter((one) => one.topic === topic && !isThere(one))
       .map((one) => `'${one.text}' was acknowledged at ${placeOf(one)} and is not there`),
     ...faultsOfOrder(log, writer),
   ]
