@@ -158,6 +158,8 @@ describe('length-prefixed bytes', () => {
   })
 
   it('are refused with an impossible header count', () => {
-    expect(() => readAll('length-prefixed', 'plain text', { headers: true })).toThrow('headers')
+    expect(() => readAll('length-prefixed', 'plain text', { headers: true })).toThrow(
+      'header count',
+    )
   })
 })

@@ -36,7 +36,7 @@ it('finds the loss of the newest record in either partition', () => {
 
 it('requires a record acknowledged without an offset to be somewhere in its partition', () => {
   const entry = { topic: 'orders', partition: 1, offset: Number.NaN, text: 'java 0' }
-  const client = { ...writer, acknowledged: [entry] } as unknown as EverydayClient
+  const client = { name: 'java', acknowledged: [entry], givenUp: [] } as unknown as EverydayClient
   const logOf = (partition: number) => [
     { partition, offset: 5, key: '', value: Buffer.from(entry.text) },
   ]
