@@ -122,7 +122,7 @@ function entryOf(
   return { ...facts, dueMs: dueMs(delay, appendedMs), name, kind: isCancel ? 'cancel' : 'record' }
 }
 
-/** Prefix that separates the names of half messages from those of delayed records. */
+/** Stored indexes have this prefix in the names of half messages. A delay id may have it, too. */
 const halfNames = Buffer.from('half message ')
 
 /** Long enough to rule out collisions, even between deliberately chosen names. */

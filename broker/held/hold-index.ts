@@ -24,7 +24,10 @@ export interface ListedRecord extends HeldRecord {
 
 export interface HeldEntry extends DueRecord {
   readonly location: Location | null
-  /** A digest of x-delay-id, or of the id of a half message. */
+  /**
+   * A digest of x-delay-id, or of the id of a half message. One of each may be equal, so a look-up
+   * by name must also say which it means.
+   */
   readonly name: Buffer | null
   /** A cancel, commit or rollback applies to records with the same name, and is never delivered. */
   readonly kind: 'record' | 'cancel' | 'half' | 'commit' | 'rollback'
@@ -229,7 +232,7 @@ export class HoldIndex {
     const isHalf = kind === 'half' || kind === 'rollback'
     if (name !== null) {
       // A half message can always be removed: only its question can be in flight.
-      const which = isHalf ? 'asked is not null' : 'due >= 0'
+      const which = isHalf ? 'asked is not null' : 'asked is null and due >= 0'
       if (this.watcher !== null) {
         const rows = this.#all(`select offset from held where name = ? and ${which}`, name)
         for (const row of rows) this.watcher.onRemoved(Number(row['offset']), entry)
@@ -387,12 +390,16 @@ export class HoldIndex {
     return located
   }
 
-  /** Lists records being delivered, then waiting ones, by due time; `name` filters if not null. */
+  /**
+   * Lists records being delivered, then waiting ones, by due time. With a `name`, lists only the
+   * delayed records that have it.
+   */
   list(name: Buffer | null, limit: number): ListedRecord[] {
     const named = name === null ? '' : 'and name = ?'
     const values = name === null ? [limit] : [name, limit]
-    // Four queries, so that each can use an index for its order.
-    const found = ['asked is null', 'asked is not null'].flatMap((which) => [
+    const kinds = name === null ? ['asked is null', 'asked is not null'] : ['asked is null']
+    // Separate queries, so that each can use an index for its order.
+    const found = kinds.flatMap((which) => [
       ...this.#all(
         `select * from held where due < 0 and ${which} ${named} order by due desc, offset limit ?`,
         ...values,

@@ -4,7 +4,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { fold } from '@samsa/broker/held/fold'
+import { fold, nameDigest } from '@samsa/broker/held/fold'
 import { HoldIndex } from '@samsa/broker/held/hold-index'
 import { HoldIndexes } from '@samsa/broker/held/hold-indexes'
 import { dueAsBefore, journalBatch, type Part } from '@samsa/broker/held/journal'
@@ -196,6 +196,19 @@ describe('the index of a hold log', () => {
     expect(due(9_999)).toEqual([])
     journal(part([]))
     expect(index).toMatchObject({ pending: 0, firstOffset: null })
+  })
+
+  it('keeps the ids of half messages apart from those of delayed records', () => {
+    const id = 'half message a'
+    add([{ 'x-half-id': 'a' }, { 'x-delay-cancel': 1, 'x-delay-id': id }])
+    add([{ 'x-delay-ms': 5, 'x-delay-id': id }])
+    expect([index.pending, index.cancelled]).toEqual([2, 0])
+    expect(index.list(nameDigest(id), 9)).toMatchObject([{ offset: 2 }])
+    add([{ 'x-half-commit': 'a' }, { 'x-half-id': 'a' }, { 'x-half-rollback': 'a' }])
+    expect(due(9_999)).toEqual([
+      [0, 0],
+      [2, 1_005],
+    ])
   })
 
   it('forgets records below the log start offset', () => {
