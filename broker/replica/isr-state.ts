@@ -101,16 +101,15 @@ export class IsrState {
   }
 
   answered(nowMs: number, proposal: IsrProposal, error: KafkaErrorName): void {
+    // Also if the change is settled: the metadata of a refusal may arrive before its answer.
+    if (error === 'INELIGIBLE_REPLICA') this.#backoffUntilMs = nowMs + refusedBackoffMs
     const pending = this.#pending
     if (pending?.proposal !== proposal) return
     switch (error) {
-      case 'OPERATION_NOT_ATTEMPTED':
       case 'INELIGIBLE_REPLICA':
-        // The change was not made, nor by an earlier attempt: that would have raised the partition
-        // epoch, which the controller checks first. An attempt that timed out and reaches the
-        // controller only later, when the replica is eligible again, is not accounted for.
+        // No attempt made the change: that would have raised the partition epoch, which the
+        // controller checks first. Nor will one that arrives late: the refusal has raised it.
         this.#settle(this.#committed)
-        this.#backoffUntilMs = nowMs + refusedBackoffMs
         break
       case 'NONE':
       case 'INVALID_UPDATE_VERSION':

@@ -1,6 +1,7 @@
 // Decides AlterPartition: a leader changes the ISR of its partitions (KIP-497). Each member has the
 // broker epoch in which it caught up, so that a broker restarted since does not count as in sync
 // (KIP-903). Same order of checks and same errors as Kafka; each partition has its own result.
+// Unlike in Kafka, INELIGIBLE_REPLICA raises the partition epoch, which makes the refusal final.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { checkedEpoch } from '../broker-epoch.ts'
@@ -41,6 +42,12 @@ export function alterPartition(
     const problem = altered.has(partition)
       ? { error: 'INVALID_REQUEST' as const, message: 'Duplicate partition.' }
       : problemOf(image, request, item, partition)
+    if (problem?.error === 'INELIGIBLE_REPLICA') {
+      // The leader now stops waiting for the replicas that it wanted to add. An earlier attempt may
+      // still arrive when they are eligible again, but lagging. An empty change outdates it.
+      records.push({ type: 'partitionChange', topicId, partitionId: partitionIndex })
+      altered.add(partition)
+    }
     if (problem !== null) return result(problem.error, problem.message)
     altered.add(partition)
     const surroundings = surroundingsOf(image, topic, topicDefaults)

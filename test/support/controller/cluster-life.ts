@@ -245,7 +245,8 @@ export class ClusterLife {
       recovering: partition.recovering && picks.oneIn(2),
     }
     const request = { brokerId: leader, brokerEpoch: epochs(leader), partitions: [item] }
-    return { ...alterPartition(image, request, context), caughtUp: isr }
+    const { records, response } = alterPartition(image, request, context)
+    return response[0]?.error === 'INELIGIBLE_REPLICA' ? { records } : { records, caughtUp: isr }
   }
 
   #elect(picks: Picks): Asked {

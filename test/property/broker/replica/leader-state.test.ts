@@ -132,8 +132,7 @@ class Life {
   #control(taken: Step): void {
     if (taken.type === 'answer' && this.#proposal !== null) {
       const error = errors[Math.floor(taken.share * (errors.length - 1))] ?? 'NONE'
-      const isRefusal = error === 'INELIGIBLE_REPLICA' || error === 'OPERATION_NOT_ATTEMPTED'
-      if (isRefusal) this.#refused = this.#proposal
+      if (error === 'INELIGIBLE_REPLICA') this.#refused = this.#proposal
       this.state.answered(this.#nowMs, this.#proposal, error)
     } else if (taken.type === 'commit') {
       const proposal = this.#proposal

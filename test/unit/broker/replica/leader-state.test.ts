@@ -279,6 +279,14 @@ describe('an AlterPartition response', () => {
     expect(state.propose(1_000)).not.toBeNull()
   })
 
+  it('that refuses the member delays further changes even if the metadata came first', () => {
+    const { state, proposal } = pending()
+    state.updated(5, partition({ isr: [1], partitionEpoch: 11 }))
+    state.answered(10, proposal, 'INELIGIBLE_REPLICA')
+    expect(state.propose(11)).toBeNull()
+    expect(state.propose(1_000)).toMatchObject({ partitionEpoch: 11 })
+  })
+
   it('with an unknown outcome keeps the change pending, and retries it unchanged', () => {
     const { state, proposal } = pending()
     state.answered(10, proposal, 'REQUEST_TIMED_OUT')
@@ -306,7 +314,7 @@ describe('an AlterPartition response', () => {
     state.updated(0, partition({ isr: [1, 3], partitionEpoch: 11 }))
     const next = state.propose(0)
     expect(next?.newIsr).toEqual(members(1, 3, 2))
-    state.answered(10, proposal, 'OPERATION_NOT_ATTEMPTED')
+    state.answered(10, proposal, 'INELIGIBLE_REPLICA')
     expect(state.pendingProposal).toBe(next)
   })
 })

@@ -110,6 +110,12 @@ describe('a replica may not join the ISR', () => {
     expect(alter(gone, { isr }).error).toBe('INELIGIBLE_REPLICA')
   })
 
+  it('and the refusal changes only the partition epoch', () => {
+    const before = fence(led, 3)
+    const { image } = alter(before, { isr })
+    expect(partition(image)).toEqual({ ...partition(before), partitionEpoch: 10 })
+  })
+
   it('while its log directory is lost', () => {
     const draft = new MetadataDraft(led)
     const directories = [...partition(led).directories.slice(0, 2), lostDirectoryId]
