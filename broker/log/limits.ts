@@ -76,11 +76,6 @@ export const producerKeptMsMin = 300_000
 export const producersCountedForMs = 1000
 
 /**
- * Per log: producers whose first batch was refused once, in case an earlier one is still to come.
- */
-export const firstBatchesMax = 1000
-
-/**
  * Logs opened or recovered at the same time at start: enough for the thread pool's four threads.
  */
 export const openLogsAtOnce = 8

@@ -179,7 +179,6 @@ export class LogAppender implements WriteHost {
   requireRoomFor(id: number): void {
     if (id === noProducerId || this.#state.producers.isCounted(id)) return
     if (this.#environment.admitProducer()) return
-    this.#state.producers.onRefusedUnchecked(id)
     // All clients retry this error, and in order.
     throw new BrokerError(
       'NOT_ENOUGH_REPLICAS',

@@ -59,13 +59,13 @@ export class ProducerState {
   /** One past the last offset that was applied. */
   endOffset = 0
 
-  /** Each guard counts as a producer: it outlasts a failed verification. */
+  /** Each guard and each refused first batch counts as a producer: they outlast their requests. */
   get producerCount(): number {
-    return this.#producers.size + this.#guards.size
+    return this.#producers.size + this.#guards.size + this.#firstBatches.size
   }
 
   isCounted(id: number): boolean {
-    return this.#producers.has(id) || this.#guards.has(id)
+    return this.#producers.has(id) || this.#guards.has(id) || this.#firstBatches.has(id)
   }
 
   entries(): Iterable<ProducerEntry> {
@@ -274,6 +274,7 @@ export class ProducerState {
   /** Removes producers that have written nothing for this long and have no open transaction. */
   expire(nowMs: number, expirationMs: number): void {
     this.#guards.expire(nowMs, expirationMs)
+    this.#firstBatches.expire(nowMs)
     for (const [id, entry] of this.#producers) {
       if (isExpired(entry, nowMs, expirationMs)) this.#producers.delete(id)
     }
@@ -290,11 +291,6 @@ export class ProducerState {
       const isOld = entry.lastTimestamp >= 0 && entry.lastTimestamp <= nowMs - expirationMs
       if (isOld && isExpired(entry, nowMs, producerKeptMsMin)) this.#producers.delete(id)
     }
-  }
-
-  /** Call when a new producer's batch is refused unchecked, so that no later one overtakes it. */
-  onRefusedUnchecked(id: number): void {
-    this.#firstBatches.forget(id)
   }
 
   /** Replaces the state by that of a snapshot. */

@@ -108,18 +108,31 @@ it('loads all producers at start-up, even beyond the limit', async () => {
   expect(() => write(one, 4)).toThrow(refusal)
 })
 
-it('lets no batch overtake a refused one while free memory fluctuates', async () => {
+it('keeps the memory of a producer whose first batch was refused for its sequence', async () => {
   const time = new FakeTime()
   const { one, other } = await open(100, { time })
   for (let id = 0; id < 99; id++) write(other, id)
   time.advance(1_000)
-  // Refused once as a first batch with a sequence gap; the next recount frees its memory.
-  expect(() => write(one, 1, 1)).toThrow(refusal)
-  expect(() => write(one, 1, 0)).toThrow(refusal)
-  time.advance(1_000)
+  // Refused once as a first batch with a sequence gap; the producer keeps the last of the memory.
   expect(() => write(one, 1, 1)).toThrow(refusal)
   time.advance(1_000)
+  expect(() => write(one, 2, 0)).toThrow(refusal)
+  time.advance(1_000)
+  expect(() => write(one, 2, 1)).toThrow(refusal)
   expect([write(one, 1, 0).baseOffset, write(one, 1, 1).baseOffset]).toEqual([0, 1])
+})
+
+it('at the limit, forgets first batches that no client resends, keeping batch order', async () => {
+  const time = new FakeTime()
+  const { one } = await open(2, { time })
+  for (const id of [1, 2]) expect(() => write(one, id, 7)).toThrow(refusal)
+  time.advance(1_000)
+  expect(() => write(one, 3, 0)).toThrow(refusal)
+  time.advance(producerKeptMsMin)
+  expect(() => write(one, 3, 0)).toThrow(refusal)
+  time.advance(1_000)
+  expect(() => write(one, 3, 1)).toThrow(refusal)
+  expect([write(one, 3, 0).baseOffset, write(one, 3, 1).baseOffset]).toEqual([0, 1])
 })
 
 it('at the limit, evicts idle producers with old records, as on a new replica', async () => {

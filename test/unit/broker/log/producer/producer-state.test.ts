@@ -102,13 +102,15 @@ describe('sequences', () => {
     log.send({ producerId, sequence: 8 })
   })
 
-  it('of at most 1,000 unknown producers are tracked, and the oldest is forgotten first', () => {
+  it('keep their order however many first batches are pending', () => {
     const log = new Appender()
-    const send = (id: number) => log.send({ producerId: id, sequence: 1 })
-    for (let id = 0; id < 1_000; id++) expect(() => send(id)).toThrow(sentBack)
-    expect(send(1_000)).toMatchObject({ baseOffset: 0 })
-    expect(() => send(0)).toThrow(sentBack)
-    expect(send(1)).toMatchObject({ baseOffset: 1 })
+    const ids = Array.from({ length: 3_000 }, (_, id) => id)
+    for (const id of ids) expect(() => log.send({ producerId: id, sequence: 1 })).toThrow(sentBack)
+    for (const id of ids) {
+      log.send({ producerId: id, sequence: 0 })
+      log.send({ producerId: id, sequence: 1 })
+    }
+    expect(log.next).toBe(6_000)
   })
 
   it('of 3,000 unknown producers all get through when resent', () => {
