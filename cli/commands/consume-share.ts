@@ -6,7 +6,7 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { formatCount } from '@samsa/kafka-client/counted'
 import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
 import type { SharedRecord } from '@samsa/kafka-client/share-records'
-import { setInterval } from '@samsa/proto/timers'
+import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import type { RecordPrinter } from '../format/record-printer.ts'
 import type { NextLimits, Source } from './consume-run.ts'
@@ -32,15 +32,17 @@ const answers: Readonly<Record<string, Exclude<Ack, 'ask'>>> = {
   x: 'reject',
   reject: 'reject',
 }
-/** How often locks are renewed; by default, the shortest lock that brokers allow is 15 s. */
-const renewEveryMs = 5_000
+/** The shortest lock that a broker can be configured for; assumed until it tells the duration. */
+const lockMsMin = 1_000
+/** Even long locks are renewed this often, because the group's duration may be lowered. */
+const renewEveryMsMax = 5_000
 
 export class ShareSource implements Source {
   readonly #consumer: ShareConsumer
   readonly #options: ShareSourceOptions
   /** Records whose locks are renewed periodically. */
   #held: SharedRecord[] = []
-  readonly #renewing: NodeJS.Timeout
+  #renewing: NodeJS.Timeout
   #answers: Answers | undefined
 
   constructor(cluster: Cluster, options: ShareSourceOptions) {
@@ -57,8 +59,17 @@ export class ShareSource implements Source {
       },
       onRetrying: say,
     })
-    // Errors go to onRefused.
-    this.#renewing = setInterval(() => void this.#consumer.renew(this.#held), renewEveryMs)
+    this.#renewing = this.#renewLater()
+  }
+
+  #renewLater(): NodeJS.Timeout {
+    const lockMs = Math.max(this.#consumer.lockMs, lockMsMin)
+    const renew = () => {
+      // Errors go to onRefused.
+      void this.#consumer.renew(this.#held)
+      this.#renewing = this.#renewLater()
+    }
+    return setTimeout(renew, Math.min(lockMs / 3, renewEveryMsMax))
   }
 
   /** True once the user's input has ended. */
@@ -99,7 +110,7 @@ export class ShareSource implements Source {
   }
 
   async close(): Promise<void> {
-    clearInterval(this.#renewing)
+    clearTimeout(this.#renewing)
     this.#answers?.close()
     await this.#consumer.close()
   }
