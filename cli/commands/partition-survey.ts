@@ -17,11 +17,19 @@ export interface Survey {
   readonly partitions: readonly PlanPartition[]
 }
 
+/** Fails if a partition's size is unknown because its brokers are up, but cannot be reached. */
 export async function survey(cluster: Cluster): Promise<Survey> {
   const { brokers } = await describeCluster(cluster)
   const partitions = await describePartitions(cluster, null)
   const up = brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
   const sizes = await replicaSizes(cluster, up)
+  for (const { topic, index, replicas } of partitions) {
+    const asked = replicas.filter((id) => up.includes(id))
+    if (asked.length === 0 || asked.some((id) => sizes.has(id))) continue
+    throw new CommandError(
+      `the size of ${topic}-${index} is unknown: broker ${asked.join(', ')} cannot be reached`,
+    )
+  }
   return { brokers, partitions: partitions.map((partition) => planned(partition, sizes)) }
 }
 
