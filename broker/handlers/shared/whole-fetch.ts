@@ -95,7 +95,13 @@ function* begin(
   if (typeof kept === 'string') return { ...nothing, session: new FetchSession(), error: kept }
   const { session, epoch } = kept
   const isOvertaken = () => kept.epoch !== epoch
-  yield* session.update(request)
+  for (const _ of session.update(request)) {
+    yield
+    // The later request was authorized for the topics that it found, and would read any added now.
+    if (isOvertaken()) {
+      return { ...nothing, session: new FetchSession(), error: 'INVALID_FETCH_SESSION_EPOCH' }
+    }
+  }
   const isKept = fetchSessions.resized(kept, clock.monotonicMs())
   return { ...nothing, session, kept: isKept ? kept : null, isOvertaken }
 }
