@@ -5,49 +5,68 @@ import type { AccessControlEntry } from '@samsa/controller/image'
 import { plainAddress } from '../address.ts'
 import { patternTypes, wildcard } from './acl.ts'
 
+/** The entries of one resource type. */
+interface OfType {
+  readonly all: AccessControlEntry[]
+  /** By name. */
+  readonly literal: Map<string, AccessControlEntry[]>
+  readonly prefixed: Map<string, AccessControlEntry[]>
+  /** The distinct lengths of the prefixes. */
+  readonly prefixLengths: number[]
+}
+
+type Entries = readonly AccessControlEntry[]
+
+const none: Entries = []
+
 export class AclIndex {
-  /** By type and name. */
-  readonly #literal = new Map<string, AccessControlEntry[]>()
-  readonly #prefixed = new Map<string, AccessControlEntry[]>()
-  readonly #byType = new Map<number, AccessControlEntry[]>()
-  /** By type: the distinct lengths of the prefixes. */
-  readonly #prefixLengths = new Map<number, number[]>()
+  readonly #byType = new Map<number, OfType>()
 
   constructor(entries: Iterable<AccessControlEntry>) {
-    for (const made of entries) {
-      const entry = { ...made, host: plainAddress(made.host) }
-      const { resourceType, resourceName, patternType } = entry
-      const isPrefix = patternType === patternTypes.PREFIXED
-      const map = isPrefix ? this.#prefixed : this.#literal
-      add(map, keyOf(resourceType, resourceName), entry)
-      add(this.#byType, resourceType, entry)
-      if (!isPrefix) continue
-      const lengths = this.#prefixLengths.get(resourceType) ?? []
-      if (!lengths.includes(resourceName.length)) lengths.push(resourceName.length)
-      this.#prefixLengths.set(resourceType, lengths)
-    }
+    for (const made of entries) this.#add({ ...made, host: plainAddress(made.host) })
   }
 
-  /** All entries that match a resource: by name, by prefix, and by wildcard. */
-  *about(resourceType: number, name: string): Generator<AccessControlEntry> {
-    yield* this.#literal.get(keyOf(resourceType, name)) ?? []
-    if (name !== wildcard) yield* this.#literal.get(keyOf(resourceType, wildcard)) ?? []
-    for (const length of this.#prefixLengths.get(resourceType) ?? []) {
-      if (length > name.length) continue
-      yield* this.#prefixed.get(keyOf(resourceType, name.slice(0, length))) ?? []
+  #add(entry: AccessControlEntry): void {
+    const { resourceType, resourceName: name, patternType } = entry
+    let ofType = this.#byType.get(resourceType)
+    if (ofType === undefined) {
+      ofType = { all: [], literal: new Map(), prefixed: new Map(), prefixLengths: [] }
+      this.#byType.set(resourceType, ofType)
     }
+    const { all, literal, prefixed, prefixLengths } = ofType
+    const isPrefix = patternType === patternTypes.PREFIXED
+    all.push(entry)
+    add(isPrefix ? prefixed : literal, name, entry)
+    if (isPrefix && !prefixLengths.includes(name.length)) prefixLengths.push(name.length)
   }
 
-  ofType(resourceType: number): readonly AccessControlEntry[] {
-    return this.#byType.get(resourceType) ?? []
+  /**
+   * All entries that match a resource: by name, by wildcard, and by prefix. Runs for each Produce
+   * and Fetch, so it makes a new list only if several patterns match.
+   */
+  about(resourceType: number, name: string): Entries {
+    const ofType = this.#byType.get(resourceType)
+    if (ofType === undefined) return none
+    const { literal, prefixed, prefixLengths } = ofType
+    let found = literal.get(name) ?? none
+    if (name !== wildcard) found = joined(found, literal.get(wildcard))
+    for (const length of prefixLengths) {
+      if (length <= name.length) found = joined(found, prefixed.get(name.slice(0, length)))
+    }
+    return found
+  }
+
+  ofType(resourceType: number): Entries {
+    return this.#byType.get(resourceType)?.all ?? none
   }
 }
 
-function keyOf(resourceType: number, name: string): string {
-  return `${resourceType} ${name}`
+function joined(found: Entries, more: Entries | undefined): Entries {
+  if (more === undefined) return found
+  return found.length === 0 ? more : found.concat(more)
 }
 
-function add<K>(map: Map<K, AccessControlEntry[]>, key: K, entry: AccessControlEntry): void {
+function add(map: Map<string, AccessControlEntry[]>, key: string, entry: AccessControlEntry): void {
   const known = map.get(key)
   if (known === undefined) map.set(key, [entry])
   else known.push(entry)
