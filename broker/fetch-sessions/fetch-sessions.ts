@@ -2,7 +2,7 @@
 // randomness are passed in. A session belongs to its principal; the rights to its partitions are
 // checked for each request.
 
-import type { FetchSession } from './fetch-session.ts'
+import type { FetchedTopic, FetchSession } from './fetch-session.ts'
 import { sessionPartitionsMax, sessionSafeMs } from './limits.ts'
 
 export interface FetchSessionsOptions {
@@ -70,6 +70,11 @@ export class FetchSessions {
   /** Number of partitions in a session; 0 if it does not exist. */
   sizeOf(sessionId: number): number {
     return this.#entries.get(sessionId)?.session.size ?? 0
+  }
+
+  /** The topics of a session; none if it does not exist. */
+  topicsOf(sessionId: number): Iterable<FetchedTopic> {
+    return this.#entries.get(sessionId)?.session.topics ?? []
   }
 
   /** The session of a request, with its epoch incremented; or the error. */

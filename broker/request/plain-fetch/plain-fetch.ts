@@ -1,7 +1,9 @@
-// The fast path for common Fetch requests: few partitions, fetch.min.bytes of 1, no authorizer and
-// no quotas. Takes the same steps as handlers/fetch.ts without a promise for each. Anything unusual
-// that turns up on the way is left to the general path.
+// The fast path for common Fetch requests: few partitions, all of which the client may read
+// (plain-rights.ts), fetch.min.bytes of 1, and no quotas. Takes the same steps as handlers/fetch.ts
+// without a promise for each. Anything unusual that turns up on the way is left to the general
+// path.
 
+import type { TopicImage } from '@samsa/controller/image'
 import { apis } from '@samsa/proto/kafka/apis'
 import { requestHeader, requestHeaderVersion } from '@samsa/proto/kafka/headers'
 import { DecodeError } from '@samsa/proto/wire/errors'
@@ -26,6 +28,7 @@ import type { Services } from '../../services.ts'
 import { atOnce } from '../../time-slices.ts'
 import type { RequestObserver } from '../dispatcher.ts'
 import { type AnsweredRequest, bytesOf, encodeResponse } from '../encode-response.ts'
+import { isPlainlyAllowed } from '../plain-rights.ts'
 import { ConnectionRequestContext } from '../request-context.ts'
 
 /** Partitions of the request and its session: some 20 microseconds of work. */
@@ -41,6 +44,8 @@ export interface PlainFetchOptions {
   readonly pool: ChunkPool
   readonly observer: RequestObserver
 }
+
+type AskedTopic = RequestOf<'fetch'>['topics'][number]
 
 /** A decoded request. */
 interface Asked {
@@ -89,12 +94,13 @@ function plainRequest({ frame, connection }: IncomingRequest, services: Services
   const { length } = frame
   if (length < fixedHeaderBytes || length > frameBytesMax) return null
   if (frame.readInt16BE(0) !== apis.fetch.key) return null
-  if (services.authorizer() !== null || services.quotas.enforced) return null
+  if (services.quotas.enforced) return null
   const { logIn } = services
   const isLogIn = logIn.sessionOf(connection)?.takesRawTokens === true
   if (isLogIn || !logIn.isOpen(connection)) return null
   const asked = decoded(frame)
-  return asked !== null && isPlain(asked, services) ? asked : null
+  if (asked === null || !isPlain(asked, services)) return null
+  return services.authorizer() === null || mayReadAll(asked, connection, services) ? asked : null
 }
 
 /** Null for an invalid request, too: the general path reports the error. */
@@ -116,15 +122,42 @@ function decoded(frame: Buffer): Asked | null {
 function isPlain({ request, apiVersion }: Asked, services: Services): boolean {
   const { topics, forgottenTopicsData, minBytes, maxBytes, sessionId } = request
   let count = services.fetchSessions.sizeOf(sessionId) + forgottenTopicsData.length
-  const { topicsById, topicsByName } = services.metadata()
-  for (const { topic, topicId, partitions } of topics) {
-    count += partitions.length
+  for (const topic of topics) {
+    count += topic.partitions.length
     // An unknown topic may be new, and is waited for on the general path.
-    if (!(apiVersion >= topicIdsSince ? topicsById.has(topicId) : topicsByName.has(topic))) {
-      return false
-    }
+    if (imageOf(topic, apiVersion, services) === undefined) return false
   }
   return minBytes === 1 && maxBytes >= 1 && count <= partitionsMax
+}
+
+/**
+ * Checks the topics of the request and of its session, before the request changes the session. As
+ * on the general path, the decision holds while the fetch waits.
+ */
+function mayReadAll(
+  { request, apiVersion }: Asked,
+  connection: Connection,
+  services: Services,
+): boolean {
+  // A fetch as a replica needs another right.
+  if (request.replicaId >= 0 || request.replicaState.replicaId >= 0) return false
+  const mayRead = (topic: AskedTopic) => {
+    const image = imageOf(topic, apiVersion, services)
+    return image !== undefined && isPlainlyAllowed(services, connection, 'READ', image.name)
+  }
+  for (const { asked } of services.fetchSessions.topicsOf(request.sessionId)) {
+    if (!mayRead(asked)) return false
+  }
+  return request.topics.every(mayRead)
+}
+
+function imageOf(
+  { topic, topicId }: AskedTopic,
+  apiVersion: number,
+  services: Services,
+): TopicImage | undefined {
+  const { topicsById, topicsByName } = services.metadata()
+  return apiVersion >= topicIdsSince ? topicsById.get(topicId) : topicsByName.get(topic)
 }
 
 interface Caller {

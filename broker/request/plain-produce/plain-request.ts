@@ -1,8 +1,8 @@
 // Decodes Produce requests for the fast path. A request is plain only if it has a version from 9 to
 // 13, acks 1 or all, no transaction or tagged fields, and only partitions of ordinary topics that
-// this node leads, and if no quotas or authorizer apply. `readPlain` returns null for any other
-// request, before anything was done with it; also for an invalid frame, which the general path
-// reports.
+// this node leads and the client may write to (plain-rights.ts), and if no quotas apply.
+// `readPlain` returns null for any other request, before anything was done with it; also for an
+// invalid frame, which the general path reports.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { isInternalTopic, nameCharsMax } from '@samsa/controller/topic-names'
@@ -10,9 +10,10 @@ import { apis } from '@samsa/proto/kafka/apis'
 import { batchHeaderBytes, isTransactional } from '@samsa/proto/record/batch'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
-import type { IncomingRequest } from '../../network/connection.ts'
+import type { Connection, IncomingRequest } from '../../network/connection.ts'
 import type { Leading } from '../../replica/leading.ts'
 import type { Services } from '../../services.ts'
+import { isPlainlyAllowed } from '../plain-rights.ts'
 
 export interface PlainBatch {
   readonly index: number
@@ -59,17 +60,21 @@ export function readPlain(
   if (frame.length < headerBytesMin || frame.readInt16BE(0) !== apis.produce.key) return null
   const apiVersion = frame.readInt16BE(2)
   if (apiVersion < flexibleSince || apiVersion > versionMax) return null
-  if (services.quotas.enforced || services.authorizer() !== null) return null
-  if (!services.logIn.isOpen(connection)) return null
+  if (services.quotas.enforced || !services.logIn.isOpen(connection)) return null
   try {
-    return read(frame, apiVersion, services)
+    return read(frame, apiVersion, connection, services)
   } catch (error) {
     if (error instanceof DecodeError) return null
     throw error
   }
 }
 
-function read(frame: Buffer, apiVersion: number, services: Services): PlainProduce | null {
+function read(
+  frame: Buffer,
+  apiVersion: number,
+  connection: Connection,
+  services: Services,
+): PlainProduce | null {
   const reader = new Reader(frame, 4, frame.length, batchesMax)
   const correlationId = reader.int32()
   const clientIdBytes = reader.int16()
@@ -88,6 +93,7 @@ function read(frame: Buffer, apiVersion: number, services: Services): PlainProdu
     const named = frame.subarray(start, reader.position)
     // The general path decides who may write to internal topics.
     if (topic === undefined || isInternalTopic(topic.name)) return null
+    if (!isPlainlyAllowed(services, connection, 'WRITE', topic.name)) return null
     const batches = readBatches(reader, topic, services)
     if (batches === null || batches.length === 0) return null
     topics.push({ topic, named, batches })

@@ -339,7 +339,13 @@ export const broker: readonly Layer[] = [
       'broker/request',
       ...common,
     ],
-    types: ['broker/handlers', 'broker/network', 'broker/replica', 'broker/services.ts'],
+    types: [
+      'controller/image.ts',
+      'broker/handlers',
+      'broker/network',
+      'broker/replica',
+      'broker/services.ts',
+    ],
   },
   {
     path: 'broker/admin',

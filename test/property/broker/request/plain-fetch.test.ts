@@ -1,17 +1,18 @@
 // The fetch fast path compared with the general path: two clients send the same requests, one
-// through each path, and always get the same bytes at the same time.
+// through each path, and always get the same bytes at the same time and the same audit events,
+// under ACLs that change between requests and while one waits.
 
 import { FetchSessions } from '@samsa/broker/fetch-sessions/fetch-sessions'
 import { fetch } from '@samsa/broker/handlers/fetch'
+import { wholeFetch } from '@samsa/broker/handlers/shared/whole-fetch'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import { ChunkPool } from '@samsa/broker/network/chunk-pool'
 import type { Connection } from '@samsa/broker/network/connection'
 import type { AdvanceListener } from '@samsa/broker/replica/partition'
-import { encodeResponse } from '@samsa/broker/request/encode-response'
+import { apiTable, register } from '@samsa/broker/request/api-table'
+import { Dispatcher } from '@samsa/broker/request/dispatcher'
 import { PlainFetches } from '@samsa/broker/request/plain-fetch/plain-fetch'
-import { ConnectionRequestContext } from '@samsa/broker/request/request-context'
 import type { Services } from '@samsa/broker/services'
-import { apis } from '@samsa/proto/kafka/apis'
 import { fetchRequest, fetchResponse } from '@samsa/proto/kafka/fetch'
 import { requestHeader, requestHeaderVersion } from '@samsa/proto/kafka/headers'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
@@ -24,14 +25,25 @@ import {
   FakeTime,
   openLog,
   openManager,
+  otherTopicId,
   sequencedBatch,
   topicId,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+import {
+  Access,
+  type AccessSetup,
+  accessSetup,
+  acls,
+  ada,
+} from '../../../support/rights/random-acls.ts'
 import { turns } from '../../../support/turns.ts'
 
 const partitionCount = 3
 const correlationId = 7
+/** The two known topics have the same partitions; only their rights differ. */
+const topicIds = { events: topicId, users: otherTopicId, unknown: 'AAAAAAAAAAAAAAAAAAAACQ' }
+const servedApis = apiTable([register('fetch', fetch, wholeFetch)])
 
 const asked = fc.record({
   partition: fc.integer({ min: 0, max: partitionCount }),
@@ -43,18 +55,19 @@ const asked = fc.record({
 })
 const step = fc.oneof(
   {
-    weight: 4,
+    weight: 6,
     arbitrary: fc.record({
       kind: fc.constant('fetch' as const),
       version: fc.integer({ min: 4, max: 18 }),
-      session: fc.constantFrom('none', 'new', 'next', 'next', 'next', 'wrong'),
+      session: fc.constantFrom('none', 'new', 'new', 'next', 'next', 'next', 'next', 'wrong'),
       partitions: fc.array(asked, { maxLength: 4 }),
       forgotten: fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 1 }),
       minBytes: fc.constantFrom(0, 1, 1, 1, 300),
       maxBytes: fc.constantFrom(1, 200, 1 << 20),
       maxWaitMs: fc.constantFrom(0, 100, 500),
       isolationLevel: fc.integer({ min: 0, max: 1 }),
-      isUnknown: fc.constantFrom(false, false, false, true),
+      topic: fc.constantFrom('events', 'events', 'users', 'users', 'unknown'),
+      replicaId: fc.constantFrom(-1, -1, -1, -1, -1, -1, -1, 2),
     }),
   },
   {
@@ -65,6 +78,7 @@ const step = fc.oneof(
     }),
   },
   { weight: 2, arbitrary: fc.record({ kind: fc.constant('wait' as const) }) },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant('change ACLs' as const), acls }) },
   {
     weight: 1,
     arbitrary: fc.record({
@@ -75,6 +89,21 @@ const step = fc.oneof(
 )
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 type Fetch = Extract<Step, { kind: 'fetch' }>
+
+/** Begins a session, so that later requests fetch a topic that they do not name. */
+const opening: fc.Arbitrary<Fetch> = fc.record({
+  kind: fc.constant('fetch'),
+  version: fc.integer({ min: 7, max: 18 }),
+  session: fc.constant('new'),
+  partitions: fc.array(asked, { minLength: 1, maxLength: 2 }),
+  forgotten: fc.constant<number[]>([]),
+  minBytes: fc.constant(1),
+  maxBytes: fc.constant(1 << 20),
+  maxWaitMs: fc.constant(0),
+  isolationLevel: fc.constant(0),
+  topic: fc.constantFrom('events', 'users'),
+  replicaId: fc.constant(-1),
+})
 
 class FakePartition {
   readonly topic = 'events'
@@ -128,22 +157,32 @@ class FakePartition {
 
 /** An independent client with its own sessions. */
 class Client {
-  readonly #services: Services
-  readonly #pool = new ChunkPool()
+  readonly access: Access
+  readonly #dispatcher: Dispatcher
   readonly #connection = {
-    principal: 'User:ada',
-    listener: 'PLAINTEXT',
+    ...ada,
     signal: new AbortController().signal,
   } as unknown as Connection
   readonly #plain: PlainFetches | null
   #session = { id: 0, epoch: 0, version: 0 }
   #drawn = 0
   wentStraight = 0
+  wentStraightInSession = 0
   answer: Buffer | null = null
   isWaiting = false
 
-  constructor(partitions: readonly FakePartition[], time: FakeTime, isStraight: boolean) {
-    const topic = { id: topicId, name: 'events', partitions: partitions.map(() => ({})) }
+  constructor(
+    partitions: readonly FakePartition[],
+    time: FakeTime,
+    setup: AccessSetup,
+    isStraight: boolean,
+  ) {
+    this.access = new Access(setup)
+    const topics = (['events', 'users'] as const).map((name) => ({
+      id: topicIds[name],
+      name,
+      partitions: partitions.map(() => ({})),
+    }))
     const found = (_: unknown, index: number) => {
       const partition = partitions[index]
       if (partition === undefined) return 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -154,29 +193,25 @@ class Client {
       const isLed = typeof partition === 'string' || partition.isLeader
       return isLed ? partition : 'NOT_LEADER_OR_FOLLOWER'
     }
-    this.#services = {
+    const services = {
       config: () => ({ fetchMaxBytes: 1 << 20, replicaSelectorClass: '' }),
       metadata: () => ({
-        topicsById: new Map([[topicId, topic]]),
-        topicsByName: new Map([['events', topic]]),
+        topicsById: new Map(topics.map((topic) => [topic.id, topic])),
+        topicsByName: new Map(topics.map((topic) => [topic.name, topic])),
         brokers: new Map(),
       }),
       replicas: { replica: found, leader, inContact: true },
       quotas: { enforced: false },
-      authorizer: () => null,
+      ...this.access.services,
       logIn: { sessionOf: () => undefined, isOpen: () => true },
       fetchSessions: new FetchSessions({ slots: () => 2, random: () => ++this.#drawn / 1000 }),
       metrics: { onFetched: () => {} },
       clock: time,
       timers: time,
     } as unknown as Services
-    const [services, pool, observer] = [this.#services, this.#pool, { onServed: () => {} }]
-    this.#plain = isStraight ? new PlainFetches({ services, pool, observer }) : null
-  }
-
-  #contextOf({ apiVersion }: { readonly apiVersion: number }): ConnectionRequestContext {
-    const [connection, pool] = [this.#connection, this.#pool]
-    return new ConnectionRequestContext({ apiVersion, clientId: null, connection, pool })
+    const shared = { services, pool: new ChunkPool(), observer: { onServed: () => {} } }
+    this.#dispatcher = new Dispatcher({ ...shared, apis: servedApis })
+    this.#plain = isStraight ? new PlainFetches(shared) : null
   }
 
   ask(fetched: Fetch, ends: readonly number[]): void {
@@ -185,10 +220,11 @@ class Client {
     const incoming = { frame, connection: this.#connection, receivedAtMs: 0 }
     const straight = this.#plain?.serve(incoming) ?? null
     if (straight !== null) this.wentStraight++
+    const isInSession = fetched.session === 'next' && this.#session.id !== 0
+    if (straight !== null && isInSession) this.wentStraightInSession++
     this.isWaiting = true
     this.answer = null
-    const answered = straight?.then(({ chunks }) => chunks ?? []) ?? this.#askGenerally(frame)
-    void answered.then((chunks) => {
+    void (straight ?? this.#dispatcher.serve(incoming)).then(({ chunks }) => {
       this.isWaiting = false
       this.answer = Buffer.concat(chunks as Buffer[])
       const reader = new Reader(this.answer, version >= 12 ? 9 : 8)
@@ -197,28 +233,18 @@ class Client {
     })
   }
 
-  async #askGenerally(frame: Buffer): Promise<Buffer[]> {
-    const apiVersion = frame.readInt16BE(2)
-    const reader = new Reader(frame)
-    requestHeader.decode(reader, requestHeaderVersion(fetchRequest, apiVersion))
-    const request = fetchRequest.decode(reader, apiVersion)
-    const response = await fetch(request, this.#services, this.#contextOf({ apiVersion }))
-    return encodeFetch({ apiVersion, correlationId }, response ?? {})
-  }
-
   #frameOf({ version: drawn, session, ...fetched }: Fetch, ends: readonly number[]): Buffer {
     const isNext = session === 'next' && this.#session.id !== 0
     // The version that a session began with decides how its topics are named.
     const version = isNext ? this.#session.version : drawn
     const header = { requestApiKey: 1, requestApiVersion: version, correlationId, clientId: 'test' }
-    const id = fetched.isUnknown ? 'AAAAAAAAAAAAAAAAAAAACQ' : topicId
-    const name = fetched.isUnknown ? 'unknown' : 'events'
+    const { topic: name, replicaId } = fetched
     const partitions = fetched.partitions.map(({ behind, ...each }) => ({
       ...each,
       ...(version < 12 ? { lastFetchedEpoch: -1 } : {}),
       fetchOffset: Math.max(0, (ends[each.partition] ?? 0) - behind),
     }))
-    const naming = version >= 13 ? { topicId: id } : { topic: name }
+    const naming = version >= 13 ? { topicId: topicIds[name] } : { topic: name }
     const { forgotten, minBytes, maxBytes, maxWaitMs, isolationLevel } = fetched
     const ofSession = {
       none: {},
@@ -236,6 +262,7 @@ class Client {
         maxBytes,
         maxWaitMs,
         isolationLevel,
+        ...(version >= 15 ? { replicaState: { replicaId, replicaEpoch: -1 } } : { replicaId }),
         ...(version >= 7 ? ofSession : {}),
         topics: partitions.length === 0 ? [] : [{ ...naming, partitions }],
         forgottenTopicsData: isForgetting ? [{ ...naming, partitions: forgotten }] : [],
@@ -246,21 +273,14 @@ class Client {
   }
 }
 
-function encodeFetch(
-  request: { readonly apiVersion: number; readonly correlationId: number },
-  response: object,
-): Buffer[] | Promise<Buffer[]> {
-  return encodeResponse({ api: apis.fetch, ...request }, response) as Buffer[] | Promise<Buffer[]>
-}
-
 /** Runs all pending work that does not wait for a timer. */
 async function settled(): Promise<void> {
   await turns(8)
 }
 
-let wentStraight = 0
+const seen = { straight: 0, withAuthorizer: 0, inSessionWithAuthorizer: 0, denied: 0 }
 
-async function run(steps: readonly Step[]): Promise<void> {
+async function run(setup: AccessSetup, steps: readonly Step[]): Promise<void> {
   const time = new FakeTime()
   const manager = await openManager(new MemoryDisk(), { time })
   const partitions: FakePartition[] = []
@@ -270,11 +290,12 @@ async function run(steps: readonly Step[]): Promise<void> {
     await partition.append()
     partitions.push(partition)
   }
-  const [straight, general] = [true, false].map((way) => new Client(partitions, time, way))
+  const [straight, general] = [true, false].map((way) => new Client(partitions, time, setup, way))
   if (straight === undefined || general === undefined) return
   const both = async () => {
     await settled()
     expect(straight.answer?.toString('hex')).toBe(general.answer?.toString('hex'))
+    expect(straight.access.audited).toEqual(general.access.audited)
   }
   for (const each of steps) {
     if (each.kind === 'fetch') {
@@ -282,19 +303,30 @@ async function run(steps: readonly Step[]): Promise<void> {
       await both()
       const ends = partitions.map(({ log }) => log.logEndOffset)
       for (const client of [straight, general]) client.ask(each, ends)
+    } else if (each.kind === 'change ACLs') {
+      for (const client of [straight, general]) client.access.replace(each.acls)
     } else if (each.kind === 'wait') time.advance(100)
     else if (each.kind === 'lead' || each.kind === 'resign') {
       partitions[each.partition]?.become(each.kind === 'lead')
     } else await partitions[each.partition]?.append(each.kind)
     await both()
   }
-  wentStraight += straight.wentStraight
+  seen.straight += straight.wentStraight
+  if (setup.hasAuthorizer) {
+    seen.withAuthorizer += straight.wentStraight
+    seen.inSessionWithAuthorizer += straight.wentStraightInSession
+  }
+  seen.denied += general.access.audited.filter(({ event }) => event === 'denied').length
   await manager.close()
 }
 
-it('both fetch paths respond alike and at the same time', { timeout: 30_000 }, async () => {
-  await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 20 }), run), {
-    numRuns: 150,
-  })
-  expect(wentStraight).toBeGreaterThan(100)
+it('both fetch paths respond and audit alike, at the same time', { timeout: 60_000 }, async () => {
+  const some = fc.array(step, { minLength: 1, maxLength: 30, size: 'max' })
+  const inSession = fc.tuple(opening, some).map(([first, rest]) => [first, ...rest])
+  const steps = fc.oneof(some, inSession, inSession)
+  await fc.assert(fc.asyncProperty(accessSetup, steps, run), { numRuns: 300 })
+  expect(seen.straight - seen.withAuthorizer).toBeGreaterThan(100)
+  expect(seen.withAuthorizer).toBeGreaterThan(100)
+  expect(seen.inSessionWithAuthorizer).toBeGreaterThan(30)
+  expect(seen.denied).toBeGreaterThan(100)
 })

@@ -1,24 +1,25 @@
 // Produce requests through the fast path and the general path, each on its own broker: responses
-// and logs are byte-identical. Plain requests, and only those, take the fast path.
+// and logs are byte-identical, and the audit logs equal, under ACLs that change between requests.
+// Plain requests that are wholly allowed, and only those, take the fast path.
 
-import type { RequestContext } from '@samsa/broker/handlers/handler'
 import { produce } from '@samsa/broker/handlers/produce'
 import { checkBatch } from '@samsa/broker/log/batch-check'
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
+import { ChunkPool } from '@samsa/broker/network/chunk-pool'
 import type { IncomingRequest } from '@samsa/broker/network/connection'
 import { ClientAppends } from '@samsa/broker/partition-io/client-appends'
 import { CommitTimeouts } from '@samsa/broker/replica/commit-waits'
 import { Leading } from '@samsa/broker/replica/leading'
 import type { PartitionContext } from '@samsa/broker/replica/partition-context'
-import { encodeResponse } from '@samsa/broker/request/encode-response'
+import { apiTable, register } from '@samsa/broker/request/api-table'
+import { Dispatcher } from '@samsa/broker/request/dispatcher'
 import { servePlainProduce } from '@samsa/broker/request/plain-produce/plain-produce'
 import type { Services } from '@samsa/broker/services'
 import type { PartitionImage, TopicImage } from '@samsa/controller/image'
 import { apis } from '@samsa/proto/kafka/apis'
 import { requestHeader } from '@samsa/proto/kafka/headers'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { Reader } from '@samsa/proto/wire/reader'
 import { Writer } from '@samsa/proto/wire/writer'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -33,6 +34,13 @@ import {
   topicId,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+import {
+  Access,
+  type AccessSetup,
+  accessSetup,
+  acls,
+  ada,
+} from '../../../support/rights/random-acls.ts'
 import { turns } from '../../../support/turns.ts'
 
 interface Place {
@@ -91,6 +99,12 @@ class World {
   readonly #logs = new Map<Place, PartitionLog>()
   readonly #leaders = new Map<string, Leading>()
   readonly produced: unknown[] = []
+  readonly access: Access
+
+  constructor(setup: AccessSetup) {
+    this.access = new Access(setup)
+    Object.assign(this.services, this.access.services)
+  }
 
   async open(): Promise<this> {
     const { time } = this
@@ -135,8 +149,8 @@ class World {
     nodeId: 1,
     clock: this.time,
     quotas: { enforced: false },
-    authorizer: () => null,
-    logIn: { isOpen: () => true },
+    config: () => ({}),
+    logIn: { sessionOf: () => undefined, isOpen: () => true },
     metadata: () => ({
       topicsByName: new Map(topics.map((topic) => [topic.name, topic])),
       topicsById: new Map(topics.map((topic) => [topic.id, topic])),
@@ -249,9 +263,10 @@ const unusual: fc.Arbitrary<Asked> = fc.oneof(
 function encode(
   { apiVersion, acks, transactionalId, topics: asked }: Asked,
   correlationId: number,
+  clientId = 'me',
 ) {
   const writer = new Writer()
-  const header = { requestApiKey: 0, requestApiVersion: apiVersion, correlationId, clientId: 'me' }
+  const header = { requestApiKey: 0, requestApiVersion: apiVersion, correlationId, clientId }
   requestHeader.encode(writer, header, apiVersion >= 9 ? 2 : 1)
   const topicData = asked.map(({ name, partitions }) => ({
     name,
@@ -266,24 +281,25 @@ function encode(
   return writer.toBuffer()
 }
 
-/** The general path, as the dispatcher runs it for requests that are not plain. */
+/** Too long for the fast path, and without effect on the response. */
+const longClientId = 'x'.repeat(1_001)
+const servedApis = apiTable([register('produce', produce)])
+
+function incomingOf(frame: Buffer): IncomingRequest {
+  return { frame, connection: ada, receivedAtMs: 0 } as unknown as IncomingRequest
+}
+
+/** The dispatcher, with its guard, for a request that the fast path has declined. */
 async function generally(frame: Buffer, services: Services): Promise<Buffer | null> {
-  const apiVersion = frame.readInt16BE(2)
-  const reader = new Reader(frame)
-  const { correlationId } = requestHeader.decode(reader, apiVersion >= 9 ? 2 : 1)
-  const request = apis.produce.request.decode(reader, apiVersion)
-  const context: Partial<RequestContext> = { apiVersion, listener: 'PLAINTEXT', clientId: 'me' }
-  const response = await produce(request, services, context as RequestContext)
-  if (response === null) return null
-  const asked = { api: apis.produce, apiVersion, correlationId }
-  return Buffer.concat((await encodeResponse(asked, response)) as Buffer[])
+  const observer = { onServed: () => undefined }
+  const dispatcher = new Dispatcher({ apis: servedApis, services, pool: new ChunkPool(), observer })
+  const { chunks } = await dispatcher.serve(incomingOf(frame))
+  return chunks === null ? null : Buffer.concat(chunks as Buffer[])
 }
 
 /** The fast path; returns null if the request is not plain. */
 function straight(frame: Buffer, services: Services): Promise<Buffer> | null {
-  const connection = { listener: 'PLAINTEXT' }
-  const incoming = { frame, connection, receivedAtMs: 0 } as unknown as IncomingRequest
-  const served = servePlainProduce(incoming, { services, onServed: () => undefined })
+  const served = servePlainProduce(incomingOf(frame), { services, onServed: () => undefined })
   return served?.then(({ chunks }) => Buffer.concat((chunks ?? []) as Buffer[])) ?? null
 }
 
@@ -296,26 +312,46 @@ async function settle(world: World, answers: Promise<Buffer | null>[]): Promise<
   return (await settled).map((one) => (one.status === 'fulfilled' ? one.value : String(one.reason)))
 }
 
-it('both produce paths respond and store alike', { timeout: 60_000 }, async () => {
+function mayWriteAll({ authorizer }: Access, asked: Asked): boolean {
+  const caller = { principal: ada.principal, host: ada.remoteHost }
+  return asked.topics.every(({ name }) => authorizer?.allows(caller, 'WRITE', 'TOPIC', name))
+}
+
+it('both produce paths respond, store and audit alike', { timeout: 60_000 }, async () => {
   const request = fc.oneof(
     { weight: 5, arbitrary: plain.map((asked) => ({ asked, isPlain: true })) },
     { weight: 1, arbitrary: unusual.map((asked) => ({ asked, isPlain: false })) },
   )
+  const step = fc.tuple(request, fc.option(acls, { freq: 2 }))
+  const steps = fc.array(step, { minLength: 1, maxLength: 6 })
+  const seen = { straightWithAuthorizer: 0, denied: 0 }
   await fc.assert(
-    fc.asyncProperty(fc.array(request, { minLength: 1, maxLength: 6 }), async (requests) => {
-      const [quick, slow] = [await new World().open(), await new World().open()]
-      const byQuick = requests.map(({ asked, isPlain }, id) => {
+    fc.asyncProperty(accessSetup, steps, async (setup, requests) => {
+      const [quick, slow] = [await new World(setup).open(), await new World(setup).open()]
+      const byQuick = requests.map(([{ asked, isPlain }, newAcls], id) => {
+        if (newAcls !== null) quick.access.replace(newAcls)
         const frame = encode(asked, id)
         const served = straight(frame, quick.services)
-        expect(served !== null).toBe(isPlain)
+        const isAllowed = setup.watched !== 'all' && mayWriteAll(quick.access, asked)
+        expect(served !== null).toBe(isPlain && (!setup.hasAuthorizer || isAllowed))
+        if (served !== null && setup.hasAuthorizer) seen.straightWithAuthorizer++
         return served ?? generally(frame, quick.services)
       })
-      const bySlow = requests.map(({ asked }, id) => generally(encode(asked, id), slow.services))
+      const bySlow = requests.map(([{ asked }, newAcls], id) => {
+        if (newAcls !== null) slow.access.replace(newAcls)
+        const frame = encode(asked, id, longClientId)
+        expect(straight(frame, slow.services)).toBeNull()
+        return generally(frame, slow.services)
+      })
       const answers = await Promise.all([settle(quick, byQuick), settle(slow, bySlow)])
       expect(answers[0]).toEqual(answers[1])
       expect(await quick.logs()).toEqual(await slow.logs())
       expect(quick.produced).toEqual(slow.produced)
+      expect(quick.access.audited).toEqual(slow.access.audited)
+      seen.denied += slow.access.audited.filter(({ event }) => event === 'denied').length
     }),
-    { numRuns: 150 },
+    { numRuns: 250 },
   )
+  expect(seen.straightWithAuthorizer).toBeGreaterThan(50)
+  expect(seen.denied).toBeGreaterThan(50)
 })
