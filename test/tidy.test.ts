@@ -122,6 +122,13 @@ describe('files', () => {
     expectNone(found.map(([path, where]) => `${path}${where}`))
   })
 
+  it('read batches from a log only through partition-io, except for replication', () => {
+    const readers = /^broker\/(?:log\/|partition-io\/|peer\/partition-channel\.ts$)/
+    const isOther = (path: string) => path.startsWith('broker/') && !readers.test(path)
+    const found = matches(/(?:\blog|Log)\??\.(?:read|findRange)\(/, isOther)
+    expectNone(found.map(([path, where]) => `${path}${where}`))
+  })
+
   it('contain no markers of unfinished work', () => {
     const unfinished = new RegExp(['\\bTO', 'DO\\b|\\bFIX', 'ME\\b|\\bXX', 'X\\b'].join(''))
     const notThere = new RegExp(['not (yet ', ')?implemented'].join(''), 'i')

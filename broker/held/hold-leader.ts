@@ -223,7 +223,10 @@ export class HoldLeader {
     return (await this.#untilCommitted(lastOffset)) ? true : null
   }
 
-  /** False if the leadership has ended. */
+  /**
+   * False if the leadership has ended. Not `acked` of partition-io, which fails if the ISR has
+   * become too small: the entry is in the log by then, and must be carried out, not written again.
+   */
   async #untilCommitted(lastOffset: number): Promise<boolean> {
     const { leading } = this
     while (!this.#isOver) {

@@ -5,6 +5,7 @@
 import { batchSize, isControl, isHolding, leaderEpoch, nextOffset } from '@samsa/proto/record/batch'
 import { BrokerError } from '../errors.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
+import { readStored } from '../partition-io/read.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { TraceEvent } from '../trace/event.ts'
 import type { HoldPosition, QuestionTimes } from './hold-index.ts'
@@ -139,14 +140,8 @@ export class IndexFeed implements Indexes {
 
   async #fold(log: PartitionLog, status: IndexStatus): Promise<IndexStatus> {
     const { position } = status
-    const { logStartOffset } = log
-    const { records, nextOffset } = await log.read({
-      offset: Math.max(position.offset, logStartOffset),
-      maxBytes: readBytes,
-      minOneBatch: true,
-      upTo: log.highWatermark,
-      abortedTransactions: false,
-    })
+    const offset = Math.max(position.offset, log.logStartOffset)
+    const { records, nextOffset } = await readStored(log, { offset, maxBytes: readBytes })
     if (records.length === 0) throw new Error(`nothing can be read at offset ${nextOffset}`)
     const passed = this.#isOwn ? positionAfterOthers(records) : null
     if (passed === null) return this.#tell(log, records)

@@ -2,6 +2,7 @@
 // log they wait in, and has the index thread (hold-indexes.ts) build the target's batch from them.
 
 import type { PartitionLog } from '../log/partition-log.ts'
+import { readStored } from '../partition-io/read.ts'
 import type { SentPart } from './hold-index.ts'
 import type { IndexFeed } from './index-feed.ts'
 import { type Read, smallBatchBytes } from './locations.ts'
@@ -69,13 +70,8 @@ async function readRun(
 ): Promise<Buffer | null> {
   const offset = offsets.find((one) => one >= log.logStartOffset)
   if (offset === undefined) return null
-  const { records, nextOffset } = await log.read({
-    offset,
-    maxBytes: Math.min(pieceBytes, (offsets.length - 1) * smallBatchBytes + 1),
-    minOneBatch: true,
-    upTo: log.highWatermark,
-    abortedTransactions: false,
-  })
+  const maxBytes = Math.min(pieceBytes, (offsets.length - 1) * smallBatchBytes + 1)
+  const { records, nextOffset } = await readStored(log, { offset, maxBytes })
   if (records.length === 0) throw new Error(`nothing can be read at offset ${offset}`)
   const rest = offsets.filter((one) => one >= nextOffset)
   if (rest.length > 0) waiting.unshift({ offsets: rest })

@@ -4,6 +4,7 @@
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { batchRecords } from '@samsa/proto/record/records'
 import type { PartitionLog } from '../log/partition-log.ts'
+import { readStored } from '../partition-io/read.ts'
 import type { ListedRecord } from './hold-index.ts'
 
 export interface ShownRecord extends ListedRecord {
@@ -29,13 +30,7 @@ export async function shownRecords(
   let readTo = 0
   for (const offset of [...wanted].sort((a, b) => a - b)) {
     if (offset < readTo) continue
-    const { records, nextOffset } = await log.read({
-      offset,
-      maxBytes: 1,
-      minOneBatch: true,
-      upTo: log.highWatermark,
-      abortedTransactions: false,
-    })
+    const { records, nextOffset } = await readStored(log, { offset, maxBytes: 1 })
     if (records.length === 0) break
     readTo = nextOffset
     for (const { offset: at, key, headers } of batchRecords(records)) {

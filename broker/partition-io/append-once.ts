@@ -14,6 +14,7 @@ import type { Leading } from '../replica/leading.ts'
 import type { Partition } from '../replica/partition.ts'
 import { acked } from './append.ts'
 import type { ClientAppend, ClientAppends } from './client-appends.ts'
+import { readStored } from './read.ts'
 
 export interface AppendOnceRequest {
   readonly topicId: string
@@ -95,8 +96,7 @@ async function lastWritten(
   if (error !== null) throw new BrokerError(error, 'the batch before is not known to be committed')
   const { log } = leading
   if (baseOffset < log.logStartOffset) return { lastOffset, other: none }
-  const read = { offset: baseOffset, maxBytes: 1, minOneBatch: true, upTo: log.highWatermark }
-  const { records } = await log.read({ ...read, abortedTransactions: false })
+  const { records } = await readStored(log, { offset: baseOffset, maxBytes: 1 })
   const isThere = records.length > 0 && producerId(records, 0) === id
   return { lastOffset, other: isThere ? records : none }
 }

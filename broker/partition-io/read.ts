@@ -78,6 +78,18 @@ export function findForConsumer(
   return log.findRange({ offset, maxBytes, upTo, abortedTransactions: committed })
 }
 
+/**
+ * Reads for the broker's own use: whole batches below the high watermark, as they are stored, with
+ * delayed and aborted records. The first batch is returned even if it is larger than `maxBytes`.
+ */
+export function readStored(
+  log: PartitionLog,
+  { offset, maxBytes }: Pick<ConsumerRead, 'offset' | 'maxBytes'>,
+): Promise<LogRead> {
+  const upTo = log.highWatermark
+  return log.read({ offset, maxBytes, minOneBatch: true, upTo, abortedTransactions: false })
+}
+
 /** Whether a read up to `end` found only batches that compaction has emptied. */
 export function isEmptyEnd({ records, nextOffset }: LogRead, end: number): boolean {
   return nextOffset >= end && records.length > 0 && recordCount(records, 0) === 0
@@ -100,13 +112,7 @@ export async function* committedBatches(
   let offset = log.logStartOffset
   while (offset < log.highWatermark) {
     signal.throwIfAborted()
-    const { records, nextOffset } = await log.read({
-      offset,
-      maxBytes: loadReadBytes,
-      minOneBatch: true,
-      upTo: log.highWatermark,
-      abortedTransactions: false,
-    })
+    const { records, nextOffset } = await readStored(log, { offset, maxBytes: loadReadBytes })
     yield records
     // No batch is left below the high watermark: the log was truncated within an offset gap.
     if (nextOffset === offset) return

@@ -8,6 +8,7 @@ import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { BrokerError } from '../../errors.ts'
 import type { PartitionLog, UnpackBatch } from '../../log/partition-log.ts'
+import { readForConsumer } from '../../partition-io/read.ts'
 import { unpacked } from '../select/read-batches.ts'
 import type { OffsetRange } from '../terms.ts'
 import type { Original } from './dead-letter.ts'
@@ -47,19 +48,12 @@ export async function* originals(
 }
 
 async function readAt(log: PartitionLog, offset: number) {
-  const upTo = log.highWatermark
   const nothing = { records: Buffer.alloc(0), nextOffset: offset }
-  if (offset >= upTo) return nothing
+  if (offset >= log.highWatermark) return nothing
   try {
     // One batch at a time: only one record of it may be wanted.
-    return await log.read({
-      offset,
-      maxBytes: 1,
-      minOneBatch: true,
-      upTo,
-      abortedTransactions: false,
-      forConsumer: true,
-    })
+    const read = { offset, maxBytes: 1, minOneBatch: true, committed: false }
+    return await readForConsumer(log, { ...read, allocate: (size) => Buffer.allocUnsafe(size) })
   } catch (error) {
     // The log start offset has passed `offset` meanwhile.
     if (error instanceof BrokerError && error.kafkaError === 'OFFSET_OUT_OF_RANGE') return nothing

@@ -194,7 +194,7 @@ export const broker: readonly Layer[] = [
   // Needs node:crypto because its producer id is a digest.
   {
     path: 'broker/share-partition/dead-letters',
-    values: ['broker/share-partition', 'proto/record', ...common],
+    values: ['broker/partition-io/read.ts', 'broker/share-partition', 'proto/record', ...common],
     types: [
       'broker/config',
       'broker/coordinator/share/persister.ts',
