@@ -5,7 +5,8 @@
 
 import type { apis } from '@samsa/proto/kafka/apis'
 import type { Decoded, Encodable } from '@samsa/proto/wire/message'
-import { listedPartitionsMax, partitionsPerStep } from './limits.ts'
+import { listedPartitionsMax, narrowPartitionsMax, partitionsPerStep } from './limits.ts'
+import { SessionWatch } from './session-watch.ts'
 
 type FetchRequest = Decoded<(typeof apis)['fetch']['request']>
 type FetchResponse = Encodable<(typeof apis)['fetch']['response']>
@@ -47,6 +48,8 @@ export class FetchedPartition {
   /** The last values sent to the client. */
   highWatermark = neverTold
   logStartOffset = neverTold
+  /** Rises with the position in the order of a session. */
+  turn = 0
 
   constructor(topic: FetchedTopic, index: number) {
     this.topic = topic
@@ -118,6 +121,9 @@ export class FetchSession implements FetchedPartitions {
   /** By id, or by name for older clients. */
   readonly #topics = new Map<string, SessionTopic>()
   readonly #partitions = new Set<FetchedPartition>()
+  #turns = 0
+  #watch: SessionWatch<FetchedPartition> | null = null
+  #isClosed = false
 
   get size(): number {
     return this.#partitions.size
@@ -135,6 +141,24 @@ export class FetchSession implements FetchedPartitions {
     return this.#partitions
   }
 
+  /** Null if the session is narrow or closed. Only for cached sessions: the cache closes them. */
+  watch(): SessionWatch<FetchedPartition> | null {
+    if (this.#isClosed || this.size <= narrowPartitionsMax) return null
+    this.#watch ??= new SessionWatch()
+    return this.#watch
+  }
+
+  /** Removes the listeners for good. A fetch in progress continues by checking all partitions. */
+  close(): void {
+    this.#isClosed = true
+    this.#endWatch()
+  }
+
+  #endWatch(): void {
+    this.#watch?.close()
+    this.#watch = null
+  }
+
   /** Applies a request, in steps of several partitions. */
   *update({ topics, forgottenTopicsData }: FetchRequest): Generator<void, void, void> {
     let count = 0
@@ -143,7 +167,9 @@ export class FetchSession implements FetchedPartitions {
       if (asked.partitions.length === 0) continue
       const topic = this.#topic(asked)
       for (const partition of asked.partitions) {
-        this.#partition(topic, partition.partition).ask(partition)
+        const fetched = this.#partition(topic, partition.partition)
+        fetched.ask(partition)
+        this.#watch?.mark(fetched)
         if (++count % partitionsPerStep === 0) yield
       }
     }
@@ -155,11 +181,19 @@ export class FetchSession implements FetchedPartitions {
         if (++count % partitionsPerStep === 0) yield
       }
     }
+    if (this.size <= narrowPartitionsMax) this.#endWatch()
   }
 
   tell(partition: FetchedPartition, row: PartitionRow): boolean {
-    if (hasRecords(row) && this.#partitions.delete(partition)) this.#partitions.add(partition)
+    if (hasRecords(row) && this.#partitions.delete(partition)) this.#putLast(partition)
+    // A later fetch may have removed the mark while this one was being answered.
+    if (this.#watch !== null && this.#partitions.has(partition)) this.#watch.mark(partition)
     return partition.tell(row)
+  }
+
+  #putLast(partition: FetchedPartition): void {
+    partition.turn = ++this.#turns
+    this.#partitions.add(partition)
   }
 
   #topic(asked: AskedTopic): SessionTopic {
@@ -177,7 +211,7 @@ export class FetchSession implements FetchedPartitions {
     if (partition === undefined) {
       partition = new FetchedPartition(topic, index)
       topic.partitions.set(index, partition)
-      this.#partitions.add(partition)
+      this.#putLast(partition)
     }
     return partition
   }
@@ -186,6 +220,7 @@ export class FetchSession implements FetchedPartitions {
     const partition = topic.partitions.get(index)
     if (partition === undefined) return
     this.#partitions.delete(partition)
+    this.#watch?.forget(partition)
     topic.partitions.delete(index)
     if (topic.partitions.size === 0) this.#topics.delete(keyOf(topic.asked))
   }

@@ -124,8 +124,11 @@ export class FetchSessions {
     this.#partitionCount += session.size - entry.size
     entry.size = session.size
     if (session.size > 0 && this.#partitionCount <= this.#partitionsMax) return true
-    this.#remove(entry)
-    if (session.size === 0 || !this.#makeRoom(session.size, nowMs)) return false
+    this.#takeOut(entry)
+    if (session.size === 0 || !this.#makeRoom(session.size, nowMs)) {
+      session.close()
+      return false
+    }
     this.#entries.set(id, entry)
     this.#partitionCount += entry.size
     return true
@@ -166,6 +169,11 @@ export class FetchSessions {
   }
 
   #remove(entry: Entry): void {
+    this.#takeOut(entry)
+    entry.session.close()
+  }
+
+  #takeOut(entry: Entry): void {
     if (this.#entries.delete(entry.id)) this.#partitionCount -= entry.size
   }
 

@@ -16,9 +16,9 @@ import {
   bytesWanted,
   type FetchWork,
   fetchWork,
-  lookAtAll,
   readRecords,
 } from './shared/fetch-work.ts'
+import { lookAtChanged } from './shared/look-at-changed.ts'
 import type { PartitionRead } from './shared/partition-read.ts'
 import { isWhole, wholeFetch } from './shared/whole-fetch.ts'
 
@@ -68,7 +68,7 @@ async function readOnce(
   const { clock, timers } = services
   const reads: PartitionRead[] = []
   // `wait` counts the bytes that arrive from now on, so they need not be looked up in the log.
-  await inTimeSlices(lookAtAll(work, { reads, onServed: (partition) => wait.watch(partition) }))
+  await inTimeSlices(lookAtChanged(work, reads, wait))
   for (const read of reads) {
     if (!read.needsLog) continue
     await read.openLog()

@@ -134,6 +134,10 @@ export class DiskPartitionLog implements PartitionLog {
     this.#appender.onPublished = listener
   }
 
+  set onStartMoved(listener: (() => void) | null) {
+    this.#state.onStartMoved = listener
+  }
+
   get keepFrom(): number {
     return this.#state.keepFrom
   }

@@ -47,6 +47,7 @@ export class LogState {
    * must be synced before a later segment is written.
    */
   owesAborted: LoadedLog['owesAborted']
+  onStartMoved: (() => void) | null = null
   #logStartOffset: number
   #highWatermark: number
   #logEndOffset: number
@@ -154,6 +155,7 @@ export class LogState {
     this.#logStartOffset = offset
     this.setHighWatermark(this.#highWatermark)
     this.epochs.truncateFromStart(offset)
+    this.onStartMoved?.()
     return true
   }
 

@@ -213,6 +213,8 @@ export interface PartitionLog {
    * sends these bytes on without reading them again. Null if unused.
    */
   onPublished?: ((batches: PublishedBatches) => void) | null
+  /** Called when retention or `deleteRecords` has raised the log start offset. Null if unused. */
+  onStartMoved?: (() => void) | null
   /** With delivery.target or queue.enable: retention keeps the records from this offset on. */
   keepFrom?: number
 

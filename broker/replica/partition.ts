@@ -18,6 +18,8 @@ export interface AdvanceListener {
   onAdvance(bytes: number): void
   /** The partition is no longer served as before: waiting is pointless. */
   onUnavailable(): void
+  /** The log start offset rose; no records became readable. */
+  onStartMoved?(): void
 }
 
 export interface PartitionIdentity {
@@ -83,6 +85,7 @@ export class Partition implements PartitionIdentity {
     this.#opened = opening.then(
       (log) => {
         this.#log = log
+        log.onStartMoved = () => this.#onStartMoved()
       },
       (error: Error) => {
         this.#openError = error
@@ -299,6 +302,10 @@ export class Partition implements PartitionIdentity {
     // up, the number is unknown: wake all listeners.
     const bytes = grown > 0 && !hasEnded ? grown : Number.MAX_SAFE_INTEGER
     for (const listener of this.#listeners) listener.onAdvance(bytes)
+  }
+
+  #onStartMoved(): void {
+    for (const listener of this.#listeners) listener.onStartMoved?.()
   }
 
   #releaseListeners(): void {

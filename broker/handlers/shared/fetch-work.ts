@@ -87,7 +87,7 @@ export function* lookAtAll(
   }
 }
 
-function findTopic(
+export function findTopic(
   { asked }: FetchedTopic,
   { services, context }: FetchWork,
 ): TopicImage | undefined {
@@ -97,21 +97,28 @@ function findTopic(
     : topicsByName.get(asked.topic)
 }
 
-function find(
+export function find(
   topic: TopicImage | undefined,
   index: number,
   work: FetchWork,
 ): Partition | KafkaErrorName {
   const { request, terms, services, context } = work
   // Replication uses gRPC; no client may fetch as a replica (CVE-2018-1288).
-  if (request.replicaId >= 0 || request.replicaState.replicaId >= 0) return 'NOT_LEADER_OR_FOLLOWER'
+  if (isAsReplica(request)) return 'NOT_LEADER_OR_FOLLOWER'
   if (topic === undefined && context.apiVersion >= topicIdsSince) return 'UNKNOWN_TOPIC_ID'
   const { replicas } = services
   return terms.fromFollower ? replicas.replica(topic, index) : replicas.leader(topic, index)
 }
 
-/** Whether nothing has changed since the client's last response about the partition. */
-function isQuiet(partition: Partition, asked: FetchedPartition, terms: FetchTerms): boolean {
+export function isAsReplica({ replicaId, replicaState }: WholeFetch): boolean {
+  return replicaId >= 0 || replicaState.replicaId >= 0
+}
+
+/**
+ * Whether nothing has changed since the client's last response about the partition. Whatever can
+ * make this false must reach the partition's listeners, or be in the scope of look-at-changed.ts.
+ */
+export function isQuiet(partition: Partition, asked: FetchedPartition, terms: FetchTerms): boolean {
   const { log } = partition
   return (
     log !== null &&

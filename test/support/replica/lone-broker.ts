@@ -125,6 +125,10 @@ export class LoneBroker {
     })
   }
 
+  get image(): MetadataImage {
+    return this.#image
+  }
+
   start(image = emptyImage): Promise<void> {
     this.#image = image
     return this.replicas.start(image)

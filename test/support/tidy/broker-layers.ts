@@ -205,7 +205,7 @@ export const broker: readonly Layer[] = [
     packages: ['node:crypto'],
   },
   // Fetch sessions: pure.
-  { path: 'broker/fetch-sessions', types: ['proto/kafka', 'proto/wire'] },
+  { path: 'broker/fetch-sessions', types: ['proto/kafka', 'proto/wire', 'broker/replica'] },
   {
     path: 'broker/handlers',
     values: [
