@@ -3,6 +3,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
+import { batchSize, lastOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import type { KafkaClient } from '../test/support/kafka-client.ts'
 
@@ -16,6 +17,10 @@ const maxWaitMs = 500
 const heartbeatMs = 3_000
 const sessionTimeoutMs = 45_000
 const coordinatorPollMs = 50
+/** Batches of 64 KiB, as a busy producer makes them. */
+const recordBytes = 1024
+const recordsPerBatch = 64
+const producesInFlight = 4
 const coordinatorStarting: readonly number[] = [
   errorCodes.COORDINATOR_NOT_AVAILABLE,
   errorCodes.COORDINATOR_LOAD_IN_PROGRESS,
@@ -42,6 +47,50 @@ export async function fillPartitions(
     const { responses } = await client.send('produce', 9, request)
     for (const { partitionResponses } of responses) check('Produce', partitionResponses)
   }
+}
+
+/** Appends at least `bytes` to the first partition of an empty topic; returns its end offset. */
+export async function fillBytes(client: KafkaClient, name: string, bytes: number): Promise<number> {
+  const record = { key: null, value: Buffer.alloc(recordBytes, 'samsa'), timestampMs: Date.now() }
+  const records = encodeBatch(Array.from({ length: recordsPerBatch }, () => record))
+  const topicData = [{ name, partitionData: [{ index: 0, records }] }]
+  const batchCount = Math.ceil(bytes / records.length)
+  let left = batchCount
+  const produce = async () => {
+    while (left-- > 0) {
+      const { responses } = await client.send('produce', 9, { acks: -1, timeoutMs, topicData })
+      for (const { partitionResponses } of responses) check('Produce', partitionResponses)
+    }
+  }
+  await Promise.all(Array.from({ length: producesInFlight }, produce))
+  return batchCount * recordsPerBatch
+}
+
+/** Reads the first partition between two offsets, 1 MiB a fetch like Kafka's consumer. */
+export async function catchUp(
+  client: KafkaClient,
+  topicId: string,
+  { from, to }: { from: number; to: number },
+): Promise<{ bytes: number; firstRecordMs: number }> {
+  const beganMs = performance.now()
+  let firstRecordMs = 0
+  let bytes = 0
+  for (let fetchOffset = from; fetchOffset < to; ) {
+    const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }]
+    const request = { maxWaitMs, minBytes: 1, topics: [{ topicId, partitions }] }
+    const answer = await client.send('fetch', 17, request)
+    const rows = answer.responses.flatMap((topic) => topic.partitions)
+    check('Fetch', [answer, ...rows])
+    const records = rows[0]?.records ?? Buffer.alloc(0)
+    if (records.length === 0) throw new Error(`Fetch: no records at offset ${fetchOffset}`)
+    if (bytes === 0) firstRecordMs = performance.now() - beganMs
+    bytes += records.length
+    // The node sends only complete batches.
+    for (let at = 0; at < records.length; at += batchSize(records, at)) {
+      fetchOffset = lastOffset(records, at) + 1
+    }
+  }
+  return { bytes, firstRecordMs }
 }
 
 /**

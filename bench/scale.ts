@@ -1,5 +1,6 @@
 // `npm run bench:scale`: what one node costs with many partitions, consumers or groups, most of
-// which have nothing to do. Prints figures, and fails only if the node refuses a request.
+// which have nothing to do, and with a consumer that is far behind. Prints figures, and fails only
+// if the node refuses a request.
 
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -10,9 +11,9 @@ import { KafkaClient } from '../test/support/kafka-client.ts'
 import { firstAnswer } from './first-answer.ts'
 import { cpuSince, cpuTime, memory } from './process-stats.ts'
 import type { Server } from './processes.ts'
-import { consumer, fillPartitions, member, type Step } from './scale-clients.ts'
+import { catchUp, consumer, fillBytes, fillPartitions, member, type Step } from './scale-clients.ts'
 import { samsaConfig, systems } from './systems.ts'
-import { createTopic } from './topics.ts'
+import { createTopic, deleteTopic } from './topics.ts'
 
 const help = `usage: npm run bench:scale -- [options]
 
@@ -23,7 +24,11 @@ The scrubber is off: its hourly round would begin with the idle measurement.
   --groups N       classic groups of one member; a heartbeat and a commit every 3 s (1000)
   --partitions N   partitions of one record each: start after a clean shutdown, idle cost, and
                    one consumer of half of them, with a fetch session (10000)
-  --seconds N      length of each measurement, and of the warm-up before it (10)
+  --behind-gb X    a consumer that begins X GB behind in one partition, after a restart of the
+                   node, beside one that begins a tenth of that behind, at most 1 GB: CPU-s per GB
+                   and time to the first record. Needs X GB of disk; the page cache is left as it
+                   is (10)
+  --seconds N      length of each other measurement, and of the warm-up before it (10)
   --port P         also uses P+100 and P+300 (12000)
   --data-dir DIR   (bench/data)`
 
@@ -32,6 +37,7 @@ const { values: options } = parseArgs({
     consumers: { type: 'string', default: '2000' },
     groups: { type: 'string', default: '1000' },
     partitions: { type: 'string', default: '10000' },
+    'behind-gb': { type: 'string', default: '10' },
     seconds: { type: 'string', default: '10' },
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
@@ -41,15 +47,16 @@ const { values: options } = parseArgs({
 const consumerCount = numberOf('consumers')
 const groupCount = numberOf('groups')
 const partitionCount = numberOf('partitions')
+const behindBytes = numberOf('behind-gb', { isWhole: false }) * 1e9
 const measuredMs = numberOf('seconds') * 1000
 const port = numberOf('port')
 const paths = { port, dir: join(options['data-dir'], 'scale'), nodeFlags: [] }
 const sharedPartitions = 6
 
-function numberOf(name: keyof typeof options): number {
+function numberOf(name: keyof typeof options, { isWhole = true } = {}): number {
   const value = Number(options[name])
-  if (Number.isInteger(value) && value >= 0) return value
-  console.error(`--${name} takes a whole number\n\n${help}`)
+  if ((isWhole ? Number.isInteger(value) : Number.isFinite(value)) && value >= 0) return value
+  console.error(`--${name} takes a ${isWhole ? 'whole number' : 'number'}, 0 or more\n\n${help}`)
   return process.exit(2)
 }
 
@@ -60,6 +67,8 @@ async function main(): Promise<void> {
     await systems.samsa.prepare(paths)
     appendFileSync(samsaConfig(paths, 1), 'samsa.log.scrub.bytes.per.second=0\n')
     await withNode(measureClients)
+    // Before the many partitions, which would slow its restarts.
+    if (behindBytes > 0) await measureBehind()
     if (partitionCount > 0) await measurePartitions()
     console.log(`${systems.samsa.title}, load average ${loadavg()[0]?.toFixed(1)}`)
   } finally {
@@ -97,6 +106,33 @@ async function measureClients(server: Server): Promise<void> {
     (client, index) => member(client, { groupId: `group-${index}`, topic: 'shared' }),
     () => report(server, `${groupCount} groups`),
   )
+}
+
+/** Each consumer gets a node that has just started, so that neither finds it warmer. */
+async function measureBehind(): Promise<void> {
+  const name = 'behind'
+  const { topicId, endOffset } = await withNode(async () => {
+    const { topicId } = await createTopic(port, name, { partitions: 1, replicas: 1 })
+    const client = await KafkaClient.connect({ port })
+    const endOffset = await fillBytes(client, name, behindBytes)
+    await client.close()
+    return { topicId, endOffset }
+  })
+  for (const share of [Math.min(0.1, 1e9 / behindBytes), 1]) {
+    await withNode(async ({ pid }) => {
+      const client = await KafkaClient.connect({ port })
+      const offsets = { from: Math.floor(endOffset * (1 - share)), to: endOffset }
+      const before = cpuTime(pid)
+      const { bytes, firstRecordMs } = await catchUp(client, topicId, offsets)
+      const { userSeconds, systemSeconds } = cpuSince(pid, before)
+      await client.close()
+      const gb = bytes / 1e9
+      const cost = `${(userSeconds / gb).toFixed(2)} + ${(systemSeconds / gb).toFixed(2)}`
+      const first = `first record after ${firstRecordMs.toFixed(0)} ms`
+      console.log(`a consumer ${gb.toFixed(2)} GB behind: ${cost} CPU-s per GB, ${first}`)
+    })
+  }
+  await withNode(() => deleteTopic(port, name))
 }
 
 async function measurePartitions(): Promise<void> {
