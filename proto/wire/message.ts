@@ -1,12 +1,19 @@
 // A message: a struct with a name, a range of versions, and the first flexible version (KIP-482).
-// Creates the codec of a version on first use, so that the start of a node compiles none.
+// Creates the codec of a version on first use, so that the start of a node compiles none,
+// and replaces it by generated code once that version has been used often.
 
 import { EncodeError } from './errors.ts'
 import type { Reader } from './reader.ts'
 import { structCodec } from './struct.ts'
-import type { Codec, FieldMap, Steps } from './type.ts'
+import type { Codec, FieldMap, Generation, Steps } from './type.ts'
 import type { Infer, InferInput } from './types.ts'
 import type { Writer } from './writer.ts'
+
+/**
+ * Reads, or writes, of a version before it gets generated code. For Fetch, generating takes about a
+ * millisecond and saves at least a microsecond per use (bench/codecs.bench.ts, a 2-core VM).
+ */
+export const interpretedUses = 1000
 
 export interface VersionRange {
   readonly min: number
@@ -18,6 +25,7 @@ export interface Message<Out, In> {
   readonly versions: VersionRange
   /** The first flexible version; above `versions.max` if there is none. */
   readonly flexibleSince: number
+  readonly fields: FieldMap
   decode(reader: Reader, version: number): Out
   encode(writer: Writer, value: In, version: number): void
   /** The same in steps: other work may run whenever the generator yields. */
@@ -52,19 +60,31 @@ export function message<const S extends FieldMap>(
   const flexibleSince =
     options.flexible === 'none' ? Number.POSITIVE_INFINITY : Number.parseInt(options.flexible, 10)
   type Made = Required<Codec<Infer<S>, InferInput<S>>>
-  const codecs: Made[] = []
 
-  const compile = (version: number): Made | undefined => {
-    if (version < versions.min || version > versions.max) return undefined
-    const flexible = version >= flexibleSince
-    const made = structCodec(fields, { version, flexible }) as Made
-    codecs[version] = made
-    return made
+  /** Returns the look-up of codecs for one direction: a node needs few messages in both. */
+  const codecsFor = (direction: Generation['direction']) => {
+    const made: { codec: Made; usesLeft: number }[] = []
+    return (version: number): Made | undefined => {
+      const known = made[version]
+      if (known !== undefined && (known.usesLeft === 0 || --known.usesLeft > 0)) return known.codec
+      if (version < versions.min || version > versions.max) return undefined
+      const context = { version, flexible: version >= flexibleSince }
+      if (known === undefined) {
+        const codec = structCodec(fields, context) as Made
+        made[version] = { codec, usesLeft: interpretedUses }
+        return codec
+      }
+      const generate = { direction, label: `${options.name}-v${version}` }
+      known.codec = structCodec(fields, { ...context, generate }) as Made
+      return known.codec
+    }
   }
+  const forReading = codecsFor('read')
+  const forWriting = codecsFor('write')
   const readCodec = (reader: Reader, version: number): Made =>
-    codecs[version] ?? compile(version) ?? reader.fail(`${options.name} has no version ${version}`)
+    forReading(version) ?? reader.fail(`${options.name} has no version ${version}`)
   const writeCodec = (version: number): Made => {
-    const codec = codecs[version] ?? compile(version)
+    const codec = forWriting(version)
     if (codec === undefined) throw new EncodeError(`${options.name} has no version ${version}`)
     return codec
   }
@@ -73,6 +93,7 @@ export function message<const S extends FieldMap>(
     name: options.name,
     versions,
     flexibleSince,
+    fields,
     decode: (reader, version) => readCodec(reader, version).read(reader),
     encode: (writer, value, version) => writeCodec(version).write(writer, value),
     decodeInSteps: (reader, version) => readCodec(reader, version).readInSteps(reader),

@@ -1,8 +1,9 @@
 // The codec of a struct for one version: its fields in order, then the tagged ones. Fields that the
 // version lacks decode to their defaults, so that callers need not know the version. A decoded
-// object has all fields of its schema.
+// object has all fields of its schema. This is the interpreter; generate.ts unrolls its loops.
 
 import { EncodeError } from './errors.ts'
+import { generated } from './generate.ts'
 import type { Reader } from './reader.ts'
 import type { Codec, Field, FieldMap, Type, VersionContext } from './type.ts'
 import { Writer } from './writer.ts'
@@ -72,16 +73,17 @@ function layout(fields: FieldMap, context: VersionContext) {
   const inline: Slot[] = []
   const tagged: Slot[] = []
   const absent: Slot[] = []
+  // Tagged fields are rare and absent ones are never coded, so neither gets generated code.
+  const interpreted = { version: context.version, flexible: context.flexible }
   for (const [name, entry] of Object.entries(fields)) {
-    const slot = slotOf(name, entry, context)
     if (!('field' in entry)) {
-      inline.push(slot)
+      inline.push(slotOf(name, entry, context))
     } else if (context.version < entry.since || context.version > entry.until) {
-      absent.push(slot)
+      absent.push(slotOf(name, entry, interpreted))
     } else if (entry.tag === undefined) {
-      inline.push(slot)
+      inline.push(slotOf(name, entry, context))
     } else {
-      ;(context.flexible ? tagged : absent).push(slot)
+      ;(context.flexible ? tagged : absent).push(slotOf(name, entry, interpreted))
     }
   }
   tagged.sort((a, b) => a.tag - b.tag)
@@ -98,8 +100,7 @@ function isDefault(value: unknown, byDefault: unknown): boolean {
   return Object.entries(byDefault).every(([name, inner]) => isDefault(struct[name], inner))
 }
 
-function readTagged(reader: Reader, slots: readonly Slot[], into: Struct): void {
-  const count = reader.unsignedVarint()
+function readTagged(reader: Reader, count: number, slots: readonly Slot[], into: Struct): void {
   if (count === 0) return
   reader.spendElements(count)
   for (let index = 0; index < count; index++) {
@@ -140,7 +141,7 @@ export function structCodec(fields: FieldMap, context: VersionContext): Codec<St
   const tagBytesMin = context.flexible ? 1 : 0
   const endRead = (reader: Reader, value: Struct) => {
     setDefaults(value, defaulted)
-    if (context.flexible) readTagged(reader, tagged, value)
+    if (context.flexible) readTagged(reader, reader.unsignedVarint(), tagged, value)
     return value
   }
   const given = (slot: Slot, value: Struct) => {
@@ -157,7 +158,7 @@ export function structCodec(fields: FieldMap, context: VersionContext): Codec<St
     }
     if (context.flexible) writeTagged(writer, tagged, value)
   }
-  return {
+  const interpreter: Codec<Struct, Struct> = {
     bytesMin: inline.reduce((sum, slot) => sum + slot.codec.bytesMin, tagBytesMin),
     read(reader) {
       const value: Struct = {}
@@ -184,4 +185,8 @@ export function structCodec(fields: FieldMap, context: VersionContext): Codec<St
       endWrite(writer, value)
     },
   }
+  const { flexible, generate } = context
+  if (generate === undefined) return interpreter
+  const parts = { inline, defaulted, strict, tagged, flexible, given, readTagged, endWrite }
+  return { ...interpreter, ...generated(parts, generate) }
 }

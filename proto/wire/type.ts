@@ -12,6 +12,15 @@ export interface Codec<Out, In = Out> {
   /** The same in steps between elements, for large messages; see `message`. */
   readInSteps?(reader: Reader): Steps<Out>
   writeInSteps?(writer: Writer, value: In): Steps<void>
+  /** Only for an array. Generated code uses these parts instead of `read` and `write`. */
+  readonly array?: ArrayParts
+}
+
+export interface ArrayParts {
+  readonly element: Codec<unknown, never>
+  /** The checked number of elements, or null for a null array. */
+  readonly readCount: (reader: Reader) => number | null
+  readonly writeCount: (writer: Writer, values: readonly unknown[] | null) => void
 }
 
 /** Work that may pause at each yield. */
@@ -20,6 +29,14 @@ export type Steps<Result> = Generator<void, Result, void>
 export interface VersionContext {
   readonly version: number
   readonly flexible: boolean
+  /** Asks structs for generated code in one direction; see generate.ts. */
+  readonly generate?: Generation
+}
+
+export interface Generation {
+  readonly direction: 'read' | 'write'
+  /** The name of the code in profiles and stack traces. */
+  readonly label: string
 }
 
 /**

@@ -7,7 +7,7 @@ import { textBytesMax } from './limits.ts'
 import type { Reader } from './reader.ts'
 import { structCodec, structZero } from './struct.ts'
 import type { Codec, Field, FieldMap, Type, VersionContext } from './type.ts'
-import type { ExternalBytes } from './writer.ts'
+import type { ExternalBytes, Writer } from './writer.ts'
 
 export interface FieldOptions<Out> {
   /** First and last version with the field; by default all. */
@@ -127,23 +127,31 @@ function arrayCodec<Out, In>(
   compact: boolean,
   allowNull: boolean,
 ): Codec<Out[] | null, readonly In[] | null> {
+  const { bytesMin } = element
+  const readCount = (reader: Reader) => {
+    const count = reader.arrayLength(compact, bytesMin)
+    return count < 0 ? readNull(reader, allowNull) : count
+  }
+  const writeCount = (writer: Writer, values: readonly unknown[] | null) =>
+    writer.length(values === null ? lengthOfNull(allowNull) : values.length, compact)
   return {
     bytesMin: compact ? 1 : 4,
+    array: { element, readCount, writeCount },
     read(reader) {
-      const count = reader.arrayLength(compact, element.bytesMin)
-      if (count < 0) return readNull(reader, allowNull)
+      const count = readCount(reader)
+      if (count === null) return null
       const values: Out[] = []
       for (let index = 0; index < count; index++) values.push(element.read(reader))
       return values
     },
     write(writer, values) {
-      if (values === null) return writer.length(lengthOfNull(allowNull), compact)
-      writer.length(values.length, compact)
+      writeCount(writer, values)
+      if (values === null) return
       for (const value of values) element.write(writer, value)
     },
     *readInSteps(reader) {
-      const count = reader.arrayLength(compact, element.bytesMin)
-      if (count < 0) return readNull(reader, allowNull)
+      const count = readCount(reader)
+      if (count === null) return null
       const areFew = count <= steppedElementsMax
       const values: Out[] = []
       for (let index = 0; index < count; index++) {
@@ -154,11 +162,8 @@ function arrayCodec<Out, In>(
       return values
     },
     *writeInSteps(writer, values) {
-      if (values === null) {
-        writer.length(lengthOfNull(allowNull), compact)
-        return
-      }
-      writer.length(values.length, compact)
+      writeCount(writer, values)
+      if (values === null) return
       const areFew = values.length <= steppedElementsMax
       for (const value of values) {
         if (areFew && element.writeInSteps) yield* element.writeInSteps(writer, value)
