@@ -39,7 +39,7 @@ export interface Acquired {
 /** Whether the window has room for records that were never delivered. */
 export function hasRoom(window: Window, { recordLocksMax }: DeliverySettings): boolean {
   const { locks, delivered, runs } = window
-  return locks < recordLocksMax && delivered < windowOffsetsMax && runs.length < runsMax
+  return locks < recordLocksMax && delivered <= windowOffsetsMax && runs.length < runsMax
 }
 
 export function acquire(

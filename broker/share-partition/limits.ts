@@ -1,13 +1,16 @@
 // Limits of share partitions.
 
 /**
- * Locked or acknowledged offsets in the window of a share partition (window.ts). New records are
- * delivered past an unfinished one until this limit, `runsMax` or the group's lock limit is
- * reached.
+ * Locked or accepted records behind the first one in the window of a share partition (window.ts).
+ * New records are delivered past an unfinished one until this limit, `runsMax` or the group's lock
+ * limit is reached.
  */
 export const windowOffsetsMax = 50_000
 
-/** Runs (ranges of offsets with the same state) in a window: about 100 bytes each, 20 stored. */
+/**
+ * Runs (ranges of offsets with the same state) in a window: about 100 bytes each, 20 stored.
+ * Adjacent finished records are one run, whatever their outcomes.
+ */
 export const runsMax = 5_000
 
 /** Share partitions of all groups on a broker; about 5 KB each if few records are acquired. */

@@ -14,6 +14,7 @@ export type DeliveryState =
   /** Given up, and archived once its dead letter is written (KIP-1191). */
   | 'archiving'
   | 'acknowledged'
+  /** Finished otherwise; also a run of finished records with different outcomes. */
   | 'archived'
 
 /** Why a record gets a dead letter. Stored by position, from 1: add new reasons at the end. */
@@ -39,6 +40,8 @@ export interface Run {
   write: number
   /** Why the run is archiving, or will be; null if unknown. */
   reason: DeadLetterReason | null
+  /** Accepted records that were merged into an archived run. Not stored. */
+  mergedAccepted: number
   /** The run has a change that is not in any write yet. */
   isUnwritten: boolean
 }
@@ -59,6 +62,7 @@ const untouched = {
   delayMs: 0,
   write: 0,
   reason: null,
+  mergedAccepted: 0,
   isUnwritten: false,
 } as const
 
@@ -70,13 +74,17 @@ export function sizeOf({ first, last }: Pick<Run, 'first' | 'last'>): number {
   return last - first + 1
 }
 
+function acceptedIn(run: Run): number {
+  return run.state === 'acknowledged' ? sizeOf(run) : run.mergedAccepted
+}
+
 export class Window {
   watcher: RunWatcher | null = null
   #start: number
   readonly #runs: Run[] = []
   #locks = 0
   #available = 0
-  #acknowledged = 0
+  #accepted = 0
   #archiving = 0
 
   constructor(start: number) {
@@ -106,9 +114,9 @@ export class Window {
     return this.#archiving
   }
 
-  /** The count that `windowOffsetsMax` limits; archived and undelivered offsets do not count. */
+  /** The count that `windowOffsetsMax` limits: locked and accepted records. */
   get delivered(): number {
-    return this.#locks + this.#acknowledged
+    return this.#locks + this.#accepted
   }
 
   get runs(): readonly Readonly<Run>[] {
@@ -195,7 +203,7 @@ export class Window {
   #tally(run: Run, sign: 1 | -1): void {
     const size = sign * sizeOf(run)
     if (run.state === 'available') this.#available += size
-    if (run.state === 'acknowledged') this.#acknowledged += size
+    this.#accepted += sign * acceptedIn(run)
     if (run.state === 'archiving') this.#archiving += size
     if (!isFinal(run.state) && (run.state !== 'available' || run.deliveries > 0)) {
       this.#locks += size
@@ -210,7 +218,8 @@ export class Window {
     const index = this.indexAt(offset)
     const run = this.#runs[index]
     if (run === undefined || run.first >= offset) return index
-    this.#runs.splice(index + 1, 0, { ...run, first: offset })
+    // The first part keeps the whole count: finished parts are merged again, or both dropped.
+    this.#runs.splice(index + 1, 0, { ...run, first: offset, mergedAccepted: 0 })
     run.last = offset - 1
     return index + 1
   }
@@ -231,10 +240,10 @@ export class Window {
 }
 
 function areAlike(a: Run, b: Run): boolean {
-  if (a.state !== b.state) return false
-  // The delivery count of finished records does not matter.
-  if (isFinal(a.state)) return true
+  // The outcome and the delivery count of finished records do not matter.
+  if (isFinal(a.state) && isFinal(b.state)) return true
   return (
+    a.state === b.state &&
     a.deliveries === b.deliveries &&
     a.owner === b.owner &&
     a.lockEndMs === b.lockEndMs &&
@@ -246,9 +255,18 @@ function areAlike(a: Run, b: Run): boolean {
   )
 }
 
-/** Keeps the larger delivery count: the store treats the state with more deliveries as newer. */
+/**
+ * Finished runs that differ are written again as one, so that the stored state stays small, too.
+ * That batch has the larger delivery count, and is archived if the outcomes differ: by Kafka's
+ * rules (merge-batches.ts) it then replaces all that is stored for its offsets.
+ */
 function absorb(run: Run, next: Run): void {
+  run.isUnwritten ||=
+    next.isUnwritten || run.state !== next.state || run.deliveries !== next.deliveries
+  if (run.state === 'archived' || next.state === 'archived') {
+    run.mergedAccepted = acceptedIn(run) + acceptedIn(next)
+    run.state = 'archived'
+  }
   run.last = next.last
   run.deliveries = Math.max(run.deliveries, next.deliveries)
-  run.isUnwritten ||= next.isUnwritten
 }

@@ -5,6 +5,7 @@
 import { areWellFormed } from '@samsa/broker/share-partition/acknowledgements'
 import { Deliveries } from '@samsa/broker/share-partition/deliveries'
 import type { FoundRecords } from '@samsa/broker/share-partition/terms'
+import { isFinal } from '@samsa/broker/share-partition/window'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { comparable, entriesOf, ModelPartition, ModelStore } from './model.ts'
@@ -177,6 +178,9 @@ class Both {
     const next = deliveries.fetchOffset(this.#settings) ?? model.logStart
     expect(next, 'the next read is inside the log').toBeGreaterThanOrEqual(model.logStart)
     expect(entriesOf(deliveries.runs)).toEqual(model.entries.map((entry) => comparable(entry)))
+    const finished = deliveries.runs.map(({ state }) => isFinal(state))
+    const isSplit = finished.some((isDone, index) => isDone && finished[index + 1] === true)
+    expect(isSplit, 'finished neighbours are one run').toBe(false)
   }
 }
 

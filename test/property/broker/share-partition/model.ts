@@ -304,10 +304,10 @@ export function entriesOf(runs: readonly Readonly<Run>[]): Partial<Entry>[] {
   )
 }
 
-/** The fields to compare: only the state for a finished record, whose delivery count is inexact. */
+/** The fields to compare. Finished records are merged, and lose their outcomes and counts. */
 export function comparable(entry: Omit<Entry, 'write' | 'isTold'>): Partial<Entry> {
   const { state, deliveries, owner, next } = entry
-  return isFinal(entry as Entry) ? { state } : { state, deliveries, owner, next }
+  return isFinal(entry as Entry) ? { state: 'archived' } : { state, deliveries, owner, next }
 }
 
 /**
