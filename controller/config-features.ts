@@ -15,6 +15,9 @@ const later: Readonly<Partial<Record<ConfigResource['type'], readonly string[]>>
     'share.filter',
     'share.priority.enable',
     'share.release.backoff.',
+    'consumer.assignor.offload.enable',
+    'share.assignor.offload.enable',
+    'streams.assignor.offload.enable',
   ],
 }
 

@@ -63,6 +63,11 @@ ${names(broker, 'refused')}
 Topic configs that are accepted, stored and shown, and change nothing yet:
 
 ${names(shown(topicConfigs.definitions), 'accepted')}
+
+Group configs that are accepted and stored, but change nothing and are not shown. Their defaults for
+a broker, with the prefix \`group.\`, get the warning:
+
+${names(groupConfigs.definitions, 'accepted')}
 `
 }
 

@@ -1,7 +1,7 @@
 // Broker configs: Groups of the consumer protocol (KIP-848) and of Streams (KIP-1071).
 
 import { atLeast, listOf, oneOfAnyCase } from '../checks.ts'
-import { type ConfigDefinition, int, intMax, list, string } from '../definition.ts'
+import { type ConfigDefinition, flag, int, intMax, list, string } from '../definition.ts'
 
 export const nextGenerationGroupConfigs: readonly ConfigDefinition[] = [
   int('group.consumer.session.timeout.ms', 45_000, 'medium', {
@@ -48,6 +48,11 @@ export const nextGenerationGroupConfigs: readonly ConfigDefinition[] = [
   int('group.consumer.max.assignment.interval.ms', 15_000, 'medium', {
     check: atLeast(0),
     effective: "Upper bound of a group's own consumer.assignment.interval.ms.",
+  }),
+  // Kafka 4.3.1 names the offload keys without defining them, so DescribeConfigs leaves them out.
+  flag('group.consumer.assignor.offload.enable', true, 'medium', {
+    internal: true,
+    accepted: 'Whether assignments of consumer groups are computed in another thread.',
   }),
   string('group.consumer.migration.policy', 'bidirectional', 'medium', {
     check: oneOfAnyCase('DISABLED', 'DOWNGRADE', 'UPGRADE', 'BIDIRECTIONAL'),
@@ -111,5 +116,9 @@ export const nextGenerationGroupConfigs: readonly ConfigDefinition[] = [
   int('group.streams.max.assignment.interval.ms', 15_000, 'medium', {
     check: atLeast(0),
     effective: "Upper bound of a group's own streams.assignment.interval.ms.",
+  }),
+  flag('group.streams.assignor.offload.enable', true, 'medium', {
+    internal: true,
+    accepted: 'Whether assignments of Streams groups are computed in another thread.',
   }),
 ]

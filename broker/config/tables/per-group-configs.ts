@@ -106,4 +106,17 @@ export const groupConfigs: readonly ConfigDefinition[] = [
     check: atLeast(0),
     effective: 'Standby replicas of each stateful task.',
   }),
+  // Kafka 4.3.1 names the offload keys without defining them, so DescribeConfigs leaves them out.
+  flag('consumer.assignor.offload.enable', true, 'medium', {
+    internal: true,
+    accepted: 'Whether assignments of the group are computed in another thread.',
+  }),
+  flag('share.assignor.offload.enable', true, 'medium', {
+    internal: true,
+    accepted: 'Whether assignments of the share group are computed in another thread.',
+  }),
+  flag('streams.assignor.offload.enable', true, 'medium', {
+    internal: true,
+    accepted: 'Whether assignments of the Streams group are computed in another thread.',
+  }),
 ]

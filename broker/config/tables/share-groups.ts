@@ -53,6 +53,11 @@ export const shareGroupConfigs: readonly ConfigDefinition[] = [
     check: atLeast(0),
     effective: "Upper bound of a group's own share.assignment.interval.ms.",
   }),
+  // Kafka 4.3.1 names this key without defining it, so DescribeConfigs leaves it out.
+  flag('group.share.assignor.offload.enable', true, 'medium', {
+    internal: true,
+    accepted: 'Whether assignments of share groups are computed in another thread.',
+  }),
   int('group.share.delivery.count.limit', 5, 'medium', {
     check: between(2, 10),
     effective: 'Deliveries of a record before it is given up.',

@@ -33,6 +33,7 @@ it.each([
   ['topic', 'queue.enable'],
   ['topic', 'message.ttl.ms'],
   ['group', 'share.filter'],
+  ['group', 'consumer.assignor.offload.enable'],
 ] as const)('a %s accepts %s only once share.version is 1', (type, name) => {
   const refused = alter(old, type, name, 'x')
   expect(refused.records).toEqual([])

@@ -34,6 +34,12 @@ describe('a group’s configs', () => {
     expect(() => validate(settings)).toThrow(message)
   })
 
+  it.each(['consumer', 'share', 'streams'])('take %s.assignor.offload.enable', (kind) => {
+    const name = `${kind}.assignor.offload.enable`
+    expect(() => validate({ [name]: 'false' })).not.toThrow()
+    expect(() => validate({ [name]: 'maybe' })).toThrow(ConfigError)
+  })
+
   it('need a heartbeat interval below the session timeout', () => {
     const bounds = { 'group.consumer.max.heartbeat.interval.ms': '60000' }
     expect(() => validate({ 'consumer.heartbeat.interval.ms': '45000' }, bounds)).toThrow(

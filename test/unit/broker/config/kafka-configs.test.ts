@@ -120,7 +120,11 @@ describe.each([
     const ofAuthorizer = ['super.users', 'allow.everyone.if.no.acl.found']
     const isOfQueues = (name: string) =>
       (['topic', 'group', 'broker'] as const).some((type) => neededFeature(type, name) !== null)
-    const foreign = others.filter((name) => !name.startsWith('samsa.') && !isOfQueues(name))
+    // Kafka 4.3.1 has constants for these names, but defines them in none of its tables.
+    const isOnlyNamed = (name: string) => name.endsWith('.assignor.offload.enable')
+    const foreign = others.filter(
+      (name) => !name.startsWith('samsa.') && !isOfQueues(name) && !isOnlyNamed(name),
+    )
     expect(foreign.filter((name) => !ofAuthorizer.includes(name))).toEqual([])
   })
 

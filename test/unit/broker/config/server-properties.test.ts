@@ -126,6 +126,13 @@ describe('a key', () => {
     expect(warnings[0]).toContain('num.network.threads has no effect here')
   })
 
+  it.each(['consumer', 'share', 'streams'])('that offloads the %s assignor only warns', (kind) => {
+    const name = `group.${kind}.assignor.offload.enable`
+    expect(load(`${name}=false`).warnings).toEqual([
+      expect.stringContaining(`${name} has no effect here`),
+    ])
+  })
+
   it('that has no effect in Samsa must still have a valid value', () => {
     expect(() => load('num.network.threads=0')).toThrow('Value must be at least 1')
   })
