@@ -3,7 +3,7 @@
 
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { compatibilityPage } from '../scripts/gen-compatibility.ts'
 import { configurationPage } from '../scripts/gen-configuration.ts'
@@ -191,6 +191,35 @@ describe('imports', () => {
         .map(({ target }) => target),
     )
     expect([...imported].sort()).toEqual(Object.keys(dependencies()).sort())
+  })
+})
+
+describe('kinds of groups', () => {
+  const home = 'broker/coordinator/group/'
+  const tables = [...paths].filter((path) => path.startsWith(home) && path.endsWith('/kind.ts'))
+  const kinds = tables.map((path) => dirname(path.slice(home.length))).filter((at) => at !== '.')
+  const isIn = (path: string, folders: readonly string[]) =>
+    folders.some((folder) => path.startsWith(`${home}${folder}/`))
+  const isShared = (path: string) => path.startsWith(home) && !isIn(path, kinds)
+
+  it('are not told apart outside their folders', () => {
+    expect(kinds).toContain('share')
+    const name = `'(?:${kinds.join('|')})'`
+    const pattern = new RegExp(`[!=]== ${name}|case ${name}|${name} (?:in|\\|) |\\| ${name}`)
+    expectNone(unexcused('kind of group', matches(pattern, isShared)))
+  })
+
+  it('are imported only by the table and by the entry points of their own requests', () => {
+    // The shard makes classic groups itself, for offsets that are committed without members.
+    const others = kinds.filter((kind) => kind !== 'classic')
+    const found = files
+      .filter(({ path }) => isShared(path))
+      .flatMap(({ path, imports }) =>
+        imports
+          .filter(({ target }) => isIn(target, others))
+          .map(({ target }) => [path, ` imports ${target}`] as const),
+      )
+    expectNone(unexcused('import of a kind', found))
   })
 })
 

@@ -2,7 +2,7 @@
 // SharePartitionMetrics and ShareSessionCache of kafka.server, and the coordinators' metrics).
 // Read when they are scraped.
 
-import type { Group } from '../coordinator/group/shard-state.ts'
+import type { Group } from '../coordinator/group/group.ts'
 import type { LedShareState } from '../coordinator/share/led-share-state.ts'
 import type { GroupCounts } from '../share-partition/share-metrics.ts'
 import type { SharePartition } from '../share-partition/share-partition.ts'

@@ -17,6 +17,6 @@ export const consumerGroupDescribe: Handler<'consumerGroupDescribe'> = async (
     const refused = groupIds.map((id) => describeError(id, 'UNSUPPORTED_VERSION'))
     return { groups: refused }
   }
-  const described = await services.groups.describeConsumerGroups(groupIds, context)
+  const described = await services.groups.describeGroups('consumer', groupIds, context)
   return { groups: withGroupOperations(described, request.includeAuthorizedOperations) }
 }

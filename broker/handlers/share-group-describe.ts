@@ -16,6 +16,6 @@ export const shareGroupDescribe: Handler<'shareGroupDescribe'> = async (
   if (!servesShareGroups(services)) {
     return { groups: groupIds.map((id) => describeShareError(id, 'UNSUPPORTED_VERSION')) }
   }
-  const described = await services.groups.describeShareGroups(groupIds, context)
+  const described = await services.groups.describeGroups('share', groupIds, context)
   return { groups: withGroupOperations(described, request.includeAuthorizedOperations) }
 }

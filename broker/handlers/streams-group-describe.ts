@@ -17,6 +17,6 @@ export const streamsGroupDescribe: Handler<'streamsGroupDescribe'> = async (
     const refused = groupIds.map((id) => describeStreamsError(id, 'UNSUPPORTED_VERSION'))
     return { groups: refused }
   }
-  const described = await services.groups.describeStreamsGroups(groupIds, context)
+  const described = await services.groups.describeGroups('streams', groupIds, context)
   return { groups: withGroupOperations(described, request.includeAuthorizedOperations) }
 }

@@ -20,7 +20,7 @@ import type {
   OffsetCommitRequest,
   OffsetFetchGroup,
 } from '../../broker/coordinator/group/messages.ts'
-import { countOffsetsBytes } from '../../broker/coordinator/group/offsets/offset-memory.ts'
+import { countOffsetsBytes } from '../../broker/coordinator/group/offsets/count-memory.ts'
 import { readGroupRecord } from '../../broker/coordinator/group/read-record.ts'
 import type { StateFailures, StateJob } from '../../broker/coordinator/group/share/state-job.ts'
 import { noTopics, type TopicsView } from '../../broker/coordinator/group/topics-view.ts'
@@ -325,6 +325,7 @@ export class GroupDriver {
   describe(groupId = 'g', apiVersion = 6): number {
     return this.ask('admin', {
       type: 'describeGroup',
+      kind: 'classic',
       groupId,
       token: this.newToken(),
       apiVersion,

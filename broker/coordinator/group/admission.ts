@@ -5,14 +5,12 @@ import { BrokerError } from '../../errors.ts'
 import { restoreGroup } from './apply-record.ts'
 import type { Changes } from './changes.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
-import { joinEpoch } from './consumer/consumer-member.ts'
+import type { Group, GroupType } from './group.ts'
 import { groupsPerPartitionMax, membersPerGroupMax } from './limits.ts'
+import { joinEpoch } from './member-epochs.ts'
 import { groupBytes } from './offsets/offset-sizes.ts'
 import { groupTombstone } from './records.ts'
-import type { Group } from './shard-state.ts'
 import type { Step } from './step.ts'
-
-type Kind = 'consumer' | 'streams' | 'share'
 
 /** A new group replaces an empty classic one with the same id, and keeps its committed offsets. */
 export function admitGroup(
@@ -36,7 +34,7 @@ export function admitGroup(
 }
 
 interface Joining {
-  readonly kind: Kind
+  readonly kind: GroupType
   readonly memberId: string
   /** Maximum of members, from the configuration of this kind of group. */
   readonly maxSize: number
@@ -55,7 +53,7 @@ export function checkSize(
 }
 
 interface Claim {
-  readonly kind: Kind
+  readonly kind: GroupType
   readonly epoch: number
   /** Whether the heartbeat lists the member's partitions, and all of them are assigned to it. */
   readonly ownsOnlyItsOwn: () => boolean

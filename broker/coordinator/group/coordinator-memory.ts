@@ -3,7 +3,7 @@
 import { MemoryBudget, type Shortage } from '../../memory-budget.ts'
 import { membersBytesMax, membersHeapShare, offsetsHeapShare } from './limits.ts'
 import { MemberMemory } from './member-memory.ts'
-import { countOffsetsBytes } from './offsets/offset-memory.ts'
+import { countOffsetsBytes } from './offsets/count-memory.ts'
 import type { ShardState } from './shard-state.ts'
 
 export interface CoordinatorMemory {

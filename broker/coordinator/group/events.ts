@@ -2,6 +2,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { MarkerBatch } from '../partition-writer.ts'
+import type { GroupType } from './group.ts'
 import type {
   AlterShareOffsetsRequest,
   AlterShareOffsetsResponse,
@@ -10,10 +11,6 @@ import type {
   DeletedGroup,
   DeleteShareOffsetsRequest,
   DeleteShareOffsetsResponse,
-  DescribedConsumerGroup,
-  DescribedGroup,
-  DescribedShareGroup,
-  DescribedStreamsGroup,
   FetchedOffsets,
   HeartbeatRequest,
   HeartbeatResponse,
@@ -134,12 +131,6 @@ export interface ConsumerHeartbeatEvent extends Asker {
   readonly connection: object
 }
 
-export interface DescribeConsumerGroupEvent {
-  readonly type: 'describeConsumerGroup'
-  readonly groupId: string
-  readonly token: Token<DescribedConsumerGroup>
-}
-
 export interface StreamsHeartbeatEvent {
   readonly type: 'streamsHeartbeat'
   readonly groupId: string
@@ -149,12 +140,6 @@ export interface StreamsHeartbeatEvent {
   readonly clientHost: string
 }
 
-export interface DescribeStreamsGroupEvent {
-  readonly type: 'describeStreamsGroup'
-  readonly groupId: string
-  readonly token: Token<DescribedStreamsGroup>
-}
-
 export interface ShareHeartbeatEvent {
   readonly type: 'shareHeartbeat'
   readonly groupId: string
@@ -162,12 +147,6 @@ export interface ShareHeartbeatEvent {
   readonly request: ShareHeartbeatRequest
   readonly clientId: string
   readonly clientHost: string
-}
-
-export interface DescribeShareGroupEvent {
-  readonly type: 'describeShareGroup'
-  readonly groupId: string
-  readonly token: Token<DescribedShareGroup>
 }
 
 /** Asks which share partitions of the group have stored state. */
@@ -209,8 +188,10 @@ export interface RegexesResolvedEvent {
 
 export interface DescribeGroupEvent {
   readonly type: 'describeGroup'
+  /** The kind whose request this is; its table decides the type of the response. */
+  readonly kind: GroupType
   readonly groupId: string
-  readonly token: Token<DescribedGroup>
+  readonly token: Token<unknown>
   readonly apiVersion: number
 }
 
@@ -232,11 +213,8 @@ export type RequestEvent =
   | DeleteOffsetsEvent
   | DescribeGroupEvent
   | ConsumerHeartbeatEvent
-  | DescribeConsumerGroupEvent
   | StreamsHeartbeatEvent
-  | DescribeStreamsGroupEvent
   | ShareHeartbeatEvent
-  | DescribeShareGroupEvent
   | DescribeShareStateEvent
   | AlterShareOffsetsEvent
   | DeleteShareOffsetsEvent

@@ -10,7 +10,6 @@ import { LedPartitions } from '../led-partitions.ts'
 import type { MarkerBatch, PartitionWriter } from '../partition-writer.ts'
 import type { Persister } from '../share/persister.ts'
 import { joinError, syncError } from './classic/answers.ts'
-import { describeError } from './consumer/describe.ts'
 import { heartbeatError as consumerHeartbeatError } from './consumer/heartbeat.ts'
 import { heartbeatProblem } from './consumer/request-check.ts'
 import {
@@ -19,7 +18,9 @@ import {
   coordinatorMemory,
 } from './coordinator-memory.ts'
 import type { Asker, DeletedTopic, RequestEvent } from './events.ts'
+import type { Group, GroupType } from './group.ts'
 import type { GroupConfig } from './group-config.ts'
+import { type Described, kinds } from './kinds.ts'
 import { type CommittedTopic, LedGroups } from './led-groups.ts'
 import { identifierBytesMax } from './limits.ts'
 import type {
@@ -30,10 +31,7 @@ import type {
   DeletedGroup,
   DeleteShareOffsetsRequest,
   DeleteShareOffsetsResponse,
-  DescribedConsumerGroup,
   DescribedGroup,
-  DescribedShareGroup,
-  DescribedStreamsGroup,
   FetchedOffsets,
   HeartbeatRequest,
   HeartbeatResponse,
@@ -59,15 +57,12 @@ import type {
 } from './messages.ts'
 import { answerAll } from './offsets/commit.ts'
 import { answerAllTransactional } from './offsets/transactional.ts'
-import type { Group } from './shard-state.ts'
-import { describeShareError } from './share/describe.ts'
 import { shareHeartbeatError, shareHeartbeatProblem } from './share/request-check.ts'
 import {
   alterOffsetsError,
   deleteOffsetsError as deleteShareOffsetsError,
 } from './share/state-done.ts'
 import type { StateTopics } from './share/state-partitions.ts'
-import { describeStreamsError } from './streams/describe.ts'
 import type { StreamsHeartbeatResult } from './streams/heartbeat-result.ts'
 import { streamsHeartbeatError, streamsHeartbeatProblem } from './streams/request-check.ts'
 import type { TopicsView } from './topics-view.ts'
@@ -247,13 +242,6 @@ export class GroupCoordinator {
     connection.addEventListener('abort', onClosed, { once: true })
   }
 
-  describeConsumerGroups(
-    groupIds: readonly string[],
-    caller: GroupCaller,
-  ): Promise<DescribedConsumerGroup[]> {
-    return this.#askEach(groupIds, caller, describeError, 'describeConsumerGroup')
-  }
-
   /** StreamsGroupHeartbeat: a member joins, stays in or leaves a group (KIP-1071). */
   streamsHeartbeat(
     request: StreamsHeartbeatRequest,
@@ -276,13 +264,6 @@ export class GroupCoordinator {
     }))
   }
 
-  describeStreamsGroups(
-    groupIds: readonly string[],
-    caller: GroupCaller,
-  ): Promise<DescribedStreamsGroup[]> {
-    return this.#askEach(groupIds, caller, describeStreamsError, 'describeStreamsGroup')
-  }
-
   /** ShareGroupHeartbeat: a member joins, stays in or leaves a share group (KIP-932). */
   shareHeartbeat(
     request: ShareHeartbeatRequest,
@@ -301,13 +282,6 @@ export class GroupCoordinator {
       clientId,
       clientHost,
     }))
-  }
-
-  describeShareGroups(
-    groupIds: readonly string[],
-    caller: GroupCaller,
-  ): Promise<DescribedShareGroup[]> {
-    return this.#askEach(groupIds, caller, describeShareError, 'describeShareGroup')
   }
 
   /** The share partitions of a group with stored state, by topic id. */
@@ -453,17 +427,34 @@ export class GroupCoordinator {
     return { errorCode: errorCodes.NONE, groups: matching }
   }
 
+  /** DescribeGroups, which also finds the classic group with an empty id. */
   describeGroup(groupId: string, caller: GroupCaller): Promise<DescribedGroup> {
-    const refused = (error: KafkaErrorName): DescribedGroup => ({
-      errorCode: errorCodes[error],
-      groupId,
-      groupState: '',
-      protocolType: '',
-      protocolData: '',
-      members: [],
-    })
+    return this.#describe('classic', groupId, caller)
+  }
+
+  /** Asks for each group separately, so that an error of one does not affect the others. */
+  describeGroups<T extends GroupType>(
+    kind: T,
+    groupIds: readonly string[],
+    caller: GroupCaller,
+  ): Promise<Described<T>[]> {
+    const described = groupIds.map((groupId) =>
+      groupId === ''
+        ? Promise.resolve(kinds[kind].describe.refuse(groupId, 'INVALID_GROUP_ID'))
+        : this.#describe(kind, groupId, caller),
+    )
+    return Promise.all(described)
+  }
+
+  #describe<T extends GroupType>(
+    kind: T,
+    groupId: string,
+    caller: GroupCaller,
+  ): Promise<Described<T>> {
+    const refused = (error: KafkaErrorName) => kinds[kind].describe.refuse(groupId, error)
     return this.#route(groupId, caller, refused, (token) => ({
       type: 'describeGroup',
+      kind,
       groupId,
       token,
       apiVersion: caller.apiVersion,
@@ -481,23 +472,6 @@ export class GroupCoordinator {
         ),
       ),
     )
-  }
-
-  /** Asks for each group separately, so that an error of one does not affect the others. */
-  #askEach<Response>(
-    groupIds: readonly string[],
-    caller: GroupCaller,
-    refused: (groupId: string, error: KafkaErrorName) => Response,
-    type: 'describeConsumerGroup' | 'describeStreamsGroup' | 'describeShareGroup',
-  ): Promise<Response[]> {
-    const ask = (groupId: string) =>
-      this.#ask(
-        groupId,
-        caller,
-        (error) => refused(groupId, error),
-        (token) => ({ type, groupId, token }),
-      )
-    return Promise.all(groupIds.map(ask))
   }
 
   #ask<Response>(

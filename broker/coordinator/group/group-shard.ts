@@ -7,19 +7,17 @@ import { noRoomError } from '../../memory-budget.ts'
 import type { Core } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import { joinError } from './classic/answers.ts'
-import { describeGroup } from './classic/describe.ts'
 import { heartbeat } from './classic/heartbeat.ts'
 import { joinGroup } from './classic/join.ts'
 import { leaveGroup } from './classic/leave.ts'
 import { onStaticMemberStored } from './classic/static-member.ts'
 import { onAssignmentStored, syncGroup } from './classic/sync.ts'
 import { conversionOf, lastChange, onGroupChanged } from './commit-changes.ts'
-import { describeConsumerGroup } from './consumer/describe.ts'
 import { consumerHeartbeat } from './consumer/heartbeat.ts'
 import { onRegexesResolved } from './consumer/regex.ts'
 import type { Effect } from './effect.ts'
 import type { RequestEvent, ShardEvent } from './events.ts'
-import { kindOf } from './kinds.ts'
+import { kindOf, kinds } from './kinds.ts'
 import { joinGrowth } from './member-memory.ts'
 import type { ListedGroup } from './messages.ts'
 import { commitOffsets, onOffsetsCommitted } from './offsets/commit.ts'
@@ -44,12 +42,10 @@ import {
 import { groupOfRecord } from './records.ts'
 import { onLoaded, replay } from './replay.ts'
 import { type PendingWrite, ShardState } from './shard-state.ts'
-import { describeShareGroup } from './share/describe.ts'
 import { shareHeartbeat } from './share/heartbeat.ts'
 import { alterShareOffsets, deleteShareOffsets, describeShareState } from './share/offsets.ts'
 import { onStateChanged } from './share/state-done.ts'
 import { Step, type Surroundings } from './step.ts'
-import { describeStreamsGroup } from './streams/describe.ts'
 import { streamsHeartbeat } from './streams/heartbeat.ts'
 
 export class GroupShard implements Core {
@@ -203,20 +199,11 @@ function onRequest(step: Step, event: RequestEvent): void {
     case 'consumerHeartbeat':
       consumerHeartbeat(step, event)
       return
-    case 'describeConsumerGroup':
-      step.respond(event.token, describeConsumerGroup(step, event.groupId))
-      return
     case 'streamsHeartbeat':
       streamsHeartbeat(step, event)
       return
-    case 'describeStreamsGroup':
-      step.respond(event.token, describeStreamsGroup(step, event.groupId))
-      return
     case 'shareHeartbeat':
       shareHeartbeat(step, event)
-      return
-    case 'describeShareGroup':
-      step.respond(event.token, describeShareGroup(step, event.groupId))
       return
     case 'describeShareState':
       describeShareState(step, event)
@@ -243,7 +230,7 @@ function onRequest(step: Step, event: RequestEvent): void {
       deleteOffsets(step, event)
       return
     case 'describeGroup':
-      step.respond(event.token, describeGroup(step.state, event))
+      step.respond(event.token, kinds[event.kind].describe.answer(step, event))
       return
     case 'deleteGroup':
       deleteGroup(step, event)
@@ -258,7 +245,8 @@ function onRequest(step: Step, event: RequestEvent): void {
  * and DescribeGroups. Returns whether the request was queued.
  */
 function waitsForWrite(step: Step, event: RequestEvent): boolean {
-  if (event.type === 'fetchOffsets' || event.type === 'describeGroup') return false
+  if (event.type === 'fetchOffsets') return false
+  if (event.type === 'describeGroup' && !kinds[event.kind].describe.waitsForWrite) return false
   const write = exclusiveWrite(step, event)
   if (write === undefined) return false
   write.next.push(event)

@@ -4,16 +4,24 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { GroupRecordKey } from '@samsa/proto/kafka/group-records'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import type { Undo } from './apply-record.ts'
-import type { CommitOffsetsEvent, DeletedTopic, RequestEvent, ShardEvent } from './events.ts'
+import type {
+  CommitOffsetsEvent,
+  DeletedTopic,
+  DescribeGroupEvent,
+  RequestEvent,
+  ShardEvent,
+} from './events.ts'
+import type { Group } from './group.ts'
 import type {
   DeletedGroup,
+  JoinGroupRequest,
   ListedGroup,
   OffsetCommitRequest,
   OffsetFetchGroup,
   TxnOffsetCommitRequest,
 } from './messages.ts'
 import type { CommittedOffset } from './offsets/offset-store.ts'
-import type { Group, ShardState } from './shard-state.ts'
+import type { ShardState } from './shard-state.ts'
 import type { Step } from './step.ts'
 import type { Token } from './token.ts'
 
@@ -24,8 +32,10 @@ export interface GroupChange {
   readonly apply: (state: ShardState) => Undo
 }
 
-export interface GroupKind<G extends Group> {
+export interface GroupKind<G extends Group, Described = unknown> {
   listed(group: G): ListedGroup
+  readonly describe: DescribeRules<Described>
+  readonly memory: MemoryRules<G>
   /** Called when the shard has been loaded. */
   onLoaded(step: Step, group: G): void
   /** Called when the group was rolled back after a failed write; must set its timer again. */
@@ -47,6 +57,25 @@ export interface GroupKind<G extends Group> {
 
   /** Null for kinds without committed offsets: the APIs for offsets do not find such groups. */
   readonly offsets: OffsetRules<G> | null
+}
+
+/** Each kind has its own request to describe groups, which does not find those of other kinds. */
+export interface DescribeRules<Described> {
+  answer(step: Step, event: DescribeGroupEvent): Described
+  /** The response if the group's shard cannot be asked. */
+  refuse(groupId: string, error: KafkaErrorName): Described
+  /** Whether the request waits while the group is being deleted or converted. */
+  readonly waitsForWrite: boolean
+}
+
+/** Estimates for the coordinator's budgets of memory. */
+export interface MemoryRules<G extends Group> {
+  /** The members, with what they have brought into the group. */
+  membersBytes(group: G): number
+  /** What the group keeps without members, besides its id and offsets. */
+  keptBytes?(group: G): number
+  /** The protocols of the member whose place a JoinGroup takes; null for a new member. */
+  replacedProtocolsBytes?(group: G, request: JoinGroupRequest): number | null
 }
 
 export interface OffsetRules<G extends Group> {

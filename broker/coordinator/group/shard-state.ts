@@ -4,15 +4,10 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { AfterWrite } from './after-write.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
-import type { ConsumerGroup } from './consumer/consumer-group.ts'
 import type { ShardEvent } from './events.ts'
+import type { Group } from './group.ts'
 import { GroupOffsets } from './offsets/offset-store.ts'
 import { PendingOffsets } from './offsets/pending-offsets.ts'
-import type { ShareGroup } from './share/share-group.ts'
-import type { StreamsGroup } from './streams/streams-group.ts'
-
-/** A union by `type`; add new kinds here. */
-export type Group = ClassicGroup | ConsumerGroup | StreamsGroup | ShareGroup
 
 export interface PendingWrite {
   readonly after: AfterWrite

@@ -8,7 +8,6 @@ import type { BatchKind, KeyValueRecord } from '../partition-writer.ts'
 import type { AfterWrite } from './after-write.ts'
 import type { Effect } from './effect.ts'
 import type { GroupConfig } from './group-config.ts'
-import type { MemberMemory } from './member-memory.ts'
 import type { ShardState } from './shard-state.ts'
 import type { Token } from './token.ts'
 import type { TopicsView } from './topics-view.ts'
@@ -19,7 +18,7 @@ export interface Surroundings {
   readonly config: GroupConfig
   readonly topics: TopicsView
   /** Both are shared by all shards of the coordinator. */
-  readonly memory: MemberMemory
+  readonly memory: MemoryBudget
   readonly offsetMemory: MemoryBudget
 }
 
@@ -28,7 +27,7 @@ export class Step {
   readonly now: Now
   readonly config: GroupConfig
   readonly topics: TopicsView
-  readonly memory: MemberMemory
+  readonly memory: MemoryBudget
   readonly offsetMemory: MemoryBudget
   readonly effects: Effect[] = []
 

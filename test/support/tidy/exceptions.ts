@@ -10,6 +10,8 @@ export interface Exception {
     | 'only or skip'
     | 'environment'
     | 'file name'
+    | 'kind of group'
+    | 'import of a kind'
   readonly path: string
   readonly reason: string
 }
@@ -34,5 +36,50 @@ export const exceptions: readonly Exception[] = [
     rule: 'only or skip',
     path: 'test/support/conformance/suite.ts',
     reason: 'skips a suite, loudly, where its tools are missing; in CI it fails instead',
+  },
+  {
+    rule: 'kind of group',
+    path: 'broker/coordinator/group/shard-state.ts',
+    reason: 'finds classic groups, which the shard makes itself for offsets without members',
+  },
+  {
+    rule: 'import of a kind',
+    path: 'broker/coordinator/group/kinds.ts',
+    reason: 'is the table of kinds',
+  },
+  {
+    rule: 'import of a kind',
+    path: 'broker/coordinator/group/group.ts',
+    reason: 'has the union of their types',
+  },
+  {
+    rule: 'import of a kind',
+    path: 'broker/coordinator/group/group-coordinator.ts',
+    reason: 'has a typed method for each request',
+  },
+  {
+    rule: 'import of a kind',
+    path: 'broker/coordinator/group/events.ts',
+    reason: 'has a typed event for each request',
+  },
+  {
+    rule: 'import of a kind',
+    path: 'broker/coordinator/group/group-shard.ts',
+    reason: 'passes each event to its function',
+  },
+  {
+    rule: 'import of a kind',
+    path: 'broker/coordinator/group/effect.ts',
+    reason: 'has the effect by which share groups ask the share coordinator',
+  },
+  {
+    rule: 'import of a kind',
+    path: 'broker/coordinator/group/led-groups.ts',
+    reason: 'carries out that effect',
+  },
+  {
+    rule: 'import of a kind',
+    path: 'broker/coordinator/group/assignors/assignor.ts',
+    reason: 'assigns the partitions of consumer groups',
   },
 ]

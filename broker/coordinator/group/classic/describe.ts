@@ -1,7 +1,7 @@
 // DescribeGroups and ListGroups for classic groups. Metadata is only shown for stable groups,
 // because only then all members use the same protocol.
 
-import { errorCodes } from '@samsa/proto/kafka/errors'
+import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { DescribeGroupEvent } from '../events.ts'
 import type { DescribedGroup, ListedGroup } from '../messages.ts'
 import type { ShardState } from '../shard-state.ts'
@@ -33,6 +33,17 @@ export function describeGroup(
       memberMetadata: isStable ? metadataFor(member, group.protocolName) : noAssignment,
       memberAssignment: member.assignment,
     })),
+  }
+}
+
+export function describeGroupError(groupId: string, error: KafkaErrorName): DescribedGroup {
+  return {
+    errorCode: errorCodes[error],
+    groupId,
+    groupState: '',
+    protocolType: '',
+    protocolData: '',
+    members: [],
   }
 }
 

@@ -2,16 +2,23 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { type GroupKind, sinceCommit } from '../kind.ts'
-import type { OffsetCommitRequest } from '../messages.ts'
+import type { DescribedGroup, OffsetCommitRequest } from '../messages.ts'
 import { groupTombstone } from '../records.ts'
 import type { ClassicGroup } from './classic-group.ts'
-import { listedGroup } from './describe.ts'
+import { describeGroup, describeGroupError, listedGroup } from './describe.ts'
 import { onGroupLoaded } from './load.ts'
 import { extendSession, validateMember } from './membership.ts'
+import { classicMemory } from './memory.ts'
 import { onAbandoned, onTimeout } from './timeouts.ts'
 
-export const classicKind: GroupKind<ClassicGroup> = {
+export const classicKind: GroupKind<ClassicGroup, DescribedGroup> = {
   listed: listedGroup,
+  describe: {
+    answer: (step, event) => describeGroup(step.state, event),
+    refuse: describeGroupError,
+    waitsForWrite: false,
+  },
+  memory: classicMemory,
   onLoaded: onGroupLoaded,
   onRestored(step, group) {
     // The group is back after a failed write; its timer may have fired while it was gone.

@@ -14,9 +14,10 @@ import {
   type Undo,
 } from '../apply-record.ts'
 import type { Changes } from '../changes.ts'
+import { leaveEpoch } from '../member-epochs.ts'
 import type { ShardState } from '../shard-state.ts'
 import { ConsumerGroup } from './consumer-group.ts'
-import { leaveEpoch, newMember } from './consumer-member.ts'
+import { newMember } from './consumer-member.ts'
 import { type ConsumerGroupRecord, encodeConsumerRecord } from './consumer-records.ts'
 import { noPartitions } from './partitions.ts'
 

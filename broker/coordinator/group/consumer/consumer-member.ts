@@ -9,12 +9,6 @@ import { type AssignedPartitions, noPartitions } from './partitions.ts'
 export const memberStates = ['Stable', 'UnrevokedPartitions', 'UnreleasedPartitions'] as const
 export type MemberState = (typeof memberStates)[number] | 'Unknown'
 
-/** Special epochs in heartbeats. */
-export const joinEpoch = 0
-export const leaveEpoch = -1
-/** Sent by a static member that will return: its partitions are reserved for it. */
-export const staticLeaveEpoch = -2
-
 /** The metadata of a member that joined by the classic protocol. */
 export interface ClassicMetadata {
   readonly sessionTimeoutMs: number

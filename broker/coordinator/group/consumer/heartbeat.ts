@@ -9,22 +9,20 @@ import type { Changes } from '../changes.ts'
 import { extendSession } from '../deadlines.ts'
 import type { ConsumerHeartbeatEvent } from '../events.ts'
 import { deadlinesOf } from '../member-deadlines.ts'
-import { heartbeatGrowth } from '../member-memory.ts'
+import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../member-epochs.ts'
 import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import { ConsumerGroup } from './consumer-group.ts'
 import {
   type ConsumerMember,
-  joinEpoch,
-  leaveEpoch,
   sameNames,
   sameSubscription,
   sortedTopics,
-  staticLeaveEpoch,
 } from './consumer-member.ts'
 import { memberForHeartbeat } from './identify.ts'
 import { leaveConsumerGroup } from './leave.ts'
+import { heartbeatGrowth } from './memory.ts'
 import { samePartitions, toTopicPartitions } from './partitions.ts'
 import { reconcileMember } from './reconcile-member.ts'
 import { onRegexChange, refreshRegexes } from './regex.ts'

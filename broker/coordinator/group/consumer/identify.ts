@@ -5,11 +5,12 @@ import { BrokerError } from '../../../errors.ts'
 import { checkEpoch } from '../admission.ts'
 import type { Changes } from '../changes.ts'
 import { deadlinesOf } from '../member-deadlines.ts'
+import { joinEpoch, staticLeaveEpoch } from '../member-epochs.ts'
 import type { ConsumerHeartbeatRequest } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
-import { type ConsumerMember, joinEpoch, newMember, staticLeaveEpoch } from './consumer-member.ts'
+import { type ConsumerMember, newMember } from './consumer-member.ts'
 import { isWithin, noPartitions } from './partitions.ts'
 
 interface Asking {

@@ -1,9 +1,9 @@
 // Implements GroupKind for groups of the consumer protocol (KIP-848).
 
 import { joinInPlaceOf } from '../classic/make-room.ts'
-import { onDisconnected, restartDeadlines } from '../deadlines.ts'
 import type { RequestEvent } from '../events.ts'
 import { type GroupKind, sinceCommit } from '../kind.ts'
+import type { DescribedConsumerGroup } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { applyConsumerRecord } from './apply.ts'
 import {
@@ -14,8 +14,10 @@ import {
 } from './classic-members.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { decodeConsumerRecord, encodeConsumerRecord, isConsumerKey } from './consumer-records.ts'
-import { listedConsumerGroup } from './describe.ts'
+import { onDisconnected, restartDeadlines } from './deadlines.ts'
+import { describeConsumerGroup, describeError, listedConsumerGroup } from './describe.ts'
 import { groupTombstones } from './downgrade.ts'
+import { consumerMemory } from './memory.ts'
 import {
   validateConsumerCommit,
   validateConsumerFetch,
@@ -23,8 +25,14 @@ import {
 } from './offsets.ts'
 import { onConsumerTimeout } from './timeouts.ts'
 
-export const consumerKind: GroupKind<ConsumerGroup> = {
+export const consumerKind: GroupKind<ConsumerGroup, DescribedConsumerGroup> = {
   listed: listedConsumerGroup,
+  describe: {
+    answer: (step, { groupId }) => describeConsumerGroup(step, groupId),
+    refuse: describeError,
+    waitsForWrite: true,
+  },
+  memory: consumerMemory,
   onLoaded: restartDeadlines,
   onRestored: restartDeadlines,
   onTimeout: onConsumerTimeout,

@@ -1,11 +1,11 @@
 // Moves a member as close to its target as currently possible, and stores the result.
 
 import type { Changes } from '../changes.ts'
-import { limitRevocation } from '../deadlines.ts'
 import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, isReconciled } from './consumer-member.ts'
+import { limitRevocation } from './deadlines.ts'
 import { noPartitions, sameAssigned, type TopicPartitions } from './partitions.ts'
 import { reconcile } from './reconcile.ts'
 import { subscribedTopicIds } from './subscription.ts'

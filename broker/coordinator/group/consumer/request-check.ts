@@ -3,8 +3,8 @@
 import { BrokerError } from '../../../errors.ts'
 import type { MatchPattern } from '../../../pattern-thread/patterns.ts'
 import { identifierBytesMax } from '../limits.ts'
+import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../member-epochs.ts'
 import type { ConsumerHeartbeatRequest } from '../messages.ts'
-import { joinEpoch, leaveEpoch, staticLeaveEpoch } from './consumer-member.ts'
 
 /** From this version on members create their ids themselves (KIP-1082). */
 const memberIdRequiredSince = 1

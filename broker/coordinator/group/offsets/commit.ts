@@ -7,6 +7,7 @@ import { noRoomError } from '../../../memory-budget.ts'
 import type { AfterWrite } from '../after-write.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommitOffsetsEvent } from '../events.ts'
+import type { Group } from '../group.ts'
 import { kindOf } from '../kinds.ts'
 import {
   groupIdBytesPerCommitMax,
@@ -16,7 +17,6 @@ import {
 } from '../limits.ts'
 import type { OffsetCommitRequest, OffsetCommitResponse } from '../messages.ts'
 import { offsetRecord } from '../records.ts'
-import type { Group } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import { responseCodeOf } from '../write-errors.ts'
 import { admitNewGroup, admitOffset } from './offset-memory.ts'

@@ -2,8 +2,8 @@
 // a classic group becomes empty, and in all other cases with the commit. A classic group with
 // members keeps all offsets while it is rebalancing, or if its subscriptions are unknown.
 
+import type { Group } from '../group.ts'
 import { kindOf } from '../kinds.ts'
-import type { Group } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import type { GroupOffsets, OffsetKey } from './offset-store.ts'
 

@@ -4,9 +4,9 @@
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { FetchOffsetsEvent } from '../events.ts'
+import type { Group } from '../group.ts'
 import { kindOf } from '../kinds.ts'
 import type { FetchedOffsetsTopic, OffsetFetchGroup } from '../messages.ts'
-import type { Group } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import type { CommittedOffset, GroupOffsets, OffsetKey } from './offset-store.ts'
 

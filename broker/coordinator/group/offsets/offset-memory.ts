@@ -1,9 +1,7 @@
-// Counts the memory of a shard's groups without their members, of its committed offsets and of
-// those pending in open transactions, and decides whether a commit has room. A commit that replaces
-// an offset with one that is not larger has room at the limit, so that running consumers go on.
+// Decides whether a group or a commit has room in memory. A commit that replaces an offset with one
+// that is not larger has room at the limit, so that running consumers go on.
 
 import { pendingReserveShare } from '../limits.ts'
-import type { ShardState } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import {
   groupBytes,
@@ -13,27 +11,6 @@ import {
   topicBytes,
 } from './offset-sizes.ts'
 import type { OffsetChange } from './offset-store.ts'
-
-/** Includes the commits that are being written. */
-export function countOffsetsBytes(state: ShardState): number {
-  let bytes = 0
-  for (const group of state.groups.values()) {
-    bytes += groupBytes(group.groupId)
-    if (group.type === 'classic') bytes += protocolTypeBytes(group.protocolType)
-  }
-  for (const offsets of state.offsets.values()) {
-    bytes += offsets.committedBytes
-    for (const changes of offsets.inFlight.values()) bytes += changesBytes(changes)
-  }
-  for (const [groupId, pending] of state.pendingOffsets.all()) {
-    bytes += pendingGroupBytes(groupId)
-    for (const { change } of pending) bytes += changeBytes(change)
-  }
-  for (const { after } of state.writes.values()) {
-    if (after.type === 'transactionalCommitted') bytes += changesBytes(after.changes)
-  }
-  return bytes
-}
 
 export function admitNewGroup(step: Step, groupId: string): boolean {
   return step.offsetMemory.admit(groupBytes(groupId), step.now)
@@ -66,10 +43,6 @@ function growthOf(step: Step, groupId: string, change: OffsetChange): number {
 }
 
 /** Size of an offset plus its topic's entry, which is also about the size of a pending offset. */
-function changeBytes({ topic, value }: OffsetChange): number {
+export function changeBytes({ topic, value }: OffsetChange): number {
   return topicBytes(topic) + offsetBytes(value)
-}
-
-function changesBytes(changes: readonly OffsetChange[]): number {
-  return changes.reduce((bytes, change) => bytes + changeBytes(change), 0)
 }

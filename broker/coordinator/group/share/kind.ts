@@ -2,10 +2,12 @@
 // consumers' offsets do not find them.
 
 import { joinError } from '../classic/answers.ts'
-import { restartDeadlines } from '../deadlines.ts'
+import { restartSessions } from '../deadlines.ts'
 import type { GroupKind } from '../kind.ts'
+import type { DescribedShareGroup } from '../messages.ts'
 import { applyShareRecord } from './apply.ts'
-import { listedShareGroup } from './describe.ts'
+import { describeShareError, describeShareGroup, listedShareGroup } from './describe.ts'
+import { shareMemory } from './memory.ts'
 import { deleteStateFirst, forgetTopics } from './offsets.ts'
 import type { ShareGroup } from './share-group.ts'
 import {
@@ -16,10 +18,16 @@ import {
 } from './share-records.ts'
 import { onShareTimeout } from './timeouts.ts'
 
-export const shareKind: GroupKind<ShareGroup> = {
+export const shareKind: GroupKind<ShareGroup, DescribedShareGroup> = {
   listed: listedShareGroup,
-  onLoaded: restartDeadlines,
-  onRestored: restartDeadlines,
+  describe: {
+    answer: (step, { groupId }) => describeShareGroup(step, groupId),
+    refuse: describeShareError,
+    waitsForWrite: true,
+  },
+  memory: shareMemory,
+  onLoaded: restartSessions,
+  onRestored: restartSessions,
   onTimeout: onShareTimeout,
   onRequest(step, _, event) {
     if (event.type !== 'joinGroup') return false

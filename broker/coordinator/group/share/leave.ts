@@ -3,7 +3,7 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../../../errors.ts'
 import type { Changes } from '../changes.ts'
-import { leaveEpoch } from '../consumer/consumer-member.ts'
+import { leaveEpoch } from '../member-epochs.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { changeShare } from './apply.ts'

@@ -14,12 +14,12 @@ import type {
   DeleteShareOffsetsEvent,
   DescribeShareStateEvent,
 } from '../events.ts'
+import type { Group } from '../group.ts'
 import type {
   AlterShareOffsetsResponse,
   DeletedGroup,
   DeleteShareOffsetsResponse,
 } from '../messages.ts'
-import type { Group } from '../shard-state.ts'
 import type { Step } from '../step.ts'
 import type { Token } from '../token.ts'
 import { changeShare } from './apply.ts'

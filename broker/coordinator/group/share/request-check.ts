@@ -1,8 +1,8 @@
 // Checks of a ShareGroupHeartbeat that do not depend on the group's state.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { joinEpoch, leaveEpoch } from '../consumer/consumer-member.ts'
 import { identifierBytesMax } from '../limits.ts'
+import { joinEpoch, leaveEpoch } from '../member-epochs.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'
 
 /** The length of a UUID in its usual text form; Kafka's clients send a shorter form. */

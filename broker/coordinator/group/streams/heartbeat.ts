@@ -7,20 +7,21 @@ import { BrokerError } from '../../../errors.ts'
 import { attempt } from '../attempt.ts'
 import type { Changes } from '../changes.ts'
 import { noDeadline } from '../classic/classic-member.ts'
-import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../consumer/consumer-member.ts'
 import { metadataHash } from '../consumer/metadata-hash.ts'
-import { extendSession, limitRevocation } from '../deadlines.ts'
+import { extendSession } from '../deadlines.ts'
 import type { StreamsHeartbeatEvent } from '../events.ts'
-import { heartbeatGrowth } from '../member-memory.ts'
+import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../member-epochs.ts'
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'
 import { changeStreams } from './apply.ts'
 import { checkTasks, configureTopology, isReady } from './configured-topology.ts'
+import { limitRevocation } from './deadlines.ts'
 import { endpointsOf } from './endpoints.ts'
 import type { StreamsHeartbeatResult } from './heartbeat-result.ts'
 import { groupForHeartbeat, memberForHeartbeat } from './identify.ts'
 import { leaveStreamsGroup } from './leave.ts'
+import { heartbeatGrowth } from './memory.ts'
 import { reconcileTasks } from './reconcile.ts'
 import { streamsHeartbeatError } from './request-check.ts'
 import { type Status, statusCodes } from './status.ts'
@@ -46,8 +47,7 @@ function beat(step: Step, changes: Changes, event: StreamsHeartbeatEvent): Strea
   const before = memberForHeartbeat(group, request)
   const told = withRequest(before, event)
   const added = group.topology === null ? request.topology : null
-  const topologyBytes = added === null ? 0 : step.memory.topologyBytes(added)
-  step.memory.require(heartbeatGrowth(group, told) + topologyBytes, step.now)
+  step.memory.require(heartbeatGrowth(group, told, added), step.now)
   const status: Status[] = []
   const mustBump = storeMember(changes, group, { before, after: told })
   refreshTopology(changes, group, request)

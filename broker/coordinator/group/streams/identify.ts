@@ -4,7 +4,7 @@
 import { BrokerError } from '../../../errors.ts'
 import { admitGroup, checkEpoch, checkSize } from '../admission.ts'
 import type { Changes } from '../changes.ts'
-import { joinEpoch } from '../consumer/consumer-member.ts'
+import { joinEpoch } from '../member-epochs.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'
 import type { Step } from '../step.ts'
 import { unknownStreamsMember } from './leave.ts'

@@ -2,10 +2,12 @@
 
 import { joinError } from '../classic/answers.ts'
 import { joinInPlaceOf } from '../classic/make-room.ts'
-import { restartDeadlines } from '../deadlines.ts'
 import { type GroupKind, sinceCommit } from '../kind.ts'
+import type { DescribedStreamsGroup } from '../messages.ts'
 import { applyStreamsRecord } from './apply.ts'
-import { listedStreamsGroup } from './describe.ts'
+import { restartDeadlines } from './deadlines.ts'
+import { describeStreamsError, describeStreamsGroup, listedStreamsGroup } from './describe.ts'
+import { streamsMemory } from './memory.ts'
 import {
   validateStreamsCommit,
   validateStreamsFetch,
@@ -16,8 +18,14 @@ import { decodeStreamsRecord, encodeStreamsRecord, isStreamsKey } from './stream
 import { onStreamsTimeout } from './timeouts.ts'
 import { streamsTombstones } from './tombstones.ts'
 
-export const streamsKind: GroupKind<StreamsGroup> = {
+export const streamsKind: GroupKind<StreamsGroup, DescribedStreamsGroup> = {
   listed: listedStreamsGroup,
+  describe: {
+    answer: (step, { groupId }) => describeStreamsGroup(step, groupId),
+    refuse: describeStreamsError,
+    waitsForWrite: true,
+  },
+  memory: streamsMemory,
   onLoaded: restartDeadlines,
   onRestored: restartDeadlines,
   onTimeout: onStreamsTimeout,

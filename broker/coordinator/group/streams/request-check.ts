@@ -2,8 +2,8 @@
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { BrokerError } from '../../../errors.ts'
-import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../consumer/consumer-member.ts'
 import { identifierBytesMax, topologySizeMax } from '../limits.ts'
+import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../member-epochs.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'
 import type { StreamsHeartbeatResult } from './heartbeat-result.ts'
 import type { Subtopology } from './topology.ts'

@@ -52,6 +52,7 @@ export class StreamsGroup {
   }
   /** Built on first use, because a request may ask for a great many topics. */
   #readers: { topology: Topology; byTopic: ReadonlyMap<string, Subtopology> } | null = null
+  readonly #topologyBytes = new WeakMap<Topology, number>()
 
   constructor(groupId: string) {
     this.groupId = groupId
@@ -81,6 +82,14 @@ export class StreamsGroup {
       this.#readers = { topology, byTopic: readersOf(topology) }
     }
     return this.#readers.byTopic.get(topic)
+  }
+
+  /** The rough size of a topology in memory; measured once, because it may be large. */
+  bytesOf(topology: Topology | null): number {
+    if (topology === null) return 0
+    const bytes = this.#topologyBytes.get(topology) ?? JSON.stringify(topology).length
+    this.#topologyBytes.set(topology, bytes)
+    return bytes
   }
 
   target(memberId: string): TargetTasks {

@@ -84,12 +84,9 @@ it.each(records)('the group coordinator works after replaying extreme %s records
       shard.step({ type: 'loaded' }, surroundings)
       shard.step({ type: 'timeout', groupId: 'g' }, surroundings)
       shard.step({ type: 'expireOffsets' }, surroundings)
-      for (const type of [
-        'describeGroup',
-        'describeConsumerGroup',
-        'describeStreamsGroup',
-      ] as const) {
-        shard.step({ type, groupId: 'g', token: 1, apiVersion: 6 }, surroundings)
+      for (const kind of ['classic', 'consumer', 'streams', 'share'] as const) {
+        const asked = { kind, groupId: 'g', token: 1, apiVersion: 6 }
+        shard.step({ type: 'describeGroup', ...asked }, surroundings)
       }
       shard.list()
     })
