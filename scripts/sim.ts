@@ -1,13 +1,15 @@
-// Runs the simulators over many seeds: `npm run sim -- --what raft|replica --seeds 5000 --seed 1`,
-// both if none is named. Prints each seed that broke an invariant with the command that replays it,
-// and fails if there was one. Reports progress on stderr.
+// Runs the simulators over many seeds: `npm run sim -- --what NAME --seeds 5000 --seed 1`, all if
+// none is named. Prints each seed that broke an invariant with the command that replays it, and
+// fails if there was one. Reports progress on stderr.
 
 import { parseArgs } from 'node:util'
+import { runSeed as runHeld } from '../test/simulation/held/run-seed.ts'
 import { runSeed as runRaft } from '../test/simulation/raft/run-seed.ts'
 import { runSeed as runReplica } from '../test/simulation/replica/run-seed.ts'
+import { runSeed as runShare } from '../test/simulation/share/run-seed.ts'
 
 const progressEveryMs = 10_000
-const simulators = { raft: runRaft, replica: runReplica }
+const simulators = { raft: runRaft, replica: runReplica, share: runShare, held: runHeld }
 
 const { values } = parseArgs({
   options: {
@@ -23,8 +25,9 @@ const count = Number(values.seeds)
 const { what } = values
 const isKnown = what === undefined || Object.hasOwn(simulators, what)
 if (!isKnown || !Number.isSafeInteger(first) || !Number.isSafeInteger(count) || count < 1) {
+  const names = Object.keys(simulators).join('|')
   process.stderr.write(
-    'usage: npm run sim -- [--what raft|replica] [--seeds COUNT] [--seed FIRST] [--trace]\n',
+    `usage: npm run sim -- [--what ${names}] [--seeds COUNT] [--seed FIRST] [--trace]\n`,
   )
   process.exit(2)
 }
@@ -37,7 +40,7 @@ for (const [name, runSeed] of Object.entries(simulators)) {
 process.exitCode = broken > 0 ? 1 : 0
 
 /** Returns the number of seeds that broke an invariant. */
-async function runSeeds(name: string, runSeed: typeof runRaft | typeof runReplica) {
+async function runSeeds(name: string, runSeed: (typeof simulators)[keyof typeof simulators]) {
   const startedMs = performance.now()
   const totals = new Map<string, number>()
   let brokenHere = 0

@@ -4,8 +4,8 @@
 
 import { Deliveries } from '@samsa/broker/share-partition/deliveries'
 import * as fc from 'fast-check'
-import { expect, it } from 'vitest'
-import { ModelStore } from './model.ts'
+import { ModelStore } from '../../property/broker/share-partition/model.ts'
+import { Violation } from '../shared/violation.ts'
 
 const settings = {
   recordLockDurationMs: 100,
@@ -27,15 +27,22 @@ const event = fc.record({
   size: fc.integer({ min: 1, max: 15 }),
 })
 
+export const events = fc.array(event, { maxLength: 150, size: 'max' })
+
 type Event = typeof event extends fc.Arbitrary<infer Value> ? Value : never
 
 /** Deliberate leader bugs, each with the check that must detect it. */
-const mistakes = {
+export const mistakes = {
   'answers an accept before it is stored': 'is finished, and comes again',
   'skips the gaps in the stored state': 'is lost',
   'ends locks too early': 'has an owner, and is given to another',
 } as const
-type Mistake = keyof typeof mistakes
+export type Mistake = keyof typeof mistakes
+
+export interface Report {
+  readonly records: number
+  readonly deliveries: number
+}
 
 interface Held {
   readonly owner: number
@@ -136,8 +143,8 @@ class Group {
   #give(offset: number, owner: number): void {
     const held = this.#held.get(offset)
     const isHeld = held !== undefined && held.untilMs > this.#nowMs
-    expect(isHeld, `${offset} has an owner, and is given to another`).toBe(false)
-    expect(this.#finished.has(offset), `${offset} is finished, and comes again`).toBe(false)
+    if (isHeld) throw new Violation(`${offset} has an owner, and is given to another`)
+    if (this.#finished.has(offset)) throw new Violation(`${offset} is finished, and comes again`)
     this.#held.set(offset, { owner, untilMs: this.#nowMs + settings.recordLockDurationMs })
     this.#deliveries.set(offset, (this.#deliveries.get(offset) ?? 0) + 1)
   }
@@ -187,7 +194,7 @@ class Group {
   }
 
   /** With no more faults, all remaining records are delivered and accepted. */
-  settle(): void {
+  settle(): Report {
     for (let round = 0; round < 200; round++) {
       this.apply({ kind: 'stored', owner: 1, size: 1 })
       this.apply({ kind: 'time', owner: 1, size: 11 })
@@ -197,25 +204,18 @@ class Group {
     }
     for (let offset = 0; offset < this.#logEnd; offset++) {
       const wasGivenUp = (this.#deliveries.get(offset) ?? 0) >= settings.deliveryCountLimit
-      expect(this.#dealtWith.has(offset) || wasGivenUp, `${offset} is lost`).toBe(true)
+      if (!this.#dealtWith.has(offset) && !wasGivenUp) throw new Violation(`${offset} is lost`)
     }
-    expect(this.#leader.startOffset, 'the start comes to the end').toBe(this.#logEnd)
+    const { startOffset } = this.#leader
+    if (startOffset !== this.#logEnd) throw new Violation(`the start stays at ${startOffset}`)
+    const deliveries = [...this.#deliveries.values()].reduce((sum, count) => sum + count, 0)
+    return { records: this.#logEnd, deliveries }
   }
 }
 
-function guarantees(mistake: Mistake | null) {
-  return fc.property(fc.array(event, { maxLength: 150, size: 'max' }), (events) => {
-    const group = new Group(mistake)
-    for (const one of events) group.apply(one)
-    group.settle()
-  })
+/** Throws a Violation if a guarantee is broken. */
+export function simulate(happening: readonly Event[], mistake: Mistake | null = null): Report {
+  const group = new Group(mistake)
+  for (const one of happening) group.apply(one)
+  return group.settle()
 }
-
-it('never loses a record, gives it to two members at once, or redelivers it once accepted', () => {
-  fc.assert(guarantees(null), { numRuns: 200 })
-})
-
-it.each(Object.keys(mistakes) as Mistake[])('detects a leader that %s', (mistake) => {
-  const run = fc.check(guarantees(mistake), { numRuns: 1_000, seed: 1, endOnFailure: true })
-  expect(String(run.errorInstance)).toContain(mistakes[mistake])
-})
