@@ -2,7 +2,6 @@
 // nodes, one with a thousand ACLs and one without an authorizer, get the same requests in short
 // alternating slices, so that other load affects both. Even two equal nodes can differ by more than
 // the limit for as long as they run, so several pairs are measured. Exits with 1 above the limit.
-// Options: --rounds N --pairs N --batch-bytes N --port P --data-dir DIR.
 
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -16,15 +15,24 @@ import { firstAnswer } from './first-answer.ts'
 import type { Server } from './processes.ts'
 import { systems } from './systems.ts'
 
+const help = `The CPU time that a thousand ACLs add to Produce requests. Exits with 1 above the limit.
+
+Usage: npm run bench:authorization -- [options]
+
+  --rounds N        pairs of nodes, one with an authorizer and one without (default 10)
+  --pairs N         slices of requests to each node of a pair, in turn (default 50)
+  --batch-bytes N   size of a batch (default 16384, which Kafka's producer fills under load)
+  --port P          first of the ports used (default 12000)
+  --data-dir DIR    where the data is kept (default bench/data)`
+
 const { values: options } = parseArgs({
   options: {
-    // `rounds`: pairs of nodes. `pairs`: pairs of slices for each of them.
     rounds: { type: 'string', default: '10' },
     pairs: { type: 'string', default: '50' },
-    // The batch.size of a Java producer, which it fills under load.
     'batch-bytes': { type: 'string', default: '16384' },
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
+    help: { type: 'boolean', default: false },
   },
 })
 const rounds = Number(options.rounds)
@@ -228,4 +236,5 @@ function quantile(values: readonly number[], part: number): number {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length * part)] ?? Number.NaN
 }
 
-await main()
+if (options.help) console.log(help)
+else await main()

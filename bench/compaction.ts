@@ -1,7 +1,6 @@
 // `npm run bench:compaction`: a topic of 10 million records over 100,000 keys on one node, produced
 // while the policy is delete, then compacted: what cleaning costs in memory and in the produce
 // latency of another topic, and whether exactly the last value of each key is left.
-// Ends with 1 where a limit is broken. Options: --records N --keys N --port P --data-dir DIR.
 
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,12 +13,22 @@ import { firstAnswer } from './first-answer.ts'
 import { memory } from './process-stats.ts'
 import { otherPorts, systems } from './systems.ts'
 
+const help = `What compaction costs in memory and in the latency of others. Exits with 1 above a limit.
+
+Usage: npm run bench:compaction -- [options]
+
+  --records N       produced before the compaction (default 10000000)
+  --keys N          different keys (default 100000)
+  --port P          first of the ports used (default 12000)
+  --data-dir DIR    where the data is kept (default bench/data)`
+
 const { values: options } = parseArgs({
   options: {
     records: { type: 'string', default: '10000000' },
     keys: { type: 'string', default: '100000' },
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
+    help: { type: 'boolean', default: false },
   },
 })
 const recordCount = Number(options.records)
@@ -244,5 +253,6 @@ class CompactionBench {
   }
 }
 
-await main()
+if (options.help) console.log(help)
+else await main()
 process.exit()

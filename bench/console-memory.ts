@@ -1,6 +1,5 @@
 // `node bench/console-memory.ts`: the console's memory use while ten users, each with their own
 // log-in, view 5,000 topics and 1,000 groups; and while one sends requests as fast as possible.
-// `--built` measures dist/, as it ships.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -22,7 +21,18 @@ const lookMs = 60_000
 const pauseMs = 1_000
 const user = logIns.find(({ mechanism }) => mechanism === 'SCRAM-SHA-512') ?? administrator
 
-const { values } = parseArgs({ options: { built: { type: 'boolean', default: false } } })
+const help = `The console's memory with ten users, 5,000 topics and 1,000 groups.
+
+Usage: node bench/console-memory.ts [--built]
+
+  --built    measures dist/, as it ships, instead of the source`
+
+const { values } = parseArgs({
+  options: {
+    built: { type: 'boolean', default: false },
+    help: { type: 'boolean', default: false },
+  },
+})
 
 async function main(): Promise<void> {
   const cluster = await SecuredCluster.start()
@@ -124,4 +134,5 @@ function report(what: string, pid: number): void {
   console.log(`${what}: ${residentMb.toFixed(0)} MB, at most ${peakMb.toFixed(0)} MB`)
 }
 
-await main()
+if (values.help) console.log(help)
+else await main()

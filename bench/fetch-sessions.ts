@@ -1,7 +1,6 @@
 // `npm run bench:fetch`: a node's cost per fetch when a consumer has thousands of partitions
 // without new records: with full fetch requests, in a fetch session (KIP-227), and in a session of
 // which one partition gets a record for each fetch; that figure includes the Produce request.
-// Options: --partitions N --requests N (five times as many in a session) --port P --data-dir DIR.
 
 import { mkdirSync, rmSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -14,12 +13,22 @@ import { firstAnswer } from './first-answer.ts'
 import { cpuSince, cpuTime } from './process-stats.ts'
 import { systems } from './systems.ts'
 
+const help = `What a fetch of thousands of partitions costs a node, with and without a fetch session.
+
+Usage: npm run bench:fetch -- [options]
+
+  --partitions N    of the consumer (default 5000)
+  --requests N      measured without a session; five times as many in one (default 300)
+  --port P          first of the ports used (default 12000)
+  --data-dir DIR    where the data is kept (default bench/data)`
+
 const { values: options } = parseArgs({
   options: {
     partitions: { type: 'string', default: '5000' },
     requests: { type: 'string', default: '300' },
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
+    help: { type: 'boolean', default: false },
   },
 })
 const partitionCount = Number(options.partitions)
@@ -129,4 +138,5 @@ async function produceSoon(producer: KafkaClient): Promise<void> {
   if (errorCode !== 0) throw new Error(`a record was answered with ${errorCode}`)
 }
 
-await main()
+if (options.help) console.log(help)
+else await main()

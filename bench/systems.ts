@@ -30,7 +30,7 @@ interface System {
 const root = fileURLToPath(new URL('..', import.meta.url))
 export const node = join(root, 'node_modules/.bin/node')
 /** As in the image. */
-const nodeFlags = ['--expose-gc', '--initial-old-space-size=64']
+export const nodeFlags = ['--expose-gc', '--initial-old-space-size=64']
 const clusterId = 'c2Ftc2EtYmVuY2gtMDAwMA'
 const host = '127.0.0.1'
 

@@ -1,8 +1,7 @@
 // `npm run bench:tls`: what TLS costs a node. The same requests go to a plain and to an encrypted
 // listener of one node in turn, as Kafka's producer sends them under load; the node's lowest CPU
 // time for each listener counts. Requests are built once, so that a busy machine changes none of
-// them. Exits with 1 if the cost of TLS is above the limit.
-// Options: --gigabytes N --rounds N --port P --data-dir DIR --node-flags="...".
+// them.
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -12,9 +11,21 @@ import { Connection } from '@samsa/kafka-client/connection'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { certificatePath } from '../test/support/tls/certificates.ts'
 import { firstAnswer } from './first-answer.ts'
+import { warmPageCache } from './page-cache.ts'
 import { cpuSince, cpuTime } from './process-stats.ts'
 import { startServer } from './processes.ts'
-import { node, samsaMain } from './systems.ts'
+import { node, nodeFlags, samsaMain } from './systems.ts'
+
+const ratioMax = 1.6
+const help = `What TLS costs a node, as a ratio to plaintext. Exits with 1 above ${ratioMax}.
+
+Usage: npm run bench:tls -- [options]
+
+  --gigabytes N       produced in each run (default 2)
+  --rounds N          measured runs of each listener, in turn; the best counts (default 5)
+  --port P            first of the ports used (default 12000)
+  --data-dir DIR      where the node keeps its data (default bench/data)
+  --node-flags="..."  more flags of Node for Samsa`
 
 const { values: options } = parseArgs({
   options: {
@@ -23,11 +34,11 @@ const { values: options } = parseArgs({
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
     'node-flags': { type: 'string', default: '' },
+    help: { type: 'boolean', default: false },
   },
 })
 const port = Number(options.port)
 const dir = join(options['data-dir'], 'tls')
-const ratioMax = 1.6
 
 // The defaults of Kafka's producer: batches of 16 KiB, five requests in flight.
 const partitions = 6
@@ -45,7 +56,7 @@ async function main(): Promise<void> {
   const config = join(dir, 'server.properties')
   writeFileSync(config, configLines().join('\n'))
   const flags = options['node-flags'].split(' ').filter((flag) => flag !== '')
-  const args = [...flags, samsaMain(), 'node', '--config', config]
+  const args = [...nodeFlags, ...flags, samsaMain(), 'node', '--config', config]
   const server = startServer(node, args, join(dir, 'samsa.log'))
   try {
     await firstAnswer(port, server.assertRuns)
@@ -53,7 +64,9 @@ async function main(): Promise<void> {
     await createTopics(connections.plain)
     const best = { plain: Number.POSITIVE_INFINITY, tls: Number.POSITIVE_INFINITY }
     for (let round = 0; round <= Number(options.rounds); round++) {
-      for (const name of names) {
+      // Neither listener is always first.
+      for (const name of round % 2 === 0 ? names : names.toReversed()) {
+        await warmPageCache(dir, 2e9 * Number(options.gigabytes))
         const used = await measure(name, connections[name], server.pid)
         // The first round warms both up.
         if (round > 0) best[name] = Math.min(best[name], used)
@@ -143,7 +156,8 @@ function configLines(): string[] {
 }
 
 try {
-  await main()
+  if (options.help) console.log(help)
+  else await main()
 } catch (error) {
   console.error(`bench: ${error instanceof Error ? error.message : String(error)}`)
   process.exitCode = 1
