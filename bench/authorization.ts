@@ -15,7 +15,7 @@ import { firstAnswer } from './first-answer.ts'
 import type { Server } from './processes.ts'
 import { systems } from './systems.ts'
 
-const help = `The CPU time that a thousand ACLs add to Produce requests. Exits with 1 above the limit.
+const help = `The CPU time that 1,000 ACLs add to Produce requests. Exits with 1 above the limit.
 
 Usage: npm run bench:authorization -- [options]
 

@@ -13,7 +13,7 @@ import { firstAnswer } from './first-answer.ts'
 import { memory } from './process-stats.ts'
 import { otherPorts, systems } from './systems.ts'
 
-const help = `What compaction costs in memory and in the latency of others. Exits with 1 above a limit.
+const help = `What compaction costs in memory and in latency. Exits with 1 above a limit.
 
 Usage: npm run bench:compaction -- [options]
 

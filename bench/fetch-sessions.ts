@@ -13,7 +13,7 @@ import { firstAnswer } from './first-answer.ts'
 import { cpuSince, cpuTime } from './process-stats.ts'
 import { systems } from './systems.ts'
 
-const help = `What a fetch of thousands of partitions costs a node, with and without a fetch session.
+const help = `What a fetch of thousands of partitions costs a node, with and without a session.
 
 Usage: npm run bench:fetch -- [options]
 
