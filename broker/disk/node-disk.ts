@@ -43,6 +43,8 @@ const writeBuffersMax = 1024
  */
 const largeReadBytes = 256 * 1024
 const largeReads = new LimitedTasks(2)
+/** Smaller reads from the page cache run on the event loop: cheaper than sending their bytes. */
+const cachedReadBytes = 1024 * 1024
 
 export const startReads = new StartReads(() => performance.now())
 const cachedReads = new ImmediateReads(() => performance.now(), cachedLimits)
@@ -141,13 +143,15 @@ class NodeFile implements DiskFile {
     return this.#cached
   }
 
-  read(buffer: Buffer, start: number, length: number, position: number): Promise<number> {
-    if (length < largeReadBytes) return this.#readAll(buffer, start, length, position)
-    return largeReads.run(() => this.#readAll(buffer, start, length, position))
+  async read(buffer: Buffer, start: number, length: number, position: number): Promise<number> {
+    const done = (await this.#readCached(buffer, start, length, position)) ?? 0
+    if (done === length) return done
+    const rest = () => this.#readAll(buffer, start + done, length - done, position + done)
+    return done + (await (length < largeReadBytes ? rest() : largeReads.run(rest)))
   }
 
   async #readAll(buffer: Buffer, start: number, length: number, position: number): Promise<number> {
-    let done = (await this.#readCached(buffer, start, length, position)) ?? 0
+    let done = 0
     while (done < length) {
       const count = await this.#readOnce(buffer, start + done, length - done, position + done)
       if (count === 0) break
@@ -159,7 +163,7 @@ class NodeFile implements DiskFile {
   /** Reads from the page cache only. The pool reads the rest, and reports any error. */
   #readCached(buffer: Buffer, start: number, length: number, position: number) {
     // Not at startup: reads may block then, and are too few per file to pay for setting this up.
-    const cached = length < largeReadBytes && !startReads.areAllowed ? this.cached : null
+    const cached = length < cachedReadBytes && !startReads.areAllowed ? this.cached : null
     if (cached === null) return null
     return cachedReads.run(() => cached.read(buffer, start, length, position))
   }

@@ -4,7 +4,7 @@
 // Differs from Kafka: a request with acknowledgements returns as soon as they are stored, without
 // waiting for records. Transaction markers, aborted records and offset gaps are never acquired. An
 // unfinished record stops delivery only after 50,000 further offsets, not after
-// share.partition.max.record.locks.
+// share.partition.max.record.locks. A response is filled from as few partitions as possible.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Services } from '../services.ts'
@@ -153,12 +153,13 @@ class ShareFetchWork {
     const maxBytes = this.#maxBytes()
     if (maxRecords <= 0 || maxBytes <= 0) return
     const { signal } = this.#context
-    const { owner, memberId } = this.#session
+    const { owner, memberId, rotation } = this.#session
     this.#fetched = await fetchRecords(
       {
         owner,
         memberId,
-        partitions: this.#rotated(),
+        partitions: [...this.#found.values()].filter((found) => typeof found !== 'string'),
+        rotation,
         recordsMax: maxRecords,
         batchSize: Math.max(1, this.#request.batchSize),
         isRecordLimited: this.#request.shareAcquireMode === recordLimit,
@@ -196,13 +197,6 @@ class ShareFetchWork {
       else found = sharePartitions.find(this.#session.groupId, topic, index)
       this.#found.set(partition, found)
     }
-  }
-
-  /** Rotates the partitions by session epoch, so that busy ones cannot starve the others. */
-  #rotated(): SharePartition[] {
-    const served = [...this.#found.values()].filter((found) => typeof found !== 'string')
-    const first = this.#session.epoch % Math.max(1, served.length)
-    return [...served.slice(first), ...served.slice(0, first)]
   }
 
   answer(acknowledgements: readonly AcknowledgedPartition[]): Response {

@@ -1,14 +1,19 @@
-// Gets the records for one ShareFetch: tries the share partitions in order, and waits if there is
+// Gets the records for one ShareFetch: tries the share partitions in turn, and waits if there is
 // nothing to acquire. It does not poll; it is woken by newly visible records, acknowledgements,
 // expired locks and members that leave.
+//
+// A response is filled from as few partitions as possible, where Kafka divides its bytes among all:
+// each partition costs a read now, and a write of its state when the member acknowledges.
 
 import type { Clock, Timers } from '../clock.ts'
 import type { SharePartition, Taken, TakeRequest } from './share-partition.ts'
+import type { Rotation } from './share-sessions.ts'
 import type { WaitingFetch } from './waiting-fetches.ts'
 
 export interface FetchRequest extends Omit<TakeRequest, 'maxBytes'> {
-  /** In the order in which they are tried. */
   readonly partitions: readonly SharePartition[]
+  /** Advanced past the first partition that has records, so that busy ones starve no others. */
+  readonly rotation: Rotation
   readonly minBytes: number
   readonly maxBytes: number
   readonly waitMaxMs: number
@@ -26,6 +31,9 @@ const pressing: ReadonlySet<unknown> = new Set([
   'NOT_LEADER_OR_FOLLOWER',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ])
+
+/** From this part of `maxBytes` on, another partition's first batch would likely exceed it. */
+const nearlyFull = 7 / 8
 
 export async function fetchRecords(
   request: FetchRequest,
@@ -69,20 +77,24 @@ async function takeRecords(
   isDue: boolean,
   taken: Map<SharePartition, Taken>,
 ): Promise<void> {
-  const { partitions, minBytes, maxBytes, recordsMax, allocatableBytes } = request
+  const { partitions, rotation, minBytes, maxBytes, recordsMax, allocatableBytes } = request
   if (!isDue && minBytes > 1 && (await bytesThere(partitions, minBytes)) < minBytes) return
-  const ready = partitions.filter(({ isReady }) => isReady)
-  const maxBytesEach = Math.max(1, Math.floor(maxBytes / ready.length))
+  const first = rotation.next
   let [bytes, records] = [0, 0]
-  for (const partition of ready) {
+  for (let step = 0; step < partitions.length; step++) {
+    if (records >= recordsMax || bytes >= maxBytes * nearlyFull) return
+    const position = (first + step) % partitions.length
+    const partition = partitions[position]
+    if (partition?.isReady !== true) continue
     const allocatable = allocatableBytes()
-    if (allocatable === null || records >= recordsMax || bytes >= maxBytes) return
+    if (allocatable === null) return
     const found = await partition.take({
       ...request,
       recordsMax: recordsMax - records,
-      maxBytes: Math.min(maxBytesEach, allocatable),
+      maxBytes: Math.min(maxBytes - bytes, allocatable),
     })
     if (found.records === 0) continue
+    if (taken.size === 0) rotation.next = position + 1
     taken.set(partition, found)
     records += found.records
     bytes += found.batches.length

@@ -82,6 +82,7 @@ export class MemberReads implements Backlog {
   /** Set after a failed read of the log; all fetches wait for the retry. */
   #unreadable: { readonly error: KafkaErrorName; cancel(): void } | null = null
   #bytesPerRecord = 1024
+  #bytesPerBatch = 0
 
   constructor(options: MemberReadsOptions, host: ReadsHost) {
     this.#options = options
@@ -132,8 +133,7 @@ export class MemberReads implements Backlog {
     const end = this.#visibleEnd
     const queue = this.#options.queue()
     const bytesMax = queue.isEnabled ? selectedBytesMax : Number.POSITIVE_INFINITY
-    const wanted = Math.max(readBytesMin, request.recordsMax * this.#bytesPerRecord)
-    const maxBytes = Math.min(request.maxBytes, Math.ceil(wanted), bytesMax)
+    const maxBytes = Math.min(request.maxBytes, this.#bytesFor(request.recordsMax), bytesMax)
     const { allocate, recordsMax } = request
     const read = { offset, maxBytes, minOneBatch: true, committed, allocate }
     let hasUrgent = false
@@ -163,6 +163,12 @@ export class MemberReads implements Backlog {
       if (hasChanged || hasUrgent) this.#host.waiting.wakeNext()
       this.scanBacklog()
     }
+  }
+
+  /** Includes one more batch, because a read leaves out the batch in which it ends. */
+  #bytesFor(records: number): number {
+    const bytes = records * this.#bytesPerRecord
+    return Math.max(readBytesMin, Math.ceil(bytes + Math.min(bytes, this.#bytesPerBatch)))
   }
 
   /**
@@ -244,8 +250,10 @@ export class MemberReads implements Backlog {
     this.#host.afterRead()
     const { isEnabled: isQueue } = this.#options.queue()
     const offsets = isQueue ? countForGroup(found) : found.end - found.from
-    if (offsets > 0 && found.isSparse !== true)
+    if (offsets > 0 && found.isSparse !== true) {
       this.#bytesPerRecord = Math.max(1, read.length / offsets)
+      this.#bytesPerBatch = read.length / Math.max(1, found.batches.length)
+    }
     if (acquired.records === 0) return nothing
     this.#options.metrics.onAcquired(acquired)
     const { ranges, records } = acquired

@@ -11,6 +11,12 @@ export interface ShareSession {
   readonly connection: object
   readonly epoch: number
   readonly partitions: ReadonlyMap<string, SessionPartition>
+  readonly rotation: Rotation
+}
+
+export interface Rotation {
+  /** The position of the partition that the next fetch tries first, modulo their number. */
+  next: number
 }
 
 export interface SessionPartition {
@@ -87,7 +93,9 @@ export class ShareSessions {
     const members = this.#groups.get(groupId) ?? new Map<string, Entry>()
     if (members.size === 0) this.#groups.set(groupId, members)
     const session = { groupId, memberId, connection, epoch: 1, partitions }
-    const entry = { ...session, owner: owner ?? ++this.#owners }
+    const id = owner ?? ++this.#owners
+    // Members start at different partitions: each is read for one member at a time.
+    const entry = { ...session, owner: id, rotation: { next: id } }
     members.set(memberId, entry)
     this.#count++
     return entry

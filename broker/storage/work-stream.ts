@@ -52,7 +52,6 @@ export class WorkStream {
   /** Ends the wait for records. */
   #waiting = new AbortController()
   #isDelivering = false
-  #rotation = 0
   /** Acknowledgements whose results have not been sent yet. */
   #acknowledging = 0
   #results: AcknowledgementResultInit[] = []
@@ -194,6 +193,7 @@ export class WorkStream {
         owner: session.owner,
         memberId: session.memberId,
         partitions: found,
+        rotation: session.rotation,
         recordsMax: this.#wanted,
         batchSize: this.#wanted,
         isRecordLimited: true,
@@ -213,7 +213,6 @@ export class WorkStream {
     for (const { key, error } of failed) if (error !== null) await this.#refuse(key, error)
   }
 
-  /** Looks up the share partitions, rotated so that each comes first in turn. */
   async #found({ groupId }: ShareSession): Promise<SharePartition[]> {
     const { services } = this.#options
     const found: SharePartition[] = []
@@ -223,8 +222,7 @@ export class WorkStream {
       if (typeof one === 'string') await this.#refuse({ topicId, partition }, one)
       else found.push(one)
     }
-    const first = this.#rotation++ % Math.max(1, found.length)
-    return [...found.slice(first), ...found.slice(0, first)]
+    return found
   }
 
   /** Drops the partition and tells the member, which may request it again later. */

@@ -70,8 +70,12 @@ describe('a file', () => {
     await file.close()
   })
 
-  it.each([0, 64 * 1024])('is read whole with only %i bytes cached', async (cachedBytes) => {
-    const content = randomBytes(200_000)
+  it.each([
+    [200_000, 0],
+    [200_000, 64 * 1024],
+    [900_000, 64 * 1024],
+  ])('of %i bytes is read whole with only %i cached', async (sizeBytes, cachedBytes) => {
+    const content = randomBytes(sizeBytes)
     const file = await nodeDisk.open(at('f'), 'create')
     await file.write([content.subarray(0, cachedBytes)], 0)
     await file.write([content.subarray(cachedBytes)], cachedBytes)

@@ -10,8 +10,13 @@ import type { WholeShareFetch } from '@samsa/broker/handlers/shared/whole-share-
 import type { Services } from '@samsa/broker/services'
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import { describe, expect, it, vi } from 'vitest'
-import { topicId } from '../../../support/disk/log-fixture.ts'
-import { openSharePartitions, settled, sharedTopic } from '../../../support/share-partition.ts'
+import { batchOf, topicId } from '../../../support/disk/log-fixture.ts'
+import {
+  loaded,
+  openSharePartitions,
+  settled,
+  sharedTopic,
+} from '../../../support/share-partition.ts'
 
 type FetchRequest = RequestOf<'shareFetch'>
 type Batch = FetchRequest['topics'][number]['partitions'][number]['acknowledgementBatches'][number]
@@ -110,6 +115,9 @@ class Member {
     return {
       error,
       row,
+      served: (response?.responses?.[0]?.partitions ?? [])
+        .filter(({ acquiredRecords = [] }) => acquiredRecords.length > 0)
+        .map(({ partitionIndex }) => partitionIndex),
       acquired: row?.acquiredRecords?.map(({ firstOffset, lastOffset }) => [
         firstOffset,
         lastOffset,
@@ -428,6 +436,65 @@ describe('a member of a share group', () => {
     image.features.set('share.version', 0)
     expect((await member.fetch()).error).toBe('UNSUPPORTED_VERSION')
     expect(await member.acknowledge([])).toBe('UNSUPPORTED_VERSION')
+  })
+})
+
+describe('a member with several partitions', () => {
+  /** Each partition gets its number of batches, of 10 records and about 10 KB. */
+  async function openMember(batches: number[]) {
+    const group = await openGroup()
+    const all = await Promise.all(
+      batches.map(async (count) => {
+        const { partition, sharePartitions } = await openSharePartitions()
+        const values = Array.from({ length: 10 }, () => 'x'.repeat(1000))
+        for (let made = 0; made < count; made++) await partition.produce(10, batchOf(values))
+        return loaded(sharePartitions)
+      }),
+    )
+    vi.spyOn(group.sharePartitions, 'find').mockImplementation(
+      (_, __, index) => all[index] ?? 'UNKNOWN_TOPIC_OR_PARTITION',
+    )
+    const member = group.connect()
+    const partitions = all.map((_, index) => ({
+      partitionIndex: index,
+      acknowledgementBatches: [],
+    }))
+    await member.fetch({ topics: [{ topicId, partitions }], maxRecords: 0 })
+    return member
+  }
+
+  it('gets each in turn, also if it acknowledges by requests of their own', async () => {
+    const member = await openMember([9, 9, 9, 9])
+    const served = []
+    for (let fetches = 0; fetches < 4; fetches++) {
+      served.push(...(await member.fetch({ maxRecords: 10 })).served)
+      expect(await member.acknowledge([])).toBe('NONE')
+    }
+    expect(served.toSorted()).toEqual([0, 1, 2, 3])
+  })
+
+  it('alternates between two busy ones among idle ones', async () => {
+    const member = await openMember([0, 0, 0, 0, 9, 9, 0, 0])
+    const served = []
+    for (let fetches = 0; fetches < 4; fetches++) {
+      served.push(...(await member.fetch({ maxRecords: 10 })).served)
+    }
+    expect(served).toEqual([4, 5, 4, 5])
+  })
+
+  it.each([
+    { maxRecords: 45, maxBytes: 100_000 },
+    { maxRecords: 500, maxBytes: 85_000 },
+  ])('gets a response from one that can fill it: %o', async (limits) => {
+    const member = await openMember([30, 30, 30])
+    // The first read of each partition shows the size of its records.
+    for (let fetches = 0; fetches < 3; fetches++) await member.fetch({ maxRecords: 10 })
+    expect((await member.fetch(limits)).served).toHaveLength(1)
+  })
+
+  it('gets a response from all if each has few records', async () => {
+    const member = await openMember([1, 1, 1])
+    expect((await member.fetch()).served).toEqual([0, 1, 2])
   })
 })
 
