@@ -14,6 +14,10 @@ import {
   receiveBytesMin,
 } from './limits.ts'
 
+// V8 discards all optimized code that uses buffers when the first one is freed, some 130 functions
+// in a busy broker. Here there is none yet.
+free(Buffer.allocUnsafeSlow(1))
+
 export class Chunk {
   readonly buffer: Buffer
   readonly #pool: ChunkPool
