@@ -2,12 +2,13 @@
 // from the page cache to a socket without a copy. The log makes such ranges for the network.
 
 export interface FileRange {
+  readonly position: number
   readonly length: number
   /**
-   * Sends `head` and then the range from `start` on to a socket's descriptor, as far as is possible
-   * without waiting. Returns the bytes sent of both. Errors are left to `read` and the socket.
+   * The file's descriptor, to be used at once: later it may be another file's. Null if the range
+   * must be read instead, which also reports the errors.
    */
-  sendNow(socket: number, head: Buffer, start: number): number
+  descriptorNow(): number | null
   /** Fills the buffer from `start` on. Rejects if the range was truncated or deleted meanwhile. */
   read(buffer: Buffer, start: number): Promise<void>
 }

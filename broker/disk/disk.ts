@@ -39,16 +39,9 @@ export interface DiskFile {
 export interface CachedFile {
   /** Like `DiskFile.read`, but stops at the first byte that is not in the cache. */
   read(buffer: Buffer, start: number, length: number, position: number): number
-  /** Null unless the cache has all of these bytes. Must not be used after the file is closed. */
-  sender(position: number, length: number): FileSender | null
+  /** For `native.sendSpans`. Must not be used after the file is closed. */
+  readonly descriptor: number
 }
-
-/**
- * Passes `head`, then a range of a file from `start` on, to a socket's descriptor without a copy.
- * Returns the bytes sent of both: fewer if the range has left the cache, if the socket is full, and
- * on any error.
- */
-export type FileSender = (socket: number, head: Buffer, start: number) => number
 
 /** `read` and `update` need the file to exist; `create` creates it if it is missing. */
 export type OpenMode = 'read' | 'update' | 'create'

@@ -246,6 +246,7 @@ class NodeFile implements DiskFile {
   }
 
   close(): Promise<void> {
+    if (this.#cached) native.forgetFile?.(this.#descriptor)
     const closed = startReads.run(() => fs.closeSync(this.#descriptor))
     return closed ?? settled((done) => fs.close(this.#descriptor, done))
   }

@@ -40,7 +40,7 @@ export const readHintsMax = 16
 
 /** Smallest read that is sent straight from the file; fewer bytes are cheaper to copy. */
 export const rangeBytesMin = 128 * 1024
-/** Largest such read: checking that this much is in the page cache takes 0.1 ms. */
+/** Largest such read: its two ends are taken as a sign that the page cache has all of it. */
 export const rangeBytesMax = 8 * 1024 * 1024
 
 /** Ranges without visible records that are remembered per log. */

@@ -105,14 +105,11 @@ export class LogFile {
   }
 
   /**
-   * Null unless the file is open and the page cache has these bytes. A range does not keep the file
-   * open, so that a slow client delays no deletion; it fails once its bytes are gone.
+   * A range does not keep the file open, so that a slow client delays no deletion; it fails once
+   * its bytes are gone.
    */
-  range(position: number, length: number): FileRange | null {
-    let opened = this.#descriptor
-    let send = opened?.file.cached?.sender(position, length) ?? null
-    if (send === null) return null
-    this.#files.touch(this)
+  range(position: number, length: number): FileRange {
+    if (this.#descriptor !== null) this.#files.touch(this)
     const since = this.#lastCut
     const isGone = () => {
       let cut = since.next
@@ -120,16 +117,9 @@ export class LogFile {
       return cut !== null || this.#removed
     }
     return {
+      position,
       length,
-      sendNow: (socket, head, start) => {
-        if (isGone()) return 0
-        if (opened !== this.#descriptor || send === null) {
-          // The number of a closed descriptor may be another file's by now.
-          opened = this.#descriptor
-          send = opened?.file.cached?.sender(position, length) ?? null
-        }
-        return send?.(socket, head, start) ?? 0
-      },
+      descriptorNow: () => (isGone() ? null : (this.#descriptor?.file.cached?.descriptor ?? null)),
       read: async (buffer, start) => {
         const count = await this.use((file) =>
           file.read(buffer, 0, buffer.length, position + start),

@@ -48,12 +48,13 @@ async function findFrom(
   const bytesMax = Math.min(maxBytes, rangeBytesMax)
   const end = await offsetIndex.positionAtMost(start + bytesMax)
   if (end - start < bytesMax / 2) return null
+  // If the page cache has both ends, it nearly always has the rest; the sender checks that.
   const first = offsetsAt(segment, start)
   const nextOffset = offsetsAt(segment, end)?.base ?? -1
   if (first === null || first.base > offset || first.last < offset) return null
   if (nextOffset <= first.last || nextOffset > upTo || start < segment.plainFrom) return null
   const records = file.range(start, end - start)
-  if (records === null || (hasAborted !== null && (await hasAborted(nextOffset)))) return null
+  if (hasAborted !== null && (await hasAborted(nextOffset))) return null
   hints.move(offset, nextOffset, segment, end)
   return { records, nextOffset, recordCount: nextOffset - first.base }
 }

@@ -201,7 +201,8 @@ export class Connection {
 
   /** Whether the socket has had unsent responses for longer than `answerTakenMaxMs`. */
   isStuck(nowMs: number): boolean {
-    return this.#socket.writableLength > 0 && nowMs - this.#sendingSinceMs > answerTakenMaxMs
+    const hasUnsent = this.#isSendingFiles || this.#socket.writableLength > 0
+    return hasUnsent && nowMs - this.#sendingSinceMs > answerTakenMaxMs
   }
 
   #filled(count: number): boolean {

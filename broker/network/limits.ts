@@ -75,12 +75,18 @@ export const unsentBytesMax = 2 * MiB
 
 /**
  * Bytes of a file that are copied and written the ordinary way when none can be sent directly: that
- * write waits for room in the socket.
+ * waits for the disk and reports errors.
  */
 export const filePieceBytes = 16 * KiB
 
-/** Bytes of files sent to one connection per event-loop iteration: some 0.5 ms. */
-export const fileBytesPerIterationMax = 2 * MiB
+/** Parts of a response with files sent per event-loop iteration: the most for `sendSpans`. */
+export const partsPerIterationMax = 64
+
+/**
+ * Bytes of a response with files sent to one connection per event-loop iteration: as much as
+ * Linux buffers for a socket by default, and 0.5 to 1 ms.
+ */
+export const fileBytesPerIterationMax = 4 * MiB
 
 /** Idle checks per `connections.max.idle.ms`. */
 export const idleChecksPerTimeout = 10

@@ -1,12 +1,20 @@
 // Sends a response that has ranges of files in it. The socket must not be written to meanwhile.
+// As many parts as the socket takes go to its descriptor in one native call: JavaScript between two
+// ranges would find the processor's caches cold each time. Only what cannot be sent that way goes
+// through Node's stream, which also reports the errors.
 
 import type { Socket } from 'node:net'
-import type { FileRange, ResponsePart } from '../file-range.ts'
+import { native } from '@samsa/proto/record/native'
+import type { ResponsePart } from '../file-range.ts'
 import type { ChunkPool } from './chunk-pool.ts'
-import { fileBytesPerIterationMax, filePieceBytes } from './limits.ts'
+import { fileBytesPerIterationMax, filePieceBytes, partsPerIterationMax } from './limits.ts'
 import { descriptorOf } from './socket-reader.ts'
 
-const noBytes = Buffer.alloc(0)
+/** The first byte that is not sent yet. */
+interface Cursor {
+  index: number
+  start: number
+}
 
 /** Resolves once the kernel has all bytes. After a rejection the frame is incomplete. */
 export async function sendParts(
@@ -14,48 +22,88 @@ export async function sendParts(
   parts: readonly ResponsePart[],
   pool: ChunkPool,
 ): Promise<void> {
-  let unbrokenBytes = 0
-  /** Bytes before the next range, which go out with it. */
-  let head: Buffer = noBytes
-  for (const part of parts) {
-    if (Buffer.isBuffer(part)) {
-      if (head.length > 0) await write(socket, head)
-      head = part
-      continue
-    }
-    for (let done = 0; done < part.length; ) {
-      // Bytes that Node still has for the socket must not be overtaken.
-      const descriptor = socket.writableLength === 0 ? descriptorOf(socket) : null
-      const sent = descriptor === null ? 0 : part.sendNow(descriptor, head, done)
-      if (sent < head.length) await write(socket, head.subarray(sent))
-      const bytes =
-        sent > head.length ? sent - head.length : await sendPiece(socket, part, done, pool)
-      head = noBytes
-      done += bytes
-      unbrokenBytes += bytes
-      if (unbrokenBytes < fileBytesPerIterationMax) continue
-      unbrokenBytes = 0
-      await new Promise((resolve) => setImmediate(resolve))
-    }
+  // Bytes that Node still has for the socket must not be overtaken.
+  if (socket.writableLength > 0) await write(socket, Buffer.alloc(0))
+  const cursor: Cursor = { index: 0, start: 0 }
+  let part = advance(parts, cursor, 0)
+  while (part !== undefined) {
+    const sent =
+      sendNow(socket, parts, cursor) || (await sendCopy(socket, part, cursor.start, pool))
+    part = advance(parts, cursor, sent)
+    if (part !== undefined) await nextTurn(socket)
   }
-  if (head.length > 0) await write(socket, head)
+}
+
+/** Moves the cursor, also past empty parts. Returns its part, or undefined at the end. */
+function advance(
+  parts: readonly ResponsePart[],
+  cursor: Cursor,
+  bytes: number,
+): ResponsePart | undefined {
+  cursor.start += bytes
+  for (;;) {
+    const part = parts[cursor.index]
+    if (part === undefined || cursor.start < part.length) return part
+    cursor.start -= part.length
+    cursor.index++
+  }
+}
+
+/** Sends what one event-loop iteration may, without waiting. Returns the number of bytes. */
+function sendNow(socket: Socket, parts: readonly ResponsePart[], cursor: Cursor): number {
+  const descriptor = descriptorOf(socket)
+  if (descriptor === null || native.sendSpans === undefined) return 0
+  const spans: (Buffer | number)[] = []
+  let bytesLeft = fileBytesPerIterationMax
+  let hasMore = false
+  for (let { index, start } = cursor; index < parts.length && !hasMore; index++, start = 0) {
+    const part = parts[index] as ResponsePart
+    const rest = part.length - start
+    if (rest === 0) continue
+    const isBuffer = Buffer.isBuffer(part)
+    const source = isBuffer ? part : part.descriptorNow()
+    const bytes = index - cursor.index < partsPerIterationMax ? Math.min(rest, bytesLeft) : 0
+    hasMore = source === null || bytes < rest
+    if (source !== null && bytes > 0)
+      spans.push(source, isBuffer ? start : part.position + start, bytes)
+    bytesLeft -= bytes
+  }
+  return native.sendSpans(descriptor, spans, hasMore)
+}
+
+/** Resolves in a later event-loop iteration, when the socket has room, has failed or is closed. */
+function nextTurn(socket: Socket): Promise<void> {
+  return new Promise((resolve) => {
+    const goOn = () => {
+      socket.off('close', goOn)
+      resolve()
+    }
+    // The listener also keeps `goOn` from being collected.
+    socket.on('close', goOn)
+    const descriptor = descriptorOf(socket)
+    if (descriptor === null || native.whenWritable?.(descriptor, goOn) !== true) setImmediate(goOn)
+  })
 }
 
 /**
- * Sends a few bytes the ordinary way, which waits for the disk and for room in the socket, and
- * reports errors. Returns their number.
+ * Sends the rest of a buffer, or a few bytes of a range, the ordinary way, which waits for the disk
+ * and for room in the socket, and reports errors. Returns the number of bytes.
  */
-async function sendPiece(
+async function sendCopy(
   socket: Socket,
-  range: FileRange,
+  part: ResponsePart,
   start: number,
   pool: ChunkPool,
 ): Promise<number> {
-  const length = Math.min(filePieceBytes, range.length - start)
+  if (Buffer.isBuffer(part)) {
+    await write(socket, part.subarray(start))
+    return part.length - start
+  }
+  const length = Math.min(filePieceBytes, part.length - start)
   const chunk = pool.acquire(length)
   try {
     const piece = chunk.buffer.subarray(0, length)
-    await range.read(piece, start)
+    await part.read(piece, start)
     await write(socket, piece)
     return length
   } finally {

@@ -1,22 +1,20 @@
 // The Node-API functions for proto/record/native.ts: CRC-32C (if the processor has an instruction
 // for it), validating a batch's records, measuring and yielding the thread's CPU time, page cache
-// access, and reading folders.
+// access, sending to sockets, and reading folders.
 
 #define _GNU_SOURCE
 #include "crc32c.h"
 #include "folder.h"
 #include "node-api.h"
 #include "records.h"
+#include "socket.h"
 #include "unpack.h"
 #include <fcntl.h>
 #include <malloc.h>
 #include <math.h>
 #include <sched.h>
 #include <stdlib.h>
-#include <sys/mman.h>
 #include <sys/resource.h>
-#include <sys/sendfile.h>
-#include <sys/socket.h>
 #include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
@@ -141,68 +139,6 @@ static napi_value call_read_cached(napi_env env, napi_callback_info info) {
   napi_create_uint32(env, read < 0 ? 0 : (uint32_t)read, &result);
   return result;
 }
-
-struct file_range {
-  uint32_t descriptor, length;
-  int64_t position;
-};
-
-/** Reads a range from the arguments (descriptor, position, length). */
-static bool get_range(napi_env env, const napi_value *given, struct file_range *range) {
-  return napi_get_value_uint32(env, given[0], &range->descriptor) == 0 &&
-         napi_get_value_int64(env, given[1], &range->position) == 0 && range->position >= 0 &&
-         napi_get_value_uint32(env, given[2], &range->length) == 0;
-}
-
-// The mapping is never touched. Unlike cachestat, mincore leaves out pages that are still being read.
-static bool is_cached(struct file_range range) {
-  enum { pages_max = 4096 };
-  unsigned char pages[pages_max];
-  const size_t page = (size_t)sysconf(_SC_PAGESIZE), before = (size_t)range.position % page;
-  const size_t size = before + range.length, count = (size + page - 1) / page;
-  if (count > pages_max) return false;
-  void *map = mmap(NULL, size, PROT_NONE, MAP_SHARED, (int)range.descriptor, range.position - (off_t)before);
-  if (map == MAP_FAILED) return false;
-  bool result = mincore(map, size, pages) == 0;
-  munmap(map, size);
-  for (size_t at = 0; result && at < count; at++) result = pages[at] & 1;
-  return result;
-}
-
-// isCached(descriptor, position, length): see native.ts.
-static napi_value call_is_cached(napi_env env, napi_callback_info info) {
-  size_t count = 3;
-  napi_value given[3], result = NULL;
-  struct file_range range;
-  napi_get_cb_info(env, info, &count, given, NULL, NULL);
-  napi_get_boolean(env, get_range(env, given, &range) && is_cached(range), &result);
-  return result;
-}
-
-static size_t send_range(int socket, const void *head, size_t head_size, struct file_range range) {
-  if (head_size > 0) {
-    // MSG_MORE: send the head in one packet with the file's bytes.
-    const ssize_t sent = send(socket, head, head_size, MSG_MORE | MSG_DONTWAIT | MSG_NOSIGNAL);
-    if (sent < (ssize_t)head_size) return sent < 0 ? 0 : (size_t)sent;
-  }
-  off_t position = range.position;
-  const ssize_t sent = sendfile(socket, (int)range.descriptor, &position, range.length);
-  return head_size + (sent < 0 ? 0 : (size_t)sent);
-}
-
-// sendFile(descriptor, position, length, socket, head): see native.ts.
-static napi_value call_send_file(napi_env env, napi_callback_info info) {
-  size_t count = 5, head_size = 0;
-  napi_value given[5], result = NULL;
-  struct file_range range;
-  uint32_t socket = 0;
-  void *head = NULL;
-  napi_get_cb_info(env, info, &count, given, NULL, NULL);
-  const bool is_sound = get_range(env, given, &range) && napi_get_value_uint32(env, given[3], &socket) == 0 &&
-                        napi_get_buffer_info(env, given[4], &head, &head_size) == 0;
-  napi_create_uint32(env, is_sound ? (uint32_t)send_range((int)socket, head, head_size, range) : 0, &result);
-  return result;
-}
 #endif
 
 #ifdef __GLIBC__
@@ -241,11 +177,15 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
   add_function(env, exports, "yieldThread", call_yield_thread, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
   add_function(env, exports, "readFolders", call_read_folders, NULL);
+  void *sender = new_sender(env);
+  if (sender != NULL) {
+    add_function(env, exports, "sendSpans", call_send_spans, sender);
+    add_function(env, exports, "forgetFile", call_forget_file, sender);
+    add_function(env, exports, "whenWritable", call_when_writable, sender);
+  }
 #ifdef RWF_NOWAIT
   add_function(env, exports, "omitAccessTime", call_omit_access_time, NULL);
   add_function(env, exports, "readCached", call_read_cached, NULL);
-  add_function(env, exports, "isCached", call_is_cached, NULL);
-  add_function(env, exports, "sendFile", call_send_file, NULL);
 #endif
 #ifdef __GLIBC__
   add_function(env, exports, "trimMemory", call_trim_memory, NULL);

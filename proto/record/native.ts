@@ -31,16 +31,19 @@ interface Native {
    * content. Null or undefined when out of memory.
    */
   readonly readFolders?: (paths: Buffer, suffixes: Buffer) => Promise<Buffer | null> | undefined
-  /** Whether the page cache has all of these bytes; false for more than 4,096 pages. */
-  readonly isCached?: (descriptor: number, position: number, length: number) => boolean
-  /** Sends `head`, then calls sendfile. Returns the total bytes sent; fewer on an error. */
-  readonly sendFile?: (
-    descriptor: number,
-    position: number,
-    length: number,
-    socket: number,
-    head: Buffer,
-  ) => number
+  /**
+   * Sends at most 64 spans to a socket, those of files by sendfile, and returns the bytes sent.
+   * Stops at a full socket, at a page that the page cache lacks, and at any error. `hasMore`: the
+   * last bytes may wait to share a packet with the next (MSG_MORE).
+   */
+  readonly sendSpans?: (socket: number, spans: Spans, hasMore: boolean) => number
+  /** `sendSpans` keeps files mapped: this must be called before such a file is closed. */
+  readonly forgetFile?: (descriptor: number) => void
+  /**
+   * Calls back once, from the event loop, when the socket has room or has failed; never if it is
+   * closed first. Holds the callback weakly, and only the last one for a socket. False on an error.
+   */
+  readonly whenWritable?: (socket: number, callback: () => void) => boolean
   /** Returns freed memory of all threads to the system. Only with glibc, which would keep it. */
   readonly trimMemory?: () => void
 }
@@ -58,6 +61,9 @@ export type CheckRecords = (
   timeMax: number,
   keysRequired: boolean,
 ) => number
+
+/** Three elements per span: a buffer or a file's descriptor, a position, and a length above 0. */
+export type Spans = readonly (Buffer | number)[]
 
 export const native: Native = loaded()
 

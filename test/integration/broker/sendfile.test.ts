@@ -21,7 +21,7 @@ const MiB = 1024 * 1024
 /** In total more data than the kernel buffers for a socket. */
 const partitions = [0, 1, 2, 3, 4]
 const partitionMaxBytes = 4 * MiB
-const sendFile = native.sendFile === undefined ? null : vi.spyOn(native, 'sendFile')
+const sendSpans = native.sendSpans === undefined ? null : vi.spyOn(native, 'sendSpans')
 const timeout = 60_000
 let node: TestNode
 let client: KafkaClient
@@ -91,9 +91,9 @@ function expectStored(topic: string, frames: readonly Buffer[]): void {
 it.each([1, 2])('sends the stored bytes (minBytes %i)', { timeout }, async (minBytes) => {
   const topic = `stored-${minBytes}`
   await fill(topic)
-  sendFile?.mockClear()
+  sendSpans?.mockClear()
   expectStored(topic, await framesOf(await beginFetch(topic, minBytes)))
-  expect((sendFile?.mock.calls.length ?? 0) > 0).toBe(isSent)
+  expect((sendSpans?.mock.calls.length ?? 0) > 0).toBe(isSent)
 })
 
 it('sends all records despite a page cache eviction', { timeout }, async () => {
@@ -111,7 +111,9 @@ it('a stalled client keeps no file of a deleted topic open', { timeout }, async 
   await fill('deleted')
   const socket = await beginFetch('deleted')
   await client.send('deleteTopics', 4, { topicNames: ['deleted'], timeoutMs: 30_000 })
-  const opened = () => execFileSync('ls', ['-l', `/proc/${process.pid}/fd`]).toString()
+  const opened = () =>
+    execFileSync('ls', ['-l', `/proc/${process.pid}/fd`]).toString() +
+    readFileSync('/proc/self/maps', 'utf8')
   await vi.waitFor(() => expect(opened()).not.toContain('/deleted-'), { timeout: 30_000 })
   // Records that were read into memory still arrive; otherwise the connection ends.
   const frames = await framesOf(socket).catch(() => [])

@@ -57,11 +57,7 @@ export const broker: readonly Layer[] = [
     values: ['broker/disk', 'proto/record/native.ts'],
     packages: ['node:fs', 'node:fs/promises', 'node:path', 'node:perf_hooks', 'node:util'],
   },
-  {
-    path: 'broker/disk/cached-file.ts',
-    values: ['broker/disk', 'proto/record/native.ts'],
-    packages: ['node:perf_hooks'],
-  },
+  { path: 'broker/disk/cached-file.ts', values: ['broker/disk', 'proto/record/native.ts'] },
   { path: 'broker/disk/read-folders.ts', values: ['broker/disk', 'proto/record/native.ts'] },
   // A directory's lock is a socket: see that file.
   { path: 'broker/disk/directory-lock.ts', packages: ['node:fs/promises', 'node:net'] },
@@ -248,7 +244,12 @@ export const broker: readonly Layer[] = [
   // Frames and sockets, with or without TLS; knows neither the protocol nor users.
   {
     path: 'broker/network',
-    values: ['proto/timers.ts', 'broker/quota/token-bucket.ts', ...common],
+    values: [
+      'proto/timers.ts',
+      'proto/record/native.ts',
+      'broker/quota/token-bucket.ts',
+      ...common,
+    ],
     types: commonTypes,
     packages: ['node:net', 'node:tls'],
   },

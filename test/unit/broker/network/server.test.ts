@@ -5,12 +5,14 @@ import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { Chunk } from '@samsa/broker/network/chunk-pool'
 import type {
+  Connection,
   ConnectionService,
   IncomingRequest,
   OutgoingResponse,
 } from '@samsa/broker/network/connection'
 import { ConnectionRates } from '@samsa/broker/network/connection-rates'
 import {
+  answerTakenMaxMs,
   bytesPerIterationMax,
   frameBudgetHeldMaxMs,
   iterationMaxMs,
@@ -24,6 +26,7 @@ import { NetworkServer, type ServerOptions } from '@samsa/broker/network/server'
 import { TlsAcceptor } from '@samsa/broker/network/tls-acceptor'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { freePort } from '../../../support/conformance/ports.ts'
+import { rangeOf } from '../../../support/disk/file-ranges.ts'
 import { certificatePath } from '../../../support/tls/certificates.ts'
 
 interface Held {
@@ -599,4 +602,25 @@ describe('NetworkServer with TLS', () => {
     expect(served).toEqual(texts)
     await eventually(() => expect(server.pool.usedBytes).toBe(0))
   })
+})
+
+it('a client that leaves ranges of files unread is stuck; closing it frees them', async () => {
+  const opened: Connection[] = []
+  const { service, port } = await start({
+    monotonicMs: () => 0,
+    onConnectionOpened: (connection) => opened.push(connection),
+  })
+  const client = open(port)
+  client.socket.pause()
+  client.send('fetch')
+  await vi.waitFor(() => expect(service.held).toHaveLength(1))
+  const range = rangeOf(Buffer.alloc(1024 * 1024))
+  const release = vi.fn()
+  service.take('fetch').answer({ chunks: Array.from({ length: 1_000 }, () => range), release })
+  await vi.waitFor(() => expect(client.socket.readableLength).toBeGreaterThan(0))
+  const [connection] = opened
+  expect(connection?.isStuck(answerTakenMaxMs)).toBe(false)
+  expect(connection?.isStuck(answerTakenMaxMs + 1)).toBe(true)
+  connection?.close(null)
+  await vi.waitFor(() => expect(release).toHaveBeenCalledOnce())
 })

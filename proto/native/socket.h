@@ -1,0 +1,16 @@
+// Sends to a socket that Node owns, and waits for room in it, without Node's streams.
+
+#pragma once
+#include "node-api.h"
+
+/** The data of the functions below; freed when the thread ends. NULL on failure. */
+void *new_sender(napi_env env);
+
+// sendSpans(socket, spans, hasMore): see native.ts.
+napi_value call_send_spans(napi_env env, napi_callback_info info);
+
+// forgetFile(descriptor): see native.ts.
+napi_value call_forget_file(napi_env env, napi_callback_info info);
+
+// whenWritable(socket, callback): see native.ts.
+napi_value call_when_writable(napi_env env, napi_callback_info info);
