@@ -153,16 +153,15 @@ export class HoldLeader {
     const { reachedMs } = this.#options
     // Let the index thread build the batches first; it can plan while the targets append them.
     await Promise.all(this.#building)
-    const plan = await this.#untilDone(async () => {
-      // Read the time before catching up, so that all cancels committed by then are applied.
-      const nowMs = reachedMs()
-      return { nowMs, ...(await this.#due(nowMs, given)) }
-    })
+    // Read the time before catching up, so that all cancels committed by then are applied.
+    const plan = await this.#untilDone(() => this.#due(reachedMs(), given))
     if (plan === null) return
-    const { nowMs, parts, nextDueMs } = plan
+    const { parts, nextDueMs } = plan
+    // Catching up may have taken seconds, which must not be added to the sleep.
+    const nowMs = reachedMs()
     const nextDueInMs = nextDueMs === never ? null : Math.max(nextDueMs - nowMs, 1)
     this.#rotation++
-    this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs }, reachedMs()) ?? [])
+    this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs }, nowMs) ?? [])
   }
 
   /** Plans the due records of each destination. A metadata change wakes the leader for new ones. */

@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { HoldIndexes } from '@samsa/broker/held/hold-indexes'
+import { HoldIndexes, type IndexRequest } from '@samsa/broker/held/hold-indexes'
 import { HoldLeader, type HoldLeaderOptions } from '@samsa/broker/held/hold-leader'
 import { HoldReplica, type HoldReplicaOptions } from '@samsa/broker/held/hold-replica'
 import type { Indexes } from '@samsa/broker/held/index-feed'
@@ -23,6 +23,13 @@ const underWay = {
   producerId: 1,
   afterOffset: -1,
   offsets,
+}
+
+const orders = {
+  isQuestion: false,
+  topic: { id: 'orders', partitions: [0] },
+  batchBytesMax: 1_000,
+  only: null,
 }
 
 const batchAt = (baseOffset: number) =>
@@ -106,6 +113,41 @@ it('plans for other targets while the read of one part hangs', async () => {
   for (const fire of timers) fire()
   await vi.waitFor(() => expect(destinations).toHaveBeenCalled())
   leader.end()
+})
+
+/** A leadership whose index answers each plan with `nextDueMs`, and nothing due. */
+function leadIdle(nextDueMs: number, catchUp: (clock: { nowMs: number }) => void) {
+  const clock = { nowMs: 0 }
+  const sleeps: number[] = []
+  const leader = new HoldLeader({
+    leading: { index: 0, log: {}, whenCaughtUp: async () => null },
+    feed: {
+      catchUp: async () => catchUp(clock),
+      ask: async ({ type }: IndexRequest) => (type === 'parts' ? [] : { parts: [], nextDueMs }),
+    },
+    destinations: () => [orders],
+    nextProducerId: async () => 2,
+    reachedMs: () => clock.nowMs,
+    timers: {
+      schedule: (ms: number) => {
+        sleeps.push(ms)
+        return { cancel: () => undefined }
+      },
+    },
+  } as unknown as HoldLeaderOptions)
+  onTestFinished(() => leader.end())
+  return { clock, sleeps }
+}
+
+it.each([
+  { indexingMs: 400, wakesAtMs: 1_000 },
+  { indexingMs: 700, wakesAtMs: 1_401 },
+])('does not add $indexingMs ms of indexing to its sleep', async ({ indexingMs, wakesAtMs }) => {
+  // The index catches up twice: when the leadership begins, and for the first plan.
+  const { clock, sleeps } = leadIdle(1_000, (time) => {
+    time.nowMs += indexingMs
+  })
+  await vi.waitFor(() => expect(sleeps.map((ms) => clock.nowMs + ms)).toEqual([wakesAtMs]))
 })
 
 it('refuses to finish a batch whose first records were lost with a thread', () => {
