@@ -1,4 +1,4 @@
-// All kinds of groups. A new one needs a folder, a line here and one in group.ts.
+// All kinds of groups. A new one needs a folder with a kind.ts, and an entry here.
 
 import { classicKind } from './classic/kind.ts'
 import { consumerKind } from './consumer/kind.ts'

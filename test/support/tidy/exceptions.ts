@@ -49,11 +49,6 @@ export const exceptions: readonly Exception[] = [
   },
   {
     rule: 'import of a kind',
-    path: 'broker/coordinator/group/group.ts',
-    reason: 'has the union of their types',
-  },
-  {
-    rule: 'import of a kind',
     path: 'broker/coordinator/group/group-coordinator.ts',
     reason: 'has a typed method for each request',
   },

@@ -25,6 +25,12 @@ import {
 } from './offsets.ts'
 import { onConsumerTimeout } from './timeouts.ts'
 
+declare module '../group.ts' {
+  interface GroupsByType {
+    readonly consumer: ConsumerGroup
+  }
+}
+
 export const consumerKind: GroupKind<ConsumerGroup, DescribedConsumerGroup> = {
   listed: listedConsumerGroup,
   describe: {

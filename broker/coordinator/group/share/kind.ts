@@ -18,6 +18,12 @@ import {
 } from './share-records.ts'
 import { onShareTimeout } from './timeouts.ts'
 
+declare module '../group.ts' {
+  interface GroupsByType {
+    readonly share: ShareGroup
+  }
+}
+
 export const shareKind: GroupKind<ShareGroup, DescribedShareGroup> = {
   listed: listedShareGroup,
   describe: {

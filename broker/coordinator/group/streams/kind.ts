@@ -18,6 +18,12 @@ import { decodeStreamsRecord, encodeStreamsRecord, isStreamsKey } from './stream
 import { onStreamsTimeout } from './timeouts.ts'
 import { streamsTombstones } from './tombstones.ts'
 
+declare module '../group.ts' {
+  interface GroupsByType {
+    readonly streams: StreamsGroup
+  }
+}
+
 export const streamsKind: GroupKind<StreamsGroup, DescribedStreamsGroup> = {
   listed: listedStreamsGroup,
   describe: {
