@@ -3,7 +3,7 @@
 // written to the log's journal (journal.ts), and sent once that is committed. Each target partition
 // has at most one part in flight; a slow one does not delay the others. Owns the parts in flight.
 
-import type { SentPart } from './hold-index.ts'
+import type { SentPart } from './index-entries.ts'
 import { dueAsBefore, type Part, type Postponed } from './journal.ts'
 import type { PlannedPart } from './plan-parts.ts'
 

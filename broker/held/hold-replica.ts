@@ -3,9 +3,9 @@
 // node leads. Owns the IndexFeed and the HoldLeader.
 
 import type { AdvanceListener, Partition } from '../replica/partition.ts'
-import type { QuestionTimes } from './hold-index.ts'
 import type { ListQuery } from './hold-indexes.ts'
 import { HoldLeader, type HoldLeaderOptions } from './hold-leader.ts'
+import type { QuestionTimes } from './index-entries.ts'
 import { type Indexes, IndexFeed } from './index-feed.ts'
 import { type ShownRecord, shownRecords } from './shown-records.ts'
 

@@ -2,7 +2,7 @@
 // its index (hold-index.ts), and from the batches that a target has appended. Pure.
 
 import { isSampled, type TraceEvent, traceKey } from '../trace/event.ts'
-import type { HeldEntry, HoldWatcher, SentPart } from './hold-index.ts'
+import type { HeldEntry, HoldWatcher, SentPart } from './index-entries.ts'
 
 /** The hold log, and its queue.trace.sample. */
 export interface Traced extends Pick<TraceEvent, 'topic' | 'partition'> {

@@ -8,9 +8,9 @@ import type { PartitionLog } from '../log/partition-log.ts'
 import { readStored } from '../partition-io/read.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { TraceEvent } from '../trace/event.ts'
-import type { HoldPosition, QuestionTimes } from './hold-index.ts'
 import type { IndexAnswer, IndexRequest, IndexStatus } from './hold-indexes.ts'
 import type { Traced } from './hold-trace.ts'
+import type { HoldPosition, QuestionTimes } from './index-entries.ts'
 
 export interface Indexes {
   /** Rejects if the index is not open or the request fails. */

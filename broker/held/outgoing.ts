@@ -23,7 +23,7 @@ import { RecordError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import { addToTimestamp, type Timestamp } from '@samsa/proto/record/timestamp'
 import { giveWay } from './give-way.ts'
-import type { SentPart } from './hold-index.ts'
+import type { SentPart } from './index-entries.ts'
 import { checksummer, isIntact, type Location } from './locations.ts'
 
 /** Approximate size of the headers that a delivery adds to a record. */

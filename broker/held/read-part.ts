@@ -3,7 +3,7 @@
 
 import type { PartitionLog } from '../log/partition-log.ts'
 import { readStored } from '../partition-io/read.ts'
-import type { SentPart } from './hold-index.ts'
+import type { SentPart } from './index-entries.ts'
 import type { IndexFeed } from './index-feed.ts'
 import { type Read, smallBatchBytes } from './locations.ts'
 

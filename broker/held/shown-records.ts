@@ -5,7 +5,7 @@ import { delayHeaders } from '@samsa/proto/record/delay'
 import { batchRecords } from '@samsa/proto/record/records'
 import type { PartitionLog } from '../log/partition-log.ts'
 import { readStored } from '../partition-io/read.ts'
-import type { ListedRecord } from './hold-index.ts'
+import type { ListedRecord } from './index-entries.ts'
 
 export interface ShownRecord extends ListedRecord {
   /** Its x-delay-id or x-half-id. */

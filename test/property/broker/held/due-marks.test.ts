@@ -1,7 +1,8 @@
 // A search for due records that starts at the saved marks (held/due-marks.ts) finds the same
 // records as a full index scan, for any added records and any busy target partitions.
 
-import { type HeldEntry, HoldIndex } from '@samsa/broker/held/hold-index'
+import { HoldIndex } from '@samsa/broker/held/hold-index'
+import type { HeldEntry } from '@samsa/broker/held/index-entries'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
