@@ -5,7 +5,7 @@ import type { Timers } from '../clock.ts'
 import type { IndexAnswer, IndexRequest } from '../held/hold-indexes.ts'
 import { OnDemandThread } from '../on-demand-thread.ts'
 import { threadEntry } from '../thread-entry.ts'
-import { bytesOf, type FromHeldThread, movable } from './messages.ts'
+import { bytesOf, type FromHeldThread, movable, packed } from './messages.ts'
 
 const entry = threadEntry(import.meta.url, 'held-thread')
 
@@ -24,7 +24,7 @@ export class HeldThread {
   async ask<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
   ): Promise<IndexAnswer<Type>> {
-    const answer = await this.#thread.ask(() => request)
+    const answer = await this.#thread.ask(() => packed(request))
     if (answer.type === 'failed') throw new Error(answer.message)
     return answer.answer as IndexAnswer<Type>
   }

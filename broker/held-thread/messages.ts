@@ -15,6 +15,35 @@ export function bytesOf(request: IndexRequest): readonly Uint8Array[] {
 
 /** The buffers that can be transferred to the other thread instead of copied: not Node's pool. */
 export function movable(views: readonly Uint8Array[]): ArrayBuffer[] {
-  const memory = views.map(({ buffer }) => buffer as ArrayBuffer)
-  return memory.filter((buffer) => !isMarkedAsUntransferable(buffer))
+  const memory = new Set(views.map(({ buffer }) => buffer as ArrayBuffer))
+  return [...memory].filter((buffer) => !isMarkedAsUntransferable(buffer))
+}
+
+/** The same request, with batches that can all be transferred. */
+export function packed(request: IndexRequest): IndexRequest {
+  if (request.type !== 'take' && request.type !== 'fold') return request
+  const views = outOfPool(bytesOf(request))
+  if (request.type === 'fold') return { ...request, batches: views[0] ?? null }
+  const pieces = request.pieces.map(({ bytes, isExcerpt }, at) => {
+    return { bytes: views[at] ?? bytes, isExcerpt }
+  })
+  return { ...request, pieces }
+}
+
+/**
+ * Copies the views that lie in Node's pool to one buffer of their own. Otherwise a message copies
+ * the whole pool, up to 64 KiB, for a record of any size.
+ */
+export function outOfPool(views: readonly Uint8Array[]): readonly Uint8Array[] {
+  const isPooled = ({ buffer }: Uint8Array) => isMarkedAsUntransferable(buffer)
+  const sizeBytes = views.reduce((sum, view) => sum + (isPooled(view) ? view.length : 0), 0)
+  if (sizeBytes === 0) return views
+  const own = Buffer.allocUnsafeSlow(sizeBytes)
+  let end = 0
+  return views.map((view) => {
+    if (!isPooled(view)) return view
+    own.set(view, end)
+    end += view.length
+    return own.subarray(end - view.length, end)
+  })
 }

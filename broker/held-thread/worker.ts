@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { parentPort } from 'node:worker_threads'
 import { HoldIndexes, type IndexRequest } from '../held/hold-indexes.ts'
-import { bytesOf, type FromHeldThread, movable } from './messages.ts'
+import { bytesOf, type FromHeldThread, movable, outOfPool } from './messages.ts'
 
 /** Outside Linux the id is random, so an index is rebuilt after its process was killed. */
 function bootId(): string {
@@ -28,8 +28,12 @@ function answered(request: IndexRequest): FromHeldThread {
 
 parentPort?.on('message', (request: IndexRequest) => {
   const reply = answered(request)
-  const made = reply.type === 'answer' && reply.answer instanceof Uint8Array ? [reply.answer] : []
-  parentPort?.postMessage(reply, movable(made))
+  if (reply.type === 'answer' && reply.answer instanceof Uint8Array) {
+    const made = outOfPool([reply.answer])
+    parentPort?.postMessage({ ...reply, answer: made[0] }, movable(made))
+  } else {
+    parentPort?.postMessage(reply)
+  }
   // Left to the garbage collector, the batches would cause a full collection every 64 MB.
-  for (const memory of new Set(movable(bytesOf(request)))) memory.transfer(0)
+  for (const memory of movable(bytesOf(request))) memory.transfer(0)
 })

@@ -14,6 +14,7 @@ const busyMs = 2
 const restFactor = 4
 
 export class Yielder {
+  isEnabled = true
   readonly #monotonicMs: () => number
   readonly #yieldThread: () => void
   #dueMs = 0
@@ -24,6 +25,7 @@ export class Yielder {
   }
 
   yieldIfDue(): void {
+    if (!this.isEnabled) return
     const beganMs = this.#monotonicMs()
     if (beganMs < this.#dueMs) return
     this.#yieldThread()
@@ -34,6 +36,14 @@ export class Yielder {
 }
 
 const yielder = new Yielder(() => performance.now(), native.yieldThread ?? (() => {}))
+
+/**
+ * Whether the work that follows gives way. Deliveries that keep up with their due times should not:
+ * their steps are short, and each yield to a busy thread, such as V8's compiler, makes them late.
+ */
+export function setGivingWay(isEnabled: boolean): void {
+  yielder.isEnabled = isEnabled
+}
 
 /** Call often during long work; usually it only reads the clock. */
 export function giveWay(): void {

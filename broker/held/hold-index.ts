@@ -214,7 +214,8 @@ export class HoldIndex {
     }
     const waiting = `${amongOffsets} and ${ofKind} and due >= 0`
     for (const sent of listsOf(offsets)) {
-      this.#file.run(`update held not indexed set due = -due - 1 where ${waiting}`, sent)
+      // `or fail` spares SQLite a copy of each changed page: `change` undoes a failed statement.
+      this.#file.run(`update or fail held not indexed set due = -due - 1 where ${waiting}`, sent)
     }
     this.#file.run(
       'insert or replace into part values (?, ?, ?, ?, ?, ?)',

@@ -7,13 +7,13 @@ import { assertNever } from '../assert.ts'
 import type { TraceEvent } from '../trace/event.ts'
 import type { DueQuery } from './due-search.ts'
 import { type FoldOptions, fold, nameDigest } from './fold.ts'
-import { giveWay } from './give-way.ts'
+import { giveWay, setGivingWay } from './give-way.ts'
 import { HoldIndex } from './hold-index.ts'
 import { HoldTrace, type Traced } from './hold-trace.ts'
 import type { HoldPosition, ListedRecord, SentPart } from './index-entries.ts'
 import { type Location, planReads, type Read } from './locations.ts'
 import { Outgoing } from './outgoing.ts'
-import { type PlannedPart, planParts, type Room } from './plan-parts.ts'
+import { isFull, type PlannedPart, planParts, type Room } from './plan-parts.ts'
 
 export interface IndexStatus {
   readonly position: HoldPosition
@@ -86,12 +86,16 @@ export type IndexAnswer<Type extends IndexRequest['type']> = Answers[Type]
 
 /** Records in one plan: a few milliseconds of work. */
 const plannedMax = 2_000
+/** More than the journal entry of any plan; a larger fold indexes new records in bulk. */
+const shortFoldBytesMax = 32 * 1024
 
 export class HoldIndexes {
   readonly #open = new Map<string, HoldIndex>()
   readonly #boot: string
   /** Batches under construction, by index path and target partition. */
   readonly #outgoing = new Map<string, Map<string, Outgoing>>()
+  /** Paths of the indexes whose last plan could not take all due records. */
+  readonly #bursting = new Set<string>()
 
   /** `boot` is the machine's boot id. */
   constructor(boot: string) {
@@ -99,6 +103,8 @@ export class HoldIndexes {
   }
 
   answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
+    const isBulk = request.type === 'fold' && (request.batches?.length ?? 0) > shortFoldBytesMax
+    setGivingWay(isBulk || this.#bursting.has(request.path))
     // Waking this thread may have preempted the thread that sent the request.
     giveWay()
     try {
@@ -123,16 +129,8 @@ export class HoldIndexes {
         index.forgetBefore(request.logStartOffset)
         return { ...statusOf(index), events: trace?.events ?? [] }
       }
-      case 'plan': {
-        const { nowMs, isQuestion, partitionCount, only } = request
-        const index = this.#of(request.path)
-        const isFull =
-          only === null ? request.busy.length >= partitionCount : request.busy.includes(only)
-        const busy = only === null ? request.busy : []
-        const bytesMax = request.bytesMax * (only === null ? partitionCount - busy.length : 1)
-        const due = isFull ? [] : index.due({ ...request, busy, limit: plannedMax, bytesMax })
-        return { parts: planParts(due, request), nextDueMs: index.nextDueMs(nowMs, isQuestion) }
-      }
+      case 'plan':
+        return this.#plan(request)
       case 'parts':
         return this.#of(request.path).parts()
       case 'begin':
@@ -157,6 +155,20 @@ export class HoldIndexes {
       default:
         return assertNever(request)
     }
+  }
+
+  #plan(request: IndexRequest & { type: 'plan' }): Answers['plan'] {
+    const { path, nowMs, isQuestion, partitionCount, only } = request
+    const index = this.#of(path)
+    const busy = only === null ? request.busy : []
+    const bytesMax = request.bytesMax * (only === null ? partitionCount - busy.length : 1)
+    const due = isFull(request) ? [] : index.due({ ...request, busy, limit: plannedMax, bytesMax })
+    const parts = planParts(due, request)
+    const planned = parts.reduce((sum, { offsets }) => sum + offsets.length, 0)
+    if (planned < due.length || due.length === plannedMax) this.#bursting.add(path)
+    // A plan for the free partitions, or of questions, says nothing about the other records.
+    else if (request.busy.length === 0 && !isQuestion) this.#bursting.delete(path)
+    return { parts, nextDueMs: index.nextDueMs(nowMs, isQuestion) }
   }
 
   #begin(request: IndexRequest & { type: 'begin' }): Read[] {
@@ -192,6 +204,7 @@ export class HoldIndexes {
     const index = this.#open.get(path)
     this.#open.delete(path)
     this.#outgoing.delete(path)
+    this.#bursting.delete(path)
     index?.close()
   }
 

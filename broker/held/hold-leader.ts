@@ -14,7 +14,8 @@ import { sentEvents } from './hold-trace.ts'
 import type { SentPart } from './index-entries.ts'
 import type { IndexFeed, Tracing } from './index-feed.ts'
 import { journalBatch, type Part } from './journal.ts'
-import type { Room } from './plan-parts.ts'
+import { isFull, type Room } from './plan-parts.ts'
+import { ReadAhead } from './read-ahead.ts'
 import { readPart } from './read-part.ts'
 import type { Targets } from './targets.ts'
 
@@ -78,6 +79,7 @@ export class HoldLeader {
   #rotation = 0
   /** Batches that are being read and built. */
   readonly #building = new Set<Promise<void>>()
+  readonly #ahead = new ReadAhead()
 
   constructor(options: HoldLeaderOptions) {
     this.leading = options.leading
@@ -159,9 +161,34 @@ export class HoldLeader {
     const { parts, nextDueMs } = plan
     // Catching up may have taken seconds, which must not be added to the sleep.
     const nowMs = reachedMs()
-    const nextDueInMs = nextDueMs === never ? null : Math.max(nextDueMs - nowMs, 1)
+    if (parts.length > 0) this.#ahead.onDelivery(nowMs)
+    const { wakeAtMs, readUntilMs } = this.#ahead.waitFor({ nextDueMs, nowMs })
+    // Not awaited: a slow disk must not delay the next plan.
+    if (readUntilMs !== null) void this.#readAhead({ nextDueMs, readUntilMs }, given)
+    const nextDueInMs = wakeAtMs === never ? null : Math.max(wakeAtMs - nowMs, 1)
     this.#rotation++
     this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs }, nowMs) ?? [])
+  }
+
+  /** Builds the batches of the records that are due soon, and discards them. */
+  async #readAhead(
+    { nextDueMs, readUntilMs }: { readonly nextDueMs: number; readonly readUntilMs: number },
+    given: Constraints,
+  ): Promise<void> {
+    const { feed, reachedMs, onFault } = this.#options
+    const { log, index } = this.leading
+    const source = { log, index, feed, nowMs: nextDueMs, signal: this.#end.signal }
+    try {
+      for (const planned of (await this.#due(readUntilMs, given)).parts) {
+        if (reachedMs() >= nextDueMs) return
+        // The thread keeps unfinished batches by their place, so this one must have its own.
+        const place = { partition: -1, producerId: 0, afterOffset: -1 }
+        const batch = await readPart({ ...planned, ...place }, source)
+        if (batch !== null) freeBuffer(batch)
+      }
+    } catch (error) {
+      if (!this.#isOver) onFault(error)
+    }
   }
 
   /** Plans the due records of each destination. A metadata change wakes the leader for new ones. */
@@ -194,6 +221,8 @@ export class HoldLeader {
       bytesMax: Math.min(batchBytesMax * spareShare, partBytesMax),
       limits: new Map(given.limits.filter(isHere).map((one) => [one.partition, one.records])),
     }
+    // No due time is worth a wake-up then: the end of a part in flight causes the next plan.
+    if (isFull(room)) return { parts: [], nextDueMs: null }
     return feed.ask({ type: 'plan', path: feed.path, nowMs, isQuestion, ...room })
   }
 

@@ -56,23 +56,28 @@ export function checksummer(batches: Buffer, at: number): (cursor: RecordCursor)
   return ({ payload, recordStart, recordEnd }) => crc32c(payload, recordStart, recordEnd, ofHeader)
 }
 
-/** Records that lie close together share a read. */
+/**
+ * Records that lie close together share a read. The reads come in the order in which `offsets`
+ * first needs them, because a record that is read before its turn must be copied (outgoing.ts).
+ */
 export function planReads(offsets: readonly number[], located: Map<number, Location>): Read[] {
-  const excerpts: { lastOffset: number; start: number; end: number }[] = []
-  const runs: { offsets: number[] }[] = []
+  const readOf = new Map<number, Read>()
+  let run: { offsets: number[] } | null = null
+  let excerpt = { lastOffset: -1, start: 0, end: 0 }
   for (const offset of offsets.toSorted((a, b) => a - b)) {
     const location = located.get(offset)
     if (location === undefined) {
-      const run = runs.at(-1)?.offsets
-      if (run !== undefined && offset - (run.at(-1) ?? 0) <= nearOffsets) run.push(offset)
-      else runs.push({ offsets: [offset] })
+      if (run === null || offset - (run.offsets.at(-1) ?? 0) > nearOffsets) run = { offsets: [] }
+      run.offsets.push(offset)
+      readOf.set(offset, run)
       continue
     }
-    const { start, end } = location
-    const last = excerpts.at(-1)
-    const isNear = last?.lastOffset === location.lastOffset && start - last.end <= smallBatchBytes
-    if (isNear) last.end = end
-    else excerpts.push({ lastOffset: location.lastOffset, start, end })
+    const { lastOffset, start, end } = location
+    if (excerpt.lastOffset !== lastOffset || start - excerpt.end > smallBatchBytes) {
+      excerpt = { lastOffset, start, end }
+    }
+    excerpt.end = end
+    readOf.set(offset, excerpt)
   }
-  return [...excerpts, ...runs]
+  return [...new Set(offsets.map((offset) => readOf.get(offset) as Read))]
 }

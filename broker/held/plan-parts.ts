@@ -30,6 +30,11 @@ interface Filling {
   isFull: boolean
 }
 
+/** Whether no partition that may be used can take another part now. */
+export function isFull({ partitionCount, only, busy }: Room): boolean {
+  return only === null ? busy.length >= partitionCount : busy.includes(only)
+}
+
 export function planParts(due: readonly DueRecord[], room: Room): PlannedPart[] {
   const { partitionCount, only, bytesMax, limits } = room
   const parts = new Map<number, Filling>()

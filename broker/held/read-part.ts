@@ -19,6 +19,8 @@ export interface PartSource {
 
 /** Size of one read of whole batches, and of one message to the thread. */
 const pieceBytes = 256 * 1024
+/** A read counts as at least this size, which limits the number of pieces in a message. */
+const readBytesMin = 1024
 const concurrentReads = 4
 
 /** Null if all records have been deleted from the log. Rejects if one of them is damaged. */
@@ -55,7 +57,7 @@ async function* readInPieces(log: PartitionLog, reads: readonly Read[]) {
       })
       for (const { bytes, isExcerpt } of await Promise.all(reading)) {
         if (bytes !== null) pieces.push({ bytes, isExcerpt })
-        size += Math.max(bytes?.length ?? 0, smallBatchBytes)
+        size += Math.max(bytes?.length ?? 0, readBytesMin)
       }
     }
     yield pieces

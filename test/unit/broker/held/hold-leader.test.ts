@@ -140,7 +140,7 @@ function leadIdle(nextDueMs: number, catchUp: (clock: { nowMs: number }) => void
 }
 
 it.each([
-  { indexingMs: 400, wakesAtMs: 1_000 },
+  { indexingMs: 450, wakesAtMs: 1_000 },
   { indexingMs: 700, wakesAtMs: 1_401 },
 ])('does not add $indexingMs ms of indexing to its sleep', async ({ indexingMs, wakesAtMs }) => {
   // The index catches up twice: when the leadership begins, and for the first plan.
@@ -148,6 +148,86 @@ it.each([
     time.nowMs += indexingMs
   })
   await vi.waitFor(() => expect(sleeps.map((ms) => clock.nowMs + ms)).toEqual([wakesAtMs]))
+})
+
+/** A leadership with a real index, of one record that is due at 5,000 ms. */
+function leadOne() {
+  const path = ':memory:'
+  const headers = [{ key: 'x-deliver-at', value: Buffer.from('5000') }]
+  const batch = () => encodeBatch([{ key: null, value: null, headers, timestampMs: 1 }])
+  const indexes = new HoldIndexes('boot')
+  indexes.answer({ type: 'open', path, isNew: false })
+  const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
+  indexes.answer({ type: 'fold', path, batches: batch(), passed: null, ...how })
+  const read = vi.fn(async () => ({ records: batch(), nextOffset: 1 }))
+  const ask = vi.fn(async (request: IndexRequest) => indexes.answer(request))
+  const [deliver, onFault] = [vi.fn(), vi.fn()]
+  const clock = { nowMs: 0, wakeAtMs: 0 }
+  const leader = new HoldLeader({
+    leading: { index: 0, log: { logStartOffset: 0, read }, whenCaughtUp: async () => null },
+    feed: { path, catchUp: async () => undefined, ask },
+    targets: { deliver },
+    destinations: () => [orders],
+    nextProducerId: async () => 2,
+    reachedMs: () => clock.nowMs,
+    timers: {
+      schedule: (ms: number) => {
+        clock.wakeAtMs = clock.nowMs + ms
+        return { cancel: () => undefined }
+      },
+    },
+    onFault,
+  } as unknown as HoldLeaderOptions)
+  onTestFinished(() => leader.end())
+  const wakeEarly = async () => {
+    await vi.waitFor(() => expect(clock.wakeAtMs).toBe(4_400))
+    expect(read).not.toHaveBeenCalled()
+    clock.nowMs = clock.wakeAtMs
+    leader.wake()
+  }
+  return { clock, read, ask, deliver, onFault, wakeEarly }
+}
+
+it('reads a record shortly before it is due, and does not deliver it', async () => {
+  const { clock, read, ask, deliver, onFault, wakeEarly } = leadOne()
+  await wakeEarly()
+  await vi.waitFor(() => expect(ask.mock.lastCall?.[0].type).toBe('build'))
+  expect(read).toHaveBeenCalledOnce()
+  expect(clock.wakeAtMs).toBe(5_000)
+  expect(deliver).not.toHaveBeenCalled()
+  expect(onFault).not.toHaveBeenCalled()
+})
+
+it('wakes up on time if reading ahead fails', async () => {
+  const { clock, read, onFault, wakeEarly } = leadOne()
+  read.mockRejectedValue(new Error('the disk fails'))
+  await wakeEarly()
+  await vi.waitFor(() => expect(onFault).toHaveBeenCalledOnce())
+  expect(clock.wakeAtMs).toBe(5_000)
+})
+
+it('does not search for due records while the only target partition is busy', async () => {
+  const ask = vi.fn(({ type }: IndexRequest) =>
+    type === 'parts' ? Promise.resolve([underWay]) : new Promise(() => {}),
+  )
+  const sleeps: number[] = []
+  const leader = new HoldLeader({
+    leading: { index: 0, log: {}, whenCaughtUp: async () => null },
+    feed: { catchUp: async () => undefined, ask },
+    destinations: () => [orders],
+    nextProducerId: async () => 2,
+    reachedMs: () => 0,
+    timers: {
+      schedule: (ms: number, fire: () => void) => {
+        // The first timer ends the wait for the batch in flight.
+        if (sleeps.push(ms) === 1) queueMicrotask(fire)
+        return { cancel: () => undefined }
+      },
+    },
+  } as unknown as HoldLeaderOptions)
+  onTestFinished(() => leader.end())
+  await vi.waitFor(() => expect(sleeps).toEqual([20, 1_000]))
+  expect(ask.mock.calls.map(([{ type }]) => type)).toEqual(['parts', 'begin'])
 })
 
 it('refuses to finish a batch whose first records were lost with a thread', () => {

@@ -2,7 +2,7 @@
 
 import { HoldIndexes, type IndexRequest } from '@samsa/broker/held/hold-indexes'
 import { type PartSource, readPart } from '@samsa/broker/held/read-part'
-import { bytesOf } from '@samsa/broker/held-thread/messages'
+import { bytesOf, packed } from '@samsa/broker/held-thread/messages'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import * as fc from 'fast-check'
@@ -33,7 +33,8 @@ async function holdLog(sizes: readonly (readonly [count: number, compression: 'n
   const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
   indexes.answer({ type: 'fold', path, batches, passed: null, ...how })
   // Wipes the request's buffers after the response: the real thread does not keep them either.
-  const ask = async (request: IndexRequest) => {
+  const ask = async (given: IndexRequest) => {
+    const request = packed(given)
     const answer = indexes.answer(request)
     for (const bytes of bytesOf(request)) bytes.fill(0)
     return answer
@@ -69,8 +70,9 @@ it('reads adjacent records of a large batch in one excerpt, not the whole batch'
   const [whole, excerpts] = [vi.spyOn(log, 'read'), vi.spyOn(log, 'readExcerpt')]
   expect(await values([150, 7, 8])).toEqual([150, 7, 8].map(valueAt))
   expect(whole).not.toHaveBeenCalled()
+  // In the order of the part.
   const counts = excerpts.mock.calls.map(([{ start, end }]) => Math.round((end - start) / 700))
-  expect(counts).toEqual([2, 1])
+  expect(counts).toEqual([1, 2])
 })
 
 it('reads the batch if an excerpt is wrong, and fails if that is damaged, too', async () => {
