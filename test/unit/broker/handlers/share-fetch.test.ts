@@ -116,7 +116,7 @@ class Member {
       error,
       row,
       served: (response?.responses?.[0]?.partitions ?? [])
-        .filter(({ acquiredRecords = [] }) => acquiredRecords.length > 0)
+        .filter(({ acquiredRecords }) => acquiredRecords.length > 0)
         .map(({ partitionIndex }) => partitionIndex),
       acquired: row?.acquiredRecords?.map(({ firstOffset, lastOffset }) => [
         firstOffset,
@@ -470,7 +470,7 @@ describe('a member with several partitions', () => {
       served.push(...(await member.fetch({ maxRecords: 10 })).served)
       expect(await member.acknowledge([])).toBe('NONE')
     }
-    expect(served.toSorted()).toEqual([0, 1, 2, 3])
+    expect(served.toSorted((a, b) => a - b)).toEqual([0, 1, 2, 3])
   })
 
   it('alternates between two busy ones among idle ones', async () => {
