@@ -13,9 +13,20 @@ const textBytesMax = 32 * 1024
 const groupBackground = 0.1
 const groupLimit = 0.2
 
+const machineNames = [
+  'nr_dirty',
+  'nr_writeback',
+  'nr_dirty_background_threshold',
+  'nr_dirty_threshold',
+] as const
+const groupNames = ['file_dirty', 'file_writeback', 'anon'] as const
+
+type Values<Names extends readonly string[]> = (name: Names[number]) => number
+
 /** An open file of kernel statistics, and a test of whether they show that throttling is near. */
 interface Gauge {
   readonly file: DiskFile
+  readonly readBytes: number
   readonly isHigh: (text: string) => boolean
 }
 
@@ -33,15 +44,41 @@ export class DirtyPages {
    */
   async areMany(): Promise<boolean> {
     this.#gauges ??= this.#find()
-    for (const { file, isHigh } of await this.#gauges) {
-      const count = await file.read(this.#buffer, 0, textBytesMax, 0)
-      if (isHigh(this.#buffer.toString('latin1', 0, count))) return true
+    for (const { file, readBytes, isHigh } of await this.#gauges) {
+      if (isHigh(await this.#text(file, readBytes))) return true
     }
     return false
   }
 
+  async #text(file: DiskFile, readBytes: number): Promise<string> {
+    const count = await file.read(this.#buffer, 0, readBytes, 0)
+    return this.#buffer.toString('latin1', 0, count)
+  }
+
+  /**
+   * Later reads stop behind the named lines: the kernel returns one page per call, and each call
+   * wakes a thread. Twice their present length leaves room for all numbers to grow.
+   */
+  async #gauge<const Names extends readonly string[]>(
+    path: string,
+    names: Names,
+    isHigh: (value: Values<Names>) => boolean,
+  ): Promise<Gauge> {
+    const file = await this.#disk.open(path, 'read')
+    const text = await this.#text(file, textBytesMax)
+    const ends = names.map((name) => {
+      const line = lineOf(text, name)
+      return line === null ? textBytesMax : line.index + line[0].length
+    })
+    return {
+      file,
+      readBytes: Math.min(2 * Math.max(...ends), textBytesMax),
+      isHigh: (now) => isHigh((name) => Number(lineOf(now, name)?.[1] ?? 0)),
+    }
+  }
+
   async #find(): Promise<Gauge[]> {
-    const machine = { file: await this.#disk.open('/proc/vmstat', 'read'), isHigh: isMachineHigh }
+    const machine = await this.#gauge('/proc/vmstat', machineNames, isMachineHigh)
     const group = await this.#findGroup().catch(() => null)
     return group === null ? [machine] : [machine, group]
   }
@@ -53,20 +90,20 @@ export class DirtyPages {
     const folder = `/sys/fs/cgroup${path}`
     const memoryMax = Number(await this.#disk.readFile(`${folder}/memory.max`))
     if (Number.isNaN(memoryMax)) return null
-    const file = await this.#disk.open(`${folder}/memory.stat`, 'read')
-    return { file, isHigh: (text) => isGroupHigh(text, memoryMax) }
+    const isHigh = (value: Values<typeof groupNames>) => isGroupHigh(value, memoryMax)
+    return this.#gauge(`${folder}/memory.stat`, groupNames, isHigh)
   }
 }
 
-function isMachineHigh(text: string): boolean {
-  const dirty = valueOf(text, 'nr_dirty') + valueOf(text, 'nr_writeback')
-  const background = valueOf(text, 'nr_dirty_background_threshold')
-  return isHigh(dirty, background, valueOf(text, 'nr_dirty_threshold'))
+function isMachineHigh(value: Values<typeof machineNames>): boolean {
+  const dirty = value('nr_dirty') + value('nr_writeback')
+  const background = value('nr_dirty_background_threshold')
+  return isHigh(dirty, background, value('nr_dirty_threshold'))
 }
 
-function isGroupHigh(text: string, memoryMax: number): boolean {
-  const dirty = valueOf(text, 'file_dirty') + valueOf(text, 'file_writeback')
-  const forPages = memoryMax - valueOf(text, 'anon')
+function isGroupHigh(value: Values<typeof groupNames>, memoryMax: number): boolean {
+  const dirty = value('file_dirty') + value('file_writeback')
+  const forPages = memoryMax - value('anon')
   return isHigh(dirty, forPages * groupBackground, forPages * groupLimit)
 }
 
@@ -75,6 +112,6 @@ function isHigh(dirty: number, background: number, limit: number): boolean {
   return dirty > background + (limit - background) / 4
 }
 
-function valueOf(text: string, name: string): number {
-  return Number(new RegExp(`^${name} (\\d+)$`, 'm').exec(text)?.[1] ?? 0)
+function lineOf(text: string, name: string): RegExpExecArray | null {
+  return new RegExp(`^${name} (\\d+)$`, 'm').exec(text)
 }

@@ -35,6 +35,17 @@ describe('the machine', () => {
     expect(await pages.areMany()).toBe(false)
   })
 
+  it('is still measured after every counter before the thresholds has grown', async () => {
+    const others = (value: number) => `nr_other_counter ${value}\n`.repeat(60)
+    const text = (value: number, dirty: number) => others(value) + machine(dirty) + others(value)
+    const { pages, set } = await pagesOf({ '/proc/vmstat': text(0, 0) })
+    expect(await pages.areMany()).toBe(false)
+    await set('/proc/vmstat', text(10 ** 15, 1250))
+    expect(await pages.areMany()).toBe(false)
+    await set('/proc/vmstat', text(10 ** 15, 1251))
+    expect(await pages.areMany()).toBe(true)
+  })
+
   it('cannot be measured without /proc/vmstat', async () => {
     const { pages } = await pagesOf({})
     await expect(pages.areMany()).rejects.toThrow('ENOENT')
