@@ -42,6 +42,8 @@ export class DiskLogCheck implements LogCheck {
   /** Position of a batch that failed its first check; -1 for none. */
   #doubtAt = -1
   #cuts: number
+  /** Reused: a new buffer for each piece costs more in page faults and collections than its check. */
+  #buffer = Buffer.alloc(0)
 
   constructor(state: LogState) {
     this.#state = state
@@ -58,8 +60,8 @@ export class DiskLogCheck implements LogCheck {
     const to = segment.writtenBytes
     const wanted = Math.min(Math.max(maxBytes, batchHeaderBytes), to - this.#position)
     if (wanted <= 0) return this.#finish(segment)
-    const piece = Buffer.allocUnsafe(wanted)
-    const read = await this.#read(segment, piece)
+    if (this.#buffer.length < wanted) this.#buffer = Buffer.allocUnsafe(wanted)
+    const read = await this.#read(segment, this.#buffer.subarray(0, wanted))
     // The log was truncated during the read, so the result may be wrong.
     if (this.#isStale) return { bytes: wanted, isLast: false, damage: null }
     const reason = typeof read === 'string' ? read : this.#take(segment, read, to)
