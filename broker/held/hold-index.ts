@@ -17,10 +17,11 @@ import { IndexFile } from './index-file.ts'
 import { entryOf, listedOf, partOf, type Value, valuesOf } from './index-tables.ts'
 import type { Location } from './locations.ts'
 
-/** One statement for many records is far cheaper than one for each. */
-const amongOffsets = 'offset in (select value from json_each(?))'
-/** Most offsets in one such statement: about 0.2 ms, during which the thread cannot yield. */
-const listedOffsetsMax = 200
+/**
+ * Most offsets in one statement, which is far cheaper than one for each: about 0.2 ms, during which
+ * the thread cannot yield.
+ */
+const selectedOffsetsMax = 200
 
 /** The due time of a half message after its last question: later than any real time. */
 const neverMs = Number.MAX_SAFE_INTEGER
@@ -204,18 +205,22 @@ export class HoldIndex {
     if (before?.isQuestion === true) {
       for (const offset of before.offsets) this.#endQuestion(offset, !kept.has(offset), times)
     } else if (before !== undefined) {
-      for (const delivered of listsOf(before.offsets.filter((offset) => !kept.has(offset)))) {
-        this.#pending -= this.#file.run(`delete from held where ${amongOffsets}`, delivered)
+      const delivered = before.offsets.filter((offset) => !kept.has(offset))
+      for (const { among, values } of selections(delivered)) {
+        this.#pending -= this.#file.run(`delete from held where ${among}`, ...values)
       }
     }
     if (offsets.length === 0) {
       this.#file.run('delete from part where topic_id = ? and partition = ?', topicId, partition)
       return
     }
-    const waiting = `${amongOffsets} and ${ofKind} and due >= 0`
-    for (const sent of listsOf(offsets)) {
+    for (const { among, values } of selections(offsets)) {
+      const waiting = `${among} and ${ofKind} and due >= 0`
       // `or fail` spares SQLite a copy of each changed page: `change` undoes a failed statement.
-      this.#file.run(`update or fail held not indexed set due = -due - 1 where ${waiting}`, sent)
+      this.#file.run(
+        `update or fail held not indexed set due = -due - 1 where ${waiting}`,
+        ...values,
+      )
     }
     this.#file.run(
       'insert or replace into part values (?, ?, ?, ?, ?, ?)',
@@ -263,12 +268,11 @@ export class HoldIndex {
   /** Returns the locations by offset; records without a location are left out. */
   locate(offsets: readonly number[]): Map<number, Location> {
     // Returned as one JSON text: passing a row to JavaScript costs more than looking it up.
-    const sql = `
-      select json_group_array(json_array(offset, batch, start, stop, checksum)) as found
-      from held where ${amongOffsets} and batch is not null`
+    const found = 'json_group_array(json_array(offset, batch, start, stop, checksum)) as found'
     const located = new Map<number, Location>()
-    for (const list of listsOf(offsets)) {
-      const rows = JSON.parse(String(this.#file.get(sql, list)?.['found'])) as LocationRow[]
+    for (const { among, values } of selections(offsets)) {
+      const sql = `select ${found} from held where ${among} and batch is not null`
+      const rows = JSON.parse(String(this.#file.get(sql, ...values)?.['found'])) as LocationRow[]
       for (const [offset, lastOffset, start, end, checksum] of rows) {
         located.set(offset, { lastOffset, start, end, checksum })
       }
@@ -312,10 +316,19 @@ export class HoldIndex {
   }
 }
 
-/** The values for `amongOffsets`. */
-function* listsOf(offsets: readonly number[]): Generator<string, void> {
-  for (let at = 0; at < offsets.length; at += listedOffsetsMax) {
-    yield JSON.stringify(offsets.slice(at, at + listedOffsetsMax))
+interface Selection {
+  readonly among: string
+  readonly values: readonly Value[]
+}
+
+/** Conditions that together select the offsets. A range saves SQLite a search for each row. */
+function* selections(offsets: readonly number[]): Generator<Selection, void> {
+  for (let at = 0; at < offsets.length; at += selectedOffsetsMax) {
+    const some = offsets.slice(at, at + selectedOffsetsMax)
+    const first = some[0] ?? 0
+    yield some.every((offset, index) => offset === first + index)
+      ? { among: 'offset between ? and ?', values: [first, first + some.length - 1] }
+      : { among: 'offset in (select value from json_each(?))', values: [JSON.stringify(some)] }
   }
 }
 

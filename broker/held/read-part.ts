@@ -34,8 +34,11 @@ export async function readPart(part: SentPart, source: PartSource): Promise<Buff
   const place = { path: feed.path, topicId: part.topicId, partition: part.partition }
   let missing = part.offsets.length
   const carryOut = async (reads: readonly Read[]) => {
-    for await (const pieces of readInPieces(log, reads)) {
-      missing = await ask({ type: 'take', ...place, pieces })
+    const reader = readInPieces(log, reads)
+    for (let read = await reader.next(); read.done !== true; ) {
+      // The next pieces are read while the thread copies the records out of these.
+      const taking = ask({ type: 'take', ...place, pieces: read.value })
+      ;[missing, read] = await Promise.all([taking, reader.next()])
     }
   }
   await carryOut(await ask({ type: 'begin', ...place, part, index, nowMs }))
