@@ -1,7 +1,7 @@
 // The systems under test, of one node or several, every node a broker and a controller, with an
 // empty store: how to lay it out and how to start it.
 
-import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, globSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { devProperties, logDirOf } from '@samsa/cli/serve/dev-properties'
@@ -47,6 +47,7 @@ export function otherPorts(port: number): { grpc: number; controller: number; ht
 const samsa: System = {
   title: isBuilt() ? 'Samsa (dist)' : 'Samsa (source)',
   async prepare(paths) {
+    warnOfOldBuild()
     const { port, dir, nodes = 1 } = paths
     const { grpc, controller, http } = otherPorts(port)
     const ports = { kafkaPort: port, grpcPort: grpc, controllerPort: controller, httpPort: http }
@@ -116,6 +117,15 @@ function eachNode(paths: SystemPaths, start: (id: number) => Server): [Server, .
 
 function isBuilt(): boolean {
   return existsSync(join(root, 'dist/cli/main.js'))
+}
+
+function warnOfOldBuild(): void {
+  if (!isBuilt()) return
+  const builtMs = statSync(samsaMain()).mtimeMs
+  const sources = globSync('{proto,raft,controller,broker,cli}/**/*.{ts,c}', { cwd: root })
+  const changed = sources.find((path) => statSync(join(root, path)).mtimeMs > builtMs)
+  if (changed === undefined) return
+  console.warn(`warning: this measures dist/, which is older than ${changed}: npm run build`)
 }
 
 export function samsaMain(): string {
