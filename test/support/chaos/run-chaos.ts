@@ -76,6 +76,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     // Apache Kafka has no delays and no dead letters.
     const queues = options.kind === 'samsa' ? await QueueWorkload.start(history, bed, seed) : null
     const groups = groupWorkloads(history, bed, seed)
+    if (groups.length === 0) log('warning: no consumer groups take part: npm run setup:clients')
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)
     const run = { bed, history, workload, transactions, queues, groups }
     const done = await doFaults(options, run)
