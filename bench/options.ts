@@ -56,10 +56,10 @@ One row, quickly, while working on it:
   npm run bench -- --rows produce-1k --rounds 2 --scale 0.5 --no-bystander
 
 All systems run side by side, and only one has work to do at a time. Each row begins with a warm-up
-as long as a run, of half the full number of records at least. Then a run is measured: processor
-time of the broker, rate, and latency as the client sees it; and done once more with a bystander,
-who sends one small record every 2 ms: the p99.9 and the longest of its answers. \`idle\` takes 10 s
-a round.
+as long as a run, of half the full number of records at least; rows that read do it five times.
+Then a run is measured: processor time of the broker, rate, and latency as the client sees it; and
+done once more with a bystander, who sends one small record every 2 ms: the p99.9 and the longest of
+its answers. \`idle\` takes 10 s a round.
 The ratio is Samsa's figure divided by Kafka's; beside it stands what is required and what is aimed
 at. Nothing fails by its figures without --check.
 

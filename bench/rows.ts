@@ -76,27 +76,16 @@ function producing(settings?: ProducerSettings) {
   return { partitions: 6, per: 'gigabyte', warmUp: run, measure: run } as const
 }
 
-const consuming = {
-  reads: true,
-  partitions: 6,
-  per: 'gigabyte',
-  async warmUp(load: Load) {
-    await produce(load)
-    await consume(load)
-  },
-  measure: consume,
-} as const
+/** A run has few requests, so the JIT compilers of both systems need several runs to settle. */
+const readWarmUps = 5
 
-const sharing = {
-  reads: true,
-  partitions: 6,
-  per: 'gigabyte',
-  async warmUp(load: Load) {
+function reading(run: Row['measure']) {
+  const warmUp = async (load: Load) => {
     await produce(load)
-    await consumeShared(load)
-  },
-  measure: consumeShared,
-} as const
+    for (let count = 0; count < readWarmUps; count++) await run(load)
+  }
+  return { reads: true, partitions: 6, per: 'gigabyte', warmUp, measure: run } as const
+}
 
 const oneByOne = { partitions: 1, per: 'record', warmUp: endToEnd, measure: endToEnd } as const
 
@@ -160,14 +149,14 @@ export const rows: Record<LoadRowName, Row> = {
     recordBytes: 1024,
     required: { cost: 0.7 },
     aim: { cost: 0.5 },
-    ...consuming,
+    ...reading(consume),
   },
   share: {
     title: 'share group: consume 1 KiB',
     records: gigabyteOf1k,
     recordBytes: 1024,
     required: { cost: 0.6, rate: 1.5 },
-    ...sharing,
+    ...reading(consumeShared),
   },
   'end-to-end': {
     title: 'end to end, 100 B, one at a time',
@@ -193,7 +182,7 @@ export const rows: Record<LoadRowName, Row> = {
     title: 'three nodes: consume 1 KiB',
     records: gigabyteOf1k / 2,
     recordBytes: 1024,
-    ...consuming,
+    ...reading(consume),
   },
   'cluster-end-to-end': {
     title: 'three nodes: end to end, 100 B, one at a time',
