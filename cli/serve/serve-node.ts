@@ -8,6 +8,7 @@ import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { type RunningNode, startNode } from '@samsa/broker/node'
+import { preferShortWaits } from '@samsa/broker/scheduling'
 import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
@@ -38,6 +39,7 @@ export async function serveNode(options: ServeOptions, io: Io): Promise<void> {
     const node = await startOrGiveUp(config, logger, io)
     if (node === undefined) return logger.info({}, 'stopped before it had started')
     try {
+      preferShortWaits()
       if (pidFile !== undefined) writePidFile(pidFile)
       await write(io.stdout, readyLine(config, node))
       logger.info({ clusterId: node.clusterId }, 'ready')

@@ -33,6 +33,7 @@ export const broker: readonly Layer[] = [
     types: commonTypes,
     packages: ['node:perf_hooks'],
   },
+  { path: 'broker/scheduling.ts', values: ['proto/record/native.ts'] },
   { path: 'broker/garbage.ts', values: ['proto/record/native.ts'], packages: ['node:perf_hooks'] },
   { path: 'broker/event-loop-delay.ts', packages: ['node:perf_hooks'] },
   { path: 'broker/young-memory.ts', values: ['broker/garbage.ts'] },

@@ -199,6 +199,7 @@ const cli: readonly Layer[] = [
     path: 'cli/serve',
     values: [
       'broker/node.ts',
+      'broker/scheduling.ts',
       'broker/address.ts',
       'broker/config',
       'broker/disk/directory-lock.ts',
