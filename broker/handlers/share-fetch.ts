@@ -167,6 +167,7 @@ class ShareFetchWork {
         maxBytes,
         waitMaxMs,
         allocate: (sizeBytes) => this.#context.allocate(sizeBytes),
+        sendsFiles: this.#context.sendsFiles === true,
         allocatableBytes: () => this.#context.allocatableBytes(),
         release: () => this.#context.release?.(),
         isWanted: () => sharePartitions.sessions.isOpen(this.#session) && !signal.aborted,

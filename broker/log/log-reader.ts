@@ -51,14 +51,14 @@ export class LogReader {
   }
 
   findRange(options: RangeOptions): Promise<LogRange | null> | null {
-    const { offset, maxBytes, upTo } = options
+    const { offset, maxBytes, upTo, through } = options
     const segments = this.#segments.all.slice(this.#segments.indexFor(offset))
     const [segment] = segments
     if (segment === undefined) return null
     const hasAborted = options.abortedTransactions
       ? async (to: number) => (await abortedWithin(segments, offset, to)).length > 0
       : null
-    return findRange(segment, this.#hints, { offset, maxBytes, upTo, hasAborted })
+    return findRange(segment, this.#hints, { offset, maxBytes, upTo, through, hasAborted })
   }
 
   async readExcerpt(excerpt: Excerpt): Promise<Buffer | null> {

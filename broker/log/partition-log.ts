@@ -110,7 +110,14 @@ export interface LogRead {
   readonly isOutOfOrder?: boolean
 }
 
-export type RangeOptions = Pick<ReadOptions, 'offset' | 'maxBytes' | 'upTo' | 'abortedTransactions'>
+export interface RangeOptions
+  extends Pick<ReadOptions, 'offset' | 'maxBytes' | 'upTo' | 'abortedTransactions'> {
+  /**
+   * For a share group, which acquires every offset of the range: it ends with the batch that has
+   * this offset, and has no transaction markers.
+   */
+  readonly through?: number | undefined
+}
 
 /** Like a LogRead for a consumer, without aborted transactions, but still in its file. */
 export interface LogRange {

@@ -7,6 +7,7 @@ import {
   baseOffset,
   batchHeaderBytes,
   batchSize,
+  isControl,
   isHolding,
   lastOffset,
   maxTimestamp,
@@ -74,6 +75,8 @@ export class Segment {
    * batches that this process added.
    */
   plainFrom = Number.POSITIVE_INFINITY
+  /** From this position on, the batches that this process added have no transaction markers. */
+  markersEnd = 0
   /** The offset after the last added batch; -1 if that is not the segment's last one. */
   #addedUpTo = -1
   /** The offset after the last batch that a truncation has kept; null if there is none. */
@@ -281,6 +284,7 @@ export class Segment {
     } else if (first !== this.#addedUpTo) {
       this.plainFrom = position
     }
+    if (isControl(batch, at)) this.markersEnd = this.sizeBytes
     this.#addedUpTo = next
   }
 

@@ -3,7 +3,13 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { batchSize, recordCount } from '@samsa/proto/record/batch'
-import type { EpochEndOffset, LogRange, LogRead, PartitionLog } from '../log/partition-log.ts'
+import type {
+  EpochEndOffset,
+  LogRange,
+  LogRead,
+  PartitionLog,
+  RangeOptions,
+} from '../log/partition-log.ts'
 import type { Partition } from '../replica/partition.ts'
 
 export interface ReadPosition {
@@ -73,9 +79,10 @@ export function readForConsumer(log: PartitionLog, read: ConsumerRead): Promise<
 export function findForConsumer(
   log: PartitionLog,
   { offset, maxBytes, committed }: Pick<ConsumerRead, 'offset' | 'maxBytes' | 'committed'>,
+  through?: RangeOptions['through'],
 ): Promise<LogRange | null> | null {
   const upTo = visibleEnd(log, committed)
-  return log.findRange({ offset, maxBytes, upTo, abortedTransactions: committed })
+  return log.findRange({ offset, maxBytes, upTo, through, abortedTransactions: committed })
 }
 
 /**

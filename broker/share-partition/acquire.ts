@@ -42,6 +42,20 @@ export function hasRoom(window: Window, { recordLocksMax }: DeliverySettings): b
   return locks < recordLocksMax && delivered <= windowOffsetsMax && runs.length < runsMax
 }
 
+/**
+ * The request acquires the next new records up to the end of the batch with this offset, as one
+ * range, so it needs no other batch boundaries. Null if it needs them, or redelivers first.
+ */
+export function lastNewOffset(
+  window: Window,
+  { recordsMax, batchSize, isRecordLimited }: Omit<AcquireRequest, 'nowMs'>,
+  settings: DeliverySettings,
+): number | null {
+  if (isRecordLimited || batchSize < recordsMax || window.available > 0) return null
+  const room = Math.min(settings.recordLocksMax - window.locks, windowOffsetsMax - window.delivered)
+  return recordsMax > 0 && room >= recordsMax ? window.end + recordsMax - 1 : null
+}
+
 export function acquire(
   window: Window,
   found: FoundRecords,

@@ -14,7 +14,7 @@ import {
   refusalOf,
   stepsOf,
 } from './acknowledgements.ts'
-import { type Acquired, type AcquireRequest, acquire, hasRoom } from './acquire.ts'
+import { type Acquired, type AcquireRequest, acquire, hasRoom, lastNewOffset } from './acquire.ts'
 import { free, giveUp } from './give-up.ts'
 import { runsMax } from './limits.ts'
 import { releaseDelayMs } from './release-backoff.ts'
@@ -139,6 +139,10 @@ export class Deliveries {
     if (run !== undefined && run.deliveries > 0) return 'free'
     // Each early delivery splits a run in three. Half of the runs are kept for the oldest records.
     return hasRoom(window, settings) && window.runs.length < runsMax / 2 ? 'free' : 'held'
+  }
+
+  lastNewOffset(request: Omit<AcquireRequest, 'nowMs'>, settings: DeliverySettings): number | null {
+    return lastNewOffset(this.#window, request, settings)
   }
 
   acquire(found: FoundRecords, request: AcquireRequest, settings: DeliverySettings): Acquired {

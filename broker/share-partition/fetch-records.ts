@@ -42,17 +42,20 @@ export async function fetchRecords(
   const { partitions, waitMaxMs, signal } = request
   const taken = new Map<SharePartition, Taken>()
   if (partitions.length === 0) return taken
+  // The common case: a busy consumer's fetches carry acknowledgements, and so have no wait time.
+  if (waitMaxMs <= 0) {
+    await takeRecords(request, true, taken)
+    return taken
+  }
   const endMs = clock.monotonicMs() + waitMaxMs
   const entry = new QueueEntry(partitions)
-  let isDue = waitMaxMs <= 0
+  let isDue = false
   const finish = () => {
     isDue = true
     entry.wake()
   }
-  // No timer in the common case: a busy consumer's fetches carry acknowledgements, and the handler
-  // gives those no wait time.
-  const timer = waitMaxMs > 0 ? timers.schedule(waitMaxMs, finish) : null
-  if (timer !== null) signal.addEventListener('abort', finish, { once: true })
+  const timer = timers.schedule(waitMaxMs, finish)
+  signal.addEventListener('abort', finish, { once: true })
   try {
     for (;;) {
       entry.begin()
@@ -66,8 +69,8 @@ export async function fetchRecords(
       await entry.woken
     }
   } finally {
-    timer?.cancel()
-    if (timer !== null) signal.removeEventListener('abort', finish)
+    timer.cancel()
+    signal.removeEventListener('abort', finish)
     entry.leave()
   }
 }

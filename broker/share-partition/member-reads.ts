@@ -7,8 +7,14 @@ import type { Timers } from '../clock.ts'
 import type { QueueConfig } from '../config/topic-configs.ts'
 import type { SharePartitionKey } from '../coordinator/share/persister.ts'
 import { BrokerError } from '../errors.ts'
-import type { PartitionLog } from '../log/partition-log.ts'
-import { type ConsumerRead, readForConsumer, visibleEnd } from '../partition-io/read.ts'
+import type { ResponsePart } from '../file-range.ts'
+import type { LogRange, PartitionLog } from '../log/partition-log.ts'
+import {
+  type ConsumerRead,
+  findForConsumer,
+  readForConsumer,
+  visibleEnd,
+} from '../partition-io/read.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { Acquired, AcquireRequest } from './acquire.ts'
 import type { Deliveries } from './deliveries.ts'
@@ -52,6 +58,8 @@ export interface ReadsHost {
 export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
   readonly maxBytes: number
   readonly allocate: (sizeBytes: number) => Buffer
+  /** Whether the batches may stay in their file until they are sent. */
+  readonly sendsFiles: boolean
   readonly memberId: string
   /** False once the member has left: nothing is acquired for it. */
   readonly isWanted: () => boolean
@@ -59,7 +67,7 @@ export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
 
 export interface Taken extends Acquired {
   /** Whole batches; `ranges` lists the records in them that were acquired. */
-  readonly batches: Buffer
+  readonly batches: ResponsePart
 }
 
 const noBytes = Buffer.alloc(0)
@@ -129,7 +137,8 @@ export class MemberReads implements Backlog {
     const offset = this.#fetchOffset()
     const [deliveries, { log }] = [this.#host.deliveries, this.#options.partition]
     if (deliveries === null || log === null || offset === null || !this.isReady) return nothing
-    const { isReadCommitted: committed } = this.#options.settings()
+    const settings = this.#options.settings()
+    const { isReadCommitted: committed } = settings
     const end = this.#visibleEnd
     const queue = this.#options.queue()
     const bytesMax = queue.isEnabled ? selectedBytesMax : Number.POSITIVE_INFINITY
@@ -147,8 +156,11 @@ export class MemberReads implements Backlog {
         const { found, records } = await this.#queueReads.read(log, read)
         return this.#acquire(found, records, request)
       }
-      const { records, ...rest } = await readForConsumer(log, read)
-      return this.#acquire(foundRecords(offset, { records, ...rest }), records, request)
+      const through = request.sendsFiles ? deliveries.lastNewOffset(request, settings) : null
+      const range = through === null ? null : await findForConsumer(log, read, through)
+      if (range !== null) return this.#acquireRange(offset, range, request)
+      const found = await readForConsumer(log, read)
+      return this.#acquire(foundRecords(offset, found), found.records, request)
     } catch (error) {
       // The log start offset has advanced; the next #fetchOffset call picks that up.
       const isGone = error instanceof BrokerError && error.kafkaError === 'OFFSET_OUT_OF_RANGE'
@@ -243,21 +255,35 @@ export class MemberReads implements Backlog {
   }
 
   #acquire(found: FoundRecords, read: Buffer, request: TakeRequest): Taken {
-    const deliveries = this.#host.deliveries
-    if (deliveries === null || this.#host.hasEnded || !request.isWanted()) return nothing
-    const nowMs = this.#options.clock.monotonicMs()
-    const acquired = deliveries.acquire(found, { ...request, nowMs }, this.#options.settings())
-    this.#host.afterRead()
     const { isEnabled: isQueue } = this.#options.queue()
     const offsets = isQueue ? countForGroup(found) : found.end - found.from
     if (offsets > 0 && found.isSparse !== true) {
       this.#bytesPerRecord = Math.max(1, read.length / offsets)
       this.#bytesPerBatch = read.length / Math.max(1, found.batches.length)
     }
-    if (acquired.records === 0) return nothing
-    this.#options.metrics.onAcquired(acquired)
-    const { ranges, records } = acquired
+    const { ranges, records } = this.#lock(found, request)
+    if (records === 0) return nothing
     return { ranges, records, batches: isQueue ? packed(read, ranges) : sliceOf(read, ranges) }
+  }
+
+  /** Acquires a range of the file as if it were one batch. */
+  #acquireRange(from: number, range: LogRange, request: TakeRequest): Taken {
+    const { records: batches, nextOffset: end } = range
+    const found = { from, end, batches: [{ first: from, last: end - 1 }] }
+    const { ranges, records } = this.#lock(found, request)
+    return records === 0 ? nothing : { ranges, records, batches }
+  }
+
+  #lock(found: FoundRecords, request: TakeRequest): Acquired {
+    const deliveries = this.#host.deliveries
+    if (deliveries === null || this.#host.hasEnded || !request.isWanted()) return nothing
+    const { clock, settings, metrics } = this.#options
+    const { owner, recordsMax, batchSize, isRecordLimited } = request
+    const asked = { owner, nowMs: clock.monotonicMs(), recordsMax, batchSize, isRecordLimited }
+    const acquired = deliveries.acquire(found, asked, settings())
+    this.#host.afterRead()
+    if (acquired.records > 0) metrics.onAcquired(acquired)
+    return acquired
   }
 
   /**
@@ -278,6 +304,7 @@ export class MemberReads implements Backlog {
         isRecordLimited: true,
         maxBytes: selectedBytesMax,
         allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
+        sendsFiles: false,
         isWanted: () => true,
       })
     }

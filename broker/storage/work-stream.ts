@@ -12,6 +12,7 @@ import type {
   WorkResponseInit,
 } from '@samsa/proto/grpc/gen/storage'
 import { errorByName, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { assert } from '../assert.ts'
 import { acknowledge, memberOf } from '../handlers/shared/share-requests.ts'
 import type { Services } from '../services.ts'
 import { ackTypes } from '../share-partition/acknowledgements.ts'
@@ -201,6 +202,7 @@ export class WorkStream {
         maxBytes,
         waitMaxMs: idleMs,
         allocate: (sizeBytes) => Buffer.allocUnsafeSlow(sizeBytes),
+        sendsFiles: false,
         allocatableBytes: () => maxBytes,
         release: () => undefined,
         isWanted: () => this.#isOpen && services.sharePartitions.sessions.isOpen(session),
@@ -254,6 +256,7 @@ export class WorkStream {
     const { topicId, partition } = from.key
     services.metrics.onFetched(from.topic, taken.batches.length, taken.records)
     const gaps: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = []
+    assert(Buffer.isBuffer(taken.batches), 'no range of a file was asked for')
     const records = acquiredRecords(taken.batches, taken.ranges, ({ first, last }) => {
       const acknowledgeTypes = [ackTypes.indexOf('gap')]
       gaps.push({ firstOffset: first, lastOffset: last, acknowledgeTypes })

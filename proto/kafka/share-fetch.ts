@@ -11,7 +11,7 @@ import {
   int32,
   int64,
   nullable,
-  records,
+  storedRecords,
   string,
   struct,
   uuid,
@@ -71,7 +71,7 @@ export const shareFetchResponse = message(
           leaderId: int32,
           leaderEpoch: int32,
         }),
-        records: records,
+        records: storedRecords,
         acquiredRecords: array({
           firstOffset: int64,
           lastOffset: int64,

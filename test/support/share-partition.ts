@@ -255,13 +255,14 @@ export async function takeFrom(partition: SharePartition, recordsMax = 500, owne
     isRecordLimited: true,
     maxBytes: 1 << 20,
     allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
+    sendsFiles: false,
     memberId: `member-${owner}`,
     isWanted: () => true,
   })
   const offsets = ranges.flatMap(({ firstOffset, lastOffset }) =>
     Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => firstOffset + index),
   )
-  return { offsets, batches }
+  return { offsets, batches: batches as Buffer }
 }
 
 /** Returns a share partition of the topic once its state is loaded. */

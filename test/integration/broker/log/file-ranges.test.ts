@@ -8,6 +8,7 @@ import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import type { LogRange, PartitionLog } from '@samsa/broker/log/partition-log'
 import { recordsIn } from '@samsa/broker/partition-io/read'
+import { foundRecords } from '@samsa/broker/share-partition/found-records'
 import { batchField, batchHeaderBytes, setHolding, updateCrc } from '@samsa/proto/record/batch'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -105,6 +106,44 @@ it("a file range is a prefix of a consumer's read", { timeout: 120_000 }, async 
   }
   const history = fc.array(names, { minLength: 3, maxLength: 10 })
   await fc.assert(fc.asyncProperty(history, fc.boolean(), fc.nat(30), holds), { numRuns: 60 })
+  expect(found > 0).toBe(await sendsFromFiles(folder))
+})
+
+it('a range for a share group ends with the asked batch and has no markers', {
+  timeout: 120_000,
+}, async () => {
+  const names = fc.constantFrom('large', 'large', 'large', ...Object.keys(steps))
+  let found = 0
+  const holds = async (history: string[], count: number) => {
+    const log = await newLog()
+    for (const name of history) await steps[name as keyof typeof steps](log)
+    const upTo = log.logEndOffset
+    for (let offset = 0; offset < upTo; ) {
+      const options = { offset, maxBytes, upTo, abortedTransactions: false }
+      const through = offset + count - 1
+      const range = await log.findRange({ ...options, through })
+      if (range !== null) {
+        found++
+        const bytes = await bytesOf(range)
+        const { records } = await log.read({ ...options, minOneBatch: true, forConsumer: true })
+        expect(bytes.equals(records.subarray(0, bytes.length))).toBe(true)
+        const { batches } = foundRecords(offset, {
+          ...range,
+          records: bytes,
+          abortedTransactions: null,
+        })
+        const offsets = batches.reduce((sum, { first, last }) => sum + last - first + 1, 0)
+        expect(offsets).toBe(range.recordCount)
+        expect(batches[0]?.first).toBeLessThanOrEqual(offset)
+        expect(batches.at(-1)?.first).toBeLessThanOrEqual(through)
+        expect(batches.at(-1)?.last).toBeGreaterThanOrEqual(through)
+      }
+      offset = range?.nextOffset ?? offset + 1
+    }
+  }
+  const history = fc.array(names, { minLength: 3, maxLength: 10 })
+  const count = fc.integer({ min: 7, max: 16 })
+  await fc.assert(fc.asyncProperty(history, count, holds), { numRuns: 60 })
   expect(found > 0).toBe(await sendsFromFiles(folder))
 })
 
