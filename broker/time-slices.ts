@@ -33,6 +33,11 @@ export class TimeSlices {
     this.#beganMs = performance.now()
   }
 
+  /** Runs a piece of the work; its time counts for the request's quota, also in a later slice. */
+  run<Result>(work: () => Result): Result {
+    return counted(work)
+  }
+
   /** Yields to the event loop. */
   async next(): Promise<void> {
     await nextIteration()
@@ -49,7 +54,7 @@ export class TimeSlices {
 export async function inTimeSlices<Result>(steps: Generator<void, Result, void>): Promise<Result> {
   const slices = new TimeSlices()
   for (;;) {
-    const last = counted(() => oneSlice(steps, slices))
+    const last = slices.run(() => oneSlice(steps, slices))
     if (last.done === true) return last.value
     await slices.next()
   }
@@ -85,7 +90,7 @@ export async function mapInTimeSlices<Item, Result>(
   const results: Result[] = []
   for (let from = 0; from < items.length; from += togetherMax) {
     const some = items.slice(from, from + togetherMax)
-    results.push(...(await Promise.all(counted(() => some.map((item) => each(item))))))
+    results.push(...(await Promise.all(slices.run(() => some.map((item) => each(item))))))
     if (slices.isOver) await slices.next()
   }
   return results

@@ -5,9 +5,10 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Timers } from '../clock.ts'
 
-interface Asked<Response> {
+export interface Asked<Response> {
   readonly refused: (error: KafkaErrorName) => Response
-  readonly signal: AbortSignal
+  /** Aborts when the request's connection closes; null if that does not cancel it. */
+  readonly signal: AbortSignal | null
 }
 
 /** The part of a LedShard that its coordinator uses. */

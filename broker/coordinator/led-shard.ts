@@ -8,6 +8,7 @@ import type { Clock, Timers } from '../clock.ts'
 import { BrokerError } from '../errors.ts'
 import { AppendQueue, type QueuedWrite } from './append-queue.ts'
 import { Isolation } from './isolation.ts'
+import type { Asked } from './led-partitions.ts'
 import { waitingWritesMax } from './limits.ts'
 import type { KeyValueRecord, PartitionWriter, RecordPlace } from './partition-writer.ts'
 
@@ -210,9 +211,9 @@ export abstract class LedShard<
    */
   ask<Response>(
     requestFor: (token: number) => Request,
-    { refused, signal }: { refused: (error: KafkaErrorName) => Response; signal: AbortSignal },
+    { refused, signal }: Asked<Response>,
   ): Promise<Response> {
-    const error = signal.aborted ? 'NETWORK_EXCEPTION' : this.refusal
+    const error = signal?.aborted === true ? 'NETWORK_EXCEPTION' : this.refusal
     if (error !== null) return Promise.resolve(refused(error))
     const token = this.#nextToken++
     const request = requestFor(token)
@@ -229,7 +230,7 @@ export abstract class LedShard<
       if (event !== null) this.feed(event)
     }
     const answer = (response: Response) => {
-      signal.removeEventListener('abort', onAbort)
+      signal?.removeEventListener('abort', onAbort)
       resolve(response)
     }
     this.#waiting.set(token, { resolve: answer, refuse: (why) => answer(refused(why)) })
@@ -237,7 +238,7 @@ export abstract class LedShard<
     this.feed(request)
     if (this.core !== core && subject !== null) this.#isolation.onFault(subject, nowMs)
     // Most requests are answered at once; only waiting ones must notice a closed connection.
-    if (this.#waiting.has(token)) signal.addEventListener('abort', onAbort)
+    if (this.#waiting.has(token)) signal?.addEventListener('abort', onAbort)
     return promise
   }
 

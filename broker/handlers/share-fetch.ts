@@ -29,7 +29,8 @@ import type { WholeShareFetch } from './shared/whole-share-fetch.ts'
 
 type Request = RequestOf<'shareFetch'>
 type Response = ResponseOf<'shareFetch'>
-type PartitionRow = NonNullable<Response['responses']>[number]['partitions'][number]
+type SentRow = NonNullable<Response['responses']>[number]['partitions'][number]
+type PartitionRow = { -readonly [Field in keyof SentRow]: SentRow[Field] }
 
 const recordLimit = 1
 const noBytes = Buffer.alloc(0)
@@ -215,16 +216,16 @@ class ShareFetchWork {
     }
     for (const { topicId, partitionIndex, error } of acknowledgements) {
       const row = topics.get(topicId)?.get(partitionIndex) ?? emptyRow(partitionIndex)
-      const acknowledgeErrorCode = codeOf(error)
-      const leader = hints.currentLeader(topicId, partitionIndex, acknowledgeErrorCode)
-      const currentLeader = leader ?? row.currentLeader
-      add(topicId, { ...row, acknowledgeErrorCode, currentLeader })
+      row.acknowledgeErrorCode = codeOf(error)
+      const leader = hints.currentLeader(topicId, partitionIndex, row.acknowledgeErrorCode)
+      row.currentLeader = leader ?? row.currentLeader
+      add(topicId, row)
     }
     return {
       errorCode: errorCodes.NONE,
       acquisitionLockTimeoutMs: sharePartitions.settingsOf(this.#session.groupId)
         .recordLockDurationMs,
-      responses: Array.from(topics, ([topicId, rows]) => ({
+      responses: [...topics].map(([topicId, rows]) => ({
         topicId,
         partitions: [...rows.values()],
       })),
@@ -244,8 +245,10 @@ class ShareFetchWork {
     if (taken !== undefined && typeof found !== 'string') {
       this.#services.metrics.onFetched(found.topic, taken.batches.length, taken.records)
       partition.isKnown = true
-      const { batches: records, ranges } = taken
-      return { ...emptyRow(index), records, acquiredRecords: [...ranges] }
+      const row = emptyRow(index)
+      row.records = taken.batches
+      row.acquiredRecords = taken.ranges
+      return row
     }
     if (error === null && partition.isKnown) return null
     partition.isKnown = error === null

@@ -62,13 +62,11 @@ export class InternalTopic implements PartitionWriter {
     if (leaderEpoch !== undefined && leading.leaderEpoch !== leaderEpoch) {
       throw new BrokerError('NOT_LEADER_OR_FOLLOWER', `leader epoch ${leaderEpoch} is over`)
     }
-    const append = appendTo(leading, {
-      ...(kind?.type === 'marker'
+    const { batch, checks } =
+      kind?.type === 'marker'
         ? markerAppend(kind, timestampMs)
-        : recordsAppend(records, kind, timestampMs)),
-      origin: 'coordinator',
-      acks: 'all',
-    })
+        : recordsAppend(records, kind, timestampMs)
+    const append = appendTo(leading, { batch, checks, origin: 'coordinator', acks: 'all' })
     await acked(leading, append, { acks: 'all', timeoutMs: this.#commitTimeoutMs })
     return append.lastOffset
   }
@@ -118,7 +116,7 @@ function recordsAppend(
   timestampMs: number,
 ) {
   const batch = encodeBatch(
-    records.map((record) => ({ ...record, timestampMs })),
+    records.map(({ key, value }) => ({ key, value, timestampMs })),
     kind === undefined ? {} : transactional(kind),
   )
   return { batch, checks: kind === undefined ? {} : { guard: kind.guard } }

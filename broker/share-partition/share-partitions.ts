@@ -15,6 +15,7 @@ import type { ReplicaManager } from '../replica/replica-manager.ts'
 import type { DeadLetterTopics } from './dead-letters/letter-writer.ts'
 import type { TellTrace } from './delivery-trace.ts'
 import { refusalsToldEveryMs, sessionPartitionsMax, sharePartitionsMax } from './limits.ts'
+import { PartitionMap } from './partition-map.ts'
 import { BacklogScans } from './select/backlog-scans.ts'
 import { ShareMetrics } from './share-metrics.ts'
 import { SharePartition } from './share-partition.ts'
@@ -47,7 +48,7 @@ export class SharePartitions {
   readonly metrics = new ShareMetrics()
   readonly scans = new BacklogScans()
   readonly sessions: ShareSessions
-  readonly #groups = new Map<string, Map<string, SharePartition>>()
+  readonly #groups = new Map<string, PartitionMap<SharePartition>>()
   /** Writes in progress of ended share partitions; a successor waits for them before it loads. */
   readonly #settling = new Map<string, Promise<void>>()
   readonly #connections = new WeakMap<object, Set<ShareSession>>()
@@ -80,7 +81,7 @@ export class SharePartitions {
   }
 
   existing(groupId: string, topicId: string, index: number): SharePartition | undefined {
-    return this.#groups.get(groupId)?.get(`${topicId}:${index}`)
+    return this.#groups.get(groupId)?.get(topicId, index)
   }
 
   /** Returns the share partition, created if necessary, or the error for the client. */
@@ -115,9 +116,9 @@ export class SharePartitions {
       onEnd: (ended) => this.#onEnd(ended),
       onRefused: (refused, error) => this.#onRefused(refused, error),
     })
-    const partitions = this.#groups.get(groupId) ?? new Map<string, SharePartition>()
+    const partitions = this.#groups.get(groupId) ?? new PartitionMap<SharePartition>()
     if (partitions.size === 0) this.#groups.set(groupId, partitions)
-    partitions.set(`${topicId}:${index}`, made)
+    partitions.set(topicId, index, made)
     this.#count++
     return made
   }
@@ -132,8 +133,8 @@ export class SharePartitions {
   #onEnd(ended: SharePartition): void {
     const { groupId, topicId, partition: index } = ended.key
     const partitions = this.#groups.get(groupId)
-    if (partitions?.get(`${topicId}:${index}`) !== ended) return
-    partitions.delete(`${topicId}:${index}`)
+    if (partitions?.get(topicId, index) !== ended) return
+    partitions.delete(topicId, index)
     if (partitions.size === 0) this.#groups.delete(groupId)
     this.#count--
     const text = textOf(ended.key)
@@ -176,7 +177,7 @@ export class SharePartitions {
    * pending, as the new member may never fetch from them.
    */
   #refresh(groupId: string): void {
-    for (const known of Array.from(this.#groups.get(groupId)?.values() ?? [])) {
+    for (const known of this.#groups.get(groupId)?.values() ?? []) {
       if (!known.isLeft) {
         known.checkStore()
         continue
@@ -192,7 +193,7 @@ export class SharePartitions {
   #makeRoom(): boolean {
     const replicas = this.#options.replicas
     const idle = [...this.sessions.all()].filter(({ partitions }) =>
-      [...partitions.values()].every(({ topicId, index }) => {
+      partitions.values().every(({ topicId, index }) => {
         return replicas.find(topicId, index)?.isLeader !== true
       }),
     )
@@ -248,7 +249,7 @@ export class SharePartitions {
 
   /** Ends the share partitions of a group without sessions here, after storing pending changes. */
   async #endGroup(groupId: string): Promise<void> {
-    const partitions = [...(this.#groups.get(groupId)?.values() ?? [])]
+    const partitions = this.#groups.get(groupId)?.values() ?? []
     await Promise.all(partitions.map((partition) => partition.flushed()))
     if (this.#isUsed(groupId)) return
     for (const partition of partitions) partition.leave()

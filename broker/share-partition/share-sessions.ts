@@ -2,6 +2,8 @@
 // the epoch that its next request must have. Pure. A session lives at most as long as its
 // connection; the caller that closes one must release its acquired records.
 
+import { PartitionMap } from './partition-map.ts'
+
 export interface ShareSession {
   readonly groupId: string
   readonly memberId: string
@@ -10,7 +12,7 @@ export interface ShareSession {
   /** Identifies its connection. */
   readonly connection: object
   readonly epoch: number
-  readonly partitions: ReadonlyMap<string, SessionPartition>
+  readonly partitions: Pick<PartitionMap<SessionPartition>, 'size' | 'values'>
   readonly rotation: Rotation
 }
 
@@ -28,7 +30,7 @@ export interface SessionPartition {
 
 interface Entry extends ShareSession {
   epoch: number
-  readonly partitions: Map<string, SessionPartition>
+  readonly partitions: PartitionMap<SessionPartition>
 }
 
 export type ShareSessionError =
@@ -89,7 +91,7 @@ export class ShareSessions {
     owner: number | null,
   ): ShareSession | null {
     if (this.#count >= this.#options.sessionsMax()) return null
-    const partitions = new Map<string, SessionPartition>()
+    const partitions = new PartitionMap<SessionPartition>()
     const members = this.#groups.get(groupId) ?? new Map<string, Entry>()
     if (members.size === 0) this.#groups.set(groupId, members)
     const session = { groupId, memberId, connection, epoch: 1, partitions }
@@ -114,10 +116,9 @@ export class ShareSessions {
   /** Returns false if the limit of partitions is reached. */
   addPartition(session: ShareSession, topicId: string, index: number): boolean {
     const partitions = this.#entryOf(session)?.partitions
-    const key = `${topicId}:${index}`
-    if (partitions === undefined || partitions.has(key)) return true
+    if (partitions === undefined || partitions.get(topicId, index) !== undefined) return true
     if (this.#partitionCount >= this.#options.partitionsMax) return false
-    partitions.set(key, { topicId, index, isKnown: false })
+    partitions.set(topicId, index, { topicId, index, isKnown: false })
     this.#partitionCount++
     return true
   }
@@ -125,7 +126,7 @@ export class ShareSessions {
   /** Stops fetching the partition; the member keeps the records that it has acquired there. */
   removePartition(session: ShareSession, topicId: string, index: number): void {
     const partitions = this.#entryOf(session)?.partitions
-    if (partitions?.delete(`${topicId}:${index}`) === true) this.#partitionCount--
+    if (partitions?.delete(topicId, index) === true) this.#partitionCount--
   }
 
   isOpen(session: ShareSession): boolean {

@@ -44,9 +44,7 @@ export function makeSharePartitions(
     replicas,
     lookUps,
     deadLetters,
-    settings: (groupId) => {
-      return settings.of(config.broker, configOverrides(image(), 'group', groupId))
-    },
+    settings: (groupId) => settings.of(groupId, config.broker, image()),
     queue: (topic) => config.topic(topic).queue,
     sessionsMax: () => config.broker.shareGroups.maxShareSessions,
     clock: systemClock,
@@ -108,18 +106,36 @@ export function followShareVersion(
   }
 }
 
-/** Caches the settings of groups: each fetch needs them several times, and they change rarely. */
+/** Caches the settings of groups: a fetch needs them for each partition, and they change rarely. */
 class KnownSettings {
   readonly #known = new WeakMap<
     Overrides,
     { readonly broker: BrokerConfig; readonly settings: ShareGroupSettings }
   >()
+  /** Saves the look-up of the overrides, which builds and hashes a string. */
+  #last: LastSettings | null = null
 
-  of(broker: BrokerConfig, overrides: Overrides): ShareGroupSettings {
+  of(groupId: string, broker: BrokerConfig, image: MetadataImage): ShareGroupSettings {
+    const last = this.#last
+    if (last?.image === image && last.broker === broker && last.groupId === groupId)
+      return last.settings
+    const settings = this.#resolve(broker, configOverrides(image, 'group', groupId))
+    this.#last = { groupId, broker, image, settings }
+    return settings
+  }
+
+  #resolve(broker: BrokerConfig, overrides: Overrides): ShareGroupSettings {
     const known = this.#known.get(overrides)
     if (known?.broker === broker) return known.settings
     const settings = shareGroupSettings(broker, overrides)
     this.#known.set(overrides, { broker, settings })
     return settings
   }
+}
+
+interface LastSettings {
+  readonly groupId: string
+  readonly broker: BrokerConfig
+  readonly image: MetadataImage
+  readonly settings: ShareGroupSettings
 }

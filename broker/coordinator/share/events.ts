@@ -45,7 +45,14 @@ export function refusedState(error: KafkaErrorName): StateAnswer {
   return { error, state: null }
 }
 
+/** Each write looks its key up five times, and V8 hashes a string only once. */
+const texts = new WeakMap<SharePartitionKey, string>()
+
 /** Kafka's text form of the key; its hash selects the partition of `__share_group_state`. */
-export function textOfKey({ groupId, topicId, partition }: SharePartitionKey): string {
-  return `${groupId}:${topicId}:${partition}`
+export function textOfKey(key: SharePartitionKey): string {
+  const known = texts.get(key)
+  if (known !== undefined) return known
+  const text = `${key.groupId}:${key.topicId}:${key.partition}`
+  texts.set(key, text)
+  return text
 }

@@ -27,9 +27,6 @@ export interface ShareCoordinatorOptions {
   readonly onFault: (partition: number, error: unknown) => void
 }
 
-/** Never aborts: closing a connection does not cancel a request. */
-const forGood = new AbortController().signal
-
 const smallestHash = -(2 ** 31)
 
 /** Kafka's formula, unlike keyPartition, so that Kafka's tools find the state. */
@@ -60,7 +57,7 @@ export class ShareCoordinator {
   ask(question: StateQuestion): Promise<StateAnswer> {
     return this.led.ask<StateAnswer>(textOfKey(question.key), (token) => ({ ...question, token }), {
       refused: refusedState,
-      signal: forGood,
+      signal: null,
     })
   }
 

@@ -101,9 +101,9 @@ export class ShareStateShard implements Core {
   /** Does nothing: the entry marks unreadable state, and a later snapshot repairs it. */
   forget(): void {}
 
-  step(event: StateEvent, surroundings: Surroundings): StateEffect[] {
+  step(event: StateEvent, { now, config, hasPartition }: Surroundings): StateEffect[] {
     const effects: StateEffect[] = []
-    this.#dispatch({ ...surroundings, effects }, event)
+    this.#dispatch({ now, config, hasPartition, effects }, event)
     return effects
   }
 
@@ -239,11 +239,11 @@ export class ShareStateShard implements Core {
   #push(
     step: Step,
     entry: Entry,
-    { record, ...write }: Omit<PendingWrite, 'next'> & { readonly record: KeyValueRecord },
+    { record, known, answers }: Omit<PendingWrite, 'next'> & { readonly record: KeyValueRecord },
   ): void {
     assert(entry.write === null, 'one write at a time for a share partition')
     const writeId = this.#nextWriteId++
-    entry.write = { ...write, next: [] }
+    entry.write = { known, answers, next: [] }
     this.#writes.set(writeId, entry)
     step.effects.push({ type: 'write', writeId, records: [record], divisible: false })
   }

@@ -44,10 +44,12 @@ export function snapshotRecord(key: SharePartitionKey, snapshot: Snapshot): KeyV
 }
 
 export function updateRecord(key: SharePartitionKey, update: Update): KeyValueRecord {
-  const { batches, ...rest } = update
+  const { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = update
+  const stateBatches = storedOf(update.batches)
+  const value = { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }
   return {
     key: keyOf(shareStateRecordTypes.update, key),
-    value: encodeVersioned(shareUpdateValue, { ...rest, stateBatches: storedOf(batches) }, version),
+    value: encodeVersioned(shareUpdateValue, value, version),
   }
 }
 

@@ -6,7 +6,7 @@ import type { Services } from '../../services.ts'
 import { type AcknowledgementBatch, areWellFormed } from '../../share-partition/acknowledgements.ts'
 import { memberIdLengthMax } from '../../share-partition/limits.ts'
 import type { ShareSession } from '../../share-partition/share-sessions.ts'
-import { inTimeSlices } from '../../time-slices.ts'
+import { TimeSlices } from '../../time-slices.ts'
 import { servesShareGroups } from './group-features.ts'
 
 export interface AcknowledgedTopic {
@@ -55,27 +55,24 @@ export async function acknowledge(
   terms: AcknowledgeTerms,
 ): Promise<AcknowledgedPartition[]> {
   const answers: Promise<AcknowledgedPartition>[] = []
-  function* beginAll(): Generator<void, void, void> {
-    for (const { topicId, partitions } of topics) {
-      for (const { partitionIndex, acknowledgementBatches: batches } of partitions) {
-        const answer = (error: KafkaErrorName | null) => ({ topicId, partitionIndex, error })
-        const place = { topicId, partitionIndex }
-        answers.push(acknowledgeOne(place, batches, session, terms).then(answer))
-        if (answers.length % partitionsPerStep === 0) yield
-      }
+  const slices = new TimeSlices()
+  for (const { topicId, partitions } of topics) {
+    for (const partition of partitions) {
+      const { partitionIndex } = partition
+      const stored = slices.run(() => acknowledgeOne(topicId, partition, session, terms))
+      answers.push(stored.then((error) => ({ topicId, partitionIndex, error })))
+      if (answers.length % partitionsPerStep === 0 && slices.isOver) await slices.next()
     }
   }
-  await inTimeSlices(beginAll())
-  return Promise.all(answers)
+  return await Promise.all(answers)
 }
 
 async function acknowledgeOne(
-  place: { readonly topicId: string; readonly partitionIndex: number },
-  batches: readonly AcknowledgementBatch[],
+  topicId: string,
+  { partitionIndex, acknowledgementBatches: batches }: AcknowledgedTopic['partitions'][number],
   { groupId, owner }: ShareSession,
   { services, mayRenew, refused }: AcknowledgeTerms,
 ): Promise<KafkaErrorName | null> {
-  const { topicId, partitionIndex } = place
   const topic = services.metadata().topicsById.get(topicId)
   if (topic === undefined) return 'UNKNOWN_TOPIC_ID'
   if (refused?.has(topicId) === true) return 'TOPIC_AUTHORIZATION_FAILED'
