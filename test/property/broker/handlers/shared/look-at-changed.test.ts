@@ -63,6 +63,8 @@ class World {
     return { replicas, isr: replicas, leader: 1, leaderEpoch: 0 }
   })
   #topicId = topicId
+  /** Whether a log start may have moved since the last fetch began. */
+  #isTrimmed = false
   #terms = { isolationLevel: 0, isRefused: false, rackId: '', apiVersion: 12, replicaId: -1 }
   readonly #sequences = new Map<number, number>()
   /** The changes that the next request names; null to forget the partition. */
@@ -87,6 +89,7 @@ class World {
 
   fetch({ advances, minBytes, maxBytes, maxWaitMs }: Fetch): void {
     const both = [this.marking, this.walking]
+    this.#isTrimmed = false
     if (advances) this.#advance()
     if (this.walking.sessionId === 0) {
       for (const consumer of both) consumer.restart()
@@ -126,6 +129,13 @@ class World {
     this.#changeRequests(change)
     this.#changeMetadata(change)
     if (leading?.log.online === true) await this.#changeLog(change, leading)
+    // New logs take longer to open than `quiet` waits; the next step must not overlap with that.
+    if (change.kind === 'replace the topic') await this.#logsOpened()
+  }
+
+  async #logsOpened(): Promise<void> {
+    const partitions = [...this.broker.replicas.all()]
+    await Promise.allSettled(partitions.map((each) => each.openLog()))
   }
 
   #changeRequests({ kind, partition: index }: Change): void {
@@ -144,7 +154,9 @@ class World {
     if (kind === 'name the epoch') {
       this.#changes.set(index, { ...atEnd, currentLeaderEpoch: leaderEpoch })
     }
-    if (kind !== 'end the session') return
+    if (kind === 'trim') this.#isTrimmed = true
+    // Ending a session makes only a watching fetch look again, which would report the trim early.
+    if (kind !== 'end the session' || this.#isTrimmed) return
     for (const { sessions, sessionId, principal } of [this.marking, this.walking]) {
       sessions.end(sessionId, principal)
     }
