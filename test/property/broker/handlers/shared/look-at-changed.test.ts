@@ -135,7 +135,7 @@ class World {
 
   async #logsOpened(): Promise<void> {
     const partitions = [...this.broker.replicas.all()]
-    await Promise.allSettled(partitions.map((each) => each.openLog()))
+    await Promise.allSettled(partitions.map(async (each) => each.openLog()))
   }
 
   #changeRequests({ kind, partition: index }: Change): void {
