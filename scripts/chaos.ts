@@ -26,7 +26,8 @@ Usage: npm run chaos -- [options]
   --dir DIR         where the history goes (default .cache/chaos/SEED)
 
 As root it runs in namespaces of its own, where it can break networks and disks. The same seed and
-options give the same faults.`
+options give the same faults. Give each run a core: on an overloaded machine its clients time out,
+which is reported as "no progress".`
 
 const { values } = parseArgs({
   options: {
