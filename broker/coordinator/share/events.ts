@@ -45,7 +45,7 @@ export function refusedState(error: KafkaErrorName): StateAnswer {
   return { error, state: null }
 }
 
-/** Each write looks its key up five times, and V8 hashes a string only once. */
+/** Each write looks its key up several times, and V8 hashes a string only once. */
 const texts = new WeakMap<SharePartitionKey, string>()
 
 /** Kafka's text form of the key; its hash selects the partition of `__share_group_state`. */

@@ -70,11 +70,11 @@ const processFaults = {
   'kill-leader': {
     needs: 'processes',
     durationMs: [0, 6_000],
-    async begin(context) {
-      const { bed, random, topic } = context
+    async begin({ bed, random, topic }) {
       const led = random.pick(await bed.admin.partitions(topic))
       // A partition can be between two leaders, or look so to a broker with old metadata.
-      if (led.leader < 0) return killed(anyNode(context), 'kill -9 of')
+      // Another random draw here would shift all later faults of the seed.
+      if (led.leader < 0) return killed(bed.cluster.node(led.replicas[0] as number), 'kill -9 of')
       return killed(bed.cluster.node(led.leader), `kill -9 of the leader of ${led.partition},`)
     },
   },
