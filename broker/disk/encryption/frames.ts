@@ -74,16 +74,11 @@ export function encryptFrames(
   const pieces: Buffer[] = []
   let { position, at } = from
   let left = Math.min(plain.leftBytes, bytesMax)
-  const framesMax = 1 + Math.ceil(left / (blockBytes - 2 * overheadBytes))
-  const heads = randomBytes(framesMax * frameHeadBytes)
-  let headAt = 0
   while (left > 0) {
     const start = nextFrameAt(at)
     if (start > Math.max(at, fileHeaderBytes)) pieces.push(Buffer.alloc(start - at))
     const sizeBytes = Math.min(left, blockEnd(start) - start - 2 * overheadBytes)
-    const head = heads.subarray(headAt, headAt + frameHeadBytes)
-    encryptFrame(key, { head, position, plain: plain.take(sizeBytes) }, pieces)
-    headAt += frameHeadBytes
+    encryptFrame(key, { position, plain: plain.take(sizeBytes) }, pieces)
     position += sizeBytes
     at = start + overheadBytes + sizeBytes
     left -= sizeBytes
@@ -98,20 +93,31 @@ export function encryptCut(key: KeyObject, position: number, at: number): Frames
   // Happens only after another cut, in a damaged file.
   const isFull = blockEnd(start) - start < overheadBytes
   if (isFull) pieces.push(Buffer.alloc(blockEnd(start) - start))
-  encryptFrame(key, { head: randomBytes(frameHeadBytes), position, plain: [] }, pieces)
+  encryptFrame(key, { position, plain: [] }, pieces)
   return { pieces, end: { position, at: start + sizeOf(pieces) } }
 }
 
+/** Random bytes that no frame has used. One call for each frame costs half as much as its cipher. */
+let unusedRandom = Buffer.alloc(0)
+
 /**
- * `head` is passed in filled with random bytes, which provide the nonce. So data that is written
- * again after a truncation or crash gets a new nonce without any stored state. This is safe because
- * each file has its own key and at most 2^32 frames.
+ * A frame's head, filled with random bytes, which provide the nonce. So data that is written again
+ * after a truncation or crash gets a new nonce without any stored state. This is safe because each
+ * file has its own key and at most 2^32 frames.
  */
+function randomHead(): Buffer {
+  if (unusedRandom.length === 0) unusedRandom = randomBytes(256 * frameHeadBytes)
+  const head = unusedRandom.subarray(0, frameHeadBytes)
+  unusedRandom = unusedRandom.subarray(frameHeadBytes)
+  return head
+}
+
 function encryptFrame(
   key: KeyObject,
-  { head, position, plain }: { head: Buffer; position: number; plain: readonly Buffer[] },
+  { position, plain }: { position: number; plain: readonly Buffer[] },
   pieces: Buffer[],
 ): void {
+  const head = randomHead()
   head.writeUIntBE(position, 0, sizeAt)
   head.writeUInt16BE(sizeOf(plain), sizeAt)
   head.writeUInt32BE(crc32(head.subarray(0, checksumAt)), checksumAt)
