@@ -85,9 +85,14 @@ export interface Disk {
   /**
    * An optimisation: lists folders and, for each suffix, reads the file whose name sorts last. May
    * leave out any folder or file, and does leave out large and unreadable ones; never rejects. Not
-   * for segments, which may be encrypted.
+   * for segments, which may be encrypted. For each suffix in `prefetched`, both ends of that file
+   * are only brought into the page cache.
    */
-  readFolders(paths: readonly string[], suffixes: readonly string[]): Promise<(Folder | null)[]>
+  readFolders(
+    paths: readonly string[],
+    suffixes: readonly string[],
+    prefetched?: readonly string[],
+  ): Promise<(Folder | null)[]>
   /** Names only; in no order. */
   list(path: string): Promise<string[]>
   /** Null when there is nothing at the path. */

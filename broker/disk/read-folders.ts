@@ -7,9 +7,12 @@ import type { Folder } from './disk.ts'
 export async function readFolders(
   paths: readonly string[],
   suffixes: readonly string[],
+  prefetched: readonly string[] = [],
 ): Promise<(Folder | null)[]> {
-  const canEncode = ![...paths, ...suffixes].some((text) => text.includes('\0'))
-  const result = canEncode ? await native.readFolders?.(texts(paths), texts(suffixes)) : null
+  const canEncode = ![...paths, ...suffixes, ...prefetched].some((text) => text.includes('\0'))
+  const result = canEncode
+    ? await native.readFolders?.(texts(paths), texts(suffixes), texts(prefetched))
+    : null
   if (!result) return paths.map(() => null)
   let at = 0
   const nextField = (): Buffer | null => {

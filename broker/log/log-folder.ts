@@ -12,6 +12,8 @@ const suffixes = [
   fileSuffix.offsetIndex,
   fileSuffix.timeIndex,
 ]
+/** The loader reads the first and the last batches of the active segment. */
+const prefetched = [fileSuffix.log]
 const foldersPerTask = 16
 /** Leaves one of the pool's four threads to the loader. */
 const tasksAhead = 3
@@ -46,7 +48,7 @@ export class LogFolders {
     while (this.#ahead.size <= lowMark && this.#askedCount < this.#paths.length) {
       const paths = this.#paths.slice(this.#askedCount, this.#askedCount + foldersPerTask)
       this.#askedCount += paths.length
-      const reading = this.#disk.readFolders(paths, suffixes)
+      const reading = this.#disk.readFolders(paths, suffixes, prefetched)
       for (const [index, path] of paths.entries()) {
         const folder = reading.then((folders) => folders[index] ?? null)
         this.#ahead.set(path, folder)

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { small_bytes = 4096 };
+enum { small_bytes = 4096, tail_bytes = 16384 };
 
 /** A growable byte buffer. */
 struct bytes {
@@ -19,7 +19,7 @@ struct bytes {
 struct job {
   napi_async_work work;
   napi_deferred promise;
-  struct bytes paths, suffixes, result;
+  struct bytes paths, suffixes, prefetched, result;
 };
 
 static void append(struct bytes *to, const void *more, size_t size) {
@@ -69,6 +69,17 @@ static int32_t read_small_file(int folder, const char *name, char content[small_
   return count == 0 ? (int32_t)size : -1;
 }
 
+/** Asks the kernel to read both ends of a file into the page cache, and does not wait for that. */
+static void prefetch_ends(int folder, const char *name) {
+  const int descriptor = open_in(folder, name, O_RDONLY);
+  if (descriptor < 0) return;
+  const off_t size = lseek(descriptor, 0, SEEK_END);
+  const off_t tail = size > tail_bytes ? size - tail_bytes : 0;
+  if (tail > 0) posix_fadvise(descriptor, 0, 1, POSIX_FADV_WILLNEED);
+  if (size > 0) posix_fadvise(descriptor, tail, size - tail, POSIX_FADV_WILLNEED);
+  close(descriptor);
+}
+
 /** Appends the folder's entry names as zero-terminated strings. False on any error. */
 static bool list(DIR *folder, struct bytes *names) {
   for (;;) {
@@ -97,6 +108,8 @@ static void read_folder(struct job *job, const char *path) {
   struct bytes names = {0};
   const bool is_listed = folder != NULL && list(folder, &names);
   append_field(&job->result, names.start, is_listed ? (int32_t)names.size : -1);
+  for (const char *suffix = NULL; is_listed && (suffix = next_text(&job->prefetched, suffix)) != NULL;)
+    prefetch_ends(descriptor, last_with(&names, suffix));
   for (const char *suffix = NULL; is_listed && (suffix = next_text(&job->suffixes, suffix)) != NULL;) {
     char content[small_bytes];
     const char *name = last_with(&names, suffix);
@@ -127,6 +140,7 @@ static void complete(napi_env env, int status, void *data) {
   if (job->work != NULL) napi_delete_async_work(env, job->work);
   free(job->paths.start);
   free(job->suffixes.start);
+  free(job->prefetched.start);
   free(job->result.start);
   free(job);
 }
@@ -141,8 +155,8 @@ static bool get_texts(napi_env env, napi_value buffer, struct bytes *texts) {
 }
 
 napi_value call_read_folders(napi_env env, napi_callback_info info) {
-  size_t count = 2;
-  napi_value given[2], name = NULL, promise = NULL;
+  size_t count = 3;
+  napi_value given[3], name = NULL, promise = NULL;
   napi_get_cb_info(env, info, &count, given, NULL, NULL);
   struct job *job = calloc(1, sizeof *job);
   if (job == NULL || napi_create_promise(env, &job->promise, &promise) != 0) {
@@ -150,6 +164,7 @@ napi_value call_read_folders(napi_env env, napi_callback_info info) {
     return NULL;
   }
   const bool is_queued = get_texts(env, given[0], &job->paths) && get_texts(env, given[1], &job->suffixes) &&
+                         get_texts(env, given[2], &job->prefetched) &&
                          napi_create_string_utf8(env, "readFolders", (size_t)-1, &name) == 0 &&
                          napi_create_async_work(env, NULL, name, execute, complete, job, &job->work) == 0 &&
                          napi_queue_async_work(env, job->work) == 0;

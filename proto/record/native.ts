@@ -35,7 +35,11 @@ interface Native {
    * zero-terminated file names and, if it could be listed, two for each suffix: a file's name and
    * content. Null or undefined when out of memory.
    */
-  readonly readFolders?: (paths: Buffer, suffixes: Buffer) => Promise<Buffer | null> | undefined
+  readonly readFolders?: (
+    paths: Buffer,
+    suffixes: Buffer,
+    prefetched: Buffer,
+  ) => Promise<Buffer | null> | undefined
   /**
    * Sends at most 64 spans to a socket, those of files by sendfile, and returns the bytes sent.
    * Stops at a full socket, at a page that the page cache lacks, and at any error. `hasMore`: the

@@ -1,6 +1,6 @@
 // Checks the real disk against the contract of its interface, in its own folder.
 
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -10,6 +10,8 @@ import { isDiskFull, isNotFound, isSystemError } from '@samsa/broker/disk/disk-e
 import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import { native } from '@samsa/proto/record/native'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+
+const hasFincore = spawnSync('fincore', ['--version']).status === 0
 
 let folder = ''
 const at = (name: string) => join(folder, name)
@@ -34,6 +36,24 @@ describe.runIf(native.readFolders)('readFolders', () => {
     const [read] = await nodeDisk.readFolders([folder], suffixes)
     expect(read?.names.toSorted()).toEqual((await readdir(folder)).sort())
     expect(read?.contents).toEqual(new Map(written.slice(0, 3)))
+  })
+
+  it('returns nothing of the files that it prefetches, whatever they are', async () => {
+    await writeFile(at('1.log'), 'text')
+    await writeFile(at('empty'), '')
+    await nodeDisk.makeDirectory(at('folder'))
+    const [read] = await nodeDisk.readFolders([folder], [], ['.log', 'empty', 'folder', 'missing'])
+    expect(read?.names.toSorted()).toEqual(['1.log', 'empty', 'folder'])
+    expect(read?.contents).toEqual(new Map())
+  })
+
+  it.runIf(hasFincore)('prefetches the last file with a suffix into the page cache', async () => {
+    await writeFile(at('1.log'), '')
+    await writeFile(at('2.log'), randomBytes(1_000_000), { flush: true })
+    execFileSync('dd', [`if=${at('2.log')}`, 'iflag=nocache', 'count=0', 'status=none'])
+    await nodeDisk.readFolders([folder], [], ['.log'])
+    const cachedBytes = () => Number(execFileSync('fincore', ['-bno', 'RES', at('2.log')]))
+    await expect.poll(cachedBytes, { timeout: 10_000 }).toBeGreaterThan(16 * 1024)
   })
 
   it.each([0, 500])('lists all %i names of a folder', async (count) => {
