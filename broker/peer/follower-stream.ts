@@ -13,8 +13,8 @@ import {
   type LeaderMessageInit,
 } from '@samsa/proto/grpc/gen/replication'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Timers } from '../clock.ts'
-import { type JoinedPieces, Outbox } from './outbox.ts'
+import type { Clock, Timers } from '../clock.ts'
+import { type JoinedPieces, laterMaxMs, Outbox } from './outbox.ts'
 import { Feed, type FeedStream, type PartitionChannel } from './partition-channel.ts'
 import type { Throttle } from './throttle.ts'
 
@@ -39,6 +39,7 @@ export interface StreamHost {
   isThrottled(channel: PartitionChannel): boolean
   isInSync(channel: PartitionChannel, brokerId: BrokerId): boolean
   readonly throttle: Throttle
+  readonly clock: Clock
   readonly timers: Timers
 }
 
@@ -56,6 +57,10 @@ export class FollowerStream implements FeedStream {
   #unacknowledgedBytes = 0
   /** The most that the reads in progress will add to the unacknowledged bytes. */
   #reservedBytes = 0
+  /** When the follower last had nothing to acknowledge any more. */
+  #idleSinceMs = Number.NEGATIVE_INFINITY
+  /** Whether the last pause between records was shorter than a high watermark may wait. */
+  #isBusy = false
   #isClosed = false
 
   constructor(call: FollowerCall, hello: Hello, host: StreamHost, ownThrottle: Throttle) {
@@ -173,6 +178,9 @@ export class FollowerStream implements FeedStream {
   }
 
   noteSent(feed: Feed, bytes: number): void {
+    if (this.#unacknowledgedBytes === 0) {
+      this.#isBusy = this.#host.clock.monotonicMs() - this.#idleSinceMs < laterMaxMs
+    }
     this.#unacknowledgedBytes += bytes
     if (this.#host.isThrottled(feed.channel)) this.#host.throttle.spend(bytes)
     if (feed.isThrottled) this.#ownThrottle.spend(bytes)
@@ -180,6 +188,7 @@ export class FollowerStream implements FeedStream {
 
   noteAcknowledged(bytes: number): void {
     this.#unacknowledgedBytes -= bytes
+    if (this.#unacknowledgedBytes === 0) this.#idleSinceMs = this.#host.clock.monotonicMs()
     this.#unblock()
   }
 
@@ -201,8 +210,8 @@ export class FollowerStream implements FeedStream {
   }
 
   pushHighWatermark(piece: Buffer): void {
-    // While records are unacknowledged, more usually follow soon, and this can be sent with them.
-    if (this.#unacknowledgedBytes > 0) this.#outbox.pushLater(piece)
+    // In both cases more records usually follow soon, and this can be sent with them.
+    if (this.#isBusy || this.#unacknowledgedBytes > 0) this.#outbox.pushLater(piece)
     else this.#outbox.push(piece)
   }
 

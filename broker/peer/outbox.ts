@@ -6,8 +6,8 @@ import type { Timers } from '../clock.ts'
 
 /** A larger piece is sent alone. */
 const joinedBytesMax = 1024 * 1024
-/** Longest wait of a piece that is not urgent. */
-const laterMs = 5
+/** A piece that is not urgent waits between half of this and all of it. */
+export const laterMaxMs = 10
 
 /** Encoded `LeaderMessage`s, whose concatenation is one valid message; see data-piece.ts. */
 export class JoinedPieces {
@@ -47,6 +47,7 @@ export class Outbox {
   /** From when a write is scheduled until it is done. */
   #isBusy = false
   #later: { cancel(): void } | null = null
+  #hasWrittenSinceTimer = false
   #isClosed = false
 
   constructor(write: Write, timers: Timers) {
@@ -61,15 +62,22 @@ export class Outbox {
     this.#hurry()
   }
 
-  /** Sends the piece with the next urgent one, or after `laterMs`. */
+  /** Sends the piece with the next urgent one, or within `laterMaxMs`. */
   pushLater(piece: Buffer): void {
     if (this.#isClosed) return
     this.#pieces.push(piece)
-    if (this.#isUrgent) return
-    // Not cancelled by a write, which would cost a timer for each message.
-    this.#later ??= this.#timers.schedule(laterMs, () => {
+    if (!this.#isUrgent && this.#later === null) this.#startTimer()
+  }
+
+  /** The timer is not cancelled by a write, which would cost a timer for each message. */
+  #startTimer(): void {
+    this.#hasWrittenSinceTimer = false
+    this.#later = this.#timers.schedule(laterMaxMs / 2, () => {
       this.#later = null
-      if (this.#pieces.length > 0) this.#hurry()
+      if (this.#pieces.length === 0 || this.#isUrgent) return
+      // After a write, the waiting pieces are younger than the timer.
+      if (this.#hasWrittenSinceTimer) this.#startTimer()
+      else this.#hurry()
     })
   }
 
@@ -92,6 +100,7 @@ export class Outbox {
     }
     const message = new JoinedPieces(this.#pieces.splice(0, count), bytes)
     this.#isUrgent = this.#pieces.length > 0
+    this.#hasWrittenSinceTimer = true
     this.#write(message, this.#flush)
   }
 

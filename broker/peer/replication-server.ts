@@ -40,6 +40,7 @@ export interface ReplicationServerOptions {
 
 export class ReplicationServer implements StreamHost {
   readonly throttle: Throttle
+  readonly clock: Clock
   readonly timers: Timers
   readonly #options: ReplicationServerOptions
   readonly #channels = new Map<Leading, PartitionChannel>()
@@ -49,6 +50,7 @@ export class ReplicationServer implements StreamHost {
 
   constructor(options: ReplicationServerOptions) {
     this.#options = options
+    this.clock = options.clock
     this.timers = options.timers
     this.throttle = new Throttle(options.throttledRate, options.clock, options.timers)
   }

@@ -62,6 +62,32 @@ it('does not accept a follow request withdrawn while the leadership began', asyn
   expect(accepted).toMatchObject([{ accepted: { slot: 2 } }])
 })
 
+it('sends a high watermark at once after a pause, else with the next records', async () => {
+  const broker = await LoneBroker.open()
+  await broker.start(imageWith([{}]))
+  const leading = await broker.partition().lead()
+  const stream = broker.connect()
+  stream.send(follow(1))
+  const sent = () => {
+    const last = stream.received.findLast((event) => event.event === 'data')
+    return last?.event === 'data' ? last.data.highWatermark : null
+  }
+  const commit = async (afterMs: number) => {
+    broker.time.advance(afterMs)
+    await quiet()
+    await leading.append(batchOf([Buffer.alloc(10)]), 'client').written
+    await quiet()
+    stream.send({ progress: { slot: 1, logEndOffset: leading.log.logEndOffset } })
+    await quiet()
+    return sent()
+  }
+  expect([await commit(0), await commit(1), await commit(1)]).toEqual([1, 1, 2])
+  broker.time.advance(10)
+  await quiet()
+  expect(sent()).toBe(3)
+  expect(await commit(1)).toBe(4)
+})
+
 it('keeps the limit of unacknowledged bytes when many partitions are behind', async () => {
   const indexes = Array.from({ length: 30 }, (_, index) => index)
   const broker = await LoneBroker.open()

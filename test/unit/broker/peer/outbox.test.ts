@@ -60,6 +60,22 @@ describe('pieces of a replication stream', () => {
     expect(texts()).toEqual(['a', 'bc'])
   })
 
+  it('that are not urgent wait 5 to 10 ms if a message was sent just before', async () => {
+    const { outbox, time, texts, take } = connected()
+    outbox.pushLater(Buffer.from('a'))
+    outbox.push(Buffer.from('b'))
+    await iteration()
+    take()
+    time.advance(4)
+    outbox.pushLater(Buffer.from('c'))
+    time.advance(5)
+    await iteration()
+    expect(texts()).toEqual(['ab'])
+    time.advance(1)
+    await iteration()
+    expect(texts()).toEqual(['ab', 'c'])
+  })
+
   it('are dropped when the stream closes', async () => {
     const { outbox, time, texts } = connected()
     outbox.pushLater(Buffer.from('a'))
@@ -85,7 +101,7 @@ describe('pieces of a replication stream', () => {
           outbox[step === 'push' ? 'push' : 'pushLater'](Buffer.from(`${index},`))
         }
       }
-      time.advance(5)
+      time.advance(10)
       await iteration()
       take()
       expect(texts().join('')).toBe(pushed)
