@@ -45,6 +45,8 @@ export class ImmediateWrites {
   #spentMs = 0
   #restsUntilMs = Number.NEGATIVE_INFINITY
   #flushes = 0
+  /** The last reading of `heldMs`, and its time; forgotten before the event loop can wait. */
+  #held: { readonly ms: number; readonly readMs: number } | null = null
 
   constructor(options: ImmediateWritesOptions) {
     this.#options = options
@@ -66,7 +68,7 @@ export class ImmediateWrites {
     }
     if (this.#isDiskBehind || this.#flushes > 0 || beganMs < this.#restsUntilMs) return false
     if (bytes > smallBytesMax && !this.#isLargeDue(bytes, beganMs)) return false
-    const heldBeforeMs = this.#options.heldMs()
+    const heldBeforeMs = this.#heldBeforeMs(beganMs)
     try {
       return write() === bytes
     } finally {
@@ -82,6 +84,21 @@ export class ImmediateWrites {
     }
     this.#largeBytes += bytes
     return this.#largeBytes <= largeBytesPerMs
+  }
+
+  /**
+   * Writes in quick succession share one reading, which takes two system calls: more than a small
+   * write. Waiting for events would count as held, so a reading does not outlive its callback.
+   */
+  #heldBeforeMs(nowMs: number): number {
+    if (this.#held === null) void Promise.resolve().then(this.#forgetHeld)
+    else if (nowMs - this.#held.readMs < meanMaxMs) return this.#held.ms
+    this.#held = { ms: this.#options.heldMs(), readMs: nowMs }
+    return this.#held.ms
+  }
+
+  readonly #forgetHeld = (): void => {
+    this.#held = null
   }
 
   #noteTime(beganMs: number, heldBeforeMs: number): void {

@@ -12,10 +12,17 @@ class SlowDisk {
   #interruptedMs = 0
   isBehind = false
   looks = 0
+  /** Calls of `heldMs`. */
+  readings = 0
+  /** How often the thread has waited for events. */
+  waits = 0
   answer: () => Promise<boolean> = async () => this.isBehind
   readonly writes = new ImmediateWrites({
     monotonicMs: () => this.now,
-    heldMs: () => this.now - this.#interruptedMs,
+    heldMs: () => {
+      this.readings++
+      return this.now - this.#interruptedMs + this.waits * 1_000_000
+    },
     isDiskBehind: () => {
       this.looks++
       return this.answer()
@@ -81,6 +88,25 @@ describe('a write', () => {
     disk.takesMs = 30
     expect(disk.write()).toBe(true)
     expect(disk.write()).toBe(false)
+  })
+
+  it('shares a reading of the held time with those just before it', () => {
+    const disk = new SlowDisk()
+    for (let index = 0; index < 10; index++) expect(disk.write(0.01)).toBe(true)
+    expect(disk.readings).toBe(1)
+    disk.takesMs = 30
+    expect(disk.write(0.01)).toBe(true)
+    expect(disk.write()).toBe(false)
+  })
+
+  it('that is preempted is not blamed for a wait of the event loop just before it', async () => {
+    const disk = new SlowDisk()
+    disk.write()
+    await disk.turn()
+    disk.waits++
+    disk.interruptedMs = 30
+    expect(disk.write(0.01)).toBe(true)
+    expect(disk.write()).toBe(true)
   })
 
   it('on a disk that stays slow blocks the event loop for a thousandth of the time', () => {
