@@ -1,8 +1,9 @@
 // The Node-API functions for proto/record/native.ts: CRC-32C (if the processor has an instruction
 // for it), validating a batch's records, measuring and scheduling the thread's CPU time, page
-// cache access, sending to sockets, and reading folders.
+// cache access, sending to sockets, reading folders, and encrypting in place.
 
 #define _GNU_SOURCE
+#include "aes-gcm.h"
 #include "crc32c.h"
 #include "folder.h"
 #include "node-api.h"
@@ -214,6 +215,8 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
     add_function(env, exports, "forgetFile", call_forget_file, sender);
     add_function(env, exports, "whenWritable", call_when_writable, sender);
   }
+  void *cipher = new_cipher(env);
+  if (cipher != NULL) add_function(env, exports, "aesGcm", call_aes_gcm, cipher);
 #ifdef RWF_NOWAIT
   add_function(env, exports, "omitAccessTime", call_omit_access_time, NULL);
   add_function(env, exports, "readCached", call_read_cached, NULL);

@@ -38,6 +38,8 @@ extern int napi_delete_async_work(napi_env, napi_async_work);
 extern int napi_create_function(napi_env, const char *, size_t, napi_callback, void *, napi_value *);
 extern int napi_set_named_property(napi_env, napi_value, const char *, napi_value);
 extern int napi_set_instance_data(napi_env, void *, napi_finalize, void *);
+extern int napi_add_env_cleanup_hook(napi_env, void (*)(void *), void *);
+extern int napi_throw_error(napi_env, const char *, const char *);
 extern int napi_throw_type_error(napi_env, const char *, const char *);
 extern int napi_get_array_length(napi_env, napi_value, uint32_t *);
 extern int napi_get_element(napi_env, napi_value, uint32_t, napi_value *);

@@ -53,6 +53,18 @@ interface Native {
    * closed first. Holds the callback weakly, and only the last one for a socket. False on an error.
    */
   readonly whenWritable?: (socket: number, callback: () => void) => boolean
+  /**
+   * AES-256-GCM in place. Encrypting writes the tag; decrypting checks it, and returns false if it
+   * does not fit. Absent if Node does not export OpenSSL.
+   */
+  readonly aesGcm?: (
+    isEncrypting: boolean,
+    key: Buffer,
+    nonce: Buffer,
+    associated: Buffer,
+    bytes: Buffer,
+    tag: Buffer,
+  ) => boolean
   /** Returns freed memory of all threads to the system. Only with glibc, which would keep it. */
   readonly trimMemory?: () => void
 }

@@ -7,6 +7,7 @@ import { assert } from '../../assert.ts'
 import type { DiskFile } from '../disk.ts'
 import { immediateBytesMax } from '../immediate-writes.ts'
 import { fileHeaderBytes } from './file-header.ts'
+import { FrameCipher } from './frame-cipher.ts'
 import { FrameReader } from './frame-reader.ts'
 import {
   encryptCut,
@@ -33,7 +34,7 @@ export class EncryptedFile implements DiskFile {
   readonly #file: DiskFile
   readonly #memory: ScratchMemory
   readonly #newKey: () => Promise<FileKey | null>
-  #key: KeyObject
+  #cipher: FrameCipher
   #header: Buffer
   #reader: FrameReader
   /** End of the last frame; 0 until the header is written. */
@@ -53,9 +54,9 @@ export class EncryptedFile implements DiskFile {
     this.#file = file
     this.#memory = memory
     this.#newKey = newKey
-    this.#key = key
+    this.#cipher = new FrameCipher(key)
     this.#header = header
-    this.#reader = new FrameReader(file, key, memory)
+    this.#reader = new FrameReader(file, this.#cipher, memory)
   }
 
   async sizeBytes(): Promise<number> {
@@ -102,7 +103,8 @@ export class EncryptedFile implements DiskFile {
     const plain = new PlainBytes(made?.buffers === buffers ? [] : buffers)
     if (made?.buffers === buffers) await this.#append(made.frames)
     while (plain.leftBytes > 0) {
-      await this.#append(encryptFrames(this.#key, this.#end, plain, encryptBytesMax))
+      const count = Math.min(plain.leftBytes, encryptBytesMax)
+      await this.#append(encryptFrames(this.#cipher, this.#end, { plain, count }))
     }
     this.#hasRest = false
   }
@@ -114,22 +116,28 @@ export class EncryptedFile implements DiskFile {
   async #renewKey(): Promise<void> {
     const fileKey = await this.#newKey()
     if (fileKey === null) return
-    this.#key = fileKey.key
+    this.#cipher = new FrameCipher(fileKey.key)
     this.#header = fileKey.header
-    this.#reader = new FrameReader(this.#file, fileKey.key, this.#memory)
+    this.#reader = new FrameReader(this.#file, this.#cipher, this.#memory)
   }
 
   writeNow(buffers: readonly Buffer[], position: number): boolean {
-    assert(position === this.#end.position, `a write at ${position} of ${this.#end.position} bytes`)
+    assert(
+      position === this.#end.position,
+      () => `a write at ${position} of ${this.#end.position} bytes`,
+    )
     const plain = new PlainBytes(buffers)
     if (this.#hasRest || this.#end.at === 0 || plain.leftBytes > immediateBytesMax) return false
-    const frames = encryptFrames(this.#key, this.#end, plain, immediateBytesMax)
+    const memory = this.#memory.take()
+    const frames = encryptFrames(this.#cipher, this.#end, { plain, count: plain.leftBytes }, memory)
     this.#hasRest = true
     const isWritten = this.#file.writeNow(this.#withHeader(frames), this.#end.at)
     // After a partial write, `write` overwrites it with the same frames.
     this.#hasRest = false
     if (isWritten) this.#end = frames.end
-    else this.#made = { buffers, frames }
+    // A copy: thousands of files may wait for the disk, and scratch buffers are large.
+    else this.#made = { buffers, frames: { ...frames, stored: Buffer.from(frames.stored) } }
+    this.#memory.giveBack(memory)
     return isWritten
   }
 
@@ -138,8 +146,8 @@ export class EncryptedFile implements DiskFile {
     this.#end = frames.end
   }
 
-  #withHeader({ pieces }: Frames): Buffer[] {
-    return this.#end.at === 0 ? [this.#header, ...pieces] : pieces
+  #withHeader({ stored }: Frames): Buffer[] {
+    return this.#end.at === 0 ? [this.#header, stored] : [stored]
   }
 
   async truncate(sizeBytes: number): Promise<void> {
@@ -151,7 +159,7 @@ export class EncryptedFile implements DiskFile {
     if (sizeBytes === this.#end.position) return
     // For crash safety the frame with the new end stays whole; a cut frame records the new size.
     this.#hasRest = true
-    await this.#append(encryptCut(this.#key, sizeBytes, this.#end.at))
+    await this.#append(encryptCut(this.#cipher, sizeBytes, this.#end.at))
     this.#hasRest = false
   }
 

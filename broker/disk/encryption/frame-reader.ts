@@ -1,9 +1,9 @@
 // Finds frames in an encrypted file and decrypts them. Reads from the nearest known frame to the
 // end of a block, and searches for a position that has no known frame nearby.
 
-import type { KeyObject } from 'node:crypto'
 import type { DiskFile } from '../disk.ts'
 import { fileHeaderBytes } from './file-header.ts'
+import type { FrameCipher } from './frame-cipher.ts'
 import { blockBytes, blockStart, decryptFrame, type Frame, framesIn, type Place } from './frames.ts'
 import { KnownPlaces } from './known-places.ts'
 import { type ScratchMemory, scratchBytes } from './scratch-memory.ts'
@@ -20,14 +20,14 @@ interface Piece {
 
 export class FrameReader {
   readonly #file: DiskFile
-  readonly #key: KeyObject
+  readonly #cipher: FrameCipher
   readonly #memory: ScratchMemory
   readonly #places = new KnownPlaces()
   #cuts = 0
 
-  constructor(file: DiskFile, key: KeyObject, memory: ScratchMemory) {
+  constructor(file: DiskFile, cipher: FrameCipher, memory: ScratchMemory) {
     this.#file = file
-    this.#key = key
+    this.#cipher = cipher
     this.#memory = memory
   }
 
@@ -63,7 +63,7 @@ export class FrameReader {
     const end = Math.min(frame.end - position, target.length)
     target.fill(0, filled, start)
     if (start >= end) return start
-    const plain = decryptFrame(this.#key, stored, frame.at - at)
+    const plain = decryptFrame(this.#cipher, stored, frame.at - at)
     const skipped = position - frame.position
     if (plain === null) target.fill(0, start, end)
     else plain.copy(target, start, start + skipped, end + skipped)

@@ -2,10 +2,12 @@
 // nonce, and never rewritten. Frames do not cross block boundaries, so any position can be found by
 // reading the beginnings of a few blocks. Pure, except for the random nonces.
 
-import { createCipheriv, createDecipheriv, type KeyObject, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { crc32 } from 'node:zlib'
+import { assert } from '../../assert.ts'
 import { fileHeaderBytes } from './file-header.ts'
-import type { PlainBytes } from './plain-bytes.ts'
+import { type FrameCipher, type FrameParts, tagBytes } from './frame-cipher.ts'
+import { PlainBytes } from './plain-bytes.ts'
 
 /**
  * Reads decrypt whole frames, and each costs some 5 us: 1 GB took 0.84 CPU-s in blocks of 16 KiB,
@@ -21,12 +23,11 @@ export const blockBytes = 64 * 1024
  * truncation: the previous frame's bytes from that position on are void. The checksum distinguishes
  * frames from the leftovers of a crash; the tag authenticates the bytes and their position.
  */
-const algorithm = 'aes-256-gcm'
 const sizeAt = 6
 const nonceAt = 8
-const checksumAt = 20
+const nonceBytes = 12
+const checksumAt = nonceAt + nonceBytes
 export const frameHeadBytes = 24
-const tagBytes = 16
 /** Size of a frame without its data. */
 const overheadBytes = frameHeadBytes + tagBytes
 
@@ -46,7 +47,7 @@ export interface Frame extends Place {
 
 /** Encrypted bytes to append, and the end of the file after them. */
 export interface Frames {
-  readonly pieces: Buffer[]
+  readonly stored: Buffer
   readonly end: Place
 }
 
@@ -64,75 +65,84 @@ export function nextFrameAt(at: number): number {
   return blockEnd(from) - from > 2 * overheadBytes ? from : blockEnd(from)
 }
 
-/** Encrypts up to `bytesMax` bytes into frames to be appended at `from`. */
+/** Enough memory for the frames of this many plain bytes, wherever they begin. */
+export function storedBytesMax(plainBytes: number): number {
+  const framesMax = Math.ceil(plainBytes / (blockBytes - 2 * overheadBytes)) + 1
+  // Before each frame may lie the unused end of a block.
+  return plainBytes + framesMax * 3 * overheadBytes
+}
+
+/** Encrypts the next `count` bytes into frames to be appended at `from`, made in `memory`. */
 export function encryptFrames(
-  key: KeyObject,
+  cipher: FrameCipher,
   from: Place,
-  plain: PlainBytes,
-  bytesMax: number,
+  { plain, count }: { readonly plain: PlainBytes; readonly count: number },
+  memory: Buffer = Buffer.allocUnsafe(storedBytesMax(count)),
 ): Frames {
-  const pieces: Buffer[] = []
-  let { position, at } = from
-  let left = Math.min(plain.leftBytes, bytesMax)
-  while (left > 0) {
+  const firstAt = Math.max(from.at, fileHeaderBytes)
+  let { position } = from
+  let at = firstAt
+  for (let left = count; left > 0; ) {
     const start = nextFrameAt(at)
-    if (start > Math.max(at, fileHeaderBytes)) pieces.push(Buffer.alloc(start - at))
+    if (start > at) memory.fill(0, at - firstAt, start - firstAt)
     const sizeBytes = Math.min(left, blockEnd(start) - start - 2 * overheadBytes)
-    encryptFrame(key, { position, plain: plain.take(sizeBytes) }, pieces)
-    position += sizeBytes
     at = start + overheadBytes + sizeBytes
+    encryptFrame(cipher, { position, plain }, memory.subarray(start - firstAt, at - firstAt))
+    position += sizeBytes
     left -= sizeBytes
   }
-  return { pieces, end: { position, at } }
+  assert(at - firstAt <= memory.length, 'the frames fit into their memory')
+  return { stored: memory.subarray(0, at - firstAt), end: count > 0 ? { position, at } : from }
 }
 
 /** A cut: an empty frame, to be stored at `at`, that truncates the plain file to `position`. */
-export function encryptCut(key: KeyObject, position: number, at: number): Frames {
-  const pieces: Buffer[] = []
+export function encryptCut(cipher: FrameCipher, position: number, at: number): Frames {
   const start = Math.max(at, fileHeaderBytes)
   // Happens only after another cut, in a damaged file.
   const isFull = blockEnd(start) - start < overheadBytes
-  if (isFull) pieces.push(Buffer.alloc(blockEnd(start) - start))
-  encryptFrame(key, { position, plain: [] }, pieces)
-  return { pieces, end: { position, at: start + sizeOf(pieces) } }
+  const unusedBytes = isFull ? blockEnd(start) - start : 0
+  const stored = Buffer.alloc(unusedBytes + overheadBytes)
+  encryptFrame(cipher, { position, plain: new PlainBytes([]) }, stored.subarray(unusedBytes))
+  return { stored, end: { position, at: start + stored.length } }
 }
 
-/** Random bytes that no frame has used. One call for each frame costs half as much as its cipher. */
+/** Random bytes that no frame has used. One call for each frame costs as much as its cipher. */
 let unusedRandom = Buffer.alloc(0)
 
 /**
- * A frame's head, filled with random bytes, which provide the nonce. So data that is written again
- * after a truncation or crash gets a new nonce without any stored state. This is safe because each
- * file has its own key and at most 2^32 frames.
+ * Nonces are random, so data that is written again after a truncation or crash gets a new one
+ * without any stored state. This is safe because each file has its own key and at most 2^32 frames.
  */
-function randomHead(): Buffer {
-  if (unusedRandom.length === 0) unusedRandom = randomBytes(256 * frameHeadBytes)
-  const head = unusedRandom.subarray(0, frameHeadBytes)
-  unusedRandom = unusedRandom.subarray(frameHeadBytes)
-  return head
+function writeNonce(frame: Buffer): void {
+  if (unusedRandom.length === 0) unusedRandom = randomBytes(256 * nonceBytes)
+  unusedRandom.copy(frame, nonceAt, 0, nonceBytes)
+  unusedRandom = unusedRandom.subarray(nonceBytes)
 }
 
+/** Fills all of `frame`, with as many of the plain bytes as it has room for. */
 function encryptFrame(
-  key: KeyObject,
-  { position, plain }: { position: number; plain: readonly Buffer[] },
-  pieces: Buffer[],
+  cipher: FrameCipher,
+  { position, plain }: { readonly position: number; readonly plain: PlainBytes },
+  frame: Buffer,
 ): void {
-  const head = randomHead()
-  head.writeUIntBE(position, 0, sizeAt)
-  head.writeUInt16BE(sizeOf(plain), sizeAt)
-  head.writeUInt32BE(crc32(head.subarray(0, checksumAt)), checksumAt)
-  const cipher = createCipheriv(algorithm, key, head.subarray(nonceAt, checksumAt))
-  cipher.setAAD(head.subarray(0, nonceAt))
-  pieces.push(head)
-  for (const buffer of plain) pieces.push(cipher.update(buffer))
-  cipher.final()
-  pieces.push(cipher.getAuthTag())
+  frame.writeUIntBE(position, 0, sizeAt)
+  frame.writeUInt16BE(frame.length - overheadBytes, sizeAt)
+  writeNonce(frame)
+  frame.writeUInt32BE(crc32(frame.subarray(0, checksumAt)), checksumAt)
+  const parts = partsOf(frame, 0)
+  plain.copyTo(parts.bytes)
+  cipher.encrypt(parts)
 }
 
-function sizeOf(buffers: readonly Buffer[]): number {
-  let sum = 0
-  for (const buffer of buffers) sum += buffer.length
-  return sum
+function partsOf(stored: Buffer, from: number): FrameParts {
+  const bytesAt = from + frameHeadBytes
+  const tagAt = bytesAt + stored.readUInt16BE(from + sizeAt)
+  return {
+    nonce: stored.subarray(from + nonceAt, from + checksumAt),
+    associated: stored.subarray(from, from + nonceAt),
+    bytes: stored.subarray(bytesAt, tagAt),
+    tag: stored.subarray(tagAt, tagAt + tagBytes),
+  }
 }
 
 /**
@@ -180,20 +190,8 @@ export function isFrameHead(stored: Buffer, from: number): boolean {
   return stored.readUInt32BE(from + checksumAt) === checksum
 }
 
-/** Decrypts the frame that begins at `from`; null if it fails authentication. */
-export function decryptFrame(key: KeyObject, stored: Buffer, from: number): Buffer | null {
-  const bytesAt = from + frameHeadBytes
-  const tagAt = bytesAt + stored.readUInt16BE(from + sizeAt)
-  const nonce = stored.subarray(from + nonceAt, from + checksumAt)
-  const decipher = createDecipheriv(algorithm, key, nonce, { authTagLength: tagBytes })
-  decipher.setAAD(stored.subarray(from, from + nonceAt))
-  decipher.setAuthTag(stored.subarray(tagAt, tagAt + tagBytes))
-  const plain = decipher.update(stored.subarray(bytesAt, tagAt))
-  try {
-    decipher.final()
-    return plain
-  } catch {
-    // Node's error for a failed authentication has no code to test for.
-    return null
-  }
+/** Decrypts the frame that begins at `from`, in place; null if it fails authentication. */
+export function decryptFrame(cipher: FrameCipher, stored: Buffer, from: number): Buffer | null {
+  const parts = partsOf(stored, from)
+  return cipher.decrypt(parts) ? parts.bytes : null
 }

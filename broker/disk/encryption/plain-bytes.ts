@@ -1,4 +1,4 @@
-// The buffers of one write, consumed piece by piece without copying.
+// The buffers of one write, consumed piece by piece.
 
 import { assert } from '../../assert.ts'
 
@@ -14,22 +14,20 @@ export class PlainBytes {
     for (const buffer of buffers) this.leftBytes += buffer.length
   }
 
-  /** Consumes the next `size` bytes. */
-  take(size: number): Buffer[] {
-    assert(size <= this.leftBytes, `${size} bytes of ${this.leftBytes} are taken`)
-    const pieces: Buffer[] = []
-    for (let missing = size; missing > 0; ) {
+  /** Consumes as many bytes as fill `target`. */
+  copyTo(target: Buffer): void {
+    const size = target.length
+    assert(size <= this.leftBytes, () => `${size} bytes of ${this.leftBytes} are taken`)
+    for (let filled = 0; filled < size; ) {
       const buffer = this.#buffers[this.#index]
       assert(buffer !== undefined, 'the buffers hold the remaining bytes')
-      const piece = buffer.subarray(this.#taken, this.#taken + missing)
-      pieces.push(piece)
-      missing -= piece.length
-      this.#taken += piece.length
+      const count = buffer.copy(target, filled, this.#taken)
+      filled += count
+      this.#taken += count
       if (this.#taken < buffer.length) continue
       this.#index++
       this.#taken = 0
     }
     this.leftBytes -= size
-    return pieces
   }
 }

@@ -1,7 +1,7 @@
-// A pool of buffers for stored bytes while they are decrypted, shared by all files of a disk.
-// Allocating for each read would cost more processor time.
+// A pool of buffers for stored bytes while they are encrypted or decrypted, shared by all files of
+// a disk. Allocating for each read and write would cost more processor time.
 
-/** Maximum size of one read. */
+/** Maximum size of one read; also enough for the frames of a write on the event loop. */
 export const scratchBytes = 512 * 1024
 const keptMax = 4
 

@@ -69,7 +69,7 @@ export const broker: readonly Layer[] = [
   },
   {
     path: 'broker/disk/encryption',
-    values: ['broker/disk', 'broker/assert.ts'],
+    values: ['broker/disk', 'broker/assert.ts', 'proto/record/native.ts'],
     packages: ['node:crypto', 'node:zlib'],
   },
   {
