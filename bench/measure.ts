@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { besideBystander } from './bystander.ts'
 import { firstAnswer } from './first-answer.ts'
 import { killGap } from './kill-gap.ts'
-import type { BenchOptions, SystemName } from './options.ts'
+import { type BenchOptions, isBaseline, type SystemName } from './options.ts'
 import { cacheTopic, warmPageCache } from './page-cache.ts'
 import type { Load } from './perf-tools.ts'
 import { type CpuTime, cpuSince, cpuTime, memory, sumCpu } from './process-stats.ts'
@@ -90,12 +90,12 @@ async function startSystem(
   name: SystemName,
   port: number,
   nodes: number,
-  { dataDir, nodeFlags }: BenchOptions,
+  { dataDir, nodeFlags, baselineMain }: BenchOptions,
 ): Promise<RunningSystem> {
   const dir = join(dataDir, nodes === 1 ? name : `${name}-cluster`)
   rmSync(dir, { recursive: true, force: true })
   mkdirSync(dir, { recursive: true })
-  const paths = { port, dir, nodeFlags, nodes }
+  const paths = { port, dir, nodeFlags, nodes, main: isBaseline(name) ? baselineMain : undefined }
   await systems[name].prepare(paths)
   const servers = systems[name].start(paths)
   await Promise.all(servers.map(({ assertRuns }, index) => firstAnswer(port + index, assertRuns)))

@@ -1,9 +1,17 @@
 // The command line of the bench.
 
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { mainRowNames, otherRowNames, type RowName, rowNames } from './rows.ts'
 
-const systemNames = ['samsa', 'kafka', 'samsa-encrypted'] as const
+const systemNames = [
+  'samsa',
+  'kafka',
+  'samsa-encrypted',
+  'baseline',
+  'baseline-encrypted',
+] as const
 export type SystemName = (typeof systemNames)[number]
 
 export interface BenchOptions {
@@ -20,6 +28,8 @@ export interface BenchOptions {
   port: number
   /** Flags of Node for Samsa, such as --cpu-prof. */
   nodeFlags: readonly string[]
+  /** The main file of another build of Samsa, for the `baseline` systems. */
+  baselineMain: string | undefined
   /** Whether docs/PERFORMANCE.md is written. */
   writesPage: boolean
   /** Whether a missed requirement makes the bench fail. */
@@ -40,7 +50,9 @@ Usage: npm run bench -- [options]
   --scale X             share of the full number of records (default 1: a GB, or 200,000 requests)
   --quick               one round, a fifth of the records, a file of 512 MB
   --no-bystander        leaves out the second half of each run (see below): half the time
-  --systems NAME,...    samsa, kafka (default both), samsa-encrypted: with encrypted segments
+  --systems NAME,...    samsa, kafka (default both), baseline (see --baseline); samsa-encrypted and
+                        baseline-encrypted have encrypted segments. Ratios are of the first two
+  --baseline DIR        another checkout of Samsa, built: compares a change with it in one run
   --page                writes the results to docs/PERFORMANCE.md
   --check               exits with 1 if a figure misses what is required
   --from FILE,...       shows kept results, of several files together, and measures nothing
@@ -88,6 +100,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       rows: { type: 'string' },
       only: { type: 'string' },
       systems: { type: 'string' },
+      baseline: { type: 'string' },
       scale: { type: 'string' },
       'no-bystander': { type: 'boolean', default: false },
       'page-cache-mb': { type: 'string' },
@@ -103,8 +116,12 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
   if (values.help) return undefined
   const quick = values.quick
   const rows = values.rows ?? values.only ?? mainRowNames.join()
+  const { baseline } = values
+  const usual = baseline === undefined ? 'samsa,kafka' : 'samsa,baseline'
+  const systems = chosen(values.systems ?? usual, systemNames)
+  const runsBaseline = values.from === undefined && systems.some(isBaseline)
   return {
-    systems: chosen(values.systems ?? 'samsa,kafka', systemNames),
+    systems,
     rows: rows === 'all' ? rowNames : chosen(rows, rowNames),
     rounds: number('rounds', values.rounds ?? (quick ? '1' : '3')),
     scale: number('scale', values.scale ?? (quick ? '0.2' : '1')),
@@ -114,10 +131,22 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     dataDir: values['data-dir'] ?? new URL('./data', import.meta.url).pathname,
     port: number('port', values.port),
     nodeFlags: values['node-flags'].split(' ').filter((flag) => flag !== ''),
+    baselineMain: runsBaseline ? builtMain(baseline) : undefined,
     writesPage: values.page,
     checks: values.check,
     from: values.from === undefined ? [] : values.from.split(','),
   }
+}
+
+export function isBaseline(name: SystemName): boolean {
+  return name.startsWith('baseline')
+}
+
+function builtMain(checkout: string | undefined): string {
+  if (checkout === undefined) throw new Error('the baseline systems need --baseline DIR')
+  const main = resolve(checkout, 'dist/cli/main.js')
+  if (!existsSync(main)) throw new Error(`${main} is missing: run npm run build in ${checkout}`)
+  return main
 }
 
 function chosen<Name extends string>(text: string, all: readonly Name[]): Name[] {

@@ -54,7 +54,7 @@ export function printRun({ system, round, workload, figures }: Run): void {
     const value = figures[figure]
     return value === undefined ? [] : `${title.trim()} ${format(value, digits)}`
   })
-  console.log(`  round ${round} ${system.padEnd(15)} ${workload.padEnd(20)} ${parts.join(', ')}`)
+  console.log(`  round ${round} ${system.padEnd(18)} ${workload.padEnd(20)} ${parts.join(', ')}`)
 }
 
 /**

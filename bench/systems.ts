@@ -16,6 +16,8 @@ export interface SystemPaths {
   /** Empty at first; the system may lay it out as it likes. */
   dir: string
   nodeFlags: readonly string[]
+  /** Samsa's main file; this checkout's by default. */
+  main?: string | undefined
   /** One by default. */
   nodes?: number
 }
@@ -66,24 +68,28 @@ const samsa: System = {
   /** Starts the nodes as the container image does. */
   start(paths) {
     return eachNode(paths, (id) => {
-      const main = [...nodeFlags, ...paths.nodeFlags, samsaMain()]
+      const main = [...nodeFlags, ...paths.nodeFlags, paths.main ?? samsaMain()]
       const args = [...main, 'node', '--config', samsaConfig(paths, id)]
       return startServer(node, args, join(paths.dir, `samsa-${id}.log`))
     })
   },
 }
 
+const encrypted: System = {
+  title: 'Samsa, encrypted',
+  async prepare(paths) {
+    await samsa.prepare(paths)
+    for (const id of idsOf(paths)) encryptLogs(paths, id)
+  },
+  start: (paths) => samsa.start(paths),
+}
+
 export const systems: Record<SystemName, System> = {
   samsa,
-
-  'samsa-encrypted': {
-    title: 'Samsa, encrypted',
-    async prepare(paths) {
-      await samsa.prepare(paths)
-      for (const id of idsOf(paths)) encryptLogs(paths, id)
-    },
-    start: (paths) => samsa.start(paths),
-  },
+  'samsa-encrypted': encrypted,
+  // These differ only by `paths.main`.
+  baseline: { ...samsa, title: 'Baseline' },
+  'baseline-encrypted': { ...encrypted, title: 'Baseline, encrypted' },
 
   kafka: {
     title: 'Apache Kafka 4.3.1',
