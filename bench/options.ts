@@ -5,13 +5,7 @@ import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { mainRowNames, otherRowNames, type RowName, rowNames } from './rows.ts'
 
-const systemNames = [
-  'samsa',
-  'kafka',
-  'samsa-encrypted',
-  'baseline',
-  'baseline-encrypted',
-] as const
+const systemNames = ['samsa', 'kafka', 'samsa-encrypted', 'baseline', 'baseline-encrypted'] as const
 export type SystemName = (typeof systemNames)[number]
 
 export interface BenchOptions {

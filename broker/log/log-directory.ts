@@ -18,8 +18,8 @@ import {
 import { spaceCheckIntervalMs } from './limits.ts'
 import type { LogEnvironment } from './log-environment.ts'
 import type { LogManagerConfig } from './log-manager.ts'
-import { WriteScheduler } from './log-writer.ts'
 import type { SegmentContext } from './segment.ts'
+import { WriteScheduler } from './write-scheduler.ts'
 
 export interface DirectoryOptions {
   readonly path: string
@@ -51,7 +51,7 @@ export class LogDirectory implements LogEnvironment {
   /** Locks out other processes; released last. */
   readonly lock: DirectoryLock
   readonly context: SegmentContext
-  readonly writeScheduler = new WriteScheduler()
+  readonly writeScheduler: WriteScheduler
   readonly clock: Clock
   readonly timers: Timers
   readonly random: () => number
@@ -86,6 +86,7 @@ export class LogDirectory implements LogEnvironment {
     this.lock = options.lock
     this.context = options.context
     this.clock = options.clock
+    this.writeScheduler = new WriteScheduler(this.clock)
     this.timers = options.timers
     this.random = options.random
     this.events = options.events

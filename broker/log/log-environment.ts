@@ -2,8 +2,8 @@
 
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../clock.ts'
-import type { WriteScheduler } from './log-writer.ts'
 import type { SegmentContext } from './segment.ts'
+import type { WriteScheduler } from './write-scheduler.ts'
 
 export interface LogEnvironment {
   readonly context: SegmentContext

@@ -6,6 +6,7 @@ import { assert } from '../assert.ts'
 import type { DiskFile } from '../disk/disk.ts'
 import { PendingWrite } from './pending-write.ts'
 import type { Segment } from './segment.ts'
+import type { WriteScheduler } from './write-scheduler.ts'
 
 /** Most bytes and buffers in one write, so that no log blocks the others for long. */
 const cycleBytesMax = 8 * 1024 * 1024
@@ -37,27 +38,6 @@ export interface WriteHost {
   publish(cycle: WriteCycle): void
   /** A write failed. All queued cycles are rejected with the error that this rejects with. */
   fail(error: unknown): Promise<never>
-}
-
-/**
- * Collects the writers that received batches in this event-loop iteration, and starts them at its
- * end.
- */
-export class WriteScheduler {
-  /** Bytes pending in all writers. */
-  pendingBytes = 0
-  #ready: LogWriter[] = []
-
-  add(writer: LogWriter): void {
-    this.#ready.push(writer)
-    if (this.#ready.length === 1) setImmediate(this.#start)
-  }
-
-  readonly #start = (): void => {
-    const writers = this.#ready
-    this.#ready = []
-    for (const writer of writers) writer.run()
-  }
 }
 
 class Cycle implements WriteCycle {
@@ -114,6 +94,7 @@ export class LogWriter {
     cycle.records += records
     cycle.endOffset = endOffset
     this.#countPending(bytes.length)
+    this.#scheduler.noteBatch()
     return cycle.write
   }
 

@@ -1,14 +1,10 @@
 // The queue between appends and the disk: write batching, publication order and failures.
 
 import { IndexPages } from '@samsa/broker/log/index/index-pages'
-import {
-  LogWriter,
-  type WriteCycle,
-  type WriteHost,
-  WriteScheduler,
-} from '@samsa/broker/log/log-writer'
+import { LogWriter, type WriteCycle, type WriteHost } from '@samsa/broker/log/log-writer'
 import { OpenFiles } from '@samsa/broker/log/open-files'
 import { Segment } from '@samsa/broker/log/segment'
+import { WriteScheduler } from '@samsa/broker/log/write-scheduler'
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 
@@ -43,7 +39,7 @@ function open() {
   const context = { files: new OpenFiles(disk, 10), pages: new IndexPages() }
   const segment = (base: number) => new Segment(context, '/', base, { createdMs: 0, jitterMs: 0 })
   const host = new Host()
-  const writeScheduler = new WriteScheduler()
+  const writeScheduler = new WriteScheduler({ monotonicMs: () => 0 })
   const writer = new LogWriter(host, writeScheduler)
   let position = 0
   let end = 0
