@@ -82,7 +82,8 @@ describe.each(['clean stop', 'kill -9'])('a log over restarts (%s)', (kind) => {
     ])
     await expect(openLog(offline, config)).rejects.toThrow('encrypted by the key "lost"')
     await offline.close()
-    for (const path of before.files('/data/events-0')) {
+    // The kill may interrupt the write of a snapshot; any start removes such a leftover.
+    for (const path of before.files('/data/events-0').filter((name) => !name.endsWith('.tmp'))) {
       expect(without.inode(path).bytes().equals(before.inode(path).bytes()), path).toBe(true)
     }
     const { manager: back } = await start(without, ['new', 'lost'])
