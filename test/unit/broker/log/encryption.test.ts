@@ -14,6 +14,7 @@ import {
   readAll,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
+import { turns } from '../../../support/turns.ts'
 
 const config = { segmentBytes: 400 }
 type Keys = readonly string[] | null
@@ -72,6 +73,8 @@ describe.each(['clean stop', 'kill -9'])('a log over restarts (%s)', (kind) => {
     const first = new MemoryDisk()
     const { manager } = await start(first, ['lost'])
     await appendSome(manager, 'value')
+    // Lets the snapshot of the last roll finish: any start removes a half-written one.
+    await turns(100)
     const before = await end(first, manager)
     const without = before.afterCrash('process', () => 0)
     const { manager: offline, events } = await start(without, keys)
@@ -82,8 +85,7 @@ describe.each(['clean stop', 'kill -9'])('a log over restarts (%s)', (kind) => {
     ])
     await expect(openLog(offline, config)).rejects.toThrow('encrypted by the key "lost"')
     await offline.close()
-    // The kill may interrupt the write of a snapshot; any start removes such a leftover.
-    for (const path of before.files('/data/events-0').filter((name) => !name.endsWith('.tmp'))) {
+    for (const path of before.files('/data/events-0')) {
       expect(without.inode(path).bytes().equals(before.inode(path).bytes()), path).toBe(true)
     }
     const { manager: back } = await start(without, ['new', 'lost'])
