@@ -106,7 +106,7 @@ export function encryptCut(cipher: FrameCipher, position: number, at: number): F
   return { stored, end: { position, at: start + stored.length } }
 }
 
-/** Random bytes that no frame has used. One call for each frame costs as much as its cipher. */
+/** Random bytes that no frame has used. A call for each frame would add 6 % of CPU time. */
 let unusedRandom = Buffer.alloc(0)
 
 /**
