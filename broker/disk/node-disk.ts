@@ -3,7 +3,8 @@
 // and callbacks, because a FileHandle costs more per call.
 
 import * as fs from 'node:fs'
-import { mkdir, readdir, rename, rm, stat, statfs } from 'node:fs/promises'
+import { lstat, mkdir, readdir, rename, rmdir, stat, statfs, unlink } from 'node:fs/promises'
+import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { promisify } from 'node:util'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
@@ -59,7 +60,7 @@ export const nodeDisk: Disk = {
     await mkdir(path, { recursive: true })
   },
   rename,
-  remove: (path) => rm(path, { recursive: true, force: true }),
+  remove,
   syncDirectory,
   space,
   lock,
@@ -106,6 +107,17 @@ async function status(path: string): Promise<FileStatus | null> {
   } catch (error) {
     if (isNotFound(error)) return null
     throw error
+  }
+}
+
+/** File by file: Node's `rm` would give every thread of the pool a large segment to delete. */
+async function remove(path: string): Promise<void> {
+  try {
+    if (!(await lstat(path)).isDirectory()) return await unlink(path)
+    for (const name of await readdir(path)) await remove(join(path, name))
+    await rmdir(path)
+  } catch (error) {
+    if (!isNotFound(error)) throw error
   }
 }
 

@@ -39,6 +39,14 @@ export class CurrentEnvironment implements LogEnvironment {
     return this.#environment.writeScheduler
   }
 
+  get largeSyncs() {
+    return this.#environment.largeSyncs
+  }
+
+  get segmentRemovals() {
+    return this.#environment.segmentRemovals
+  }
+
   get clock() {
     return this.#environment.clock
   }

@@ -90,6 +90,12 @@ export const closeLogsAtOnce = 32
 export const logChangesAtOnce = 2
 
 /**
+ * A closed segment with this much to sync takes turns with the others of its log directory. Less
+ * takes a slow disk about a tenth of a second.
+ */
+export const largeSyncBytes = 16 * 1024 * 1024
+
+/**
  * How long writes to a log may pause while its replica switches to another log directory: less than
  * the clients' request timeout.
  */

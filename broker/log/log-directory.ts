@@ -52,6 +52,8 @@ export class LogDirectory implements LogEnvironment {
   readonly lock: DirectoryLock
   readonly context: SegmentContext
   readonly writeScheduler: WriteScheduler
+  readonly largeSyncs = new SerialTasks()
+  readonly segmentRemovals = new SerialTasks()
   readonly clock: Clock
   readonly timers: Timers
   readonly random: () => number

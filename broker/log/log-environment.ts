@@ -1,5 +1,6 @@
 // The log directory and the services of the node, as used by a log.
 
+import type { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../clock.ts'
 import type { SegmentContext } from './segment.ts'
@@ -8,6 +9,12 @@ import type { WriteScheduler } from './write-scheduler.ts'
 export interface LogEnvironment {
   readonly context: SegmentContext
   readonly writeScheduler: WriteScheduler
+  /**
+   * Syncing or deleting a large segment holds one of the pool's four threads for up to seconds, and
+   * partitions with an even load do it together. They take turns, so that writes find a thread.
+   */
+  readonly largeSyncs: SerialTasks
+  readonly segmentRemovals: SerialTasks
   readonly clock: Clock
   readonly timers: Timers
   readonly random: () => number

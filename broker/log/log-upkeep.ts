@@ -10,6 +10,7 @@ import { BrokerError } from '../errors.ts'
 import { Background } from './background.ts'
 import type { CleaningUpkeep } from './cleaner/log-cleaning.ts'
 import { leaderEpochFile } from './file-names.ts'
+import { largeSyncBytes } from './limits.ts'
 import type { AppendUpkeep } from './log-appender.ts'
 import type { LogEnvironment } from './log-environment.ts'
 import { storageError } from './log-errors.ts'
@@ -216,7 +217,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     let open: Segment | null = null
     for (const segment of segments.all.slice(segments.indexFor(recoveryPoint))) {
       if (segment.baseOffset >= endOffset) break
-      await segment.sync()
+      await this.#syncInTurn(segment)
       if (segment === segments.active) {
         open = segment
         break
@@ -229,6 +230,13 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     if (endOffset >= this.#state.logEndOffset) this.#unflushedRecords = 0
     if (open !== null) this.#flushed(open, endOffset)
     else this.#state.flushed(endOffset)
+  }
+
+  /** The active segment does not wait: flush.ms or a shutdown asks for its sync. */
+  #syncInTurn(segment: Segment): Promise<void> {
+    const isLarge = segment.writtenBytes - segment.syncedBytes >= largeSyncBytes
+    if (!isLarge || segment === this.#state.segments.active) return segment.sync()
+    return this.#environment.largeSyncs.run(() => segment.sync())
   }
 
   async rollBack(): Promise<void> {
@@ -402,7 +410,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     for (const segment of removed) this.#leaving.add(segment)
     this.#background.later('removing old segments', delayMs, async () => {
       for (const segment of removed) {
-        await segment.remove()
+        await this.#environment.segmentRemovals.run(() => segment.remove())
         this.#leaving.delete(segment)
       }
     })

@@ -194,6 +194,16 @@ describe('a folder', () => {
     await nodeDisk.remove(at('a'))
   })
 
+  it('is removed without what its symbolic links point to', async () => {
+    await nodeDisk.makeDirectory(at('a'))
+    await nodeDisk.makeDirectory(at('other'))
+    await writeFile(at('other/kept'), '')
+    await symlink(at('other'), at('a/link'))
+    await symlink(at('missing'), at('a/dangling'))
+    await nodeDisk.remove(at('a'))
+    expect((await readdir(folder, { recursive: true })).sort()).toEqual(['other', 'other/kept'])
+  })
+
   it('is renamed as a whole', async () => {
     await nodeDisk.makeDirectory(at('a'))
     await (await nodeDisk.open(at('a/f'), 'create')).close()
