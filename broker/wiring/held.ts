@@ -47,7 +47,7 @@ export function holdRecords(
     nextProducerId: () => producerIds.next(),
     reachedMs: () => time.reachedMs(),
     onFault: ({ topic, index: partition }, error) => {
-      events.warn({ topic, partition, error }, 'held records wait: a part of the node fails')
+      events.warn({ topic, partition, error }, 'an error delays held records; trying again')
     },
     onRefused: ({ topic, index: partition }, error) => {
       events.warn({ topic, partition, error }, 'a target refuses a record: it is offered again')
