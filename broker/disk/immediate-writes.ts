@@ -17,8 +17,14 @@ const lookIntervalMs = 100
 const lookIntervalBytes = 4 * 1024 * 1024
 /** Many times the duration of a normal write. */
 const slowMs = 4
-/** After a slow write the pool is used this many times as long, so stalls take at most 0.1 %. */
-const restFactor = 1000
+/** After a slow write the pool is used this many times as long: its cause is mostly over by then. */
+const restFactorMin = 100
+/**
+ * The same if slow writes add up to more than `stallsFreeMs`. Together they limit stalls to 0.1 % of
+ * any hour, yet a single one does not make small requests cost twice as much for minutes.
+ */
+const restFactor = 1200
+const stallsFreeMs = 600
 /** If writes take this long on average, as on some network disks, the pool is better. */
 const meanMaxMs = 0.5
 const spentMinMs = 10
@@ -44,6 +50,8 @@ export class ImmediateWrites {
   #count = 0
   #spentMs = 0
   #restsUntilMs = Number.NEGATIVE_INFINITY
+  /** When all stalls so far are made up for, at `restFactor` times their duration. */
+  #repaidMs = Number.NEGATIVE_INFINITY
   #flushes = 0
   /** The last reading of `heldMs`, and its time; forgotten before the event loop can wait. */
   #held: { readonly ms: number; readonly readMs: number } | null = null
@@ -106,10 +114,16 @@ export class ImmediateWrites {
     let tookMs = endedMs - beganMs
     // On a busy machine most slow writes were only preempted, which says nothing about the disk.
     if (tookMs >= meanMaxMs) tookMs = Math.min(tookMs, this.#options.heldMs() - heldBeforeMs)
+    if (tookMs >= slowMs) return this.#noteStall(tookMs, endedMs)
     this.#spentMs += tookMs
     const isSlow = this.#spentMs >= spentMinMs && this.#spentMs / this.#count >= meanMaxMs
-    const lostMs = isSlow ? this.#spentMs : tookMs >= slowMs ? tookMs : 0
-    if (lostMs > 0) this.#restsUntilMs = endedMs + lostMs * restFactor
+    if (isSlow) this.#restsUntilMs = endedMs + this.#spentMs * restFactor
+  }
+
+  #noteStall(tookMs: number, nowMs: number): void {
+    this.#repaidMs = Math.max(this.#repaidMs, nowMs) + tookMs * restFactor
+    const withinBudgetMs = this.#repaidMs - stallsFreeMs * restFactor
+    this.#restsUntilMs = Math.max(nowMs + tookMs * restFactorMin, withinBudgetMs)
   }
 
   /**

@@ -70,15 +70,34 @@ describe('a write', () => {
     expect(writes.run(100, () => 100)).toBe(true)
   })
 
-  it('that is slow disables immediate writes for 1,000 times its duration', async () => {
+  it('that is slow disables immediate writes for 100 times its duration', async () => {
     const disk = new SlowDisk()
     disk.takesMs = 30
     expect(disk.write()).toBe(true)
     await disk.turn()
     disk.takesMs = 0
     expect(disk.write()).toBe(false)
-    expect(disk.write(29_990)).toBe(false)
+    expect(disk.write(2990)).toBe(false)
     expect(disk.write(10)).toBe(true)
+  })
+
+  it('that is slow disables them for longer if the disk stalls often, until it has been calm', async () => {
+    const disk = new SlowDisk()
+    disk.takesMs = 200
+    const pauseAfterStall = async () => {
+      const fromMs = disk.now
+      do await disk.turn()
+      while (!disk.write(1000))
+      return Math.round((disk.now - fromMs) / 10_000) * 10
+    }
+    disk.write()
+    const pauses = []
+    for (let count = 0; count < 5; count++) pauses.push(await pauseAfterStall())
+    expect(pauses).toEqual([20, 20, 20, 180, 240])
+    disk.now += 3_600_000
+    await disk.turn()
+    expect(disk.write()).toBe(true)
+    expect(await pauseAfterStall()).toBe(20)
   })
 
   it('that was merely interrupted does not count as slow', () => {
