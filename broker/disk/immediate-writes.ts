@@ -17,10 +17,10 @@ const lookIntervalMs = 100
 const lookIntervalBytes = 4 * 1024 * 1024
 /** Many times the duration of a normal write. */
 const slowMs = 4
-/** After a slow write the pool is used this many times as long: its cause is mostly over by then. */
+/** After a slow write the pool is used this many times as long: its cause seldom lasts longer. */
 const restFactorMin = 100
 /**
- * The same if slow writes add up to more than `stallsFreeMs`. Together they limit stalls to 0.1 % of
+ * The factor once slow writes add up to more than `stallsFreeMs`. This limits stalls to 0.1 % of
  * any hour, yet a single one does not make small requests cost twice as much for minutes.
  */
 const restFactor = 1200
