@@ -1,7 +1,6 @@
 // Partitions with an even load roll and expire their segments at the same time. Syncing or deleting
 // a large file holds one of the pool's four threads for long, and every log's writes need one.
 
-import { setImmediate as turn } from 'node:timers/promises'
 import { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import { largeSyncBytes } from '@samsa/broker/log/limits'
 import type { LogConfig } from '@samsa/broker/log/log-config'
@@ -15,6 +14,7 @@ import {
   openManager,
 } from '../../../support/disk/log-fixture.ts'
 import { MemoryDisk, type OperationKind } from '../../../support/disk/memory-disk.ts'
+import { turns } from '../../../support/turns.ts'
 
 const firstSegment = /\/events-[012]\/0{20}\.log/
 
@@ -58,7 +58,7 @@ async function expectOneAtATime(disk: MemoryDisk, blocked: (() => void)[]): Prom
 async function untilQuiet(disk: MemoryDisk): Promise<void> {
   for (let before = -1; before !== disk.operations; ) {
     before = disk.operations
-    for (let turns = 0; turns < 20; turns++) await turn()
+    await turns(20)
   }
 }
 
