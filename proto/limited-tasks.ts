@@ -30,13 +30,16 @@ export class LimitedTasks {
   }
 }
 
+/** Shared, because each log has several of these queues. */
+const settled = Promise.resolve()
+
 /**
  * Runs tasks one after the other, such as the changes of a log's files, which must not overlap.
  * Unlike LimitedTasks(1), it never starts a task before `run` has returned. Callers rely on that:
  * LogDirectory stores the returned promise in a field that the task clears when it starts.
  */
 export class SerialTasks {
-  #last: Promise<unknown> = Promise.resolve()
+  #last: Promise<unknown> = settled
   #count = 0
 
   /** Starts `task` when the earlier tasks have settled, whatever their outcome. */

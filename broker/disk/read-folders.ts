@@ -2,16 +2,17 @@
 // nothing.
 
 import { native } from '@samsa/proto/record/native'
-import type { Folder } from './disk.ts'
+import type { FileEnds, Folder } from './disk.ts'
 
 export async function readFolders(
   paths: readonly string[],
   suffixes: readonly string[],
-  prefetched: readonly string[] = [],
+  largeSuffix?: string,
 ): Promise<(Folder | null)[]> {
-  const canEncode = ![...paths, ...suffixes, ...prefetched].some((text) => text.includes('\0'))
+  const large = largeSuffix === undefined ? [] : [largeSuffix]
+  const canEncode = ![...paths, ...suffixes, ...large].some((text) => text.includes('\0'))
   const result = canEncode
-    ? await native.readFolders?.(texts(paths), texts(suffixes), texts(prefetched))
+    ? await native.scanFolders?.(texts(paths), texts(suffixes), texts(large))
     : null
   if (!result) return paths.map(() => null)
   let at = 0
@@ -29,7 +30,11 @@ export async function readFolders(
       // Copied, because a view that an index keeps would keep the whole result in memory.
       if (content !== null) contents.set(name, Buffer.from(content))
     }
-    return { names, contents }
+    const ends = new Map<string, FileEnds>()
+    const [name, sizeBytes] = [String(nextField()), Number(String(nextField()))]
+    const [head, tail] = [nextField(), nextField()]
+    if (head !== null && tail !== null) ends.set(name, { sizeBytes, head, tail })
+    return { names, contents, ends }
   })
 }
 

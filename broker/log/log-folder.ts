@@ -13,10 +13,12 @@ const suffixes = [
   fileSuffix.timeIndex,
 ]
 /** The loader reads the first and the last batches of the active segment. */
-const prefetched = [fileSuffix.log]
+const large = fileSuffix.log
 const foldersPerTask = 16
 /** Leaves one of the pool's four threads to the loader. */
 const tasksAhead = 3
+
+export const nothingRead: Omit<Folder, 'names'> = { contents: new Map(), ends: new Map() }
 
 type FolderDisk = Pick<Disk, 'readFolders' | 'list'>
 
@@ -40,7 +42,7 @@ export class LogFolders {
     this.#ahead.delete(path)
     const folder = await reading
     const names = folder?.names ?? (await this.#disk.list(path))
-    return { names: names.toSorted(), contents: folder?.contents ?? new Map() }
+    return { ...(folder ?? nothingRead), names: names.toSorted() }
   }
 
   #readAhead(): void {
@@ -48,7 +50,7 @@ export class LogFolders {
     while (this.#ahead.size <= lowMark && this.#askedCount < this.#paths.length) {
       const paths = this.#paths.slice(this.#askedCount, this.#askedCount + foldersPerTask)
       this.#askedCount += paths.length
-      const reading = this.#disk.readFolders(paths, suffixes, prefetched)
+      const reading = this.#disk.readFolders(paths, suffixes, large)
       for (const [index, path] of paths.entries()) {
         const folder = reading.then((folders) => folders[index] ?? null)
         this.#ahead.set(path, folder)

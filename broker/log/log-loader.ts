@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import type { Logger } from '@samsa/proto/logger'
 import { baseOffset, leaderEpoch } from '@samsa/proto/record/batch'
 import { readFileIfExists } from '../disk/atomic-file.ts'
-import type { Folder } from '../disk/disk.ts'
+import type { FileEnds, Folder } from '../disk/disk.ts'
 import { isDiskFull } from '../disk/disk-errors.ts'
 import { CheckpointDamagedError } from './checkpoint/checkpoint-text.ts'
 import { LeaderEpochs } from './checkpoint/leader-epochs.ts'
@@ -21,6 +21,7 @@ import {
 } from './file-names.ts'
 import type { LogConfig } from './log-config.ts'
 import { LogDamagedError } from './log-errors.ts'
+import { nothingRead } from './log-folder.ts'
 import { encodeSnapshot } from './producer/producer-snapshot.ts'
 import { ProducerState } from './producer/producer-state.ts'
 import { reloadProducers } from './producer/reload.ts'
@@ -84,7 +85,7 @@ class LogLoader {
   readonly #producers = new ProducerState()
   #epochs = new LeaderEpochs()
   #epochsAreSound = true
-  #readAhead: Folder['contents'] = new Map()
+  #readAhead = nothingRead
   /** Index of the first segment to scan; the number of segments if there is none. */
   #firstUnsafe = 0
   #owesAborted: Segment | null = null
@@ -94,11 +95,11 @@ class LogLoader {
   }
 
   async load(): Promise<LoadedLog> {
-    const { directory, context, folder } = this.#options
+    const { directory, context, folder, shared } = this.#options
     const listed = folder?.names ?? (await context.files.disk.list(directory))
-    // Finishing a swap of the cleaner replaces files, so what was read ahead would be outdated.
+    // What was read ahead would be outdated by finishing a swap of the cleaner, or by late writes.
     const hasSwaps = listed.some((name) => name.endsWith(swapSuffix))
-    if (folder !== undefined && !hasSwaps) this.#readAhead = folder.contents
+    if (folder !== undefined && !hasSwaps && shared === undefined) this.#readAhead = folder
     const found = await recoverSwaps(context.files, directory, listed)
     const names = await this.#removeLeftovers(found)
     let segments = await this.#openSegments(names)
@@ -151,7 +152,7 @@ class LogLoader {
     if (isNew) bases.push(this.#options.logStartOffset)
     const segments = bases.map((base) => this.#newSegment(base))
     if (isNew) await segments[0]?.make()
-    const files = { names: new Set(names), contents: this.#readAhead }
+    const files = { ...this.#readAhead, names: new Set(names) }
     for (const segment of segments) await segment.load(files)
     if (this.#options.shared !== undefined) await this.#settleShared(segments, this.#options.shared)
     return segments
@@ -181,7 +182,8 @@ class LogLoader {
     const { directory, context, events } = this.#options
     const path = join(directory, leaderEpochFile)
     const content =
-      this.#readAhead.get(leaderEpochFile) ?? (await readFileIfExists(context.files.disk, path))
+      this.#readAhead.contents.get(leaderEpochFile) ??
+      (await readFileIfExists(context.files.disk, path))
     if (content === null) return
     try {
       this.#epochs = LeaderEpochs.decode(content, path)
@@ -227,7 +229,7 @@ class LogLoader {
     await reloadProducers({
       producers: this.#producers,
       snapshots,
-      readAhead: this.#readAhead,
+      readAhead: this.#readAhead.contents,
       segments,
       endOffset: trustedEnd,
       nowMs: this.#options.nowMs,
@@ -285,9 +287,15 @@ class LogLoader {
       to: active.sizeBytes,
       nextOffset: active.baseOffset,
       checkCrc: false,
+      tail: this.#endsOf(active)?.tail,
       onBatch: () => undefined,
     })
     return scan.damage === null ? scan.nextOffset : null
+  }
+
+  /** Only for a trusted segment: recovery may change the file. */
+  #endsOf({ baseOffset: base }: Segment): FileEnds | undefined {
+    return this.#readAhead.ends.get(offsetFileName(base, fileSuffix.log))
   }
 
   async #recover(
@@ -375,7 +383,7 @@ class LogLoader {
       // indexes, and no others.
       await (index >= firstUnflushed ? unlessFull(written) : written)
     }
-    if (firstUnsafe >= segments.length) await list.active.activate()
+    if (firstUnsafe >= segments.length) await list.active.activate(this.#endsOf(list.active))
     await snapshots.removeAbove(endOffset)
     const logStartOffset = Math.min(
       Math.max(this.#options.logStartOffset, list.first.baseOffset),

@@ -26,6 +26,8 @@ export interface ScanOptions {
   readonly checkCrc: boolean
   /** Bytes per read, unless a batch is larger; `scanChunkBytes` by default. */
   readonly chunkBytes?: number
+  /** The bytes that end at `to`, if they are known. The file is not read if they suffice. */
+  readonly tail?: Buffer | undefined
   /** The view is reused afterwards. Return false to end the scan before this batch. */
   readonly onBatch: (buffer: Buffer, at: number, position: number, size: number) => boolean | void
 }
@@ -48,6 +50,11 @@ export interface ScanDamage {
 export async function scanBatches(options: ScanOptions): Promise<ScanResult> {
   const scan = new Scan(options)
   if (scan.wantedBytes <= 0) return scan.result()
+  const { from, to, tail } = options
+  if (tail !== undefined && to - from <= tail.length) {
+    scan.take(tail.subarray(from - to))
+    return scan.result()
+  }
   return options.file.use(async (file) => {
     while (scan.wantedBytes > 0) {
       const buffer = scan.buffer()
@@ -58,11 +65,13 @@ export async function scanBatches(options: ScanOptions): Promise<ScanResult> {
   })
 }
 
+const noBytes = Buffer.alloc(0)
+
 class Scan {
   readonly #options: ScanOptions
   position: number
   #nextOffset: number
-  #buffer: Buffer
+  #buffer = noBytes
   #damage: ScanDamage | null = null
   #chunkBytes: number
 
@@ -71,7 +80,6 @@ class Scan {
     this.position = options.from
     this.#nextOffset = options.nextOffset
     this.#chunkBytes = this.#usualBytes
-    this.#buffer = Buffer.allocUnsafe(Math.max(0, this.wantedBytes))
   }
 
   get #usualBytes(): number {

@@ -15,6 +15,7 @@ import {
 } from '@samsa/proto/record/batch'
 import { latestTimestamp } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
+import type { FileEnds, Folder } from '../disk/disk.ts'
 import { isUnreadable } from '../disk/disk-errors.ts'
 import { deletedSuffix, type FileSuffix, fileSuffix, offsetFileName } from './file-names.ts'
 import { latestTimes } from './hidden-times.ts'
@@ -45,10 +46,8 @@ export interface BatchFacts {
   readonly maxTimestamp: Timestamp
 }
 
-interface KnownFiles {
+interface KnownFiles extends Omit<Folder, 'names'> {
   readonly names: ReadonlySet<string>
-  /** Files that were read ahead, by name: see `Folder.contents` in disk/disk.ts. */
-  readonly contents: ReadonlyMap<string, Buffer>
 }
 
 export class Segment {
@@ -106,8 +105,9 @@ export class Segment {
     birth: SegmentBirth,
     nameEnd = '',
   ) {
+    // Not by `path.join`, whose result is a dozen linked strings: 400 bytes for each file.
     const file = (suffix: FileSuffix) =>
-      new LogFile(context.files, join(directory, offsetFileName(firstOffset, suffix) + nameEnd))
+      new LogFile(context.files, `${directory}/${offsetFileName(firstOffset, suffix)}${nameEnd}`)
     this.#files = context.files
     this.baseOffset = firstOffset
     this.#createdMs = birth.createdMs
@@ -129,9 +129,11 @@ export class Segment {
     const { offsetIndex, timeIndex } = fileSuffix
     // With `folder`, the log is being loaded and reads the file next, so opening it here saves a
     // call. The cleaner passes no folder: it may discard the segment, so the file is not opened.
-    this.sizeBytes = await (folder === undefined
-      ? this.file.sizeBytes()
-      : this.file.use((file) => file.sizeBytes()))
+    this.sizeBytes =
+      folder?.ends.get(nameOf(fileSuffix.log))?.sizeBytes ??
+      (await (folder === undefined
+        ? this.file.sizeBytes()
+        : this.file.use((file) => file.sizeBytes())))
     this.writtenBytes = this.sizeBytes
     this.syncedBytes = this.sizeBytes
     if (has(offsetIndex)) await this.offsetIndex.entries.load(contentOf(offsetIndex))
@@ -140,12 +142,12 @@ export class Segment {
     this.#doubtfulBytes = this.sizeBytes
   }
 
-  /** Prepares a loaded segment for appends. */
-  async activate(): Promise<void> {
+  /** Prepares a loaded segment for appends. `ends`, if they are known, save a read. */
+  async activate(ends?: FileEnds): Promise<void> {
     await this.offsetIndex.entries.thaw()
     await this.timeIndex.entries.thaw()
     this.#maxTimestamp = await this.timeIndex.last()
-    this.#firstTimestamp = await this.#readFirstTimestamp()
+    this.#firstTimestamp = await this.#readFirstTimestamp(ends?.head)
   }
 
   /** Null for a segment without batches. */
@@ -154,8 +156,9 @@ export class Segment {
     return this.#firstTimestamp
   }
 
-  async #readFirstTimestamp(): Promise<Timestamp | null> {
+  async #readFirstTimestamp(head?: Buffer): Promise<Timestamp | null> {
     if (this.writtenBytes < batchHeaderBytes) return null
+    if (head !== undefined) return maxTimestamp(head, 0)
     const header = Buffer.allocUnsafe(batchHeaderBytes)
     await this.file.use((file) => file.read(header, 0, batchHeaderBytes, 0))
     return maxTimestamp(header, 0)

@@ -3,11 +3,12 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { small_bytes = 4096, tail_bytes = 16384 };
+enum { small_bytes = 4096, head_bytes = 128, tail_bytes = 16384 };
 
 /** A growable byte buffer. */
 struct bytes {
@@ -19,7 +20,7 @@ struct bytes {
 struct job {
   napi_async_work work;
   napi_deferred promise;
-  struct bytes paths, suffixes, prefetched, result;
+  struct bytes paths, suffixes, large, result;
 };
 
 static void append(struct bytes *to, const void *more, size_t size) {
@@ -69,15 +70,37 @@ static int32_t read_small_file(int folder, const char *name, char content[small_
   return count == 0 ? (int32_t)size : -1;
 }
 
-/** Asks the kernel to read both ends of a file into the page cache, and does not wait for that. */
-static void prefetch_ends(int folder, const char *name) {
-  const int descriptor = open_in(folder, name, O_RDONLY);
-  if (descriptor < 0) return;
-  const off_t size = lseek(descriptor, 0, SEEK_END);
+/** Appends a field with `size` bytes from `position`; without a value unless all were read. */
+static void append_part(struct bytes *to, int descriptor, off_t position, off_t size) {
+  char part[tail_bytes];
+  const bool is_read = size == 0 || (size > 0 && pread(descriptor, part, (size_t)size, position) == size);
+  append_field(to, part, is_read ? (int32_t)size : -1);
+}
+
+/** A file of which only the ends are read. The size is -1 if it could not be opened. */
+struct ends {
+  int descriptor;
+  off_t size, tail;
+};
+
+/** Also asks the kernel to read the ends into the page cache, and does not wait for that. */
+static struct ends open_ends(int folder, const char *name) {
+  // For updates, as the loader would open it, so that a file that cannot be written is left to it.
+  const int descriptor = open_in(folder, name, O_RDWR);
+  const off_t size = descriptor < 0 ? -1 : lseek(descriptor, 0, SEEK_END);
   const off_t tail = size > tail_bytes ? size - tail_bytes : 0;
   if (tail > 0) posix_fadvise(descriptor, 0, 1, POSIX_FADV_WILLNEED);
   if (size > 0) posix_fadvise(descriptor, tail, size - tail, POSIX_FADV_WILLNEED);
-  close(descriptor);
+  return (struct ends){descriptor, size, tail};
+}
+
+/** Appends three fields (the size as decimal text, the first bytes, the last) and closes the file. */
+static void append_ends(struct bytes *to, struct ends file) {
+  char text[24];
+  append_field(to, text, snprintf(text, sizeof text, "%lld", (long long)file.size));
+  append_part(to, file.descriptor, 0, file.size < head_bytes ? file.size : head_bytes);
+  append_part(to, file.descriptor, file.tail, file.size - file.tail);
+  if (file.descriptor >= 0) close(file.descriptor);
 }
 
 /** Appends the folder's entry names as zero-terminated strings. False on any error. */
@@ -102,20 +125,28 @@ static const char *last_with(const struct bytes *names, const char *suffix) {
   return last;
 }
 
+static void read_files(struct job *job, int folder, const struct bytes *names) {
+  const char *large = next_text(&job->large, NULL);
+  const char *large_name = large == NULL ? "" : last_with(names, large);
+  // First, so that the device reads its ends while the small files are read.
+  const struct ends file = open_ends(folder, large_name);
+  for (const char *suffix = NULL; (suffix = next_text(&job->suffixes, suffix)) != NULL;) {
+    char content[small_bytes];
+    const char *name = last_with(names, suffix);
+    append_field(&job->result, name, (int32_t)strlen(name));
+    append_field(&job->result, content, name[0] == '\0' ? -1 : read_small_file(folder, name, content));
+  }
+  append_field(&job->result, large_name, (int32_t)strlen(large_name));
+  append_ends(&job->result, file);
+}
+
 static void read_folder(struct job *job, const char *path) {
   const int descriptor = open_in(AT_FDCWD, path, O_RDONLY | O_DIRECTORY);
   DIR *folder = descriptor < 0 ? NULL : fdopendir(descriptor);
   struct bytes names = {0};
   const bool is_listed = folder != NULL && list(folder, &names);
   append_field(&job->result, names.start, is_listed ? (int32_t)names.size : -1);
-  for (const char *suffix = NULL; is_listed && (suffix = next_text(&job->prefetched, suffix)) != NULL;)
-    prefetch_ends(descriptor, last_with(&names, suffix));
-  for (const char *suffix = NULL; is_listed && (suffix = next_text(&job->suffixes, suffix)) != NULL;) {
-    char content[small_bytes];
-    const char *name = last_with(&names, suffix);
-    append_field(&job->result, name, (int32_t)strlen(name));
-    append_field(&job->result, content, name[0] == '\0' ? -1 : read_small_file(descriptor, name, content));
-  }
+  if (is_listed) read_files(job, descriptor, &names);
   free(names.start);
   if (folder != NULL) closedir(folder);
   else if (descriptor >= 0) close(descriptor);
@@ -140,7 +171,7 @@ static void complete(napi_env env, int status, void *data) {
   if (job->work != NULL) napi_delete_async_work(env, job->work);
   free(job->paths.start);
   free(job->suffixes.start);
-  free(job->prefetched.start);
+  free(job->large.start);
   free(job->result.start);
   free(job);
 }
@@ -154,7 +185,7 @@ static bool get_texts(napi_env env, napi_value buffer, struct bytes *texts) {
   return !texts->is_out_of_memory && (size == 0 || texts->start[size - 1] == '\0');
 }
 
-napi_value call_read_folders(napi_env env, napi_callback_info info) {
+napi_value call_scan_folders(napi_env env, napi_callback_info info) {
   size_t count = 3;
   napi_value given[3], name = NULL, promise = NULL;
   napi_get_cb_info(env, info, &count, given, NULL, NULL);
@@ -164,8 +195,8 @@ napi_value call_read_folders(napi_env env, napi_callback_info info) {
     return NULL;
   }
   const bool is_queued = get_texts(env, given[0], &job->paths) && get_texts(env, given[1], &job->suffixes) &&
-                         get_texts(env, given[2], &job->prefetched) &&
-                         napi_create_string_utf8(env, "readFolders", (size_t)-1, &name) == 0 &&
+                         get_texts(env, given[2], &job->large) &&
+                         napi_create_string_utf8(env, "scanFolders", (size_t)-1, &name) == 0 &&
                          napi_create_async_work(env, NULL, name, execute, complete, job, &job->work) == 0 &&
                          napi_queue_async_work(env, job->work) == 0;
   if (!is_queued) complete(env, 0, job);

@@ -1,5 +1,6 @@
 // The functions of proto/native, if a C compiler has built it. The only file that loads it. Each
-// function may be absent, so every caller has a fallback.
+// function may be absent, so every caller has a fallback. A checkout may keep a module built from
+// older sources, so a function whose arguments or result change gets a new name.
 
 import { createRequire } from 'node:module'
 
@@ -33,12 +34,13 @@ interface Native {
    * See `Disk.readFolders`. Each path and suffix ends with a zero byte. The result is a series of
    * fields, each an int32 size (-1: no value) and bytes. Each folder has one field with its
    * zero-terminated file names and, if it could be listed, two for each suffix: a file's name and
-   * content. Null or undefined when out of memory.
+   * content. Then come four for the suffix in `large`, which may be empty: a file's name, its size
+   * as decimal text, its head and its tail. Null or undefined when out of memory.
    */
-  readonly readFolders?: (
+  readonly scanFolders?: (
     paths: Buffer,
     suffixes: Buffer,
-    prefetched: Buffer,
+    large: Buffer,
   ) => Promise<Buffer | null> | undefined
   /**
    * Sends at most 64 spans to a socket, those of files by sendfile, and returns the bytes sent.

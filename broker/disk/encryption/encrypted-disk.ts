@@ -2,7 +2,7 @@
 // whether it is encrypted: both kinds can coexist, and a file with data never changes its kind.
 // Encrypted files are recognized even without keys, so that they are not mistaken for damaged ones.
 
-import type { Disk, DiskFile, FileStatus, OpenMode } from '../disk.ts'
+import type { Disk, DiskFile, FileStatus, Folder, OpenMode } from '../disk.ts'
 import { FileDamagedError } from '../disk-errors.ts'
 import { EncryptedFile, type FileKey } from './encrypted-file.ts'
 import {
@@ -41,7 +41,6 @@ export class EncryptedDisk implements Disk {
   readonly #encryption: Encryption
   readonly #memory = new ScratchMemory()
   readonly readFile: Disk['readFile']
-  readonly readFolders: Disk['readFolders']
   readonly list: Disk['list']
   readonly makeDirectory: Disk['makeDirectory']
   readonly rename: Disk['rename']
@@ -54,7 +53,6 @@ export class EncryptedDisk implements Disk {
     this.#disk = disk
     this.#encryption = encryption
     this.readFile = disk.readFile.bind(disk)
-    this.readFolders = disk.readFolders.bind(disk)
     this.list = disk.list.bind(disk)
     this.makeDirectory = disk.makeDirectory.bind(disk)
     this.rename = disk.rename.bind(disk)
@@ -115,6 +113,18 @@ export class EncryptedDisk implements Disk {
       throw new KeyMissingError(path, id, fix)
     }
     return { key, header }
+  }
+
+  /** Leaves out the ends of encrypted files, which only `open` can read. */
+  async readFolders(...asked: Parameters<Disk['readFolders']>): Promise<(Folder | null)[]> {
+    const folders = await this.#disk.readFolders(...asked)
+    return folders.map((folder) => {
+      if (folder === null) return null
+      const plain = [...folder.ends].filter(
+        ([, { head }]) => head.length === 0 || !isEncrypted(head),
+      )
+      return { ...folder, ends: new Map(plain) }
+    })
   }
 
   /** The size of an encrypted file is that of its plain bytes. */

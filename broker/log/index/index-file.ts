@@ -11,6 +11,7 @@ import type { IndexPages } from './index-pages.ts'
 
 const pageBytesMax = 4096
 const firstTailEntries = 8
+const noEntries = Buffer.alloc(0)
 
 /** The location of an entry in memory; valid until the next append. */
 export interface Slot {
@@ -32,7 +33,7 @@ export class IndexFile {
    * Entries before it are only in the file; while the index grows, a multiple of a page's entries.
    */
   #tailStart = 0
-  #tail: Buffer = Buffer.alloc(0)
+  #tail: Buffer = noEntries
   #count = 0
   /** Entries that are on the file. */
   #written = 0
@@ -80,7 +81,7 @@ export class IndexFile {
     this.#count = Math.floor(size / this.#entryBytes)
     this.#written = this.#count
     this.#tailStart = content === undefined ? this.#count : 0
-    if (content === undefined) return
+    if (content === undefined || this.#count === 0) return
     this.#tail = Buffer.alloc(this.sizeBytes)
     content.copy(this.#tail)
   }
@@ -203,7 +204,7 @@ export class IndexFile {
     await this.writeAll()
     // Kafka's tools expect a file for an empty index, too.
     if (this.#count === 0) await this.#file.useOrMake(async () => undefined)
-    this.#tail = Buffer.alloc(0)
+    this.#tail = noEntries
     this.#tailStart = this.#count
   }
 
@@ -233,7 +234,7 @@ export class IndexFile {
         this.#written = count
       }
       if (this.#tailStart > count) {
-        this.#tail = Buffer.alloc(0)
+        this.#tail = noEntries
         this.#tailStart = count
       }
       await this.thaw()
@@ -255,6 +256,6 @@ export class IndexFile {
   /** Frees the memory held for the file. */
   release(): void {
     this.#dropPages()
-    this.#tail = Buffer.alloc(0)
+    this.#tail = noEntries
   }
 }

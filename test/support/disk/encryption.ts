@@ -25,7 +25,7 @@ export async function encrypted(disk: Disk, ...ids: readonly string[]): Promise<
 }
 
 /** Set by `npm run test:encryption`, which reruns the log suites on encrypted segments. */
-const isEncrypted = process.env.SAMSA_TEST_ENCRYPTION === '1'
+export const isEncrypted = process.env.SAMSA_TEST_ENCRYPTION === '1'
 
 /** The disk that a suite keeps its logs on. */
 export async function suiteDisk(disk: Disk): Promise<Disk> {

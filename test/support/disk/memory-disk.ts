@@ -9,6 +9,7 @@ import type {
   Disk,
   DiskFile,
   DiskSpace,
+  FileEnds,
   FileStatus,
   Folder,
   OpenMode,
@@ -160,21 +161,36 @@ export class MemoryDisk implements Disk {
   }
 
   /** The size limit is low, so that tests with small logs also use the ordinary read path. */
-  readFolders(paths: readonly string[], suffixes: readonly string[]): Promise<(Folder | null)[]> {
-    return Promise.all(paths.map((path) => this.#readFolder(path, suffixes).catch(() => null)))
+  readFolders(
+    paths: readonly string[],
+    suffixes: readonly string[],
+    large?: string,
+  ): Promise<(Folder | null)[]> {
+    const read = (path: string) => this.#readFolder(path, suffixes, large).catch(() => null)
+    return Promise.all(paths.map(read))
   }
 
-  async #readFolder(path: string, suffixes: readonly string[]): Promise<Folder> {
+  async #readFolder(path: string, suffixes: readonly string[], large?: string): Promise<Folder> {
     const names = await this.list(path)
-    const contents = new Map<string, Buffer>()
-    for (const suffix of suffixes) {
-      const name = names.toSorted().findLast((one) => one.endsWith(suffix))
-      if (name === undefined) continue
+    const lastWith = (suffix: string) => {
+      const name = names.toSorted().findLast((one) => one.endsWith(suffix)) ?? ''
       const entry = this.#tree.get(`${path}/${name}`)
-      if (entry === undefined || entry === 'directory' || entry.sizeBytes > 64) continue
-      contents.set(name, Buffer.from(entry.bytes()))
+      return entry === undefined || entry === 'directory' ? [] : [{ name, bytes: entry.bytes() }]
     }
-    return { names, contents }
+    const contents = new Map<string, Buffer>()
+    for (const { name, bytes } of suffixes.flatMap(lastWith)) {
+      if (bytes.length <= 64) contents.set(name, Buffer.from(bytes))
+    }
+    const ends = new Map<string, FileEnds>()
+    for (const { name, bytes } of large === undefined ? [] : lastWith(large)) {
+      const [head, tail] = [Buffer.from(bytes.subarray(0, 64)), Buffer.from(bytes.subarray(-512))]
+      // A read that a test makes fail leaves the file out.
+      await this.step('read', `${path}/${name}`).then(
+        () => ends.set(name, { sizeBytes: bytes.length, head, tail }),
+        () => undefined,
+      )
+    }
+    return { names, contents, ends }
   }
 
   async list(path: string): Promise<string[]> {

@@ -1,6 +1,6 @@
 // Checks the real disk against the contract of its interface, in its own folder.
 
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -10,8 +10,6 @@ import { isDiskFull, isNotFound, isSystemError } from '@samsa/broker/disk/disk-e
 import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import { native } from '@samsa/proto/record/native'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-
-const hasFincore = spawnSync('fincore', ['--version']).status === 0
 
 let folder = ''
 const at = (name: string) => join(folder, name)
@@ -24,7 +22,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true })
 })
 
-describe.runIf(native.readFolders)('readFolders', () => {
+describe.runIf(native.scanFolders)('readFolders', () => {
   it('returns the content of the last file with each suffix, if it is small', async () => {
     const small = { '2.a': 0, '2.größe-€': 100, '2.b': 4095 }
     const others = { '1.a': 10, '10.b': 10, '1.c': 10, '2.c': 4096, '3.a.tmp': 10 }
@@ -38,22 +36,25 @@ describe.runIf(native.readFolders)('readFolders', () => {
     expect(read?.contents).toEqual(new Map(written.slice(0, 3)))
   })
 
-  it('returns nothing of the files that it prefetches, whatever they are', async () => {
-    await writeFile(at('1.log'), 'text')
-    await writeFile(at('empty'), '')
-    await nodeDisk.makeDirectory(at('folder'))
-    const [read] = await nodeDisk.readFolders([folder], [], ['.log', 'empty', 'folder', 'missing'])
-    expect(read?.names.toSorted()).toEqual(['1.log', 'empty', 'folder'])
-    expect(read?.contents).toEqual(new Map())
-  })
+  it.each([0, 1, 128, 129, 16_384, 16_385, 1_000_000])(
+    'returns the ends of the last file with a suffix, of %i bytes',
+    async (sizeBytes) => {
+      const content = randomBytes(sizeBytes)
+      await writeFile(at('1.log'), 'text')
+      await writeFile(at('2.log'), content)
+      const [read] = await nodeDisk.readFolders([folder], [], '.log')
+      const [head, tail] = [content.subarray(0, 128), content.subarray(-16_384)]
+      expect(read?.ends).toEqual(new Map([['2.log', { sizeBytes, head, tail }]]))
+      expect(read?.contents).toEqual(new Map())
+    },
+  )
 
-  it.runIf(hasFincore)('prefetches the last file with a suffix into the page cache', async () => {
-    await writeFile(at('1.log'), '')
-    await writeFile(at('2.log'), randomBytes(1_000_000), { flush: true })
-    execFileSync('dd', [`if=${at('2.log')}`, 'iflag=nocache', 'count=0', 'status=none'])
-    await nodeDisk.readFolders([folder], [], ['.log'])
-    const cachedBytes = () => Number(execFileSync('fincore', ['-bno', 'RES', at('2.log')]))
-    await expect.poll(cachedBytes, { timeout: 10_000 }).toBeGreaterThan(16 * 1024)
+  it.each(['folder', 'missing', undefined])('returns no ends for the suffix %s', async (suffix) => {
+    await writeFile(at('1.log'), 'text')
+    await nodeDisk.makeDirectory(at('folder'))
+    const [read] = await nodeDisk.readFolders([folder], [], suffix)
+    expect(read?.names.toSorted()).toEqual(['1.log', 'folder'])
+    expect(read?.ends).toEqual(new Map())
   })
 
   it.each([0, 500])('lists all %i names of a folder', async (count) => {
@@ -65,7 +66,8 @@ describe.runIf(native.readFolders)('readFolders', () => {
 
   it('returns null for each folder that cannot be listed, and reads the others', async () => {
     await writeFile(at('file'), 'text')
-    const good = { names: ['file'], contents: new Map([['file', Buffer.from('text')]]) }
+    const contents = new Map([['file', Buffer.from('text')]])
+    const good = { names: ['file'], contents, ends: new Map() }
     const paths = [at('missing'), folder, at('file'), '', folder + '/.'.repeat(3000), folder]
     const expected = [null, good, null, null, null, good]
     expect(await nodeDisk.readFolders(paths, ['file'])).toEqual(expected)

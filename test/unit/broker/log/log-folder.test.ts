@@ -12,6 +12,7 @@ function fakeDisk() {
   const folderOf = (path: string) => ({
     names: ['b', 'a'],
     contents: new Map([['a', Buffer.from(path)]]),
+    ends: new Map(),
   })
   const disk = {
     async readFolders(some: readonly string[]) {

@@ -6,6 +6,7 @@ import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import { describe, expect, it } from 'vitest'
 import { endTransaction } from '../../../support/disk/compacted-log.ts'
+import { isEncrypted } from '../../../support/disk/encryption.ts'
 import {
   appendAll,
   batchOf,
@@ -98,4 +99,47 @@ it('a segment that was truncated and then rolled keeps its largest timestamp', a
   const again = await openLog(restarted, { ...config, retentionMs: 50_000 })
   again.updateHighWatermark(again.logEndOffset)
   expect(await (again as DiskPartitionLog).applyRetention()).toBe(0)
+})
+
+describe('a start after a clean shutdown', () => {
+  const segment = '/data/events-0/00000000000000000000.log'
+
+  async function stopped(valueBytes: number[]): Promise<MemoryDisk> {
+    const disk = new MemoryDisk()
+    const manager = await openManager(disk)
+    const batches = valueBytes.map((bytes) => batchOf(['x'.repeat(bytes)]))
+    await appendAll(await openLog(manager), batches)
+    await manager.close()
+    return disk
+  }
+
+  // The disk of these tests reads the last 512 bytes ahead. A batch gets an index entry if 4 KiB
+  // precede it.
+  it.each([
+    { valueBytes: [], isOpened: false },
+    { valueBytes: [10, 10], isOpened: false },
+    { valueBytes: [5000, 10, 10], isOpened: false },
+    { valueBytes: [5000, 10, 600], isOpened: true },
+  ])('finds the end of $valueBytes, opens the file: $isOpened', async (expected) => {
+    const disk = await stopped(expected.valueBytes)
+    const opened: string[] = []
+    disk.onOperation = ({ kind, path }) => {
+      if (kind === 'open') opened.push(path)
+      return undefined
+    }
+    const log = await openLog(await openManager(disk))
+    expect(log.logEndOffset).toBe(expected.valueBytes.length)
+    const hasEncryptedData = isEncrypted && expected.valueBytes.length > 0
+    expect(opened.includes(segment)).toBe(expected.isOpened || hasEncryptedData)
+  })
+
+  it.skipIf(isEncrypted)('still notices an incomplete last batch, and cuts it', async () => {
+    const disk = await stopped([5000, 10, 10])
+    const file = await disk.open(segment, 'update')
+    await file.truncate((await file.sizeBytes()) - 1)
+    const log = await openLog(await openManager(disk))
+    expect(log.logEndOffset).toBe(2)
+    await appendAll(log, [batchOf(['next'])])
+    expect(log.logEndOffset).toBe(3)
+  })
 })
