@@ -1,7 +1,10 @@
 // Binds a port and passes on accepted connections without reading from them.
 
-import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
+import { native } from '@samsa/proto/record/native'
 import { listeningHost } from '../address.ts'
+import { acceptsPerIterationMax } from './limits.ts'
+import { listeningDescriptorOf, pausedSocket } from './socket-reader.ts'
 
 export interface ListenOptions {
   readonly host: string
@@ -17,8 +20,11 @@ export interface BoundServer {
 }
 
 export async function listen(options: ListenOptions): Promise<BoundServer> {
-  const { host, port, backlog } = options
-  const server = createServer({ pauseOnConnect: true, noDelay: true }, options.onSocket)
+  const { host, port, backlog, onSocket } = options
+  const server = createServer({ pauseOnConnect: true, noDelay: true }, (accepted) => {
+    onSocket(accepted)
+    acceptOthers(server, onSocket)
+  })
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
     server.listen({ host: listeningHost(host), port, backlog }, () => {
@@ -28,4 +34,18 @@ export async function listen(options: ListenOptions): Promise<BoundServer> {
   })
   const address = server.address() as AddressInfo
   return { port: address.port, stop: () => void server.close() }
+}
+
+/**
+ * Node accepts one connection per event-loop iteration. A busy node, such as one that has just
+ * started, would then reach each waiting client only after it has given up and connected again.
+ * Errors are left to Node, which meets them in the next iteration.
+ */
+function acceptOthers(server: Server, onSocket: ListenOptions['onSocket']): void {
+  for (let count = 1; count < acceptsPerIterationMax; count++) {
+    const listener = listeningDescriptorOf(server)
+    const descriptor = listener === null ? -1 : (native.acceptWaiting?.(listener) ?? -1)
+    if (descriptor < 0) return
+    onSocket(pausedSocket(descriptor).setNoDelay(true))
+  }
 }

@@ -79,6 +79,9 @@ export const unsentBytesMax = 2 * MiB
  */
 export const filePieceBytes = 16 * KiB
 
+/** Connections accepted per listener and event-loop iteration: a few milliseconds of work. */
+export const acceptsPerIterationMax = 32
+
 /** Parts of a response with files sent per event-loop iteration: the most for `sendSpans`. */
 export const partsPerIterationMax = 64
 

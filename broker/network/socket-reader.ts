@@ -5,7 +5,7 @@
 // sockets are built for it. Without it, a node under TLS load spent an eighth of its time
 // collecting garbage buffers (`npm run bench:tls`, seen with perf).
 
-import { Socket } from 'node:net'
+import { type Server, Socket, type SocketConstructorOpts } from 'node:net'
 
 export interface ReadTarget {
   /** Buffer for the next read. */
@@ -39,6 +39,17 @@ export function descriptorOf(socket: Socket): number | null {
   if (socket.destroyed || 'encrypted' in socket) return null
   const descriptor = (socket as ReadingSocket)._handle?.fd ?? -1
   return descriptor < 0 ? null : descriptor
+}
+
+/** Null once the server is closed. */
+export function listeningDescriptorOf(server: Server): number | null {
+  const descriptor = (server as unknown as ReadingSocket)._handle?.fd ?? -1
+  return descriptor < 0 ? null : descriptor
+}
+
+/** Wraps an accepted connection as a server with `pauseOnConnect` does: nothing is read yet. */
+export function pausedSocket(descriptor: number): Socket {
+  return new Socket({ fd: descriptor, pauseOnCreate: true } as SocketConstructorOpts)
 }
 
 /**

@@ -209,6 +209,7 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
   add_function(env, exports, "shortenSlice", call_shorten_slice, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
   add_function(env, exports, "scanFolders", call_scan_folders, NULL);
+  add_function(env, exports, "acceptWaiting", call_accept_waiting, NULL);
   void *sender = new_sender(env);
   if (sender != NULL) {
     add_function(env, exports, "sendSpans", call_send_spans, sender);

@@ -25,6 +25,17 @@ struct sender {
   _Alignas(max_align_t) char poll[];
 };
 
+napi_value call_accept_waiting(napi_env env, napi_callback_info info) {
+  size_t count = 1;
+  napi_value given, result = NULL;
+  uint32_t listener = 0;
+  napi_get_cb_info(env, info, &count, &given, NULL, NULL);
+  const bool is_sound = napi_get_value_uint32(env, given, &listener) == 0;
+  const int socket = is_sound ? accept4((int)listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC) : -1;
+  napi_create_double(env, socket, &result);
+  return result;
+}
+
 /** Bytes of a buffer or, if `bytes` is NULL, of a file. */
 struct span {
   void *bytes;

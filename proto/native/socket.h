@@ -1,10 +1,13 @@
-// Sends to a socket that Node owns, and waits for room in it, without Node's streams.
+// Works on sockets that Node owns, without Node's streams: accepts, sends, and waits for room.
 
 #pragma once
 #include "node-api.h"
 
 /** The data of the functions below; freed when the thread ends. NULL on failure. */
 void *new_sender(napi_env env);
+
+// acceptWaiting(listener): see native.ts.
+napi_value call_accept_waiting(napi_env env, napi_callback_info info);
 
 // sendSpans(socket, spans, hasMore): see native.ts.
 napi_value call_send_spans(napi_env env, napi_callback_info info);

@@ -42,6 +42,8 @@ interface Native {
     suffixes: Buffer,
     large: Buffer,
   ) => Promise<Buffer | null> | undefined
+  /** Accepts a connection of a non-blocking listener: its descriptor, or -1 on none or an error. */
+  readonly acceptWaiting?: (listener: number) => number
   /**
    * Sends at most 64 spans to a socket, those of files by sendfile, and returns the bytes sent.
    * Stops at a full socket, at a page that the page cache lacks, and at any error. `hasMore`: the
