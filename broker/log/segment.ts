@@ -98,6 +98,7 @@ export class Segment {
   #bytesSinceIndexEntry = 0
   readonly #files: OpenFiles
 
+  /** `directory` has no slash at its end. */
   constructor(
     context: SegmentContext,
     directory: string,

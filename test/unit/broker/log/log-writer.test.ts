@@ -37,7 +37,7 @@ class Host implements WriteHost {
 function open() {
   const disk = new MemoryDisk()
   const context = { files: new OpenFiles(disk, 10), pages: new IndexPages() }
-  const segment = (base: number) => new Segment(context, '/', base, { createdMs: 0, jitterMs: 0 })
+  const segment = (base: number) => new Segment(context, '', base, { createdMs: 0, jitterMs: 0 })
   const host = new Host()
   const writeScheduler = new WriteScheduler({ monotonicMs: () => 0 })
   const writer = new LogWriter(host, writeScheduler)

@@ -26,7 +26,7 @@ async function burst(count: number, onSocket: (stop: () => void) => void = () =>
           sinceIteration = 0
         })
       }
-      onSocket(bound.stop)
+      onSocket(() => bound.stop())
     },
   })
   const clients = Array.from({ length: count }, () =>
