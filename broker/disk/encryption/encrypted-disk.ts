@@ -120,9 +120,7 @@ export class EncryptedDisk implements Disk {
     const folders = await this.#disk.readFolders(...asked)
     return folders.map((folder) => {
       if (folder === null) return null
-      const plain = [...folder.ends].filter(
-        ([, { head }]) => head.length === 0 || !isEncrypted(head),
-      )
+      const plain = [...folder.ends].filter(([, { head }]) => !isEncrypted(head))
       return { ...folder, ends: new Map(plain) }
     })
   }
