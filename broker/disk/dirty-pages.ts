@@ -1,7 +1,7 @@
 // Watches the amount of dirty pages. Linux has two thresholds: at the lower one it starts
 // background writeback, and the upper one is the limit. From halfway between them it throttles
 // writers, for up to 200 ms at a time. Both the machine and a container's cgroup (v2) have such
-// thresholds.
+// thresholds. Writeback itself can block a writer, too.
 
 import type { Disk, DiskFile } from './disk.ts'
 
@@ -12,6 +12,11 @@ const textBytesMax = 32 * 1024
  */
 const groupBackground = 0.1
 const groupLimit = 0.2
+/**
+ * While ext4 allocates blocks for the writeback of a file, appends to it wait, and the allocation
+ * may wait behind all that is queued for the disk. A shorter queue than this is soon gone.
+ */
+const writebackPagesMin = 1024
 
 const machineNames = [
   'nr_dirty',
@@ -40,7 +45,7 @@ export class DirtyPages {
   }
 
   /**
-   * Whether writers may soon be throttled. Rejects without kernel statistics. One call at a time.
+   * Whether writers may soon have to wait. Rejects without kernel statistics. One call at a time.
    */
   async areMany(): Promise<boolean> {
     this.#gauges ??= this.#find()
@@ -96,6 +101,7 @@ export class DirtyPages {
 }
 
 function isMachineHigh(value: Values<typeof machineNames>): boolean {
+  if (value('nr_writeback') >= writebackPagesMin) return true
   const dirty = value('nr_dirty') + value('nr_writeback')
   const background = value('nr_dirty_background_threshold')
   return isHigh(dirty, background, value('nr_dirty_threshold'))

@@ -1,6 +1,7 @@
 // Decides whether a write is made on the event loop or by the thread pool. Waking a thread costs 25
 // us, a small write 3 us. But the kernel may block a writer, which would stall the event loop. So
-// the pool is used while many pages are dirty, during a flush, and for a while after a slow write.
+// the pool is used while many pages are dirty or in writeback, during a flush, and for a while
+// after a slow write.
 
 /**
  * The largest write that may run on the event loop. CPU time of a write, on the event loop and by
@@ -33,7 +34,7 @@ export interface ImmediateWritesOptions {
   readonly monotonicMs: () => number
   /** Like `monotonicMs`, but if possible without the time for which the thread was preempted. */
   readonly heldMs: () => number
-  /** Whether so many pages are dirty that the kernel may soon throttle writers. */
+  /** Whether so many pages are dirty or in writeback that the kernel may soon block writers. */
   readonly isDiskBehind: () => Promise<boolean>
 }
 

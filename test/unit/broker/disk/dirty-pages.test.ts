@@ -35,6 +35,13 @@ describe('the machine', () => {
     expect(await pages.areMany()).toBe(false)
   })
 
+  it('counts as busy during writeback of 1,024 pages, however few are dirty', async () => {
+    const { pages, set } = await pagesOf({ '/proc/vmstat': machine(0, 1023) })
+    expect(await pages.areMany()).toBe(false)
+    await set('/proc/vmstat', machine(0, 1024))
+    expect(await pages.areMany()).toBe(true)
+  })
+
   it('is still measured after every counter before the thresholds has grown', async () => {
     const others = (value: number) => `nr_other_counter ${value}\n`.repeat(60)
     const text = (value: number, dirty: number) => others(value) + machine(dirty) + others(value)
