@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { javaArguments } from '../conformance/java.ts'
 import { run } from '../conformance/processes.ts'
-import { readWithSamsa } from '../conformance/samsa-cli.ts'
+import { readWithSamsa, samsa } from '../conformance/samsa-cli.ts'
 import { nodePath } from '../conformance/samsa-server.ts'
 import {
   goModuleDir,
@@ -73,7 +73,7 @@ export class EverydayClients {
 
   /** Resolves once every client has written to every topic again, and read from it. */
   async goOn(): Promise<void> {
-    await Promise.all(this.#all.map(goesOn))
+    await Promise.all(this.#all.map((client) => goesOn(client, this.#bootstrap)))
   }
 
   /** Stops the writers and reports lost, duplicate, reordered and unread records. */
@@ -117,7 +117,7 @@ export class EverydayClients {
   }
 }
 
-async function goesOn(client: EverydayClient): Promise<void> {
+async function goesOn(client: EverydayClient, bootstrap: string): Promise<void> {
   const begun = { written: client.acknowledged.length, read: client.read.length }
   const counts = () =>
     topicNames.map((topic) => ({
@@ -130,14 +130,20 @@ async function goesOn(client: EverydayClient): Promise<void> {
     return counts().every(({ written, read }) => Math.min(written, read) >= progressRecords)
   }
   const options = { what: 'progress', timeoutMs: progressTimeoutMs }
-  await waitFor(isAlive, options).catch((cause: unknown) => {
+  await waitFor(isAlive, options).catch(async (cause: unknown) => {
     const seen = counts().map(({ topic, written, read }) => `${topic} ${written} and ${read}`)
     const said = [...client.warnings, ...client.givenUp.map(({ reason }) => reason)].slice(-5)
     const text =
       `${client.name} stands: wrote and read ${seen.join(', ')}; said ${said.join(', ')}\n` +
-      client.stderr
+      `${await describeGroup(client, bootstrap)}\n${client.stderr}`
     throw new Error(text, { cause })
   })
+}
+
+/** The broker's view of a stalled client, which is gone once the cluster is closed. */
+async function describeGroup({ name }: EverydayClient, bootstrap: string): Promise<string> {
+  const args = ['group', 'describe', `${name}-group`, '--bootstrap-server', bootstrap]
+  return await samsa(args, { allowFailure: true }).then(({ text }) => text, String)
 }
 
 function countOf(topic: string, entries: readonly Entry[], from: number): number {

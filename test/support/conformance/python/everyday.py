@@ -68,6 +68,8 @@ def consume():
             "group.id": f"{name}-group",
             "auto.offset.reset": "earliest",
             "partition.assignment.strategy": "cooperative-sticky",
+            # If the consumer stalls, the test shows the end of this log.
+            "debug": "cgrp",
         }
     )
     consumer.subscribe([plain, compacted, recreated])
