@@ -7,6 +7,7 @@ import type { HttpServer } from './admin/http-server.ts'
 import { Registry } from './admin/prometheus.ts'
 import type { BrokerConfig } from './config/broker-config.ts'
 import type { ControllerThread } from './controller-thread/controller-thread.ts'
+import { keepTicksFast } from './garbage.ts'
 import { randomUuid } from './uuid.ts'
 import type { BrokerRole } from './wiring/broker-role.ts'
 import type { ClusterLink, ClusterLinkOptions, ReachedController } from './wiring/cluster-link.ts'
@@ -48,6 +49,7 @@ export interface RunningNode {
  * reason.
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
+  keepTicksFast()
   const { signal } = options
   signal?.throwIfAborted()
   // Checked first: a node with invalid keys must not write to its disk.

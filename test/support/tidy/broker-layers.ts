@@ -34,7 +34,11 @@ export const broker: readonly Layer[] = [
     packages: ['node:perf_hooks'],
   },
   { path: 'broker/scheduling.ts', values: ['proto/record/native.ts'] },
-  { path: 'broker/garbage.ts', values: ['proto/record/native.ts'], packages: ['node:perf_hooks'] },
+  {
+    path: 'broker/garbage.ts',
+    values: ['proto/record/native.ts'],
+    packages: ['node:async_hooks', 'node:perf_hooks'],
+  },
   { path: 'broker/event-loop-delay.ts', packages: ['node:perf_hooks'] },
   { path: 'broker/young-memory.ts', values: ['broker/garbage.ts'] },
   { path: 'broker/busy-time.ts', packages: ['node:async_hooks'] },
