@@ -21,7 +21,7 @@ import {
   requestsPerIterationMax,
   unsentBytesMax,
 } from './limits.ts'
-import { sendParts } from './send-parts.ts'
+import { sendBuffers, sendParts } from './send-parts.ts'
 import { descriptorOf, SocketReader } from './socket-reader.ts'
 
 export interface IncomingRequest {
@@ -119,7 +119,7 @@ export class Connection {
   readonly #queued: QueuedRequest[] = []
   readonly #slots: Slot[] = []
   #paused = false
-  #corked = false
+  #isSendDue = false
   /** Set while the connection is muted. `holdsReceived`: requests already received wait, too. */
   #mute: { timer: NodeJS.Timeout; holdsReceived: boolean; readonly untilMs: number } | null = null
   /** End of the last mute. Time before it does not count against a slow large frame. */
@@ -328,7 +328,7 @@ export class Connection {
       (response) => {
         slot.response = response
         done()
-        this.#sendReady()
+        this.#sendSoon()
       },
       (error: unknown) => {
         done()
@@ -349,37 +349,40 @@ export class Connection {
     })
   }
 
-  /**
-   * Sends the responses that are next in order; all of one iteration go out in one vectored write.
-   */
+  /** Overlapping requests often end together: their responses then share one write. */
+  #sendSoon(): void {
+    if (this.#slots.at(-1)?.response !== null) return this.#sendReady()
+    if (this.#isSendDue) return
+    this.#isSendDue = true
+    void Promise.resolve().then(() => {
+      this.#isSendDue = false
+      this.#sendReady()
+    })
+  }
+
+  /** Sends the responses that are next in order. */
   #sendReady(): void {
+    const buffers: Buffer[] = []
     for (;;) {
       const response = this.#slots[0]?.response
       if (response === undefined || response === null) break
       this.#slots.shift()
       if (this.#closed) response.release?.()
-      else this.#send(response)
+      else this.#send(response, buffers)
     }
+    if (buffers.length > 0) sendBuffers(this.#socket, buffers)
     this.#advance()
   }
 
-  #send({ chunks, release, muteMs }: OutgoingResponse): void {
+  /** Adds the response to `buffers`, and sends these if it has something to release afterwards. */
+  #send({ chunks, release, muteMs }: OutgoingResponse, buffers: Buffer[]): void {
     if (this.#leavingTimer !== null) return release?.()
     if (muteMs !== undefined && muteMs > 0) this.#muteFor(muteMs)
     if (chunks === null || chunks.length === 0) return release?.()
     if (this.#socket.writableLength === 0) this.#sendingSinceMs = this.#options.monotonicMs()
     if (!chunks.every(isBuffer)) return void this.#sendFiles(chunks, release)
-    if (!this.#corked) {
-      this.#corked = true
-      this.#socket.cork()
-      process.nextTick(() => {
-        this.#corked = false
-        this.#socket.uncork()
-      })
-    }
-    const lastIndex = chunks.length - 1
-    for (let index = 0; index < lastIndex; index++) this.#socket.write(chunks[index] as Buffer)
-    this.#socket.write(chunks[lastIndex] as Buffer, release)
+    for (const chunk of chunks) buffers.push(chunk)
+    if (release !== undefined) sendBuffers(this.#socket, buffers.splice(0), release)
   }
 
   async #sendFiles(parts: readonly ResponsePart[], release?: () => void): Promise<void> {

@@ -1,8 +1,7 @@
-// Sends a response that has ranges of files in it. The socket must not be written to meanwhile.
-// As many parts as the socket takes go to its descriptor in one native call: JavaScript between two
-// ranges would find the processor's caches cold each time. Only what cannot be sent that way goes
-// through Node's stream, which also reports the errors.
+// Sends responses. As much as the socket takes goes straight to its descriptor. Only what cannot be
+// sent that way goes through Node's stream, which also reports the errors.
 
+import { writeSync, writevSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { native } from '@samsa/proto/record/native'
 import type { ResponsePart } from '../file-range.ts'
@@ -10,13 +9,46 @@ import type { ChunkPool } from './chunk-pool.ts'
 import { fileBytesPerIterationMax, filePieceBytes, partsPerIterationMax } from './limits.ts'
 import { descriptorOf } from './socket-reader.ts'
 
+/**
+ * Sends the buffers in one vectored write. `onSent` is called when the kernel has them or the
+ * socket has failed, usually before this returns.
+ */
+export function sendBuffers(socket: Socket, buffers: readonly Buffer[], onSent?: () => void): void {
+  const cursor: Cursor = { index: 0, start: 0 }
+  const first = advance(buffers, cursor, writeNow(socket, buffers))
+  if (first === undefined) return onSent?.()
+  const rest = [first.subarray(cursor.start), ...buffers.slice(cursor.index + 1)]
+  socket.cork()
+  for (const [index, buffer] of rest.entries()) {
+    socket.write(buffer, index === rest.length - 1 ? onSent : undefined)
+  }
+  socket.uncork()
+}
+
+/** Returns the number of bytes sent. Never waits, because the descriptor is non-blocking. */
+function writeNow(socket: Socket, buffers: readonly Buffer[]): number {
+  const descriptor = descriptorOf(socket)
+  // Bytes that Node still has for the socket must not be overtaken.
+  if (descriptor === null || socket.writableLength > 0) return 0
+  const only = buffers.length === 1 ? buffers[0] : undefined
+  try {
+    return only === undefined ? writevSync(descriptor, buffers) : writeSync(descriptor, only)
+  } catch {
+    // The socket is full or has failed; the stream deals with both.
+    return 0
+  }
+}
+
 /** The first byte that is not sent yet. */
 interface Cursor {
   index: number
   start: number
 }
 
-/** Resolves once the kernel has all bytes. After a rejection the frame is incomplete. */
+/**
+ * Sends a response that has ranges of files in it; the socket must not be written to meanwhile.
+ * Resolves once the kernel has all bytes. After a rejection the frame is incomplete.
+ */
 export async function sendParts(
   socket: Socket,
   parts: readonly ResponsePart[],
@@ -35,11 +67,11 @@ export async function sendParts(
 }
 
 /** Moves the cursor, also past empty parts. Returns its part, or undefined at the end. */
-function advance(
-  parts: readonly ResponsePart[],
+function advance<Part extends ResponsePart>(
+  parts: readonly Part[],
   cursor: Cursor,
   bytes: number,
-): ResponsePart | undefined {
+): Part | undefined {
   cursor.start += bytes
   for (;;) {
     const part = parts[cursor.index]
@@ -49,7 +81,10 @@ function advance(
   }
 }
 
-/** Sends what one event-loop iteration may, without waiting. Returns the number of bytes. */
+/**
+ * Sends what one event-loop iteration may, without waiting, and returns the number of bytes. In one
+ * native call: JavaScript between two ranges would find the processor's caches cold each time.
+ */
 function sendNow(socket: Socket, parts: readonly ResponsePart[], cursor: Cursor): number {
   const descriptor = descriptorOf(socket)
   if (descriptor === null || native.sendSpans === undefined) return 0

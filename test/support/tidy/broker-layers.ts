@@ -258,6 +258,13 @@ export const broker: readonly Layer[] = [
     types: commonTypes,
     packages: ['node:net', 'node:tls'],
   },
+  // Uses node:fs for the descriptors of sockets, not for files.
+  {
+    path: 'broker/network/send-parts.ts',
+    values: ['proto/record/native.ts', 'broker/network'],
+    types: ['broker/file-range.ts'],
+    packages: ['node:fs', 'node:net'],
+  },
   // Authorization: pure, on the requests and responses of handlers.
   {
     path: 'broker/authorization',

@@ -1,4 +1,4 @@
-// Responses with ranges of files over real loopback sockets, with and without proto/native.
+// Responses over real loopback sockets; those with ranges of files with and without proto/native.
 
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url'
 import type { FileRange } from '@samsa/broker/file-range'
 import { ChunkPool } from '@samsa/broker/network/chunk-pool'
 import { fileBytesPerIterationMax } from '@samsa/broker/network/limits'
-import { sendParts } from '@samsa/broker/network/send-parts'
+import { sendBuffers, sendParts } from '@samsa/broker/network/send-parts'
 import { descriptorOf } from '@samsa/broker/network/socket-reader'
 import { native } from '@samsa/proto/record/native'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -38,6 +38,61 @@ async function socketPair(): Promise<{ socket: Socket; client: Socket }> {
   }
   return { socket, client }
 }
+
+describe('buffers', () => {
+  it('that the socket takes are sent at once, without its stream', async () => {
+    const { socket, client } = await socketPair()
+    const write = vi.spyOn(socket, 'write')
+    const onSent = vi.fn()
+    sendBuffers(socket, [small], onSent)
+    sendBuffers(socket, [small, Buffer.alloc(0), small], onSent)
+    expect(onSent).toHaveBeenCalledTimes(2)
+    expect(write).not.toHaveBeenCalled()
+    socket.end()
+    expect(String(await bytesOf(client))).toBe('smallsmallsmall')
+  })
+
+  it.each([
+    ['a few large ones', Array<Buffer>(12).fill(large)],
+    ['more than one write holds', Array.from({ length: 9_000 }, () => randomBytes(4_001))],
+  ])('follow in order when the socket is full: %s', async (_, buffers) => {
+    const { socket, client } = await socketPair()
+    const sent: string[] = []
+    sendBuffers(socket, buffers, () => sent.push('first'))
+    sendBuffers(socket, [small], () => sent.push('second'))
+    expect(sent).toEqual([])
+    const [received] = await Promise.all([bytesOf(client), once(socket.end(), 'finish')])
+    expect(received.equals(Buffer.concat([...buffers, small]))).toBe(true)
+    expect(sent).toEqual(['first', 'second'])
+  })
+
+  it('do not overtake what the stream still has', async () => {
+    const { socket, client } = await socketPair()
+    socket.cork()
+    socket.write('earlier')
+    sendBuffers(socket, [small])
+    socket.end()
+    expect(String(await bytesOf(client))).toBe('earliersmall')
+  })
+
+  it('are released when the client has reset the connection, which is reported', async () => {
+    const { socket, client } = await socketPair()
+    const failed = once(socket, 'error')
+    client.resetAndDestroy()
+    await new Promise<void>((resolve) => sendBuffers(socket, Array(12).fill(large), resolve))
+    expect(await failed).toEqual([expect.objectContaining({ syscall: expect.any(String) })])
+  })
+
+  it('are released when the socket is closed, and reach no later owner of its descriptor', async () => {
+    const closed = await socketPair()
+    closed.socket.destroy()
+    await once(closed.client.resume(), 'close')
+    const { socket, client } = await socketPair()
+    await new Promise<void>((resolve) => sendBuffers(closed.socket, [small], resolve))
+    socket.end()
+    expect(await bytesOf(client)).toHaveLength(0)
+  })
+})
 
 describe.each([
   ['as built', {}],
