@@ -9,6 +9,13 @@ import { messageElementsMax, varintBytesMax, varlongBytesMax } from './limits.ts
 
 const twoPow32 = 2 ** 32
 
+const uuidBytes = 16
+/**
+ * Requests name the same topic id again and again. Comparing its bytes is cheaper than making a new
+ * string, which each lookup would also have to hash.
+ */
+const lastUuid = { bytes: new Uint8Array(uuidBytes), text: 'AAAAAAAAAAAAAAAAAAAAAA' }
+
 export class Reader {
   readonly buffer: Buffer
   readonly end: number
@@ -169,8 +176,14 @@ export class Reader {
 
   /** Kafka's UUID as it prints it: 22 characters of unpadded URL-safe base64. */
   uuid(): string {
-    const start = this.take(16)
-    return this.buffer.base64urlSlice(start, start + 16)
+    const { buffer } = this
+    const start = this.take(uuidBytes)
+    let at = 0
+    while (at < uuidBytes && buffer[start + at] === lastUuid.bytes[at]) at++
+    if (at === uuidBytes) return lastUuid.text
+    for (; at < uuidBytes; at++) lastUuid.bytes[at] = buffer[start + at] as number
+    lastUuid.text = buffer.base64urlSlice(start, start + uuidBytes)
+    return lastUuid.text
   }
 
   bytes(size: number): Buffer {

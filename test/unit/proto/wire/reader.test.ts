@@ -174,6 +174,16 @@ describe('strings, bytes and uuids', () => {
     expect(new Reader(Buffer.alloc(16, 0xff)).uuid()).toBe('_____________________w')
   })
 
+  it('tells a uuid from the one before by any byte, also in a reused buffer', () => {
+    const buffer = Buffer.alloc(17)
+    for (let at = 1; at <= 16; at++) {
+      for (const byte of [1, 1, 0]) {
+        buffer[at] = byte
+        expect(new Reader(buffer, 1).uuid()).toBe(buffer.toString('base64url', 1))
+      }
+    }
+  })
+
   const lengths: [name: string, hex: string, read: (reader: Reader) => number][] = [
     ['a string below -1', 'fffe', (r) => r.stringLength(false)],
     ['the least string length', '8000', (r) => r.stringLength(false)],
