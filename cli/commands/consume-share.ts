@@ -3,7 +3,7 @@
 
 import { createInterface, type Interface } from 'node:readline'
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { formatCount } from '@samsa/kafka-client/counted'
+import { counted } from '@samsa/kafka-client/counted'
 import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
 import type { SharedRecord } from '@samsa/kafka-client/share-records'
 import { setTimeout } from '@samsa/proto/timers'
@@ -54,7 +54,7 @@ export class ShareSource implements Source {
       acknowledgement: 'explicit',
       onRefused: ({ topic, partition, records, error }) => {
         const why = error instanceof Error ? error.message : String(error)
-        const what = `${formatCount(records)} records of ${topic}-${partition}`
+        const what = `${counted(records, 'record')} of ${topic}-${partition}`
         io.stderr.write(`samsa: ${what} may be delivered again: ${why}\n`)
       },
       onRetrying: say,

@@ -5,7 +5,7 @@ import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { addAbortSignal, type Readable } from 'node:stream'
 import { ClientError } from '@samsa/kafka-client/client-error'
-import { formatCount } from '@samsa/kafka-client/counted'
+import { counted } from '@samsa/kafka-client/counted'
 import { Producer, type ProducerOptions } from '@samsa/kafka-client/producer'
 import type { Header, NewRecord } from '@samsa/kafka-client/records'
 import { parsePair, parseSeparator } from '../command/arguments.ts'
@@ -290,7 +290,7 @@ async function sendAll(
  */
 function withSent(error: unknown, producer: Producer): unknown {
   if (!(error instanceof ClientError) || producer.sent.records === 0) return error
-  const sent = formatCount(producer.sent.records)
-  const message = `${error.message}; ${sent} records had been acknowledged before`
+  const sent = counted(producer.sent.records, 'record')
+  const message = `${error.message}; ${sent} had been acknowledged before`
   return new CommandError(message, exitCodeOf(error), { cause: error })
 }

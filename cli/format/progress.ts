@@ -1,7 +1,7 @@
 // Shows progress on stderr after two seconds: one line that overwrites itself on a terminal,
 // otherwise a line every ten seconds.
 
-import { formatCount } from '@samsa/kafka-client/counted'
+import { counted, formatCount } from '@samsa/kafka-client/counted'
 import { setInterval } from '@samsa/proto/timers'
 import type { Io } from '../command/io.ts'
 import { formatDuration, formatSize } from '../units.ts'
@@ -76,7 +76,7 @@ export class Progress {
     const { records, bytes } = this.#amount()
     const durationMs = performance.now() - this.#startMs
     const perSecond = durationMs === 0 ? 0 : Math.round((records * 1000) / durationMs)
-    const done = `${this.#verb} ${formatCount(records)} records, ${formatSize(bytes)}`
+    const done = `${this.#verb} ${counted(records, 'record')}, ${formatSize(bytes)}`
     return `${done} in ${formatDuration(durationMs)} (${formatCount(perSecond)}/s)`
   }
 }
