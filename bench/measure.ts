@@ -146,7 +146,8 @@ async function* measureRow(
     const load = { port, topic: name, place, recordBytes: row.recordBytes, dir }
     const recordsOf = (scale: number) => Math.ceil(row.records * scale)
     await row.warmUp({ ...load, records: recordsOf(Math.max(options.scale, warmUpScaleMin)) })
-    loads.push({ ...load, records: recordsOf(options.scale) })
+    const warmUpRecords = recordsOf(options.scale * options.producerWarmUp)
+    loads.push({ ...load, records: recordsOf(options.scale), warmUpRecords })
   }
   for (let round = 1; round <= options.rounds; round++) {
     for (const [index, { name: system, servers }] of running.entries()) {
@@ -170,13 +171,14 @@ async function* measureRow(
 
 async function measureRun(row: Row, load: Load, servers: readonly Server[]): Promise<Figures> {
   const before = cpuOf(servers)
-  const { recordsPerSecond, latencyMs } = await row.measure(load)
+  const { recordsPerSecond, latencyMs, warmUpRecords = 0 } = await row.measure(load)
   const used = usedSince(servers, before)
   for (const { assertRuns } of servers) assertRuns()
   return {
     ...(recordsPerSecond === undefined ? {} : { recordsPerSecond }),
     ...(latencyMs === undefined ? {} : { p50Ms: latencyMs.p50, p99Ms: latencyMs.p99 }),
-    ...cpuFigures(used, load, row.per),
+    // The broker's time includes the producer's warm-up, so its records count, too.
+    ...cpuFigures(used, { ...load, records: warmUpRecords + load.records }, row.per),
   }
 }
 

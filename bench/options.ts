@@ -14,6 +14,8 @@ export interface BenchOptions {
   rounds: number
   /** Share of the full number of records. */
   scale: number
+  /** Records with which each Java producer warms up, as a share of those of the run. */
+  producerWarmUp: number
   /** Whether each run is repeated beside a producer that measures latency (bystander.ts). */
   hasBystander: boolean
   /** Size of the file that is written and deleted before each measured run. */
@@ -42,6 +44,9 @@ Usage: npm run bench -- [options]
                         ${wrapped(otherRowNames)}
   --rounds N            measured runs of each row, the systems in turn; the best counts (default 3)
   --scale X             share of the full number of records (default 1: a GB, or 200,000 requests)
+  --producer-warm-up X  more records, as a share of the run's, that each Java producer sends first.
+                        Its JIT compiler takes a third of two cores meanwhile. They count for
+                        processor time, but not for rate and latency (default 0.5; 0: none)
   --quick               one round, a fifth of the records, a file of 512 MB
   --no-bystander        leaves out the second half of each run (see below): half the time
   --systems NAME,...    samsa, kafka (default both), baseline (see --baseline); samsa-encrypted and
@@ -51,7 +56,7 @@ Usage: npm run bench -- [options]
   --check               exits with 1 if a figure misses what is required
   --from FILE,...       shows kept results, of several files together, and measures nothing
   --page-cache-mb N     file written and deleted before each measured run (default 5000; 0: none)
-  --data-dir DIR        where the systems keep their data (default bench/data); 40 GB at full scale
+  --data-dir DIR        where the systems keep their data (default bench/data); 50 GB at full scale
   --port P              first of the ports used, which are all below P + 400 (default 12000)
   --node-flags="..."    flags of Node for Samsa, such as "--cpu-prof --cpu-prof-dir=/tmp"
   --help                this text
@@ -96,6 +101,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       systems: { type: 'string' },
       baseline: { type: 'string' },
       scale: { type: 'string' },
+      'producer-warm-up': { type: 'string', default: '0.5' },
       'no-bystander': { type: 'boolean', default: false },
       'page-cache-mb': { type: 'string' },
       'data-dir': { type: 'string' },
@@ -119,6 +125,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     rows: rows === 'all' ? rowNames : chosen(rows, rowNames),
     rounds: number('rounds', values.rounds ?? (quick ? '1' : '3')),
     scale: number('scale', values.scale ?? (quick ? '0.2' : '1')),
+    producerWarmUp: number('producer-warm-up', values['producer-warm-up']),
     hasBystander: !values['no-bystander'],
     pageCacheBytes:
       number('page-cache-mb', values['page-cache-mb'] ?? (quick ? '512' : '5000')) * 1e6,

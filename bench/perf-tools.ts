@@ -11,6 +11,8 @@ export interface ToolResult {
   recordsPerSecond?: number
   /** As the tool saw it. Under full load this is mostly the queue in the producer itself. */
   latencyMs?: { p50: number; p99: number }
+  /** Records sent in addition to the load's `records`. */
+  warmUpRecords?: number
 }
 
 export interface Load {
@@ -18,6 +20,8 @@ export interface Load {
   topic: string
   place: TopicPlace
   records: number
+  /** Sent first by the same Java producer, and left out of its rate and latency; none if absent. */
+  warmUpRecords?: number
   recordBytes: number
   /** A directory for files that the tool needs. */
   dir: string
@@ -31,7 +35,7 @@ export interface ProducerSettings {
 }
 
 export async function produce(
-  { port, topic, records, recordBytes, dir }: Load,
+  { port, topic, records, warmUpRecords = 0, recordBytes, dir }: Load,
   { compression, batchBytes }: ProducerSettings = {},
 ): Promise<ToolResult> {
   const configs = ['acks=all']
@@ -44,10 +48,13 @@ export async function produce(
     payload.splice(0, 2, '--payload-file', file)
   }
   const target = ['--bootstrap-server', bootstrap(port), '--topic', topic]
-  const size = ['--num-records', String(records), ...payload, '--throughput', '-1']
+  const count = ['--num-records', String(warmUpRecords + records)]
+  if (warmUpRecords > 0) count.push('--warmup-records', String(warmUpRecords))
+  const size = [...count, ...payload, '--throughput', '-1']
   const settings = ['--command-property', ...configs]
   const args = [...target, ...size, ...settings]
-  return parseProduced(await java('org.apache.kafka.tools.ProducerPerformance', args), records)
+  const output = await java('org.apache.kafka.tools.ProducerPerformance', args)
+  return { ...parseProduced(output, records), warmUpRecords }
 }
 
 /** Sends one record per request, from a lightweight process. */
@@ -58,10 +65,13 @@ export async function lightLoad({ place, records, recordBytes }: Load): Promise<
   return JSON.parse(await run(process.execPath, [script, ...args])) as ToolResult
 }
 
+/** The last line is the summary; after a warm-up, that of the steady state. */
 export function parseProduced(output: string, records: number): ToolResult {
   const last = output.trimEnd().split('\n').at(-1) ?? ''
   const match =
-    /^(\d+) records sent, ([\d.]+) records\/sec .* (\d+) ms 50th, .* (\d+) ms 99th/.exec(last)
+    /^(\d+) (?:steady state )?records sent, ([\d.]+) records\/sec .* (\d+) ms 50th, .* (\d+) ms 99th/.exec(
+      last,
+    )
   if (match === null || Number(match[1]) !== records) {
     throw new Error(`the producer did not say that it sent ${records} records: ${last}`)
   }
