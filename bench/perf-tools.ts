@@ -69,9 +69,7 @@ export async function lightLoad({ place, records, recordBytes }: Load): Promise<
 export function parseProduced(output: string, records: number): ToolResult {
   const last = output.trimEnd().split('\n').at(-1) ?? ''
   const match =
-    /^(\d+) (?:steady state )?records sent, ([\d.]+) records\/sec .* (\d+) ms 50th, .* (\d+) ms 99th/.exec(
-      last,
-    )
+    /^(\d+) [a-z ]+ sent, ([\d.]+) records\/sec .* (\d+) ms 50th, .* (\d+) ms 99th/.exec(last)
   if (match === null || Number(match[1]) !== records) {
     throw new Error(`the producer did not say that it sent ${records} records: ${last}`)
   }
