@@ -67,9 +67,9 @@ export async function lightLoad({ place, records, recordBytes }: Load): Promise<
 
 /** The last line is the summary; after a warm-up, that of the steady state. */
 export function parseProduced(output: string, records: number): ToolResult {
-  const last = output.trimEnd().split('\n').at(-1) ?? ''
+  const last = (output.trimEnd().split('\n').at(-1) ?? '').replace(' steady state ', ' ')
   const match =
-    /^(\d+) [a-z ]+ sent, ([\d.]+) records\/sec .* (\d+) ms 50th, .* (\d+) ms 99th/.exec(last)
+    /^(\d+) records sent, ([\d.]+) records\/sec .* (\d+) ms 50th, .* (\d+) ms 99th/.exec(last)
   if (match === null || Number(match[1]) !== records) {
     throw new Error(`the producer did not say that it sent ${records} records: ${last}`)
   }
