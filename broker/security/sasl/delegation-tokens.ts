@@ -5,9 +5,12 @@
 import { createHmac, pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
 import type { DelegationToken, MetadataImage } from '@samsa/controller/image'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { type ScramMechanism, scramKeysOf, scramMechanisms, type TokenCredential } from './scram.ts'
 
 const derive = promisify(pbkdf2)
+/** Otherwise a burst of log-ins would take all cores, and the threads that disks need. */
+const derivationsAtOnce = 2
 const saltBytes = 20
 
 export interface DelegationTokensOptions {
@@ -19,6 +22,7 @@ export interface DelegationTokensOptions {
 
 export class DelegationTokens {
   readonly #options: DelegationTokensOptions
+  readonly #derivations = new LimitedTasks(derivationsAtOnce)
   #indexed: MetadataImage['delegationTokens'] | null = null
   /** For the tokens of #indexed: id to HMAC, and HMAC to id, in base64. */
   #hmacs = new Map<string, string>()
@@ -61,7 +65,9 @@ export class DelegationTokens {
     const { hash, iterationsMin: iterations } = scramMechanisms[mechanism]
     const salt = randomBytes(saltBytes)
     const password = this.hmacOf(tokenId).toString('base64')
-    const salted = await derive(password, salt, iterations, hash === 'sha256' ? 32 : 64, hash)
+    const salted = await this.#derivations.run(() =>
+      derive(password, salt, iterations, hash === 'sha256' ? 32 : 64, hash),
+    )
     const keys = { ...scramKeysOf(mechanism, salted), salt, iterations }
     return { keys, user: token.owner.slice(token.owner.indexOf(':') + 1), expiresAtMs }
   }
