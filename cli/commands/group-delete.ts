@@ -2,6 +2,7 @@
 // topics.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
+import { counted } from '@samsa/kafka-client/counted'
 import { deleteGroup, deleteOffsets, fetchOffsets } from '@samsa/kafka-client/groups'
 import { deleteShareOffsets, isShareGroup } from '@samsa/kafka-client/share-groups'
 import { defineClientCommand } from '../command/client-command.ts'
@@ -42,7 +43,8 @@ Example:
       else await deleteOffsets(cluster, groupId, offsets)
       deleted.push({ groupId, deleted: true, ...(offsets !== null && { offsets }) })
       if (json) continue
-      const what = offsets === null ? `group ${groupId}` : `${offsets.length} offsets of ${groupId}`
+      const what =
+        offsets === null ? `group ${groupId}` : `${counted(offsets.length, 'offset')} of ${groupId}`
       await write(io.stdout, `${what} deleted\n`)
     }
     if (json) await printJson(io, deleted)

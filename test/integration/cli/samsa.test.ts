@@ -249,7 +249,8 @@ describe('groups', () => {
     await samsa([...alter, '--config', 'consumer.session.timeout.ms=50000'])
     const refused = await failing([...alter, '--config', 'consumer.session.timeout.ms=1'])
     expect(refused).toContain('group.consumer.min.session.timeout.ms')
-    await samsa(['group', 'delete', 'forgetful', '--topic', 'forgotten'])
+    const deleted = await samsa(['group', 'delete', 'forgetful', '--topic', 'forgotten'])
+    expect(deleted.stdout).toBe('1 offset of forgetful deleted\n')
     expect(await json(['group', 'describe', 'forgetful'])).toMatchObject([
       {
         partitions: [{ topic: 'kept', committedOffset: 1 }],
