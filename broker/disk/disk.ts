@@ -35,7 +35,7 @@ export interface DiskFile {
   close(): Promise<void>
 }
 
-/** Synchronous access to what the page cache has of a file. No method waits or throws. */
+/** Synchronous access to what the page cache has of a file. No method waits for data or throws. */
 export interface CachedFile {
   /** Like `DiskFile.read`, but stops at the first byte that is not in the cache. */
   read(buffer: Buffer, start: number, length: number, position: number): number
