@@ -1,6 +1,6 @@
 // Synchronous access to the part of a file that is in the page cache, by proto/native. Nothing here
 // waits for the file's data. But a read may start the kernel's read-ahead, which in rare cases
-// waits for the file system; `ImmediateReads` then leaves reads to the pool for a while.
+// waits for the file system.
 
 import { native } from '@samsa/proto/record/native'
 import type { CachedFile } from './disk.ts'
