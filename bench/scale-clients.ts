@@ -137,6 +137,45 @@ export async function member(
   }
 }
 
+/** The groups commit all partitions of the topic in turn, until `count` offsets are written. */
+export async function fillOffsets(
+  client: KafkaClient,
+  groupIds: readonly string[],
+  { topic, partitions, count }: { topic: string; partitions: number; count: number },
+): Promise<void> {
+  // Creates __consumer_offsets.
+  await client.send('findCoordinator', 3, { key: topic })
+  await untilServed(client, groupIds)
+  const each = Array.from({ length: partitions }, (_, partitionIndex) => {
+    return { partitionIndex, committedOffset: 1, committedMetadata: null }
+  })
+  const topics = [{ name: topic, partitions: each }]
+  const commit = async (groupId: string) => {
+    const request = { groupId, memberId: '', generationIdOrMemberEpoch: -1, topics }
+    const answer = await client.send('offsetCommit', 8, request)
+    for (const row of answer.topics) check('OffsetCommit', row.partitions)
+  }
+  for (let left = count; left > 0; left -= groupIds.length * partitions) {
+    await Promise.all(groupIds.map(commit))
+  }
+}
+
+/** Resolves once the coordinator serves all of the groups. */
+export async function untilServed(client: KafkaClient, groupIds: readonly string[]): Promise<void> {
+  const endMs = performance.now() + timeoutMs
+  for (let waiting = [...groupIds]; waiting.length > 0; await delay(coordinatorPollMs)) {
+    const groups = waiting.map((groupId) => ({ groupId, topics: [] }))
+    const answer = await client.send('offsetFetch', 8, { groups })
+    const isLate = performance.now() > endMs
+    const rows = answer.groups.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+    check(
+      'OffsetFetch',
+      rows.filter(({ errorCode }) => isLate || !coordinatorStarting.includes(errorCode)),
+    )
+    waiting = rows.map(({ groupId }) => groupId)
+  }
+}
+
 async function join(client: KafkaClient, groupId: string) {
   const protocols = [{ name: 'none', metadata: Buffer.alloc(0) }]
   const times = { sessionTimeoutMs, rebalanceTimeoutMs: timeoutMs }

@@ -1,6 +1,6 @@
 // `npm run bench:scale`: what one node costs with many partitions, consumers or groups, most of
-// which have nothing to do, and with a consumer that is far behind. Prints figures, and fails only
-// if the node refuses a request.
+// which have nothing to do, with a consumer that is far behind, and with many commits to load.
+// Prints figures, and fails only if the node refuses a request.
 
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -8,10 +8,21 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { KafkaClient } from '../test/support/kafka-client.ts'
+import { bystanderTimes } from './bystander.ts'
 import { firstAnswer } from './first-answer.ts'
 import { cpuSince, cpuTime, memory } from './process-stats.ts'
 import type { Server } from './processes.ts'
-import { catchUp, consumer, fillBytes, fillPartitions, member, type Step } from './scale-clients.ts'
+import { quantile } from './ready-requests.ts'
+import {
+  catchUp,
+  consumer,
+  fillBytes,
+  fillOffsets,
+  fillPartitions,
+  member,
+  type Step,
+  untilServed,
+} from './scale-clients.ts'
 import { samsaConfig, systems } from './systems.ts'
 import { createTopic, deleteTopic } from './topics.ts'
 
@@ -28,6 +39,8 @@ The scrubber is off: its hourly round would begin with the idle measurement.
                    node, beside one that begins a tenth of that behind, at most 1 GB: CPU-s per GB
                    and time to the first record. Needs X GB of disk; the page cache is left as it
                    is (10)
+  --offsets N      offsets that 200 groups have committed, which the node loads after a restart as
+                   after an election: the time that takes, and a producer's waits (5000000)
   --seconds N      length of each other measurement, and of the warm-up before it (10)
   --port P         also uses P+100 and P+300 (12000)
   --data-dir DIR   (bench/data)`
@@ -38,6 +51,7 @@ const { values: options } = parseArgs({
     groups: { type: 'string', default: '1000' },
     partitions: { type: 'string', default: '10000' },
     'behind-gb': { type: 'string', default: '10' },
+    offsets: { type: 'string', default: '5000000' },
     seconds: { type: 'string', default: '10' },
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
@@ -48,10 +62,12 @@ const consumerCount = numberOf('consumers')
 const groupCount = numberOf('groups')
 const partitionCount = numberOf('partitions')
 const behindBytes = numberOf('behind-gb', { isWhole: false }) * 1e9
+const offsetCount = numberOf('offsets')
 const measuredMs = numberOf('seconds') * 1000
 const port = numberOf('port')
 const paths = { port, dir: join(options['data-dir'], 'scale'), nodeFlags: [] }
 const sharedPartitions = 6
+const committingGroups = 200
 
 function numberOf(name: keyof typeof options, { isWhole = true } = {}): number {
   const value = Number(options[name])
@@ -69,6 +85,7 @@ async function main(): Promise<void> {
     await withNode(measureClients)
     // Before the many partitions, which would slow its restarts.
     if (behindBytes > 0) await measureBehind()
+    if (offsetCount > 0) await measureLoading()
     if (partitionCount > 0) await measurePartitions()
     console.log(`${systems.samsa.title}, load average ${loadavg()[0]?.toFixed(1)}`)
   } finally {
@@ -133,6 +150,28 @@ async function measureBehind(): Promise<void> {
     })
   }
   await withNode(() => deleteTopic(port, name))
+}
+
+async function measureLoading(): Promise<void> {
+  const [topic, partitions] = ['committed', 20]
+  const groupIds = Array.from({ length: committingGroups }, (_, index) => `committing-${index}`)
+  const place = await withNode(async () => {
+    const created = await createTopic(port, topic, { partitions, replicas: 1 })
+    const client = await KafkaClient.connect({ port })
+    await fillOffsets(client, groupIds, { topic, partitions, count: offsetCount })
+    await client.close()
+    return created
+  })
+  await withNode(async () => {
+    const beganMs = performance.now()
+    const client = await KafkaClient.connect({ port })
+    const waitsMs = await bystanderTimes(place, () => untilServed(client, groupIds))
+    const seconds = ((performance.now() - beganMs) / 1000).toFixed(1)
+    await client.close()
+    const [median, p99, longest] = [0.5, 0.99, 1].map((at) => quantile(waitsMs, at).toFixed(0))
+    const waits = `a producer waits ${median} ms (median), ${p99} (p99), ${longest} (longest)`
+    console.log(`${offsetCount} committed offsets: all groups served after ${seconds} s; ${waits}`)
+  })
 }
 
 async function measurePartitions(): Promise<void> {
