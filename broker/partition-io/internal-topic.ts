@@ -11,6 +11,7 @@ import {
   encodeEndTransactionMarker,
 } from '@samsa/proto/record/control-batch'
 import { batchRecords } from '@samsa/proto/record/records'
+import { backgroundSlices } from '../background-slices.ts'
 import type {
   AppendedAs,
   KeyValueRecord,
@@ -92,10 +93,7 @@ export class InternalTopic implements PartitionWriter {
     if (error !== null) throw new BrokerError(error, 'the partition is not led here any more')
     await this.#allCommitted(leading)
     for await (const records of committedBatches(leading.log, signal)) {
-      for (const position of batchPositions(records)) {
-        if (isControl(records, position)) visitMarker(visitor, records, position)
-        else visitRecords(visitor, records, position)
-      }
+      await backgroundSlices.run(visitBatches(visitor, records, signal))
     }
   }
 }
@@ -124,6 +122,15 @@ function recordsAppend(
 
 function transactional({ producerId: id, producerEpoch }: TransactionalBatch) {
   return { producerId: id, producerEpoch, isTransactional: true }
+}
+
+function* visitBatches(visitor: RecordVisitor, records: Buffer, signal: AbortSignal) {
+  for (const position of batchPositions(records)) {
+    signal.throwIfAborted()
+    if (isControl(records, position)) visitMarker(visitor, records, position)
+    else visitRecords(visitor, records, position)
+    yield
+  }
 }
 
 function visitMarker(visitor: RecordVisitor, records: Buffer, position: number): void {

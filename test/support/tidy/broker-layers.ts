@@ -6,6 +6,7 @@ import type { Layer } from './layer.ts'
 const common = [
   'broker/address.ts',
   'broker/assert.ts',
+  'broker/background-slices.ts',
   'broker/byte-budget.ts',
   'broker/errors.ts',
   'broker/file-range.ts',
@@ -20,6 +21,7 @@ const commonTypes = ['broker/clock.ts']
 export const broker: readonly Layer[] = [
   { path: 'broker/address.ts', packages: ['node:net'] },
   { path: 'broker/assert.ts' },
+  { path: 'broker/background-slices.ts' },
   { path: 'broker/byte-budget.ts' },
   { path: 'broker/clock.ts' },
   { path: 'broker/errors.ts', values: ['proto/kafka/errors.ts'] },

@@ -1,7 +1,8 @@
-// Writes of coordinators while leadership changes.
+// Writes and loads of coordinators while leadership changes.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { describe, expect, it } from 'vitest'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { alreadyWritten } from '../../../../broker/log/pending-write.ts'
 import { InternalTopic } from '../../../../broker/partition-io/internal-topic.ts'
 import type { CommitWaiter } from '../../../../broker/replica/commit-waits.ts'
@@ -50,7 +51,62 @@ describe('a write of a coordinator', () => {
   })
 })
 
+/** A topic whose partitions all have this many batches of one record, returned by a single read. */
+function filled(count: number): InternalTopic {
+  const batches = Array.from({ length: count }, (_, at) =>
+    encodeBatch([record], { baseOffset: at }),
+  )
+  const read = () => Promise.resolve({ records: Buffer.concat(batches), nextOffset: count })
+  const leading = {
+    whenCaughtUp: () => Promise.resolve(null),
+    log: { logStartOffset: 0, logEndOffset: count, highWatermark: count, read },
+    committed: () => Promise.resolve(null),
+  }
+  const replicas = { leader: () => ({ lead: () => leading }) } as unknown as ReplicaManager
+  return new InternalTopic(
+    () => undefined,
+    () => replicas,
+  )
+}
+
+/** A clock that only the test advances. */
+function stoppedClock() {
+  const clock = { nowMs: performance.now() }
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => clock.nowMs)
+  onTestFinished(() => now.mockRestore())
+  return clock
+}
+
 describe('a coordinator that loads a partition', () => {
+  it('lets the event loop serve others, however many partitions load at once', async () => {
+    const clock = stoppedClock()
+    const topic = filled(100)
+    const offsets = Array.from({ length: 50 }, (): number[] => [])
+    const loads = offsets.map((seen, index) => {
+      const onRecord = (_: unknown, { offset }: { offset: number }) => {
+        clock.nowMs += 1
+        seen.push(offset)
+      }
+      return topic.readAll(index, { onRecord }, new AbortController().signal)
+    })
+    let longestMs = 0
+    while (offsets.some((seen) => seen.length < 100)) {
+      const beforeMs = clock.nowMs
+      await new Promise((done) => setImmediate(done))
+      longestMs = Math.max(longestMs, clock.nowMs - beforeMs)
+    }
+    await Promise.all(loads)
+    expect(longestMs).toBeLessThanOrEqual(11)
+    for (const seen of offsets) expect(seen).toEqual(Array.from({ length: 100 }, (_, at) => at))
+  })
+
+  it('stops at the next batch when it has resigned', async () => {
+    const abort = new AbortController()
+    const onRecord = vi.fn(() => abort.abort())
+    await expect(filled(100).readAll(0, { onRecord }, abort.signal)).rejects.toThrow('aborted')
+    expect(onRecord).toHaveBeenCalledOnce()
+  })
+
   it('waits until the whole log is committed, and fails if leadership is lost', async () => {
     const { promise, resolve } = Promise.withResolvers<KafkaErrorName | null>()
     const asked: number[] = []
