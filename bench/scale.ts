@@ -77,20 +77,25 @@ function numberOf(name: keyof typeof options, { isWhole = true } = {}): number {
 }
 
 async function main(): Promise<void> {
-  rmSync(paths.dir, { recursive: true, force: true })
-  mkdirSync(paths.dir, { recursive: true })
   try {
-    await systems.samsa.prepare(paths)
-    appendFileSync(samsaConfig(paths, 1), 'samsa.log.scrub.bytes.per.second=0\n')
+    await prepareEmptyNode()
     await withNode(measureClients)
     // Before the many partitions, which would slow its restarts.
     if (behindBytes > 0) await measureBehind()
-    if (offsetCount > 0) await measureLoading()
     if (partitionCount > 0) await measurePartitions()
+    // Last, because every later start would load these offsets, too.
+    if (offsetCount > 0) await measureLoading()
     console.log(`${systems.samsa.title}, load average ${loadavg()[0]?.toFixed(1)}`)
   } finally {
     rmSync(paths.dir, { recursive: true, force: true })
   }
+}
+
+async function prepareEmptyNode(): Promise<void> {
+  rmSync(paths.dir, { recursive: true, force: true })
+  mkdirSync(paths.dir, { recursive: true })
+  await systems.samsa.prepare(paths)
+  appendFileSync(samsaConfig(paths, 1), 'samsa.log.scrub.bytes.per.second=0\n')
 }
 
 async function withNode<T>(use: (server: Server) => Promise<T>): Promise<T> {
@@ -153,6 +158,7 @@ async function measureBehind(): Promise<void> {
 }
 
 async function measureLoading(): Promise<void> {
+  await prepareEmptyNode()
   const [topic, partitions] = ['committed', 20]
   const groupIds = Array.from({ length: committingGroups }, (_, index) => `committing-${index}`)
   const place = await withNode(async () => {
