@@ -228,7 +228,8 @@ conformanceSuite('kafkajs', [], () => {
 
     it('gets an error for a record above max.message.bytes', async () => {
       await createTopic(cluster.bootstrap, 'small', 1, { 'max.message.bytes': '1000' })
-      const producer = kafkaJs(cluster.bootstrap).producer({ retry: { retries: 0 } })
+      // It retries while a broker does not know the new topic yet, and never after this error.
+      const producer = kafkaJs(cluster.bootstrap).producer()
       await producer.connect()
       const messages = [{ value: 'x'.repeat(2_000) }]
       await expect(producer.send({ topic: 'small', messages })).rejects.toThrow(/too large|larger/i)
