@@ -10,11 +10,13 @@ import type {
   ShareConsumerOptions,
 } from '@samsa/kafka-client/share-consumer'
 import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
+import { fetchShareOffsets } from '@samsa/kafka-client/share-groups'
 import type { SharedRecord } from '@samsa/kafka-client/share-records'
 import { createTopics, waitForLeaders } from '@samsa/kafka-client/topics'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
+import { waitFor } from '../../support/conformance/wait.ts'
 
 const lockMs = 2_000
 
@@ -180,6 +182,28 @@ conformanceSuite('our share consumer', [], () => {
     expect(refused.splice(0)).toMatchObject([{ topic, records: 1, error }])
     first.acknowledge(kept)
     await first.commit()
+    expect(refused).toEqual([])
+  })
+
+  it('gets no error for late acknowledgements of a record before the start offset', async () => {
+    const { topic, groupId } = await fresh(1, 1, {
+      'share.record.lock.duration.ms': String(lockMs),
+      'share.delivery.count.limit': '2',
+    })
+    const holders: [ShareConsumer, SharedRecord][] = []
+    for (const deliveryCount of [1, 2]) {
+      const consumer = open(groupId, topic)
+      const records = await collect(consumer, 1)
+      expect(records).toMatchObject([{ deliveryCount }])
+      for (const record of records) holders.push([consumer, record])
+    }
+    // The lag, because Kafka stores the new start offset only with a later change.
+    const isArchived = async () => (await fetchShareOffsets(client, groupId))[0]?.lag === 0
+    await waitFor(isArchived, { what: 'the last lock to expire', timeoutMs: 30_000 })
+    for (const [consumer, record] of holders) {
+      consumer.acknowledge(record)
+      await consumer.commit()
+    }
     expect(refused).toEqual([])
   })
 

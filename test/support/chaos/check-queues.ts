@@ -4,7 +4,7 @@
 import type { Anomaly, AnomalyKind } from './anomaly.ts'
 import { eventsOf } from './check-progress.ts'
 import type { EventOf, HistoryEvent } from './history.ts'
-import { deliveriesMax } from './queue-events.ts'
+import { deliveriesMax, lockMs } from './queue-events.ts'
 
 /** Allows for several faults in a row, yet catches a stuck job that only a later restart frees. */
 export const lateMsMax = 120_000
@@ -19,11 +19,29 @@ export function checkQueues(events: readonly HistoryEvent[]): Anomaly[] {
     events.filter((event) => 'job' in event),
     ({ job }) => job,
   )
-  return [...byJob].flatMap(([job, story]) => {
+  return [...byJob].flatMap(([job, recorded]) => {
+    const story = recorded.map((event) =>
+      event.type === 'jobWorked' && mayBeIgnored(event, recorded)
+        ? { ...event, isConfirmed: false }
+        : event,
+    )
     const partition = eventsOf(story, 'jobRead')[0]?.partition ?? -1
     const found = [...checkDelay(story), ...checkLocks(story), ...checkOutcome(story)]
     return found.map(([kind, detail]) => ({ kind, partition, detail: `job ${job} ${detail}` }))
   })
+}
+
+/**
+ * As in Kafka, an acknowledgement before the start offset gets no error and has no effect. That
+ * needs an expired lock and a job finished otherwise. A stall of the test itself can bring both.
+ */
+function mayBeIgnored(work: EventOf<'jobWorked'>, story: readonly HistoryEvent[]): boolean {
+  if (work.atMs < work.askedAtMs + lockMs) return false
+  if (eventsOf(story, 'jobRead').some(({ isDeadLetter }) => isDeadLetter)) return true
+  return eventsOf(story, 'jobWorked').some(
+    (other) =>
+      other !== work && other.acknowledgement === 'accept' && other.acknowledgedAtMs < work.atMs,
+  )
 }
 
 function* checkDelay(story: readonly HistoryEvent[]): Generator<Finding> {

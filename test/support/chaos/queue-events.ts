@@ -52,3 +52,5 @@ export type QueueHappening =
 
 /** share.delivery.count.limit of the workers. */
 export const deliveriesMax = 4
+/** share.record.lock.duration.ms of the workers. */
+export const lockMs = 4_000

@@ -19,14 +19,13 @@ import { ClusterView } from './cluster-view.ts'
 import { readLeaders } from './final-copies.ts'
 import { History } from './history.ts'
 import { produceJobs } from './job-producer.ts'
-import { deliveriesMax } from './queue-events.ts'
+import { deliveriesMax, lockMs } from './queue-events.ts'
 import { RawPoller } from './raw-poller.ts'
 import { work } from './raw-worker.ts'
 import type { TestBed } from './test-bed.ts'
 
 const [jobs, laterJobs, deadJobs] = ['jobs', 'jobs.later', 'dlq.jobs']
 const partitions = [0, 1, 2]
-const lockMs = 4_000
 const auditorLifeMs = 30_000
 
 export const queueNodeConfigs = {

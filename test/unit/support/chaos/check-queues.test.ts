@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest'
 import { checkQueues, lateMsMax } from '../../../support/chaos/check-queues.ts'
 import type { EventOf, HistoryEvent } from '../../../support/chaos/history.ts'
-import { type Acknowledgement, deliveriesMax } from '../../../support/chaos/queue-events.ts'
+import { type Acknowledgement, deliveriesMax, lockMs } from '../../../support/chaos/queue-events.ts'
 
 const job = 'j'
 const sent = (dueAtMs: number | null): HistoryEvent => ({ type: 'jobSent', job, dueAtMs, atMs: 0 })
@@ -31,12 +31,17 @@ const arrived = [sent(100), promised, read(100), audited]
 const accepted = worked(200, 'accept')
 const done = [read(100), audited, accepted]
 const second = { deliveryCount: 2 }
+const answeredAt = (atMs: number) => worked(200, 'accept', { acknowledgedAtMs: atMs - 1, atMs })
+const lockEndMs = 200 + lockMs
+const late = answeredAt(lockEndMs + 200)
 
 it.each<[string, HistoryEvent[]]>([
   ['accepted', [...arrived, accepted]],
   ['released, then accepted', [...arrived, worked(200, 'release'), worked(300, 'accept', second)]],
   ['rejected', [...arrived, worked(200, 'reject'), letter]],
   ['accepted again after an error', [...arrived, worked(100, 'accept', unconfirmed), accepted]],
+  ['accepted late, when it was dead', [...arrived, letter, late]],
+  ['accepted late, after another', [...arrived, worked(lockEndMs, 'accept', second), late]],
   ['cancelled', [sent(100), cancelled(50)]],
   ['cancelled too late', [sent(100), cancelled(101), ...done]],
   ['committed', [sent(null), committing(50), ...done]],
@@ -53,11 +58,22 @@ it.each<[string, string, HistoryEvent[]]>([
   ['duplicate', 'with two letters', [...arrived, letter, letter]],
   ['phantom', 'that was not sent', done],
   ['phantom', 'accepted and dead', [...arrived, accepted, letter]],
+  ['phantom', 'accepted just in time and dead', [...arrived, answeredAt(lockEndMs - 1), letter]],
   ['early', 'before its time', [sent(110), ...done]],
   ['early', 'before its commit', [sent(null), committing(110), ...done]],
   ['aborted read', 'without a commit', [sent(null), ...done]],
   ['aborted read', 'that was cancelled', [sent(100), cancelled(50), ...done]],
   ['two owners', 'that is locked', [...arrived, accepted, worked(210, 'accept', unconfirmed)]],
+  [
+    'two owners',
+    'accepted late, while another has it',
+    [...arrived, late, worked(lockEndMs, 'release', second)],
+  ],
+  [
+    'delivered again',
+    'accepted late',
+    [...arrived, late, worked(lockEndMs + 300, 'accept', unconfirmed)],
+  ],
   ['delivered again', 'accepted', [...arrived, accepted, worked(300, 'accept', unconfirmed)]],
   ['delivered again', 'whose count was lost', [...arrived, worked(100, 'release'), accepted]],
   [
