@@ -26,13 +26,7 @@ export function flipBit(dataDir: string, topic: string, random: SeededRandom): s
   const places = readdirSync(dataDir)
     .filter(isPartition)
     .sort()
-    .flatMap((dir) =>
-      readdirSync(join(dataDir, dir))
-        .filter((name) => name.endsWith('.log'))
-        .sort()
-        .map((name) => ({ file: join(dir, name), from: points.get(dir) ?? 0 })),
-    )
-    .map(({ file, from }) => ({ file, start: positionOf(join(dataDir, file), from) }))
+    .flatMap((dir) => segmentsFrom(dataDir, dir, points.get(dir) ?? 0))
     .filter(({ file, start }) => statSync(join(dataDir, file)).size > start)
   if (places.length === 0) return 'nothing to damage'
   const { file, start } = random.pick(places)
@@ -68,6 +62,22 @@ function recoveryPoints(dataDir: string): Map<string, number> {
       .map((line) => line.split(' '))
       .map(([topic, partition, offset]) => [`${topic}-${partition}`, Number(offset)]),
   )
+}
+
+/**
+ * The segments with records at or after the offset, and where these start. Reads one file at most:
+ * a long run has hundreds, and the clients in this process wait meanwhile.
+ */
+function segmentsFrom(dataDir: string, dir: string, offset: number) {
+  const segments = readdirSync(join(dataDir, dir))
+    .filter((name) => name.endsWith('.log'))
+    .sort()
+    .map((name) => ({ file: join(dir, name), baseOffset: Number.parseInt(name, 10) }))
+  const first = segments.findLastIndex(({ baseOffset }) => baseOffset <= offset)
+  return segments.slice(Math.max(first, 0)).map(({ file, baseOffset }) => ({
+    file,
+    start: baseOffset < offset ? positionOf(join(dataDir, file), offset) : 0,
+  }))
 }
 
 /** Position of the first batch at or after the offset; the size of the segment if there is none. */
