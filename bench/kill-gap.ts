@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Admin } from '../test/support/chaos/admin.ts'
 import { largestGapMs } from '../test/support/chaos/check-progress.ts'
 import { ClusterView } from '../test/support/chaos/cluster-view.ts'
-import { History } from '../test/support/chaos/history.ts'
+import { MemoryHistory } from '../test/support/chaos/history.ts'
 import { RawProducer } from '../test/support/chaos/raw-producer.ts'
 import { waitFor } from '../test/support/conformance/wait.ts'
 import type { Server } from './processes.ts'
@@ -27,7 +27,7 @@ export async function killGap(servers: readonly Server[], port: number): Promise
   }))
   const admin = new Admin(nodes)
   await createTopic(port, gapTopic, { partitions: partitions.length, replicas: servers.length })
-  const history = new History()
+  const history = new MemoryHistory()
   const view = new ClusterView(gapTopic, nodes)
   await view.refresh()
   const producer = new RawProducer(history, view, {
@@ -43,14 +43,7 @@ export async function killGap(servers: readonly Server[], port: number): Promise
   const { leader } = await admin.quorum()
   const fromMs = history.nowMs()
   await servers[leader - 1]?.kill()
-  const killMs = history.nowMs() - fromMs
-  const recovered = () =>
-    partitions.every((partition) =>
-      history.events.some(
-        (event) =>
-          event.type === 'acked' && event.partition === partition && event.atMs > fromMs + killMs,
-      ),
-    )
+  const recovered = history.watchProgress(partitions)
   await waitFor(recovered, { what: 'a new leader for all', timeoutMs: recoveryMsMax })
   await delay(afterRecoveryMs)
   const toMs = history.nowMs()

@@ -1,10 +1,14 @@
 // `npm run chaos -- --minutes M --seed S`: runs a real cluster under random faults while producers
 // and consumers record a history, then checks it. Exits with 0 only if no violation is found.
 
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { checkHistory } from '../test/support/chaos/checker.ts'
 import { type FaultName, faultNames, faults } from '../test/support/chaos/faults.ts'
+import { readHistory } from '../test/support/chaos/history-file.ts'
+import { reportLines } from '../test/support/chaos/report.ts'
 import { runChaos } from '../test/support/chaos/run-chaos.ts'
 import {
   isInSandbox,
@@ -24,10 +28,13 @@ Usage: npm run chaos -- [options]
   --faults NAME,... ${faultNames.join(', ')} (default: all that this system can do)
   --system NAME     samsa or kafka (default samsa)
   --dir DIR         where the history goes (default .cache/chaos/SEED)
+  --from DIR        check the history of an earlier run again, without a cluster
 
 As root it runs in namespaces of its own, where it can break networks and disks. The same seed and
 options give the same faults. Give each run a core: on an overloaded machine its clients time out,
 which is reported as "no progress".`
+
+const historyName = 'history.jsonl'
 
 const { values } = parseArgs({
   options: {
@@ -38,6 +45,7 @@ const { values } = parseArgs({
     faults: { type: 'string' },
     system: { type: 'string', default: 'samsa' },
     dir: { type: 'string' },
+    from: { type: 'string' },
     help: { type: 'boolean', default: false },
   },
 })
@@ -47,31 +55,39 @@ async function main(): Promise<number> {
     console.log(help)
     return 0
   }
+  if (values.from !== undefined) return (await passes(values.from)) ? 0 : 1
   const kind = values.system === 'kafka' ? 'kafka' : 'samsa'
   const seed = number('seed', values.seed)
   const dir = values.dir ?? fileURLToPath(new URL(`../.cache/chaos/${seed}`, import.meta.url))
   const chosen = chooseFaults(values.faults, kind)
   console.log(`seed ${seed}, faults: ${chosen.join(', ')}`)
-  const report = await runChaos({
+  mkdirSync(dir, { recursive: true })
+  await runChaos({
     kind,
     seed,
-    dir,
+    historyPath: join(dir, historyName),
     faults: chosen,
     durationMs: number('minutes', values.minutes) * 60_000,
     nodes: number('nodes', values.nodes),
     partitions: number('partitions', values.partitions),
     log: (line) => console.log(line),
   })
-  const { anomalies, acked, committed } = report
-  console.log(
-    `${report.faults} faults, ${acked} records acknowledged, ${committed} transactions committed, ` +
-      `${anomalies.length} anomalies, ` +
-      `at most ${report.slowestProgressMs} ms from a heal to progress; ` +
-      `history in ${join(dir, 'history.jsonl')}`,
-  )
-  if (anomalies.length > 0)
-    console.log(`again: npm run chaos -- ${process.argv.slice(2).join(' ')}`)
-  return anomalies.length === 0 ? 0 : 1
+  if (await passes(dir)) return 0
+  console.log(`again: npm run chaos -- ${process.argv.slice(2).join(' ')}`)
+  return 1
+}
+
+/** Checks the history in a folder and prints the result. */
+async function passes(dir: string): Promise<boolean> {
+  const path = join(dir, historyName)
+  console.log(`checking ${path}`)
+  const events = await readHistory(path)
+  const finished = events.findLast((event) => event.type === 'finished')
+  if (finished === undefined) throw new Error(`${path} is from a run that did not finish`)
+  const anomalies = checkHistory(events, finished.partitions)
+  writeFileSync(join(dir, 'anomalies.json'), JSON.stringify(anomalies, undefined, 2))
+  for (const line of reportLines(events, anomalies)) console.log(line)
+  return anomalies.length === 0
 }
 
 /** The requested faults; by default all that are possible here. */
@@ -98,7 +114,7 @@ function number(name: string, text: string): number {
 
 if (isInSandbox()) settleInSandbox()
 try {
-  const isOuter = !isSandboxSettled() && !values.help
+  const isOuter = !isSandboxSettled() && !values.help && values.from === undefined
   process.exitCode = isOuter
     ? await runInSandbox(process.execPath, process.argv.slice(1))
     : await main()

@@ -25,7 +25,7 @@ export async function readLeaders(
   const link = new LeaderLink(view, { answerMs: 5_000 })
   for (const partition of partitions) {
     const records: SeenRecord[] = []
-    const acknowledged = acknowledgedEnd(history, partition)
+    const acknowledged = history.acknowledgedEnd(partition)
     let deadlineMs = performance.now() + patienceMs
     let offset = 0
     let end = Number.POSITIVE_INFINITY
@@ -50,16 +50,6 @@ export async function readLeaders(
     history.add({ type: 'final', copy: 'the leader', partition, startOffset: 0, records })
   }
   await link.close()
-}
-
-function acknowledgedEnd(history: History, partition: number): number {
-  return history.events.reduce(
-    (end, event) =>
-      event.type === 'acked' && event.partition === partition
-        ? Math.max(end, event.offset + event.count)
-        : end,
-    0,
-  )
 }
 
 /** Reads the replicas from the files of stopped nodes. */

@@ -2,7 +2,7 @@
 // each partition for each fault, as a table.
 
 import { largestGapMs, quantile } from './check-progress.ts'
-import type { History } from './history.ts'
+import type { MemoryHistory } from './history.ts'
 
 export interface GapRow {
   readonly what: string
@@ -15,7 +15,7 @@ export interface GapRow {
  * to its end.
  */
 export async function measureGaps(
-  history: History,
+  history: MemoryHistory,
   partitions: readonly number[],
   action: () => Promise<string>,
 ): Promise<GapRow> {

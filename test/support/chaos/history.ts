@@ -1,9 +1,6 @@
 // Everything that clients observed during a run, in order: the only input of the checker. Events
-// are plain data, kept in memory and also written as JSON lines, so that a run can be checked again
-// later. Times are monotonic, in milliseconds since the start of the run.
+// are plain data. Times are monotonic, in milliseconds since the start of the run.
 
-import { createWriteStream, readFileSync, type WriteStream } from 'node:fs'
-import { finished } from 'node:stream/promises'
 import type { QueueHappening } from './queue-events.ts'
 
 /** A record that was read. Its value contains its producer and number. */
@@ -184,6 +181,8 @@ export type HistoryEvent = { readonly atMs: number } & (
       readonly startOffset: number
       readonly records: readonly SeenRecord[]
     }
+  /** A chaos run is complete: all replicas of these partitions were read. */
+  | { readonly type: 'finished'; readonly partitions: readonly number[] }
 )
 
 export type EventOf<T extends HistoryEvent['type']> = Extract<HistoryEvent, { type: T }>
@@ -203,25 +202,24 @@ export function parseValue(value: string): { producer: string; number: number } 
   return { producer: value.slice(0, colon), number: Number(value.slice(colon + 1)) }
 }
 
+/** Passes events to its listeners, and remembers only how far each partition is acknowledged. */
 export class History {
-  readonly events: HistoryEvent[] = []
   readonly #startMs = performance.now()
-  readonly #file: WriteStream | undefined
   readonly #listeners: ((event: HistoryEvent) => void)[] = []
-
-  constructor(path?: string) {
-    this.#file = path === undefined ? undefined : createWriteStream(path)
-  }
+  readonly #acks = new Map<number, { readonly times: number; readonly end: number }>()
 
   nowMs(): number {
     return performance.now() - this.#startMs
   }
 
   add(happening: Happening): void {
+    if (happening.type === 'acked') {
+      const { partition, offset, count } = happening
+      const { times, end } = this.#acksOf(partition)
+      this.#acks.set(partition, { times: times + 1, end: Math.max(end, offset + count) })
+    }
     const atMs = Math.round(this.nowMs() * 10) / 10
     const event = { atMs, ...happening } as HistoryEvent
-    this.events.push(event)
-    this.#file?.write(`${JSON.stringify(event)}\n`)
     for (const listener of this.#listeners) listener(event)
   }
 
@@ -229,17 +227,29 @@ export class History {
     this.#listeners.push(listener)
   }
 
-  async close(): Promise<void> {
-    if (this.#file === undefined) return
-    this.#file.end()
-    await finished(this.#file)
+  /** The offset after the last acknowledged record. */
+  acknowledgedEnd(partition: number): number {
+    return this.#acksOf(partition).end
+  }
+
+  /** Returns a check of whether each partition has acknowledged a batch since this call. */
+  watchProgress(partitions: readonly number[]): () => boolean {
+    const times = (partition: number) => this.#acksOf(partition).times
+    const before = partitions.map(times)
+    return () => partitions.every((partition, index) => times(partition) !== before[index])
+  }
+
+  #acksOf(partition: number) {
+    return this.#acks.get(partition) ?? { times: 0, end: 0 }
   }
 }
 
-/** Reads the events of a history file. */
-export function readHistory(path: string): HistoryEvent[] {
-  return readFileSync(path, 'utf8')
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as HistoryEvent)
+/** Keeps all events, for runs of a few minutes. Longer runs use history-file.ts. */
+export class MemoryHistory extends History {
+  readonly events: HistoryEvent[] = []
+
+  constructor() {
+    super()
+    this.onEvent((event) => this.events.push(event))
+  }
 }

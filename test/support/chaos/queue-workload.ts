@@ -13,7 +13,6 @@ import { fetchShareOffsets } from '@samsa/kafka-client/share-groups'
 import { ShareMember } from '@samsa/kafka-client/share-member'
 import { SeededRandom } from '../conformance/random.ts'
 import { waitFor } from '../conformance/wait.ts'
-import { eventsOf } from './check-progress.ts'
 import { lateMsMax } from './check-queues.ts'
 import { ClusterView } from './cluster-view.ts'
 import { readLeaders } from './final-copies.ts'
@@ -64,12 +63,13 @@ export class QueueWorkload {
   /** Resolves after the first dead letter, which shows that every part has worked once. */
   static async start(history: History, bed: TestBed, seed: number): Promise<QueueWorkload> {
     const workload = new QueueWorkload(history, bed)
+    let hasDeadLetter = false
+    history.onEvent((event) => {
+      if (event.type === 'jobRead' && event.isDeadLetter) hasDeadLetter = true
+    })
     await workload.#setUp()
     await workload.#start(new SeededRandom(seed))
-    await waitFor(() => eventsOf(history.events, 'jobRead').some((one) => one.isDeadLetter), {
-      what: 'a dead letter',
-      timeoutMs: lateMsMax,
-    })
+    await waitFor(() => hasDeadLetter, { what: 'a dead letter', timeoutMs: lateMsMax })
     return workload
   }
 

@@ -1,19 +1,19 @@
-// A chaos run: a cluster with clients, a random sequence of faults, and the check of the history.
+// A chaos run: a cluster with clients and a random sequence of faults, recorded in a history file.
 // The same seed causes the same faults; their effects depend on the machine.
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync } from 'node:fs'
+import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SeededRandom } from '../conformance/random.ts'
 import { pythonPath, type TargetKind } from '../conformance/target.ts'
-import { type Anomaly, anomalyLines } from './anomaly.ts'
-import { eventsOf, progressLimitMs } from './check-progress.ts'
-import { checkHistory } from './checker.ts'
+import { progressLimitMs } from './check-progress.ts'
 import { type FaultName, faults } from './faults.ts'
 import { readFiles, readLeaders } from './final-copies.ts'
 import { GroupWorkload } from './group-workload.ts'
-import { History } from './history.ts'
+import type { History } from './history.ts'
+import { FileHistory } from './history-file.ts'
 import { QueueWorkload, queueNodeConfigs } from './queue-workload.ts'
+import { clock } from './report.ts'
 import { TestBed } from './test-bed.ts'
 import { TransactionalWorkload } from './transactional-workload.ts'
 import { Workload } from './workload.ts'
@@ -25,19 +25,8 @@ export interface ChaosOptions {
   readonly nodes: number
   readonly faults: readonly FaultName[]
   readonly partitions: number
-  /** Folder for the history and the report. */
-  readonly dir: string
+  readonly historyPath: string
   readonly log: (line: string) => void
-}
-
-export interface ChaosReport {
-  readonly anomalies: readonly Anomaly[]
-  readonly acked: number
-  /** Number of transactions with an acknowledged commit. */
-  readonly committed: number
-  readonly faults: number
-  /** The longest time from the end of a fault until every partition has acknowledged again. */
-  readonly slowestProgressMs: number
 }
 
 const topic = 'chaos'
@@ -47,10 +36,9 @@ const inSyncPatienceMs = 60_000
 // from the last one.
 const quietMsMax = 4_000
 
-export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
-  const { dir, log, seed } = options
-  mkdirSync(dir, { recursive: true })
-  const history = new History(join(dir, 'history.jsonl'))
+export async function runChaos(options: ChaosOptions): Promise<void> {
+  const { log, seed } = options
+  const history = new FileHistory(options.historyPath)
   const bed = await TestBed.start({
     kind: options.kind,
     nodes: options.nodes,
@@ -79,24 +67,8 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     if (groups.length === 0) log('warning: no consumer groups take part: npm run setup:clients')
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)
     const run = { bed, history, workload, transactions, queues, groups }
-    const done = await doFaults(options, run)
+    await doFaults(options, run)
     await finish(options, run)
-    const anomalies = checkHistory(history.events, workload.partitions)
-    const acked = eventsOf(history.events, 'acked').reduce((sum, event) => sum + event.count, 0)
-    const ended = eventsOf(history.events, 'transactionEnded')
-    const committed = ended.filter(({ outcome }) => outcome === 'committed').length
-    const left = eventsOf(history.events, 'left')
-    const leftBehind = left.filter(({ isLeftBehind }) => isLeftBehind).length
-    log(`${left.length} group members came and went, ${leftBehind} of them did not close`)
-    const jobs = eventsOf(history.events, 'jobRead')
-    const letters = jobs.filter(({ isDeadLetter }) => isDeadLetter).length
-    log(`${jobs.length - letters} jobs reached their queue, ${letters} became dead letters`)
-    for (const { atMs, producer, reason } of eventsOf(history.events, 'newEpoch')) {
-      log(`${clock(atMs)} ${producer} took a new epoch: ${reason}`)
-    }
-    writeFileSync(join(dir, 'anomalies.json'), JSON.stringify(anomalies, undefined, 2))
-    for (const line of anomalyLines(anomalies)) log(`FOUND ${line}`)
-    return { anomalies, acked, committed, ...done }
   } finally {
     await bed.close().catch((error: unknown) => log(`closing: ${String(error)}`))
     await history.close()
@@ -122,14 +94,12 @@ interface Run {
   readonly groups: readonly GroupWorkload[]
 }
 
-async function doFaults(
-  options: ChaosOptions,
-  run: Run,
-): Promise<Pick<ChaosReport, 'faults' | 'slowestProgressMs'>> {
+async function doFaults(options: ChaosOptions, run: Run): Promise<void> {
   const { bed, history, workload } = run
   const random = new SeededRandom(options.seed)
   const endMs = performance.now() + options.durationMs
-  let count = 0
+  const stalls = monitorEventLoopDelay()
+  stalls.enable()
   let slowestProgressMs = 0
   while (performance.now() < endMs) {
     const fault = random.pick(options.faults)
@@ -141,7 +111,6 @@ async function doFaults(
     if (fault === 'bit-flip' || fault === 'kill-all') await inSync(bed)
     const active = await faults[fault].begin({ bed, random, topic })
     const { detail } = active
-    count++
     history.add({ type: 'fault', fault, phase: 'begins', detail })
     await delay(lastsMs)
     await active.heal()
@@ -156,12 +125,11 @@ async function doFaults(
     )
     if (!goesOn) await workload.progresses(inSyncPatienceMs)
   }
-  return { faults: count, slowestProgressMs }
-}
-
-function clock(ms: number): string {
-  const seconds = Math.floor(ms / 1_000)
-  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
+  stalls.disable()
+  options.log(
+    `at most ${slowestProgressMs} ms from a heal to progress; ` +
+      `the clients themselves stalled for at most ${Math.round(stalls.max / 1e6)} ms`,
+  )
 }
 
 function inSync(bed: TestBed) {
@@ -190,4 +158,5 @@ async function finish(options: ChaosOptions, run: Run): Promise<void> {
   await bed.cluster.stop()
   const replicas = new Map(partitions.map((one) => [one.partition, one.replicas]))
   readFiles(history, bed.cluster.nodes, topic, replicas)
+  history.add({ type: 'finished', partitions: workload.partitions })
 }

@@ -2,7 +2,6 @@
 // abandon transactions, and readers of committed records.
 
 import { waitFor } from '../conformance/wait.ts'
-import { eventsOf } from './check-progress.ts'
 import { ClusterView } from './cluster-view.ts'
 import { CommittedPoller } from './committed-poller.ts'
 import { HangingError, readAllCommitted } from './committed-reader.ts'
@@ -69,9 +68,11 @@ export class TransactionalWorkload {
 
   /** The first transactions wait until the coordinators' topics exist. */
   async #isAtWork(producers: number): Promise<void> {
-    const ended = () =>
-      new Set(eventsOf(this.#history.events, 'transactionEnded').map(({ producer }) => producer))
-    await waitFor(() => ended().size === producers, {
+    const ended = new Set<string>()
+    this.#history.onEvent((event) => {
+      if (event.type === 'transactionEnded') ended.add(event.producer)
+    })
+    await waitFor(() => ended.size === producers, {
       what: 'each producer to end a transaction',
       timeoutMs: startTimeoutMs,
     })

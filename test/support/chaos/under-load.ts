@@ -5,7 +5,7 @@ import { type Anomaly, anomalyLines } from './anomaly.ts'
 import { eventsOf } from './check-progress.ts'
 import { checkHistory } from './checker.ts'
 import { readFiles, readLeaders } from './final-copies.ts'
-import { History } from './history.ts'
+import { MemoryHistory } from './history.ts'
 import { TestBed, type TestBedOptions } from './test-bed.ts'
 import { Workload, type WorkloadOptions } from './workload.ts'
 
@@ -13,13 +13,13 @@ const inSyncPatienceMs = 90_000
 
 export class UnderLoad {
   readonly bed: TestBed
-  readonly history: History
+  readonly history: MemoryHistory
   readonly workload: Workload
   readonly topic: string
 
   private constructor(
     topic: string,
-    parts: { bed: TestBed; history: History; workload: Workload },
+    parts: { bed: TestBed; history: MemoryHistory; workload: Workload },
   ) {
     this.topic = topic
     this.bed = parts.bed
@@ -40,7 +40,7 @@ export class UnderLoad {
     let load: UnderLoad | undefined
     try {
       await options.before?.(bed)
-      const history = new History()
+      const history = new MemoryHistory()
       const topic = 'loaded'
       const workload = await Workload.start(history, bed, {
         topic,

@@ -83,15 +83,7 @@ export class Workload {
 
   /** Waits until every partition has acknowledged another batch; false after the timeout. */
   async progresses(timeoutMs: number): Promise<boolean> {
-    const from = this.#history.events.length
-    const isDone = () => {
-      const acked = new Set<number>()
-      for (let index = from; index < this.#history.events.length; index++) {
-        const event = this.#history.events[index]
-        if (event?.type === 'acked') acked.add(event.partition)
-      }
-      return acked.size === this.partitions.length
-    }
+    const isDone = this.#history.watchProgress(this.partitions)
     return waitFor(isDone, { what: 'progress', timeoutMs }).catch(() => false)
   }
 

@@ -7,7 +7,7 @@ import { eventsOf, largestGapMs, quantile } from '../chaos/check-progress.ts'
 import { checkReads } from '../chaos/check-reads.ts'
 import { ClusterView } from '../chaos/cluster-view.ts'
 import { readLeaders } from '../chaos/final-copies.ts'
-import { History } from '../chaos/history.ts'
+import { MemoryHistory } from '../chaos/history.ts'
 import { RawPoller } from '../chaos/raw-poller.ts'
 import { RawProducer } from '../chaos/raw-producer.ts'
 import { waitFor } from '../conformance/wait.ts'
@@ -19,7 +19,7 @@ let count = 0
 export class KubeLoad {
   /** Each load has its own topic, so that its records do not mix with others. */
   readonly topic = `loaded-${++count}`
-  readonly history = new History()
+  readonly history = new MemoryHistory()
   readonly view: ClusterView
   readonly #partitions = Array.from({ length: partitionCount }, (_, index) => index)
   readonly #producer: RawProducer
@@ -60,14 +60,7 @@ export class KubeLoad {
 
   /** Waits until every partition has acknowledged once more. */
   async goesOn(timeoutMs = 30_000): Promise<void> {
-    const from = this.history.events.length
-    const isDone = () => {
-      const acked = new Set<number>()
-      for (const event of this.history.events.slice(from)) {
-        if (event.type === 'acked') acked.add(event.partition)
-      }
-      return acked.size === partitionCount
-    }
+    const isDone = this.history.watchProgress(this.#partitions)
     await waitFor(isDone, { what: 'an acknowledgement of every partition', timeoutMs })
   }
 
