@@ -2,7 +2,7 @@
 // Clients have short names, from which their member ids follow, so that a trace is easy to read.
 // Writes complete at once unless the test holds them.
 
-import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { Effect } from '../../broker/coordinator/group/effect.ts'
 import type {
@@ -21,13 +21,13 @@ import type {
   OffsetFetchGroup,
 } from '../../broker/coordinator/group/messages.ts'
 import { countOffsetsBytes } from '../../broker/coordinator/group/offsets/count-memory.ts'
-import { readGroupRecord } from '../../broker/coordinator/group/read-record.ts'
 import type { StateFailures, StateJob } from '../../broker/coordinator/group/share/state-job.ts'
 import { noTopics, type TopicsView } from '../../broker/coordinator/group/topics-view.ts'
 import type { KeyValueRecord } from '../../broker/coordinator/partition-writer.ts'
 import { MemoryBudget } from '../../broker/memory-budget.ts'
 import { subscription } from './consumer-protocol.ts'
 import { defaultGroupConfig } from './group-config.ts'
+import { fetchedWords, type ResponseFields, recordWords, responseWords } from './group-words.ts'
 
 export interface JoinOptions extends Partial<JoinGroupRequest> {
   readonly version?: number
@@ -439,80 +439,13 @@ export class GroupDriver {
     if (this.responses.get(token) === 'the connection closed') return
     if (this.responses.has(token)) throw new Error(`a second answer to ${who}`)
     this.responses.set(token, response)
-    this.#trace.push(`${who}: ${this.#words(who, response as Words)}`)
-  }
-
-  #words(who: string, response: Words): string {
-    const [client = '', type] = who.split(' ')
+    const [client = '', type = ''] = who.split(' ')
     if (type === 'joinGroup') {
-      if (response.memberId !== undefined && response.memberId !== '') {
-        this.#memberIds.set(client, response.memberId)
-      }
-      return joinWords(response)
+      const { memberId = '' } = response as ResponseFields
+      if (memberId !== '') this.#memberIds.set(client, memberId)
     }
-    if (type === 'commitOffsets') return commitWords(response)
-    if (type === 'fetchOffsets') return fetchedWords(response as FetchedOffsets).join(' ')
-    if (type === 'leaveGroup') return (response.members ?? []).map(codeWord).join(' ')
-    const details =
-      type === 'syncGroup' && response.errorCode === 0 ? ` ${String(response.assignment)}` : ''
-    return `${codeWord(response)}${details}`
+    this.#trace.push(`${who}: ${responseWords(type, response as ResponseFields)}`)
   }
-}
-
-interface Words {
-  readonly errorCode?: number
-  readonly memberId?: string
-  readonly generationId?: number
-  readonly leader?: string
-  readonly protocolName?: string | null
-  readonly skipAssignment?: boolean
-  readonly members?: readonly Words[]
-  readonly assignment?: Buffer
-  readonly topics?: readonly { readonly partitions: readonly Words[] }[]
-}
-
-function codeWord({ errorCode = 0 }: Words): string {
-  return errorByCode(errorCode)?.name ?? String(errorCode)
-}
-
-function joinWords(response: Words): string {
-  if (response.errorCode !== 0) return codeWord(response)
-  const members = response.members?.map(({ memberId }) => memberId).join(',') ?? ''
-  const leads = members === '' ? `follows ${response.leader}` : `leads ${members}`
-  const skips = response.skipAssignment === true ? ' skips assignment' : ''
-  return `generation ${response.generationId} ${response.protocolName} ${leads}${skips}`
-}
-
-function commitWords({ topics = [] }: Words): string {
-  return topics.flatMap(({ partitions }) => partitions.map(codeWord)).join(' ')
-}
-
-function fetchedWords(response: FetchedOffsets): string[] {
-  return response.topics.flatMap(({ name, partitions }) =>
-    partitions.map(({ partitionIndex, committedOffset }) => {
-      return `${name}-${partitionIndex}=${committedOffset}`
-    }),
-  )
-}
-
-/** A record as text: 'write group g 1 a-1:a!', 'remove offset g t-0'. */
-export function recordWords(record: KeyValueRecord): string {
-  const decoded = readGroupRecord(record)
-  if (decoded.type === 'offset') {
-    const { topic, partition } = decoded.key
-    const name = `offset ${decoded.groupId} ${topic}-${partition}`
-    return decoded.value === null ? `remove ${name}` : `write ${name}=${decoded.value.offset}`
-  }
-  if (decoded.type === 'other') return 'write other'
-  if (decoded.type === 'change') {
-    const { type, groupId, value } = decoded.record
-    return `${value === null ? 'remove' : 'write'} ${type} ${groupId}`
-  }
-  if (decoded.metadata === null) return `remove group ${decoded.groupId}`
-  const members = decoded.metadata.members.map(({ memberId, assignment }) => {
-    return `${memberId}:${assignment.toString()}`
-  })
-  return ['write group', decoded.groupId, decoded.metadata.generation, ...members].join(' ')
 }
 
 function nameAndIndex(topicPartition: string): { name: string; partitionIndexes: number[] } {
