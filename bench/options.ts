@@ -143,7 +143,8 @@ export function isBaseline(name: SystemName): boolean {
   return name.startsWith('baseline')
 }
 
-function builtMain(checkout: string | undefined): string {
+/** The main file of another checkout's build. */
+export function builtMain(checkout: string | undefined): string {
   if (checkout === undefined) throw new Error('the baseline systems need --baseline DIR')
   const main = resolve(checkout, 'dist/cli/main.js')
   if (!existsSync(main)) throw new Error(`${main} is missing: run npm run build in ${checkout}`)

@@ -11,10 +11,11 @@ import { Connection } from '@samsa/kafka-client/connection'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { certificatePath } from '../test/support/tls/certificates.ts'
 import { firstAnswer } from './first-answer.ts'
+import { builtMain } from './options.ts'
 import { warmPageCache } from './page-cache.ts'
 import { cpuSince, cpuTime } from './process-stats.ts'
-import { startServer } from './processes.ts'
-import { node, nodeFlags, samsaMain } from './systems.ts'
+import { type Server, startServer } from './processes.ts'
+import { nodeFlags, node as nodeProgram, samsaMain } from './systems.ts'
 
 const ratioMax = 1.6
 const help = `What TLS costs a node, as a ratio to plaintext. Exits with 1 above ${ratioMax}.
@@ -23,6 +24,8 @@ Usage: npm run bench:tls -- [options]
 
   --gigabytes N       produced in each run (default 2)
   --rounds N          measured runs of each listener, in turn; the best counts (default 5)
+  --baseline DIR      another checkout of Samsa, built, that is measured in the same run.
+                      Then also exits with 1 above that one's ratio
   --port P            first of the ports used (default 12000)
   --data-dir DIR      where the node keeps its data (default bench/data)
   --node-flags="..."  more flags of Node for Samsa`
@@ -31,13 +34,13 @@ const { values: options } = parseArgs({
   options: {
     gigabytes: { type: 'string', default: '2' },
     rounds: { type: 'string', default: '5' },
+    baseline: { type: 'string' },
     port: { type: 'string', default: '12000' },
     'data-dir': { type: 'string', default: 'bench/data' },
     'node-flags': { type: 'string', default: '' },
     help: { type: 'boolean', default: false },
   },
 })
-const port = Number(options.port)
 const dir = join(options['data-dir'], 'tls')
 
 // The defaults of Kafka's producer: batches of 16 KiB, five requests in flight.
@@ -50,40 +53,90 @@ const timeoutMs = 60_000
 const names = ['plain', 'tls'] as const
 type Name = (typeof names)[number]
 
+/** Distance between the first ports of two nodes. */
+const portStep = 10
+
+interface RunningNode {
+  readonly title: string
+  readonly port: number
+  readonly server: Server
+  /** The lowest CPU seconds per gigabyte so far. */
+  readonly best: Record<Name, number>
+}
+
+interface Listener {
+  readonly node: RunningNode
+  readonly name: Name
+  readonly connection: Connection
+}
+
 async function main(): Promise<void> {
+  const baselineMain = options.baseline === undefined ? null : builtMain(options.baseline)
+  const port = Number(options.port)
   rmSync(dir, { recursive: true, force: true })
-  mkdirSync(dir, { recursive: true })
-  const config = join(dir, 'server.properties')
-  writeFileSync(config, configLines().join('\n'))
-  const flags = options['node-flags'].split(' ').filter((flag) => flag !== '')
-  const args = [...nodeFlags, ...flags, samsaMain(), 'node', '--config', config]
-  const server = startServer(node, args, join(dir, 'samsa.log'))
+  const samsa = start('samsa', samsaMain(), port)
+  const baseline = baselineMain === null ? null : start('baseline', baselineMain, port + portStep)
+  const nodes = baseline === null ? [samsa] : [samsa, baseline]
   try {
-    await firstAnswer(port, server.assertRuns)
-    const connections = { plain: await open('plain'), tls: await open('tls') }
-    await createTopics(connections.plain)
-    const best = { plain: Number.POSITIVE_INFINITY, tls: Number.POSITIVE_INFINITY }
-    for (let round = 0; round <= Number(options.rounds); round++) {
-      // Neither listener is always first.
-      for (const name of round % 2 === 0 ? names : names.toReversed()) {
-        await warmPageCache(dir, 2e9 * Number(options.gigabytes))
-        const used = await measure(name, connections[name], server.pid)
-        // The first round warms both up.
-        if (round > 0) best[name] = Math.min(best[name], used)
-      }
-    }
-    for (const name of names) connections[name].close()
-    const ratio = best.tls / best.plain
-    const [plain, tls] = names.map((name) => best[name].toFixed(2))
-    console.log(`best: ${plain} plain, ${tls} TLS, CPU-s/GB: ${ratio.toFixed(2)} times`)
-    if (!(ratio <= ratioMax)) process.exitCode = 1
+    const listeners: Listener[] = []
+    for (const each of nodes) listeners.push(...(await connect(each)))
+    await measureInTurn(listeners)
+    for (const { connection } of listeners) connection.close()
+    report(samsa, baseline)
   } finally {
-    await server.stop()
+    for (const { server } of nodes) await server.stop()
     rmSync(dir, { recursive: true, force: true })
   }
 }
 
-async function open(name: Name): Promise<Connection> {
+function start(title: string, mainFile: string, port: number): RunningNode {
+  const nodeDir = join(dir, title)
+  mkdirSync(nodeDir, { recursive: true })
+  const config = join(nodeDir, 'server.properties')
+  writeFileSync(config, configLines(nodeDir, port).join('\n'))
+  const flags = options['node-flags'].split(' ').filter((flag) => flag !== '')
+  const args = [...nodeFlags, ...flags, mainFile, 'node', '--config', config]
+  const server = startServer(nodeProgram, args, join(nodeDir, 'samsa.log'))
+  const best = { plain: Number.POSITIVE_INFINITY, tls: Number.POSITIVE_INFINITY }
+  return { title, port, server, best }
+}
+
+async function connect(node: RunningNode): Promise<Listener[]> {
+  await firstAnswer(node.port, node.server.assertRuns)
+  const connections = { plain: await open('plain', node.port), tls: await open('tls', node.port) }
+  await createTopics(connections.plain)
+  return names.map((name) => ({ node, name, connection: connections[name] }))
+}
+
+async function measureInTurn(listeners: readonly Listener[]): Promise<void> {
+  for (let round = 0; round <= Number(options.rounds); round++) {
+    // No listener is always first.
+    for (const listener of round % 2 === 0 ? listeners : listeners.toReversed()) {
+      await warmPageCache(dir, 2e9 * Number(options.gigabytes))
+      const used = await measure(listener)
+      const { node, name } = listener
+      // The first round warms all up.
+      if (round > 0) node.best[name] = Math.min(node.best[name], used)
+    }
+  }
+}
+
+function report(samsa: RunningNode, baseline: RunningNode | null): void {
+  const ratioOf = ({ best }: RunningNode) => best.tls / best.plain
+  const print = (label: string, node: RunningNode) => {
+    const [plain, tls] = names.map((name) => node.best[name].toFixed(2))
+    console.log(`${label}: ${plain} plain, ${tls} TLS, CPU-s/GB: ${ratioOf(node).toFixed(2)} times`)
+  }
+  print('best', samsa)
+  if (!(ratioOf(samsa) <= ratioMax)) process.exitCode = 1
+  if (baseline === null) return
+  print("baseline's best", baseline)
+  const [plain, tls] = names.map((name) => (samsa.best[name] / baseline.best[name]).toFixed(2))
+  console.log(`ratio to the baseline: ${plain} plain, ${tls} TLS`)
+  if (!(ratioOf(samsa) <= ratioOf(baseline))) process.exitCode = 1
+}
+
+async function open(name: Name, port: number): Promise<Connection> {
   const tls = name === 'tls' ? { ca: readFileSync(certificatePath('ca')) } : null
   const address = { host: 'localhost', port: name === 'tls' ? port + 1 : port }
   return await Connection.open(address, { security: { tls, logIn: null } })
@@ -103,7 +156,8 @@ async function createTopics(connection: Connection): Promise<void> {
 }
 
 /** CPU seconds of the node for each gigabyte. */
-async function measure(name: Name, connection: Connection, pid: number): Promise<number> {
+async function measure({ node, name, connection }: Listener): Promise<number> {
+  const { pid } = node.server
   const records = Array.from({ length: recordsPerBatch }, () => ({
     key: null,
     value: Buffer.alloc(recordBytes, 'samsa '),
@@ -137,18 +191,19 @@ async function measure(name: Name, connection: Connection, pid: number): Promise
   const [user, system] = [userSeconds / gigabytes, systemSeconds / gigabytes]
   const rate = (gigabytes * 1e6) / (performance.now() - startedMs)
   console.log(
-    `${name.padEnd(5)} ${user.toFixed(2)} user + ${system.toFixed(2)} system CPU-s/GB, ` +
+    `${node.title.padEnd(8)} ${name.padEnd(5)} ` +
+      `${user.toFixed(2)} user + ${system.toFixed(2)} system CPU-s/GB, ` +
       `${rate.toFixed(0)} MB/s, load ${loadavg()[0]?.toFixed(1)}`,
   )
   return user + system
 }
 
-function configLines(): string[] {
+function configLines(nodeDir: string, port: number): string[] {
   return [
     'node.id=1',
     'process.roles=broker,controller',
     `listeners=PLAINTEXT://127.0.0.1:${port},SSL://127.0.0.1:${port + 1}`,
-    `log.dirs=${join(dir, 'logs')}`,
+    `log.dirs=${join(nodeDir, 'logs')}`,
     'log.retention.bytes=200000000',
     'ssl.keystore.type=PEM',
     `ssl.keystore.location=${certificatePath('server')}`,
