@@ -7,7 +7,7 @@ import type { Consumer, Producer } from 'kafkajs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
-import { createTopic, kafkaJs } from '../../support/conformance/kafkajs-client.ts'
+import { createTopic, endOffsets, kafkaJs } from '../../support/conformance/kafkajs-client.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 
@@ -45,8 +45,11 @@ conformanceSuite('half messages', [], () => {
   const orders = new Orders()
   const delivered: string[] = []
   const asked = new Set<string>()
+  /** Errors after which kafkajs has not restarted a consumer. */
+  const crashes: Error[] = []
   let cluster: Cluster
   let producer: Producer
+  let lastSend: Promise<unknown> = Promise.resolve()
   let consumers: Consumer[] = []
 
   beforeAll(async () => {
@@ -81,6 +84,9 @@ conformanceSuite('half messages', [], () => {
 
   async function read(topic: string, take: (id: string) => unknown): Promise<Consumer> {
     const consumer = kafkaJs(cluster.bootstrap).consumer({ groupId: `reader-of-${topic}` })
+    consumer.on('consumer.crash', ({ payload }) => {
+      if (!payload.restart) crashes.push(payload.error)
+    })
     await consumer.connect()
     await consumer.subscribe({ topics: [topic], fromBeginning: true })
     await consumer.run({
@@ -89,18 +95,29 @@ conformanceSuite('half messages', [], () => {
     return consumer
   }
 
+  /** Waits for something that needs the consumers. */
+  function whileReading(what: string, probe: () => boolean | Promise<boolean>) {
+    const checked = () => {
+      if (crashes[0] !== undefined) throw crashes[0]
+      return probe()
+    }
+    return waitFor(checked, { what, ...patience })
+  }
+
   /**
    * The key routes the decision to the message's partition. A record that is resent after a lost
-   * response counts once.
+   * response counts once. One at a time: after a lost response kafkajs gives the same sequence
+   * number to the next waiting record, which Samsa and Kafka then acknowledge as a duplicate.
    */
-  async function send(id: string, headers: Record<string, string>): Promise<void> {
+  function send(id: string, headers: Record<string, string>): Promise<unknown> {
     const messages = [{ key: id, value: id, headers }]
     const isSent = () =>
       producer.send({ topic: 'orders.half', messages }).then(
         () => true,
         () => false,
       )
-    await waitFor(isSent, { what: `an answer about ${id}`, ...patience })
+    lastSend = lastSend.then(() => waitFor(isSent, { what: `an answer about ${id}`, ...patience }))
+    return lastSend
   }
 
   function decide(id: string, isPaid: boolean) {
@@ -120,7 +137,7 @@ conformanceSuite('half messages', [], () => {
     for (let round = 0; round < rounds; round++) {
       const numbers = Array.from({ length: ordersPerRound }, (_, at) => round * ordersPerRound + at)
       const ordering = Promise.all(numbers.map(order))
-      await waitFor(() => delivered.length > round * 20, { what: 'first messages', ...patience })
+      await whileReading('first messages', () => delivered.length > round * 20)
       await cluster.kill9()
       await cluster.restart()
       await ordering
@@ -130,16 +147,19 @@ conformanceSuite('half messages', [], () => {
       const { stdout } = await runSamsa(['topic', 'held', 'orders.half', '--json'], { env })
       return stdout !== '' && JSON.parse(stdout).count === 0
     }
-    await waitFor(isDecided, { what: 'all decisions', ...patience })
-    await waitFor(() => delivered.length >= orders.paid.length, { what: 'messages', ...patience })
+    await whileReading('all decisions', isDecided)
+    // The topic comes first, so that a lost record is not mistaken for a consumer that is stuck.
+    const written = async () => {
+      const ends = await endOffsets(cluster.bootstrap, 'orders')
+      return [...ends.values()].reduce((sum, end) => sum + end, 0)
+    }
+    const polling = { timeout: patience.timeoutMs, interval: patience.everyMs }
+    await expect.poll(written, polling).toBe(orders.paid.length)
     // The consumer may reread records it had not yet committed.
-    expect([...new Set(delivered)].toSorted()).toEqual(orders.paid)
+    const seen = () => [...new Set(delivered)].toSorted()
+    await whileReading('the consumer', () => seen().length >= orders.paid.length)
+    expect(seen()).toEqual(orders.paid)
     expect(asked.size).toBeGreaterThanOrEqual((rounds * ordersPerRound) / 3)
-    const admin = kafkaJs(cluster.bootstrap).admin()
-    await admin.connect()
-    const ends = await admin.fetchTopicOffsets('orders')
-    await admin.disconnect()
-    const written = ends.reduce((sum, { high }) => sum + Number(high), 0)
-    expect(written).toBe(orders.paid.length)
+    expect(await written()).toBe(orders.paid.length)
   })
 })
