@@ -65,6 +65,10 @@ ${[...missingRows, ...outsideRows].join('\n')}
   384 or 512 bits, and EdDSA. \`samsa.sasl.oauthbearer.allowed.urls\` must contain the URL of the
   keys, as Kafka's JVM property \`org.apache.kafka.sasl.oauthbearer.allowed.urls\`. Plain
   \`http:\` is only accepted for this machine.
+- **KafkaJS** (2.2.4) with \`idempotent: true\` can lose an acknowledged record, with Kafka as with
+  Samsa. After a lost response it gives the same sequence number to the next waiting \`send()\`,
+  which the broker takes for a duplicate. Await each \`send()\` of a producer before the next, and
+  repeat one that fails before sending others.
 `
 }
 
