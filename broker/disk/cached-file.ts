@@ -1,6 +1,6 @@
 // Synchronous access to the part of a file that is in the page cache, by proto/native. Nothing here
-// waits for the file's data. But a read may start the kernel's read-ahead, which in rare cases
-// waits for the file system.
+// waits for the file's data. Reads that would start the kernel's read-ahead are refused, as far as
+// that can be foreseen, because it may wait for the file system.
 
 import { native } from '@samsa/proto/record/native'
 import type { CachedFile } from './disk.ts'

@@ -37,7 +37,7 @@ export interface DiskFile {
 
 /** Synchronous access to what the page cache has of a file. No method waits for data or throws. */
 export interface CachedFile {
-  /** Like `DiskFile.read`, but stops at the first byte that is not in the cache. */
+  /** Like `DiskFile.read`, but may read less: nothing shortly before bytes that the cache lacks. */
   read(buffer: Buffer, start: number, length: number, position: number): number
   /** For `native.sendSpans`. Must not be used after the file is closed. */
   readonly descriptor: number

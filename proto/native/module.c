@@ -7,6 +7,7 @@
 #include "crc32c.h"
 #include "folder.h"
 #include "node-api.h"
+#include "page-cache.h"
 #include "records.h"
 #include "socket.h"
 #include "unpack.h"
@@ -152,10 +153,10 @@ static napi_value call_omit_access_time(napi_env env, napi_callback_info info) {
 static napi_value call_read_cached(napi_env env, napi_callback_info info) {
   size_t count = 5, size = 0;
   napi_value given[5], result = NULL;
-  void *bytes = NULL;
+  void *bytes = NULL, *windows = NULL;
   uint32_t descriptor = 0, start = 0, length = 0;
   int64_t position = 0;
-  napi_get_cb_info(env, info, &count, given, NULL, NULL);
+  napi_get_cb_info(env, info, &count, given, NULL, &windows);
   const bool is_sound = napi_get_value_uint32(env, given[0], &descriptor) == 0 &&
                         napi_get_buffer_info(env, given[1], &bytes, &size) == 0 &&
                         napi_get_value_uint32(env, given[2], &start) == 0 &&
@@ -163,8 +164,9 @@ static napi_value call_read_cached(napi_env env, napi_callback_info info) {
                         napi_get_value_int64(env, given[4], &position) == 0 &&
                         (uint64_t)start + length <= size && position >= 0;
   ssize_t read = 0;
-  if (is_sound) {
-    const struct iovec into = {(uint8_t *)bytes + start, length};
+  const size_t readable = is_sound ? readable_bytes(windows, (int)descriptor, position, length) : 0;
+  if (readable > 0) {
+    const struct iovec into = {(uint8_t *)bytes + start, readable};
     read = preadv2((int)descriptor, &into, 1, position, RWF_NOWAIT);
   }
   napi_create_uint32(env, read < 0 ? 0 : (uint32_t)read, &result);
@@ -220,7 +222,7 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
   if (cipher != NULL) add_function(env, exports, "aesGcm", call_aes_gcm, cipher);
 #ifdef RWF_NOWAIT
   add_function(env, exports, "omitAccessTime", call_omit_access_time, NULL);
-  add_function(env, exports, "readCached", call_read_cached, NULL);
+  if (sender != NULL) add_function(env, exports, "readCached", call_read_cached, windows_of(sender));
 #endif
 #ifdef __GLIBC__
   add_function(env, exports, "trimMemory", call_trim_memory, NULL);

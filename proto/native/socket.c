@@ -103,13 +103,17 @@ napi_value call_send_spans(napi_env env, napi_callback_info info) {
   return result;
 }
 
+struct windows *windows_of(void *sender) {
+  return &((struct sender *)sender)->windows;
+}
+
 napi_value call_forget_file(napi_env env, napi_callback_info info) {
   size_t count = 1;
   napi_value given;
   void *own = NULL;
   uint32_t file = 0;
   napi_get_cb_info(env, info, &count, &given, NULL, &own);
-  if (napi_get_value_uint32(env, given, &file) == 0) forget_file(&((struct sender *)own)->windows, (int)file);
+  if (napi_get_value_uint32(env, given, &file) == 0) forget_file(windows_of(own), (int)file);
   return NULL;
 }
 

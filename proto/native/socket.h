@@ -6,6 +6,9 @@
 /** The data of the functions below; freed when the thread ends. NULL on failure. */
 void *new_sender(napi_env env);
 
+/** The file mappings of a sender, which `call_forget_file` releases. */
+struct windows *windows_of(void *sender);
+
 // acceptWaiting(listener): see native.ts.
 napi_value call_accept_waiting(napi_env env, napi_callback_info info);
 

@@ -22,7 +22,10 @@ interface Native {
   readonly heldMs?: () => number
   /** Sets O_NOATIME; false if that is refused, as it is for files of other users. */
   readonly omitAccessTime?: (descriptor: number) => boolean
-  /** Reads only what is in the page cache. Returns the bytes read; 0 also on any error. */
+  /**
+   * Reads at most 1 MiB from the page cache. Returns the bytes read: 0 if the cache lacks some of
+   * them or of those that follow (see `readable_bytes` in page-cache.h), and on any error.
+   */
   readonly readCached?: (
     descriptor: number,
     buffer: Buffer,
@@ -50,7 +53,7 @@ interface Native {
    * last bytes may wait to share a packet with the next (MSG_MORE).
    */
   readonly sendSpans?: (socket: number, spans: Spans, hasMore: boolean) => number
-  /** `sendSpans` keeps files mapped: this must be called before such a file is closed. */
+  /** `sendSpans` and `readCached` keep files mapped: call this before such a file is closed. */
   readonly forgetFile?: (descriptor: number) => void
   /**
    * Calls back once, from the event loop, when the socket has room or has failed; never if it is

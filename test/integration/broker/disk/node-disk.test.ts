@@ -2,17 +2,24 @@
 
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
 import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setImmediate as nextIteration } from 'node:timers/promises'
 import { readFileIfExists, replaceFile } from '@samsa/broker/disk/atomic-file'
 import { isDiskFull, isNotFound, isSystemError } from '@samsa/broker/disk/disk-errors'
 import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import { native } from '@samsa/proto/record/native'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { sendsFromFiles } from '../../../support/disk/file-ranges.ts'
 
 let folder = ''
 const at = (name: string) => join(folder, name)
+
+const threadIo = '/proc/thread-self/io'
+/** Bytes that this thread has requested from storage devices. */
+const requestedBytes = () => Number(/^read_bytes: (\d+)/m.exec(readFileSync(threadIo, 'utf8'))?.[1])
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'samsa-disk-'))
@@ -108,6 +115,42 @@ describe('a file', () => {
     expect(await file.read(buffer, 7, content.length - 7, 7)).toBe(content.length - 7)
     expect(buffer.subarray(7).equals(content.subarray(7))).toBe(true)
     await file.close()
+  })
+
+  // The kernel reads ahead in the calling thread, which may then wait for the file system.
+  it.runIf(existsSync(threadIo)).each([16, 256])(
+    'that is not cached is read in pieces of %i KiB without read-ahead on the event loop',
+    async (kibibytes) => {
+      const content = randomBytes(32 * 1024 * 1024)
+      const file = await nodeDisk.open(at('f'), 'create')
+      await file.write([content], 0)
+      await file.sync()
+      execFileSync('dd', [`if=${at('f')}`, 'iflag=nocache', 'count=0', 'status=none'])
+      const [buffer, length] = [Buffer.alloc(content.length), kibibytes * 1024]
+      let requested = 0
+      for (let position = 0; position < content.length; position += length) {
+        // Without the limit on reads per iteration, as for a consumer's batch headers.
+        const before = requestedBytes()
+        file.cached?.read(buffer, position, length, position)
+        requested += requestedBytes() - before
+        await file.read(buffer, position, length, position)
+        await nextIteration()
+      }
+      await file.close()
+      expect(buffer.equals(content)).toBe(true)
+      // Not 0: pages of Node's executable count, too.
+      expect(requested).toBeLessThan(content.length / 8)
+    },
+  )
+
+  it('is read from the page cache at its start, middle and end if that has all of it', async () => {
+    const content = randomBytes(10 * 1024 * 1024)
+    const file = await nodeDisk.open(at('f'), 'create')
+    await file.write([content], 0)
+    const positions = [0, content.length / 2, content.length - 5_000, content.length - 100]
+    const counts = positions.map((at) => file.cached?.read(Buffer.alloc(100), 0, 100, at) ?? 0)
+    await file.close()
+    expect(counts).toEqual(Array(4).fill((await sendsFromFiles(folder)) ? 100 : 0))
   })
 
   it('reports the error of a read', async () => {
