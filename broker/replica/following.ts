@@ -203,15 +203,16 @@ export class Following implements LinkSubscriber {
 
   #cut({ type, follow, offset }: FollowerEffect & { type: 'truncate' | 'restart' }): void {
     const { log, context, leaderEpoch } = this.#options
-    const { logEndOffset, highWatermark } = log
+    const { logStartOffset, logEndOffset, highWatermark } = log
     const { topic, index: partition } = this
     const fields = { topic, partition, leaderEpoch, from: logEndOffset, to: offset, highWatermark }
     context.metrics.truncations++
-    if (type === 'truncate' && offset >= highWatermark) {
-      context.events.info(fields, 'the log is cut: the new leader does not have what follows')
-    } else if (logEndOffset > log.logStartOffset) {
+    const firstDropped = type === 'restart' ? logStartOffset : Math.max(offset, logStartOffset)
+    if (firstDropped < highWatermark) {
       // After an unclean election, or when the replica was offline longer than the retention time.
       context.events.warn(fields, 'the log is cut below what was committed: the leader lacks it')
+    } else if (firstDropped < logEndOffset) {
+      context.events.info(fields, 'the log is cut: the new leader does not have what follows')
     }
     // The log itself waits for its pending writes.
     const cut = type === 'truncate' ? log.truncateTo(offset) : log.truncateFullyAndStartAt(offset)
