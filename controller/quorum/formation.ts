@@ -16,6 +16,8 @@ const retryMaxMs = 400
 const joinRetryMs = 200
 const followCheckMs = 500
 const leaderHeardWithinMs = 2_000
+/** Longer than an election, during which a node may ask a leader that has resigned or stopped. */
+const reportRefusalAfterMs = 5_000
 
 export interface FormationSetup {
   readonly nodeId: number
@@ -42,7 +44,8 @@ export interface Joining {
 export class Formation {
   readonly #setup: FormationSetup
   readonly #others: readonly StaticVoter[]
-  #lastReason: string | null = null
+  /** Since when all requests to join have failed; null if the last one did not. */
+  #refusals: { readonly sinceMs: number; reported: string | null } | null = null
 
   constructor(setup: FormationSetup) {
     this.#setup = setup
@@ -135,26 +138,40 @@ export class Formation {
     const { clock, signal } = this.#setup
     let since = isPatient ? clock.nowMs() : Number.NEGATIVE_INFINITY
     while (!signal.aborted) {
-      if (of.isFollowing()) since = clock.nowMs()
-      else if (clock.nowMs() - since >= leaderHeardWithinMs) {
+      if (of.isFollowing()) {
+        since = clock.nowMs()
+        this.#refusals = null
+      } else if (clock.nowMs() - since >= leaderHeardWithinMs) {
         await this.#askLeader(of, { isObserver: true, isDone: of.isFollowing })
       }
       await this.#pause(followCheckMs)
     }
   }
 
-  /** Reports a refusal only when its reason has changed. */
   async #askLeader(
     of: Joining,
     { isObserver, isDone }: { readonly isObserver: boolean; readonly isDone: () => boolean },
   ): Promise<void> {
     const { peers, signal } = this.#setup
     const leader = await this.#leader()
-    if (leader === null || isDone()) return
+    if (leader === null || isDone()) {
+      this.#refusals = null
+      return
+    }
     const who = { voter: of.self, clusterId: of.clusterId(), observer: isObserver }
     const reason = await peers.join(leader, { ...who, ...of.ownAddress() }, signal)
-    if (reason !== null && reason !== this.#lastReason && !signal.aborted) of.refused(reason)
-    this.#lastReason = reason
+    if (reason === null) this.#refusals = null
+    else if (!signal.aborted) this.#noteRefusal(of, reason)
+  }
+
+  /** Reports refusals once they have lasted, and then whenever their reason changes. */
+  #noteRefusal(of: Joining, reason: string): void {
+    const nowMs = this.#setup.clock.nowMs()
+    this.#refusals ??= { sinceMs: nowMs, reported: null }
+    const { sinceMs, reported } = this.#refusals
+    if (nowMs - sinceMs < reportRefusalAfterMs || reason === reported) return
+    this.#refusals.reported = reason
+    of.refused(reason)
   }
 
   async #leader(): Promise<Address | null> {
