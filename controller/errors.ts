@@ -13,6 +13,12 @@ export class ControllerError extends Error {
   }
 }
 
+/** Whether a request was cut off, as when its sender stops or the active controller changes. */
+export function isInterrupted(error: unknown): boolean {
+  if (!(error instanceof ControllerError)) return false
+  return error.kafkaError === 'NOT_CONTROLLER' || error.kafkaError === 'NETWORK_EXCEPTION'
+}
+
 /** A metadata record that this version cannot read, or that contradicts earlier records. */
 export class MetadataRecordError extends Error {
   override readonly name = 'MetadataRecordError'

@@ -4,6 +4,7 @@
 // directory, which moves the leadership and keeps it out of the ISR. After any change it compares
 // everything.
 
+import { isInterrupted } from '@samsa/controller/errors'
 import { type BrokerId, lostDirectoryId, type MetadataImage } from '@samsa/controller/image'
 import type {
   AssignDirectories,
@@ -83,7 +84,8 @@ export class DirectoryAssignments {
       await assign({ brokerId: nodeId, brokerEpoch: epoch, assignments })
     } catch (error) {
       const partitions = assignments.length
-      events.warn({ partitions, error }, 'the directories of replicas could not be told yet')
+      const severity = isInterrupted(error) ? 'info' : 'warn'
+      events[severity]({ partitions, error }, 'the directories of replicas could not be told yet')
     }
   }
 

@@ -1,6 +1,7 @@
 // Sends ISR changes to the controller. Changes that arrive while a request is in progress go with
 // the next one, many partitions together. The changes are proposed by the leaders' states.
 
+import { isInterrupted } from '@samsa/controller/errors'
 import type { BrokerId } from '@samsa/controller/image'
 import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -67,7 +68,8 @@ export class IsrChanges {
         answers.set(`${topicId}-${partitionIndex}`, error)
       }
     } catch (error) {
-      events.warn({ partitions: changes.length, error }, 'ISR changes could not be asked for')
+      const severity = isInterrupted(error) ? 'info' : 'warn'
+      events[severity]({ partitions: changes.length, error }, 'ISR changes could not be asked for')
     }
     for (const { topicId, partitionIndex, onAnswer } of changes) {
       // Without an answer it is unknown whether the change was made.

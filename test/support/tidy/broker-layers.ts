@@ -134,7 +134,13 @@ export const broker: readonly Layer[] = [
   },
   {
     path: 'broker/replica',
-    values: ['broker/log', 'proto/record', 'controller/image.ts', ...common],
+    values: [
+      'broker/log',
+      'proto/record',
+      'controller/errors.ts',
+      'controller/image.ts',
+      ...common,
+    ],
     types: ['controller/requests.ts', 'proto/kafka/errors.ts', ...commonTypes],
   },
   // The single entry point to a partition: all protocols read and write records through it.

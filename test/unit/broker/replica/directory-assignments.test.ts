@@ -5,9 +5,10 @@ import {
   type DirectoryAssignmentsOptions,
 } from '@samsa/broker/replica/directory-assignments'
 import type { Partition } from '@samsa/broker/replica/partition'
+import { ControllerError } from '@samsa/controller/errors'
 import { lostDirectoryId, type MetadataImage } from '@samsa/controller/image'
 import type { AssignDirectories } from '@samsa/controller/requests'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 
 const [here, there, unassigned] = ['disk-here', 'disk-there', ''].map((name) => {
   return name.padEnd(22, 'A')
@@ -145,6 +146,14 @@ describe('the directories of replicas', () => {
     expect(asked).toHaveLength(2)
     subject.close()
     expect(scheduled).toEqual([])
+  })
+
+  it('cause no warning if the node stops during the request', async () => {
+    const assign = vi.fn(() => Promise.reject(new ControllerError('NOT_CONTROLLER', 'Stopping.')))
+    const { look, warnings } = start([partition(0, unassigned)], { assign })
+    await look()
+    expect(assign).toHaveBeenCalledOnce()
+    expect(warnings).toEqual([])
   })
 
   it('are reported for at most 2,000 partitions per request', async () => {

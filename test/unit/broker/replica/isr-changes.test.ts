@@ -1,6 +1,7 @@
 // Sending ISR changes to the controller: many per request, one request at a time.
 
 import { IsrChanges } from '@samsa/broker/replica/isr-changes'
+import { ControllerError } from '@samsa/controller/errors'
 import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'
 import { expect, it } from 'vitest'
 import { RecordedEvents, topicId } from '../../../support/disk/log-fixture.ts'
@@ -15,6 +16,7 @@ function changes() {
   const requests: AlterPartition[] = []
   const answers: PromiseWithResolvers<AlterPartitionResult[]>[] = []
   const told: string[] = []
+  const events = new RecordedEvents()
   const isr = new IsrChanges({
     nodeId: 1,
     brokerEpoch: () => 101,
@@ -24,14 +26,14 @@ function changes() {
       answers.push(answer)
       return answer.promise
     },
-    events: new RecordedEvents(),
+    events,
   })
   const ask = (partitionIndex: number) => {
     const onAnswer = (error: string) => told.push(`${partitionIndex} ${error}`)
     isr.ask({ topicId, partitionIndex, proposal, onAnswer })
   }
   const turn = () => new Promise(setImmediate)
-  return { requests, answers, told, ask, turn }
+  return { requests, answers, told, events, ask, turn }
 }
 
 const result = (partitionIndex: number, error: AlterPartitionResult['error']) => {
@@ -69,4 +71,18 @@ it('reports a failed request as UNKNOWN_SERVER_ERROR, and sends later changes', 
   await turn()
   expect(requests).toHaveLength(2)
   expect(told).toEqual(['0 UNKNOWN_SERVER_ERROR', '1 UNKNOWN_SERVER_ERROR'])
+})
+
+it.each([
+  ['NOT_CONTROLLER', 'info'],
+  ['NETWORK_EXCEPTION', 'info'],
+  ['REQUEST_TIMED_OUT', 'warn'],
+] as const)('logs a request that failed with %s at the level %s', async (kafkaError, level) => {
+  const { answers, told, events, ask, turn } = changes()
+  ask(0)
+  await turn()
+  answers[0]?.reject(new ControllerError(kafkaError, 'No answer.'))
+  await turn()
+  expect(events.all).toMatchObject([{ level }])
+  expect(told).toEqual(['0 UNKNOWN_SERVER_ERROR'])
 })
