@@ -135,7 +135,8 @@ describe('a cluster', () => {
           await stage.close()
         }
       }),
-      { numRuns: 4 },
+      // A run takes a second: shrinking a failure would end as a timeout that hides it.
+      { numRuns: 4, endOnFailure: true },
     )
   })
 })
