@@ -39,14 +39,42 @@ export async function fillPartitions(
   name: string,
   count: number,
 ): Promise<void> {
-  const records = encodeBatch([{ key: null, value: Buffer.alloc(100), timestampMs: Date.now() }])
+  for (const indexes of inRequests(count)) await appendToEach(client, name, indexes)
+}
+
+/** Appends a record to each partition, which must end at `fetchOffset`, and reads it at once. */
+export async function writeAndRead(
+  client: KafkaClient,
+  { name, topicId, count }: { name: string; topicId: string; count: number },
+  fetchOffset: number,
+): Promise<void> {
+  const position = { fetchOffset, partitionMaxBytes: 1 << 20 }
+  for (const indexes of inRequests(count)) {
+    await appendToEach(client, name, indexes)
+    const partitions = indexes.map((partition) => ({ partition, ...position }))
+    const request = { maxWaitMs, minBytes: 1, topics: [{ topicId, partitions }] }
+    const answer = await client.send('fetch', 17, request)
+    const rows = answer.responses.flatMap((topic) => topic.partitions)
+    check('Fetch', [answer, ...rows])
+    const filled = rows.filter(({ records }) => (records?.length ?? 0) > 0)
+    if (filled.length < indexes.length) throw new Error(`Fetch: no record at offset ${fetchOffset}`)
+  }
+}
+
+/** The indexes of `count` partitions, split into requests. */
+function* inRequests(count: number): Generator<number[]> {
   for (let first = 0; first < count; first += partitionsPerRequest) {
     const length = Math.min(partitionsPerRequest, count - first)
-    const partitionData = Array.from({ length }, (_, at) => ({ index: first + at, records }))
-    const request = { acks: -1, timeoutMs, topicData: [{ name, partitionData }] }
-    const { responses } = await client.send('produce', 9, request)
-    for (const { partitionResponses } of responses) check('Produce', partitionResponses)
+    yield Array.from({ length }, (_, at) => first + at)
   }
+}
+
+async function appendToEach(client: KafkaClient, name: string, indexes: number[]): Promise<void> {
+  const records = encodeBatch([{ key: null, value: Buffer.alloc(100), timestampMs: Date.now() }])
+  const partitionData = indexes.map((index) => ({ index, records }))
+  const request = { acks: -1, timeoutMs, topicData: [{ name, partitionData }] }
+  const { responses } = await client.send('produce', 9, request)
+  for (const { partitionResponses } of responses) check('Produce', partitionResponses)
 }
 
 /** Appends at least `bytes` to the first partition of an empty topic; returns its end offset. */

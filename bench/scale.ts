@@ -1,5 +1,5 @@
-// `npm run bench:scale`: what one node costs with many partitions, consumers or groups, most of
-// which have nothing to do, with a consumer that is far behind, and with many commits to load.
+// `npm run bench:scale`: what one node costs with many partitions, consumers or groups, idle or
+// active, with a consumer that is far behind, and with many commits to load.
 // Prints figures, and fails only if the node refuses a request.
 
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs'
@@ -22,6 +22,7 @@ import {
   member,
   type Step,
   untilServed,
+  writeAndRead,
 } from './scale-clients.ts'
 import { samsaConfig, systems } from './systems.ts'
 import { createTopic, deleteTopic } from './topics.ts'
@@ -35,6 +36,8 @@ The scrubber is off: its hourly round would begin with the idle measurement.
   --groups N       classic groups of one member; a heartbeat and a commit every 3 s (1000)
   --partitions N   partitions of one record each: start after a clean shutdown, idle cost, and
                    one consumer of half of them, with a fetch session (10000)
+  --active N       partitions that get records of 100 B in turn, each read at once, 100 partitions
+                   a request: CPU time per record, also with a tenth and a hundredth of them (5000)
   --behind-gb X    a consumer that begins X GB behind in one partition, after a restart of the
                    node, beside one that begins a tenth of that behind, at most 1 GB: CPU-s per GB
                    and time to the first record. Needs X GB of disk; the page cache is left as it
@@ -50,6 +53,7 @@ const { values: options } = parseArgs({
     consumers: { type: 'string', default: '2000' },
     groups: { type: 'string', default: '1000' },
     partitions: { type: 'string', default: '10000' },
+    active: { type: 'string', default: '5000' },
     'behind-gb': { type: 'string', default: '10' },
     offsets: { type: 'string', default: '5000000' },
     seconds: { type: 'string', default: '10' },
@@ -61,6 +65,7 @@ const { values: options } = parseArgs({
 const consumerCount = numberOf('consumers')
 const groupCount = numberOf('groups')
 const partitionCount = numberOf('partitions')
+const activeCount = numberOf('active')
 const behindBytes = numberOf('behind-gb', { isWhole: false }) * 1e9
 const offsetCount = numberOf('offsets')
 const measuredMs = numberOf('seconds') * 1000
@@ -83,6 +88,7 @@ async function main(): Promise<void> {
     // Before the many partitions, which would slow its restarts.
     if (behindBytes > 0) await measureBehind()
     if (partitionCount > 0) await measurePartitions()
+    if (activeCount > 0) await measureActive()
     // Last, because every later start would load these offsets, too.
     if (offsetCount > 0) await measureLoading()
     console.log(`${systems.samsa.title}, load average ${loadavg()[0]?.toFixed(1)}`)
@@ -198,6 +204,31 @@ async function measurePartitions(): Promise<void> {
       () => report(server, `the same with a consumer of ${half.length}`),
     )
   })
+}
+
+async function measureActive(): Promise<void> {
+  for (const divisor of [100, 10, 1]) {
+    const [name, count] = ['active', Math.ceil(activeCount / divisor)]
+    await prepareEmptyNode()
+    await withNode(async ({ pid }) => {
+      const topic = { name, count, topicId: await filledTopic(name, count) }
+      const client = await KafkaClient.connect({ port })
+      let offset = 1
+      const run = async () => {
+        const endMs = performance.now() + measuredMs
+        do await writeAndRead(client, topic, offset++)
+        while (performance.now() < endMs)
+      }
+      await run()
+      const [from, before] = [offset, cpuTime(pid)]
+      await run()
+      const { userSeconds, systemSeconds } = cpuSince(pid, before)
+      await client.close()
+      const each = (seconds: number) => ((seconds * 1e6) / ((offset - from) * count)).toFixed(0)
+      const cost = `${each(userSeconds)} + ${each(systemSeconds)} CPU-µs per record`
+      console.log(`${count} active partitions: ${cost}, ${memory(pid).residentMb.toFixed(0)} MB`)
+    })
+  }
 }
 
 /** Each client has its own connection, and repeats its step until `during` has ended. */
