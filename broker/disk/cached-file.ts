@@ -4,16 +4,17 @@
 
 import { native } from '@samsa/proto/record/native'
 import type { CachedFile } from './disk.ts'
+import type { RecentWrites } from './recent-writes.ts'
 
 /** Null if proto/native is not built, or the file belongs to another user. */
-export function cachedFile(descriptor: number): CachedFile | null {
+export function cachedFile(descriptor: number, recent: RecentWrites): CachedFile | null {
   const { omitAccessTime, readCached, sendSpans } = native
   if (readCached === undefined || sendSpans === undefined) return null
   // Updating the access time may wait for the journal of the file system.
   if (omitAccessTime?.(descriptor) !== true) return null
   return {
     read: (buffer, start, length, position) =>
-      readCached(descriptor, buffer, start, length, position),
+      readCached(descriptor, buffer, start, length, position, recent.has(position, length)),
     descriptor,
   }
 }

@@ -26,6 +26,7 @@ import { cachedLimits, ImmediateReads, StartReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
 import { hasZeroPage } from './missing-page.ts'
 import { readFolders } from './read-folders.ts'
+import { RecentWrites } from './recent-writes.ts'
 
 const fstat = promisify(fs.fstat)
 
@@ -47,8 +48,10 @@ const largeReads = new LimitedTasks(2)
 /** Smaller reads from the page cache run on the event loop: cheaper than sending their bytes. */
 const cachedReadBytes = 1024 * 1024
 
-export const startReads = new StartReads(() => performance.now())
-const cachedReads = new ImmediateReads(() => performance.now(), cachedLimits)
+const monotonicMs = () => performance.now()
+
+export const startReads = new StartReads(monotonicMs)
+const cachedReads = new ImmediateReads(monotonicMs, cachedLimits)
 
 export const nodeDisk: Disk = {
   open,
@@ -68,8 +71,8 @@ export const nodeDisk: Disk = {
 
 const dirtyPages = new DirtyPages(nodeDisk)
 const immediateWrites = new ImmediateWrites({
-  monotonicMs: () => performance.now(),
-  heldMs: native.heldMs ?? (() => performance.now()),
+  monotonicMs,
+  heldMs: native.heldMs ?? monotonicMs,
   isDiskBehind: () => dirtyPages.areMany(),
 })
 
@@ -145,13 +148,18 @@ class NodeFile implements DiskFile {
   readonly #descriptor: number
   /** Undefined until it is first needed. */
   #cached: CachedFile | null | undefined
+  /** Null until then: a file that nobody reads need not keep track. */
+  #recent: RecentWrites | null = null
 
   constructor(descriptor: number) {
     this.#descriptor = descriptor
   }
 
   get cached(): CachedFile | null {
-    if (this.#cached === undefined) this.#cached = cachedFile(this.#descriptor)
+    if (this.#cached === undefined) {
+      this.#recent = new RecentWrites(monotonicMs)
+      this.#cached = cachedFile(this.#descriptor, this.#recent)
+    }
     return this.#cached
   }
 
@@ -193,7 +201,10 @@ class NodeFile implements DiskFile {
   }
 
   writeNow(buffers: readonly Buffer[], position: number): boolean {
-    return immediateWrites.run(sizeOf(buffers), () => this.#writeSync(buffers, position))
+    const size = sizeOf(buffers)
+    const isWritten = immediateWrites.run(size, () => this.#writeSync(buffers, position))
+    if (isWritten) this.#recent?.add(position, size)
+    return isWritten
   }
 
   #writeSync(buffers: readonly Buffer[], position: number): number {
@@ -217,6 +228,7 @@ class NodeFile implements DiskFile {
     let done = await this.#writeOnce(buffers, position)
     // A short write is rare (a signal, a nearly full disk); the next one continues or fails.
     while (done < size) done += await this.#writeOnce(withoutFirst(buffers, done), position + done)
+    this.#recent?.add(position, size)
     return size
   }
 

@@ -149,22 +149,25 @@ static napi_value call_omit_access_time(napi_env env, napi_callback_info info) {
   return result;
 }
 
-// readCached(descriptor, buffer, start, length, position): see native.ts.
+// readCached(descriptor, buffer, start, length, position, isRecent): see native.ts.
 static napi_value call_read_cached(napi_env env, napi_callback_info info) {
-  size_t count = 5, size = 0;
-  napi_value given[5], result = NULL;
+  size_t count = 6, size = 0;
+  napi_value given[6], result = NULL;
   void *bytes = NULL, *windows = NULL;
   uint32_t descriptor = 0, start = 0, length = 0;
   int64_t position = 0;
+  bool is_recent = false;
   napi_get_cb_info(env, info, &count, given, NULL, &windows);
   const bool is_sound = napi_get_value_uint32(env, given[0], &descriptor) == 0 &&
                         napi_get_buffer_info(env, given[1], &bytes, &size) == 0 &&
                         napi_get_value_uint32(env, given[2], &start) == 0 &&
                         napi_get_value_uint32(env, given[3], &length) == 0 &&
                         napi_get_value_int64(env, given[4], &position) == 0 &&
+                        napi_get_value_bool(env, given[5], &is_recent) == 0 &&
                         (uint64_t)start + length <= size && position >= 0;
   ssize_t read = 0;
-  const size_t readable = is_sound ? readable_bytes(windows, (int)descriptor, position, length) : 0;
+  size_t readable = 0;
+  if (is_sound) readable = is_recent ? length : readable_bytes(windows, (int)descriptor, position, length);
   if (readable > 0) {
     const struct iovec into = {(uint8_t *)bytes + start, readable};
     read = preadv2((int)descriptor, &into, 1, position, RWF_NOWAIT);

@@ -25,6 +25,7 @@ interface Native {
   /**
    * Reads at most 1 MiB from the page cache. Returns the bytes read: 0 if the cache lacks some of
    * them or of those that follow (see `readable_bytes` in page-cache.h), and on any error.
+   * `isRecent` skips that check and the limit: the read then stops at the first missing page.
    */
   readonly readCached?: (
     descriptor: number,
@@ -32,6 +33,7 @@ interface Native {
     start: number,
     length: number,
     position: number,
+    isRecent: boolean,
   ) => number
   /**
    * See `Disk.readFolders`. Each path and suffix ends with a zero byte. The result is a series of

@@ -9,9 +9,10 @@ import { join } from 'node:path'
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { readFileIfExists, replaceFile } from '@samsa/broker/disk/atomic-file'
 import { isDiskFull, isNotFound, isSystemError } from '@samsa/broker/disk/disk-errors'
+import { ImmediateWrites } from '@samsa/broker/disk/immediate-writes'
 import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import { native } from '@samsa/proto/record/native'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { sendsFromFiles } from '../../../support/disk/file-ranges.ts'
 
 let folder = ''
@@ -152,6 +153,30 @@ describe('a file', () => {
     await file.close()
     expect(counts).toEqual(Array(4).fill((await sendsFromFiles(folder)) ? 100 : 0))
   })
+
+  // Checking the page cache maps the file, anew for each read if many files are read in turn.
+  it.runIf(native.readCached !== undefined).each(['write', 'writeNow'] as const)(
+    'is read right after %s without a check of the page cache, and later with one',
+    async (method) => {
+      const nowMs = performance.now()
+      const clock = vi.spyOn(performance, 'now').mockReturnValue(nowMs)
+      vi.spyOn(ImmediateWrites.prototype, 'run').mockImplementation((_, write) => write() > 0)
+      onTestFinished(() => void vi.restoreAllMocks())
+      const isMapped = () => readFileSync('/proc/self/maps', 'utf8').includes(at('f'))
+      const file = await nodeDisk.open(at('f'), 'create')
+      onTestFinished(() => file.close())
+      const { cached } = file
+      await file[method]([Buffer.from('ab'), Buffer.from('cd')], 0)
+      const expected = (await sendsFromFiles(folder)) ? 'bcd' : ''
+      const read = () => {
+        const buffer = Buffer.alloc(3)
+        return buffer.toString('utf8', 0, cached?.read(buffer, 0, 3, 1))
+      }
+      expect([read(), isMapped()]).toEqual([expected, false])
+      clock.mockReturnValue(nowMs + 2_000)
+      expect([read(), isMapped()]).toEqual([expected, true])
+    },
+  )
 
   it('reports the error of a read', async () => {
     const directory = await nodeDisk.open(folder, 'read')

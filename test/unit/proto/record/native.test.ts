@@ -152,11 +152,11 @@ describe.runIf(native.heldMs !== undefined)('native.heldMs', () => {
 })
 
 describe.runIf(native.readCached !== undefined)('a read from the page cache', () => {
-  it('writes nothing beyond its buffer', () => {
+  it.each([false, true])('writes nothing beyond its buffer (recent: %s)', (isRecent) => {
     const descriptor = openSync(file, 'r')
     const memory = Buffer.alloc(32)
     const read = (start: number, length: number, position = 0) =>
-      native.readCached?.(descriptor, memory.subarray(8, 16), start, length, position)
+      native.readCached?.(descriptor, memory.subarray(8, 16), start, length, position, isRecent)
     expect([read(0, 9), read(1, 8), read(-1, 2), read(0, -1), read(0, 8, -1)]).toEqual([
       0, 0, 0, 0, 0,
     ])
