@@ -29,6 +29,8 @@ import { readFolders } from './read-folders.ts'
 import { RecentWrites } from './recent-writes.ts'
 
 const fstat = promisify(fs.fstat)
+const openInPool = promisify(fs.open)
+const readFileInPool = promisify(fs.readFile)
 
 const openFlags = {
   read: fs.constants.O_RDONLY,
@@ -47,6 +49,13 @@ const largeReadBytes = 256 * 1024
 const largeReads = new LimitedTasks(2)
 /** Smaller reads from the page cache run on the event loop: cheaper than sending their bytes. */
 const cachedReadBytes = 1024 * 1024
+
+/**
+ * The pool works in order. Given the opens of a request for thousands of partitions, it would make
+ * all of them before it used and closed the first file, and run out of descriptors. With a few at a
+ * time, about that many more files are open for each operation between an open and its close.
+ */
+const opens = new LimitedTasks(32)
 
 const monotonicMs = () => performance.now()
 
@@ -83,23 +92,11 @@ async function open(path: string, mode: OpenMode): Promise<DiskFile> {
 }
 
 function openDescriptor(path: string, flags: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    fs.open(path, flags, 0o644, (error, descriptor) => {
-      if (error === null) resolve(descriptor)
-      else reject(error)
-    })
-  })
+  return opens.run(() => openInPool(path, flags, 0o644))
 }
 
 function readFile(path: string): Promise<Buffer> {
-  const read = startReads.run(() => fs.readFileSync(path))
-  if (read !== null) return read
-  return new Promise((resolve, reject) => {
-    fs.readFile(path, (error, content) => {
-      if (error === null) resolve(content)
-      else reject(error)
-    })
-  })
+  return startReads.run(() => fs.readFileSync(path)) ?? opens.run(() => readFileInPool(path))
 }
 
 async function status(path: string): Promise<FileStatus | null> {
