@@ -1,7 +1,9 @@
 // Limits of the log layer.
 
-/** Open file descriptors of all logs; beyond this, those used least recently are closed. */
-export const openFilesMax = 1000
+/** File descriptors that all logs together may keep open, however many clients are connected. */
+export const openFilesReserved = 1000
+/** The same while the process has descriptors to spare: two for each of 10,000 partitions. */
+export const openFilesMax = 20_000
 
 /**
  * A producer's compressed batch may decompress to this size, or to this multiple of
@@ -80,7 +82,7 @@ export const producersCountedForMs = 1000
  */
 export const openLogsAtOnce = 8
 
-/** Logs closed at the same time: files in use stay open, also beyond `openFilesMax`. */
+/** Logs closed at the same time: files in use stay open, also beyond the limit of open files. */
 export const closeLogsAtOnce = 32
 /**
  * Logs created or deleted at the same time, which leaves two threads for clients. While a topic of

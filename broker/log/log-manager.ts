@@ -8,6 +8,7 @@ import type { MemoryBudget } from '../memory-budget.ts'
 import type { CleanWorker } from './cleaner/clean-job.ts'
 import type { CleanerConfig, CleanerView } from './cleaner/log-cleaner.ts'
 import type { LogConfig } from './log-config.ts'
+import type { OpenFiles } from './open-files.ts'
 import type { PartitionLog, TopicId } from './partition-log.ts'
 
 /** Broker configs used by logs; read at each use, so that dynamic changes take effect. */
@@ -59,6 +60,8 @@ export interface LogManagerOptions {
   readonly movesAtOnce?: number
   /** The limit of the heap, of which producers get a share. Default: no limit. */
   readonly heapBytesMax?: number
+  /** The initial limit of open files. Default: `openFilesReserved`. */
+  readonly openFilesMax?: number
 }
 
 /**
@@ -106,6 +109,7 @@ export interface LogManager {
   readonly cleaner: CleanerView | null
   /** Null for a simulated manager. */
   readonly producerMemory: MemoryBudget | null
+  readonly openFiles: Pick<OpenFiles, 'count' | 'limitTo'>
 
   get(topic: string, partition: number): PartitionLog | undefined
   all(): Iterable<PartitionLog>

@@ -8,17 +8,24 @@ import type { FileRange } from '../file-range.ts'
 
 export class OpenFiles {
   readonly disk: Disk
-  readonly #max: number
+  #max: number
   /** Ordered by last use, oldest first. */
   readonly #open = new Set<LogFile>()
+  #closing = 0
 
   constructor(disk: Disk, max: number) {
     this.disk = disk
     this.#max = max
   }
 
+  /** Includes the files that are being closed because of the limit. */
   get count(): number {
-    return this.#open.size
+    return this.#open.size + this.#closing
+  }
+
+  limitTo(max: number): void {
+    this.#max = max
+    this.#closeSurplus(null)
   }
 
   /** Marks a file as used, and closes idle ones while there are too many. */
@@ -26,14 +33,23 @@ export class OpenFiles {
     // Far from the limit the order does not matter, and each write would pay for it.
     if (this.#open.size * 2 >= this.#max) this.#open.delete(file)
     this.#open.add(file)
+    this.#closeSurplus(file)
+  }
+
+  #closeSurplus(kept: LogFile | null): void {
     if (this.#open.size <= this.#max) return
     for (const old of this.#open) {
-      if (old === file || old.inUse) continue
+      if (old === kept || old.inUse) continue
       // Nothing is lost if closing an idle file fails: its writes and syncs have reported their
       // errors.
-      void old.close().catch(() => undefined)
+      this.#closing++
+      old.close().then(this.#onClosed, this.#onClosed)
       if (this.#open.size <= this.#max) return
     }
+  }
+
+  readonly #onClosed = (): void => {
+    this.#closing--
   }
 
   forget(file: LogFile): void {

@@ -18,7 +18,7 @@ import { DiskPartitionLog } from './disk-partition-log.ts'
 import { settleDuplicates } from './duplicate-logs.ts'
 import { deletedDirectoryName, partitionDirectoryName } from './file-names.ts'
 import { IndexPages } from './index/index-pages.ts'
-import { logChangesAtOnce, openFilesMax } from './limits.ts'
+import { logChangesAtOnce, openFilesReserved } from './limits.ts'
 import type { LogConfig } from './log-config.ts'
 import type { LogDirectory } from './log-directory.ts'
 import { storageError } from './log-errors.ts'
@@ -103,11 +103,13 @@ class DiskLogManager implements LogManager {
   readonly #background: Background
   readonly cleaner: LogCleaner
   readonly producerMemory: ProducerMemory
+  readonly openFiles: OpenFiles
   #closing: Promise<void> | null = null
 
   constructor(disk: Disk, options: LogManagerOptions) {
     this.#disk = disk
     this.#options = options
+    this.openFiles = new OpenFiles(disk, options.openFilesMax ?? openFilesReserved)
     const onError = (what: string, error: unknown) => {
       options.events.warn({ what, error }, 'work on logs in the background failed')
     }
@@ -145,7 +147,7 @@ class DiskLogManager implements LogManager {
 
   async open(): Promise<void> {
     const { clock, timers, random, events, config, logDirs } = this.#options
-    const context = { files: new OpenFiles(this.#disk, openFilesMax), pages: new IndexPages() }
+    const context = { files: this.openFiles, pages: new IndexPages() }
     const admitProducer = () => this.producerMemory.admitProducer(clock.monotonicMs())
     const shared = { context, config, clock, timers, random, events, admitProducer }
     const onFailure = (directory: LogDirectory, error: Error) => this.#onFailure(directory, error)

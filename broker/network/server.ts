@@ -44,6 +44,8 @@ export interface ServerOptions {
   readonly idleMaxMs: number
   readonly service: ConnectionService
   readonly monotonicMs: () => number
+  /** Called whenever the number that `connectionsMax` limits has changed. */
+  readonly onSocketCount?: (count: number) => void
   /** Called before the first frame is read. */
   readonly onConnectionOpened?: (connection: Connection) => void
   readonly onConnectionClosed: (connection: Connection, cause: Error | null) => void
@@ -71,6 +73,8 @@ export class NetworkServer {
    * Connections delayed by a rate limit, before they proceed or are refused; not read meanwhile.
    */
   readonly #held = new Map<Socket, NodeJS.Timeout>()
+  /** All of the above. */
+  #socketCount = 0
   readonly #countByHost = new Map<string, number>()
   readonly #countByListener = new Map<string, number>()
   readonly #bound = new Map<string, BoundServer>()
@@ -154,8 +158,8 @@ export class NetworkServer {
     const fromHost = this.#countByHost.get(host) ?? 0
     if (fromHost >= connectionsPerIpMax(host)) return 'max.connections.per.ip'
     const toListener = this.#countByListener.get(listener) ?? 0
-    const count = this.#connections.size + this.#handshakes.size + this.#held.size
-    const isFull = count >= connectionsMax() || toListener >= connectionsPerListenerMax(listener)
+    const isFull =
+      this.#socketCount >= connectionsMax() || toListener >= connectionsPerListenerMax(listener)
     return isFull ? 'max.connections' : null
   }
 
@@ -233,6 +237,8 @@ export class NetworkServer {
   #count(listener: string, host: string, change: 1 | -1): void {
     add(this.#countByHost, host, change)
     add(this.#countByListener, listener, change)
+    this.#socketCount += change
+    this.#options.onSocketCount?.(this.#socketCount)
   }
 
   #closeIdle(): void {

@@ -54,9 +54,9 @@ import { LargeBatches } from '../unpacking-thread/large-batches.ts'
 import { NodeAudit } from './audit.ts'
 import { makeClientServer } from './client-server.ts'
 import type { ClusterLink } from './cluster-link.ts'
-import { connectionsPossible } from './connection-limit.ts'
 import { Coordinators } from './coordinators.ts'
 import { makeDeadLetterTopics } from './dead-letter-topics.ts'
+import { descriptorShares } from './descriptor-shares.ts'
 import { makeEndOffsets, serveEndOffsets } from './end-offsets.ts'
 import { brokerEndpoints } from './endpoints.ts'
 import { holdRecords } from './held.ts'
@@ -214,7 +214,8 @@ export class BrokerRole {
    */
   async start(): Promise<OpenedPorts> {
     this.#refreshConfig()
-    const logs = await this.#openLogs()
+    const descriptors = await descriptorShares(nodeDisk)
+    const logs = await this.#openLogs(descriptors.logFiles)
     this.#phase = 'the partitions are being opened'
     const replication = this.#makeReplication(logs)
     const { replicas } = replication
@@ -246,7 +247,8 @@ export class BrokerRole {
       services,
       metrics: this.#metrics,
       events: this.#events,
-      connectionsPossible: await connectionsPossible(nodeDisk),
+      descriptors,
+      logFiles: logs.openFiles,
     })
     this.#server = server
     await this.#own(() => server.close(drainGraceMs))
@@ -310,12 +312,12 @@ export class BrokerRole {
     return this.#telemetry.text()
   }
 
-  async #openLogs(): Promise<LogManager> {
+  async #openLogs(openFilesMax: number): Promise<LogManager> {
     const { clusterId } = this.#client.image()
     const [file, current, events] = [this.#file, this.#config, this.#events]
     const clock = { ...systemClock, latestMs: () => this.#time.latestMs() }
-    const { heapBytesMax } = this.#options
-    const logs = await openNodeLogs({ file, current, clusterId, clock, heapBytesMax, events })
+    const limits = { heapBytesMax: this.#options.heapBytesMax, openFilesMax }
+    const logs = await openNodeLogs({ file, current, clusterId, clock, ...limits, events })
     await this.#own(() => logs.close({ brokerEpoch: this.#session.epoch }))
     this.#logs = logs
     logs.onDirectoryFailure((directoryId, error) => {

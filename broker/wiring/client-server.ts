@@ -7,6 +7,7 @@ import { UnansweredRefusal } from '../authorization/guard.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { BrokerError } from '../errors.ts'
 import { handlers } from '../handlers/registry.ts'
+import type { LogManager } from '../log/log-manager.ts'
 import type { Connection, ConnectionService } from '../network/connection.ts'
 import { ConnectionRates } from '../network/connection-rates.ts'
 import { FrameError } from '../network/frame-reader.ts'
@@ -18,6 +19,11 @@ import { UnservedClients } from '../request/unserved-clients.ts'
 import type { ListenerTls } from '../security/tls/listener-tls.ts'
 import type { Services } from '../services.ts'
 import { systemClock } from '../system-time.ts'
+import {
+  connectionsPossible,
+  type DescriptorShares,
+  logFilesPossible,
+} from './descriptor-shares.ts'
 
 /** Kafka's Integer.MAX_VALUE, the default of several limits. */
 const unlimited = 2 ** 31 - 1
@@ -37,12 +43,15 @@ export interface ClientServerOptions {
   readonly services: Services
   readonly metrics: TrafficMetrics
   readonly events: Logger
-  /** The system's limit; `max.connections` may be lower. */
-  readonly connectionsPossible: number
+  readonly descriptors: DescriptorShares
+  /** Their limit follows the number of connections. */
+  readonly logFiles: LogManager['openFiles']
 }
 
 export function makeClientServer(options: ClientServerOptions): NetworkServer {
-  const { config, tls, services, metrics, events, connectionsPossible } = options
+  const { config, tls, services, metrics, events, descriptors, logFiles } = options
+  const lendToLogs = (sockets: number) => logFiles.limitTo(logFilesPossible(descriptors, sockets))
+  lendToLogs(0)
   const unserved = new UnservedClients(events)
   const server: NetworkServer = new NetworkServer({
     listeners: config.listeners.map(({ listener, host, port }) => ({
@@ -56,7 +65,8 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
     frameBytesMax: config.socketRequestMaxBytes,
     requestBytesMax:
       config.queuedMaxRequestBytes > 0 ? config.queuedMaxRequestBytes : requestBytesMaxDefault,
-    connectionsMax: () => Math.min(services.config().maxConnections, connectionsPossible),
+    connectionsMax: () =>
+      Math.min(services.config().maxConnections, connectionsPossible(descriptors, logFiles.count)),
     connectionsPerIpMax: (host) => {
       const { maxConnectionsPerIpOverrides, maxConnectionsPerIp } = services.config()
       return maxConnectionsPerIpOverrides.get(host) ?? maxConnectionsPerIp
@@ -71,6 +81,7 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
       serve: (request) => plainFetches.serve(request) ?? dispatcher.serve(request),
     } satisfies ConnectionService,
     monotonicMs: systemClock.monotonicMs,
+    onSocketCount: lendToLogs,
     onConnectionOpened: (connection) => connectionOpened(services, connection),
     onConnectionClosed: (connection, cause) => {
       services.quotas.leave(connection, systemClock.monotonicMs())

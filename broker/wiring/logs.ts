@@ -21,6 +21,7 @@ export interface NodeLogsOptions {
   readonly clusterId: string
   readonly clock: Clock
   readonly heapBytesMax: number
+  readonly openFilesMax: number
   readonly events: Logger
 }
 
@@ -59,6 +60,7 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
       events,
       cleanWorker: thread,
       heapBytesMax: options.heapBytesMax,
+      openFilesMax: options.openFilesMax,
       movesAtOnce: file.numReplicaAlterLogDirsThreads ?? file.logDirs.length,
     })
   return startReads.during(open)

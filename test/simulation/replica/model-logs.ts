@@ -15,6 +15,7 @@ export class ModelLogs implements LogManager {
   readonly full = false
   readonly cleaner = null
   readonly producerMemory = null
+  readonly openFiles = { count: 0, limitTo: () => {} }
   readonly #disk: ModelDisk
   readonly #world: ModelLogWorld
   readonly #logs = new Map<string, ModelLog>()

@@ -25,6 +25,15 @@ it('keeps no more files open than the limit, however many are used', async () =>
   expect(disk.openFiles).toBe(5)
 })
 
+it('follows a changed limit, and counts files until they are closed', async () => {
+  const { disk, open, files } = filesOf(20, 5)
+  open.limitTo(20)
+  for (const file of files) await touch(file)
+  open.limitTo(3)
+  expect(open.count).toBe(20)
+  await expect.poll(() => [open.count, disk.openFiles]).toEqual([3, 3])
+})
+
 it('closes the least recently used file first', async () => {
   const { disk, files } = filesOf(4, 3)
   const opened: string[] = []
