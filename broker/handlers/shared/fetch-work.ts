@@ -27,6 +27,11 @@ const followersSince = 11
 const hintsSince = 16
 /** A read of a few bytes holds one of the pool's smallest chunks, which the pool does not limit. */
 const heldBytesMin = 4 * 1024
+/**
+ * Reads of one round, which others wait for on the event loop and in the thread pool. The defaults
+ * of Java's consumer allow 50 of large logs, but any number of small ones.
+ */
+const roundReadsMax = 64
 
 /** A Fetch request in progress. */
 export interface FetchWork {
@@ -143,8 +148,8 @@ export function bytesMax({ request, services, context }: FetchWork): number {
 }
 
 /**
- * Reads all partitions concurrently, within the limits of the request. Null if there is nothing to
- * read.
+ * Reads all partitions, many at a time, within the limits of the request. Null if there is nothing
+ * to read.
  */
 export function readRecords(
   reads: readonly PartitionRead[],
@@ -163,7 +168,7 @@ export function readRecords(
 interface Round {
   readonly running: Promise<unknown> | null
   readonly from: number
-  /** The index of the first partition for which no bytes were left. */
+  /** The index of the first partition that is left for a later round. */
   readonly to: number
 }
 
@@ -178,6 +183,7 @@ function beginRound(
   let others: Promise<void>[] | null = null
   let to = from
   for (; to < reads.length && (bytesLeft > 0 || minOneBatch); to++) {
+    if (others?.length === roundReadsMax) break
     const read = reads[to] as PartitionRead
     const { readableBytes, asked } = read
     if (readableBytes === 0) continue
@@ -205,8 +211,10 @@ async function readRest(
   let { round, bytes: bytesLeft } = first
   while (round.running !== null) {
     await round.running
-    for (const { countedBytes } of reads.slice(round.from, round.to)) {
-      if (countedBytes > 0) bytesLeft -= Math.max(countedBytes, heldBytesMin)
+    for (const { countedBytes, readableBytes, asked } of reads.slice(round.from, round.to)) {
+      // No more than its share, so that all partitions whose shares fit are read.
+      const heldBytes = Math.min(heldBytesMin, readableBytes, asked.partitionMaxBytes)
+      if (countedBytes > 0) bytesLeft -= Math.max(countedBytes, heldBytes)
     }
     if (bytesLeft <= 0 || round.to === reads.length) return
     if (slices.isOver) await slices.next()

@@ -11,21 +11,31 @@ const [maxBytes, partitionMaxBytes] = [50 * megabyte, megabyte]
 
 interface Setting {
   readonly partitions: number
-  /** Bytes that the client has not read yet in each partition, at the end of a large log. */
+  /** Bytes that the client has not read yet in each partition, at the end of its log. */
   readonly unreadBytes: number
+  readonly logBytes?: number
   readonly allocatable?: (readCount: number) => number | null
 }
 
 /** The limits of the reads, and the bytes that they have found. */
-async function fetchFrom({ partitions, unreadBytes, allocatable = () => Infinity }: Setting) {
+async function fetchFrom(setting: Setting) {
+  const {
+    partitions,
+    unreadBytes,
+    logBytes = 1024 * megabyte,
+    allocatable = () => Infinity,
+  } = setting
+  let [running, runningMax] = [0, 0]
   const limits: ReadLimits[] = []
   const reads = Array.from({ length: partitions }, () => ({
     asked: { partitionMaxBytes },
-    readableBytes: 1024 * megabyte,
+    readableBytes: logBytes,
     countedBytes: 0,
     async read(given: ReadLimits) {
       limits.push(given)
+      runningMax = Math.max(runningMax, ++running)
       await Promise.resolve()
+      running--
       this.countedBytes = Math.min(unreadBytes, given.maxBytes)
     },
   }))
@@ -35,13 +45,18 @@ async function fetchFrom({ partitions, unreadBytes, allocatable = () => Infinity
     context: { allocatableBytes: () => allocatable(limits.length) },
   }
   await readRecords(reads as unknown as PartitionRead[], work as unknown as FetchWork)
-  return { limits, bytes: reads.reduce((sum, read) => sum + read.countedBytes, 0) }
+  return { limits, runningMax, bytes: reads.reduce((sum, read) => sum + read.countedBytes, 0) }
 }
 
 it('reads all partitions that have a few bytes each', async () => {
   const { limits, bytes } = await fetchFrom({ partitions: 500, unreadBytes: 100 })
   expect(bytes).toBe(500 * 100)
   expect(limits.filter(({ minOneBatch }) => minOneBatch)).toHaveLength(1)
+})
+
+it('reads thousands of small logs a few at a time, and all that fit', async () => {
+  const small = { partitions: 20_000, unreadBytes: 100, logBytes: 100 }
+  expect(await fetchFrom(small)).toMatchObject({ runningMax: 64, bytes: 20_000 * 100 })
 })
 
 it('fills the limit of the response, and no more', async () => {
