@@ -3,7 +3,7 @@
 import type { Services } from '@samsa/broker/services'
 import type { BrokerImage, MetadataImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { type LocalNode, startLocalNode } from '../../../support/admin/local-node.ts'
 import { FakeTime } from '../../../support/fake-time.ts'
 
@@ -94,12 +94,12 @@ describe('Metadata', () => {
 
   it('returns the existing topics when auto-creation of another times out', async () => {
     const time = new FakeTime()
-    const createTopics = () => new Promise<never>(() => {})
+    const createTopics = vi.fn(() => new Promise<never>(() => {}))
     const controller = { createTopics } as unknown as Services['controller']
     node = await startLocalNode({ services: { controller, timers: time } })
     await createTopic('old')
     const answer = ask(12, [{ name: 'old' }, { name: 'new' }], true)
-    await new Promise((resolve) => setImmediate(resolve))
+    await vi.waitFor(() => expect(createTopics).toHaveBeenCalled(), 20_000)
     time.advance(5_000)
     expect((await answer).topics).toMatchObject([
       { name: 'old', errorCode: errorCodes.NONE },
