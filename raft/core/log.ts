@@ -141,6 +141,16 @@ export class RaftLog {
     return this.#entries.slice(from - this.firstIndex, through - this.#base.index)
   }
 
+  /** The lowest index after which the entries through `end` have at most `maxBytes`. */
+  indexBefore(end: LogPosition, maxBytes: number): LogIndex {
+    let bytes = 0
+    for (let index = end.index; index > this.#base.index; index--) {
+      bytes += entryBytes(known(this.entryAt(index), 'an entry'))
+      if (bytes > maxBytes) return index
+    }
+    return this.#base.index
+  }
+
   append(entry: Entry): void {
     const { index, term } = this.last
     assert(entry.index === index + 1, `entry ${entry.index} follows ${index}`)

@@ -35,7 +35,10 @@ export interface RaftOptions {
   readonly pendingReadsMax: number
   /** How far behind the commit index a learner may be to become a voter. */
   readonly promotionLagEntriesMax: number
-  /** Entries kept from before a snapshot, so that a follower slightly behind needs no snapshot. */
+  /**
+   * Entries kept from before a snapshot, so that a follower slightly behind needs no snapshot. They
+   * stay in memory, so no more than `inflightBytesMax` of them are kept.
+   */
   readonly trailingEntries: number
   readonly snapshotChunkBytes: number
   /** An unanswered chunk is sent again after this time. */

@@ -513,7 +513,11 @@ export class Voter {
       this.#role.type === 'leader'
         ? this.#role.leadership.oldestTransferIndex
         : Number.POSITIVE_INFINITY
-    const throughIndex = Math.min(snapshot.index - options.trailingEntries, inTransfer)
+    const beforeTrailing = Math.max(
+      snapshot.index - options.trailingEntries,
+      log.indexBefore(snapshot, options.inflightBytesMax),
+    )
+    const throughIndex = Math.min(beforeTrailing, inTransfer)
     if (throughIndex < log.firstIndex) return
     log.compact(throughIndex)
     outbox.emit({ type: 'compactLog', throughIndex })
