@@ -210,6 +210,8 @@ export const lostDirectoryId = 'AAAAAAAAAAAAAAAAAAAAAQ'
  * as unassigned, lost or migrating (KIP-858).
  */
 export function isReservedDirectory(directoryId: string): boolean {
+  // Asked for each replica at an election. Most ids are well-formed and do not begin with zeros.
+  if (/^(?!AAAA)[\w-]{22}$/.test(directoryId)) return false
   const bytes = Buffer.from(directoryId, 'base64url')
   const last = bytes[15]
   if (bytes.length !== 16 || last === undefined) return true

@@ -190,18 +190,19 @@ export function replayPartition(draft: MetadataDraft, record: RecordOf<'partitio
       `partition ${record.partitionId} of topic ${topic.name} does not follow the existing ones: there are ${known}`,
     )
   }
+  const previous = topic.partitions[record.partitionId - 1]
   draft.setPartition(topic, {
     index: record.partitionId,
-    replicas: record.replicas,
-    isr: record.isr,
+    replicas: kept(record.replicas, previous?.replicas),
+    isr: kept(record.isr, previous?.isr),
     leader: record.leader,
     leaderEpoch: record.leaderEpoch,
     partitionEpoch: record.partitionEpoch,
-    addingReplicas: record.addingReplicas,
-    removingReplicas: record.removingReplicas,
-    directories: record.directories,
-    elr: record.eligibleLeaderReplicas ?? [],
-    lastKnownElr: record.lastKnownElr ?? [],
+    addingReplicas: kept(record.addingReplicas, previous?.addingReplicas),
+    removingReplicas: kept(record.removingReplicas, previous?.removingReplicas),
+    directories: kept(record.directories, previous?.directories),
+    elr: kept(record.eligibleLeaderReplicas ?? none),
+    lastKnownElr: kept(record.lastKnownElr ?? none),
     recovering: record.leaderRecoveryState === 1,
   })
 }
@@ -218,20 +219,33 @@ export function replayPartitionChange(
   const leaderNamed = record.leader !== sameLeader
   const changed: PartitionImage = {
     index: before.index,
-    replicas: record.replicas ?? before.replicas,
-    isr: record.isr ?? before.isr,
+    replicas: changedTo(record.replicas, before.replicas),
+    isr: changedTo(record.isr, before.isr),
     leader: leaderNamed ? record.leader : before.leader,
     leaderEpoch: leaderNamed ? before.leaderEpoch + 1 : before.leaderEpoch,
     partitionEpoch: before.partitionEpoch + 1,
-    addingReplicas: record.addingReplicas ?? before.addingReplicas,
-    removingReplicas: record.removingReplicas ?? before.removingReplicas,
-    directories: record.directories ?? before.directories,
-    elr: record.eligibleLeaderReplicas ?? before.elr,
-    lastKnownElr: record.lastKnownElr ?? before.lastKnownElr,
+    addingReplicas: changedTo(record.addingReplicas, before.addingReplicas),
+    removingReplicas: changedTo(record.removingReplicas, before.removingReplicas),
+    directories: changedTo(record.directories, before.directories),
+    elr: changedTo(record.eligibleLeaderReplicas, before.elr),
+    lastKnownElr: changedTo(record.lastKnownElr, before.lastKnownElr),
     recovering:
       record.leaderRecoveryState === -1 ? before.recovering : record.leaderRecoveryState === 1,
   }
   draft.setPartition(topic, changed)
+}
+
+const none: readonly never[] = []
+
+/** A decoded list has room for 17 elements. Images keep many, so they get exact or shared ones. */
+function kept<T>(list: readonly T[], similar: readonly T[] = none): readonly T[] {
+  if (list.length === 0) return none
+  const isEqual = list.length === similar.length && list.every((each, at) => each === similar[at])
+  return isEqual ? similar : list.slice()
+}
+
+function changedTo<T>(list: readonly T[] | null, before: readonly T[]): readonly T[] {
+  return list === null ? before : kept(list)
 }
 
 function topicOf(draft: MetadataDraft, record: { topicId: string; type: string }): TopicImage {

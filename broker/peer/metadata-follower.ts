@@ -7,7 +7,6 @@ import { MetadataRecordError } from '@samsa/controller/errors'
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import { diffImages } from '@samsa/controller/image/delta'
 import { emptyImage, MetadataDraft } from '@samsa/controller/image/draft'
-import { imageOfSnapshot } from '@samsa/controller/image/snapshot'
 import { decodeRecord } from '@samsa/controller/records/record'
 import { replay } from '@samsa/controller/replay'
 import { type Address, addressText } from '@samsa/proto/address'
@@ -71,8 +70,8 @@ export class MetadataFollower {
   #leader: KnownLeader = { nodeId: -1, epoch: -1, address: null }
   #stream: MetadataStream | null = null
   #following: Address | null = null
-  /** Records of a snapshot that is partly received. */
-  #parts: Buffer[] = []
+  /** A snapshot that is partly received. Each part is replayed while the next is on its way. */
+  #snapshot: MetadataDraft | null = null
   #committedOffset = Number.POSITIVE_INFINITY
   /** Index of the controller address in use; 0 is this node's own controller, if it has one. */
   #addressIndex = 0
@@ -185,7 +184,7 @@ export class MetadataFollower {
     }
     const stream = addresses.caller(address).follow(request)
     this.#stream = stream
-    this.#parts = []
+    this.#snapshot = null
     stream.on('data', (update: MetadataUpdate) => {
       if (stream === this.#stream) this.#take(update)
     })
@@ -282,11 +281,11 @@ export class MetadataFollower {
   }
 
   #takePart({ offset, records, isFirst, isLast }: SnapshotPart): void {
-    if (isFirst) this.#parts = []
-    for (const record of records) this.#parts.push(record)
+    if (isFirst || this.#snapshot === null) this.#snapshot = new MetadataDraft(emptyImage)
+    for (const record of records) replay(this.#snapshot, decodeRecord(record))
     if (!isLast) return
-    const image = imageOfSnapshot(this.#parts, offset, this.#leader.nodeId)
-    this.#parts = []
+    const { image } = this.#snapshot.finish(offset, this.#leader.nodeId)
+    this.#snapshot = null
     const before = this.#image
     this.#publish(image, () => diffImages(before, image))
   }

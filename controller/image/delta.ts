@@ -10,13 +10,14 @@ function sameOverrides(a: ConfigOverrides | undefined, b: ConfigOverrides | unde
   return true
 }
 
+function isSame<T>(a: T | undefined, b: T): boolean {
+  return a === b || (a !== undefined && JSON.stringify(a) === JSON.stringify(b))
+}
+
 function sameEntries<K, V>(a: ReadonlyMap<K, V>, b: ReadonlyMap<K, V>): boolean {
   if (a === b) return true
   if (a.size !== b.size) return false
-  for (const [key, value] of a) {
-    const other = b.get(key)
-    if (other !== value && JSON.stringify(other) !== JSON.stringify(value)) return false
-  }
+  for (const [key, value] of a) if (!isSame(b.get(key), value)) return false
   return true
 }
 
@@ -36,8 +37,7 @@ function sameQuotas(a: Quotas, b: Quotas): boolean {
 export function diffImages(from: MetadataImage, to: MetadataImage): MetadataDelta {
   const changedTopics = new Set<string>()
   for (const [id, topic] of to.topicsById) {
-    const before = from.topicsById.get(id)
-    if (before !== topic && JSON.stringify(before) !== JSON.stringify(topic)) changedTopics.add(id)
+    if (!isSame(from.topicsById.get(id), topic)) changedTopics.add(id)
   }
   const deletedTopics = [...from.topicsById.values()].filter(({ id }) => !to.topicsById.has(id))
   const changedConfigs = new Set<string>()

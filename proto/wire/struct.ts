@@ -6,7 +6,7 @@ import { EncodeError } from './errors.ts'
 import { generated } from './generate.ts'
 import type { Reader } from './reader.ts'
 import type { Codec, Field, FieldMap, Type, VersionContext } from './type.ts'
-import { Writer } from './writer.ts'
+import type { Writer } from './writer.ts'
 
 type Entry = Type<unknown, never> | Field<unknown, never>
 
@@ -126,11 +126,8 @@ function writeTagged(writer: Writer, slots: readonly Slot[], from: Struct): void
   for (const slot of slots) {
     const value = from[slot.name]
     if (isDefault(value, slot.default)) continue
-    const inner = new Writer()
-    slot.codec.write(inner, value)
     writer.unsignedVarint(slot.tag)
-    writer.unsignedVarint(inner.size)
-    for (const chunk of inner.finish()) writer.bytes(chunk)
+    writer.sized(slot.codec, value)
   }
 }
 

@@ -188,6 +188,30 @@ export class Writer {
     this.#refer(value)
   }
 
+  /** A value after its size as an UNSIGNED_VARINT, as in a tagged field. */
+  sized<T>(codec: { write(writer: Writer, value: T): void }, value: T): void {
+    const sizeAt = this.#room(1)
+    const buffer = this.#buffer
+    const chunkStart = this.#chunkStart
+    const chunkCount = this.#chunks.length
+    const finishedBytes = this.#finishedBytes
+    const start = this.size
+    codec.write(this, value)
+    const size = this.size - start
+    if (size <= 0x7f && buffer === this.#buffer) {
+      buffer[sizeAt] = size
+      return
+    }
+    // The size needs more than its one byte, or that byte has moved: go back and write both again.
+    this.#buffer = buffer
+    this.#position = sizeAt
+    this.#chunkStart = chunkStart
+    this.#chunks.length = chunkCount
+    this.#finishedBytes = finishedBytes
+    this.unsignedVarint(size)
+    codec.write(this, value)
+  }
+
   /** Only for a message that is ended by `finishParts`. */
   external(value: ExternalBytes): void {
     this.#hasExternal = true

@@ -108,6 +108,35 @@ describe('Reader and Writer', () => {
     )
   })
 
+  it('write a sized value as if it had been written apart, also within another', () => {
+    const some = fc.array(steps, { maxLength: 20 })
+    const large = fc.constantFrom(0, 127, 128, 1024, 70_000).map((size) => 'x'.repeat(size))
+    type Sized = (writer: Writer, write: (inner: Writer) => void) => void
+    const inPlace: Sized = (writer, write) => writer.sized({ write }, null)
+    const apart: Sized = (writer, write) => {
+      const inner = new Writer()
+      write(inner)
+      writer.unsignedVarint(inner.size)
+      writer.bytes(inner.toBuffer())
+    }
+    fc.assert(
+      fc.property(some, some, large, fc.nat(600), (around, within, text, sizeBytes) => {
+        const encoded = (sized: Sized) => {
+          const writer = new Writer(sizeBytes)
+          for (const { write } of around) write(writer)
+          sized(writer, (outer) => {
+            sized(outer, (inner) => inner.text(text, text.length))
+            for (const { write } of within) sized(outer, write)
+          })
+          for (const { write } of around) write(writer)
+          return [writer.size, writer.toBuffer().toString('hex')]
+        }
+        expect(encoded(inPlace)).toEqual(encoded(apart))
+      }),
+      { numRuns: 500 },
+    )
+  })
+
   it('give values or a DecodeError for any bytes', () => {
     fc.assert(
       fc.property(

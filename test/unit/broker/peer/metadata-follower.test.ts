@@ -1,10 +1,12 @@
-// Which controller a broker follows when the one that it follows falls silent.
+// Which controller a broker follows when the one that it follows falls silent, and how it takes a
+// snapshot.
 
 import { EventEmitter } from 'node:events'
 import {
   MetadataFollower,
   type MetadataFollowerOptions,
 } from '@samsa/broker/peer/metadata-follower'
+import { encodeRecord } from '@samsa/controller/records/record'
 import { expect, it } from 'vitest'
 import { FakeTime } from '../../../support/fake-time.ts'
 
@@ -47,7 +49,7 @@ function follower() {
       time.advance(250)
     }
   }
-  return { time, followed, speak }
+  return { time, followed, speak, made, send: (update: object) => stream.emit('data', update) }
 }
 
 it('follows its own controller until that falls silent, then another', () => {
@@ -69,4 +71,17 @@ it('leaves another controller after a shorter silence, and returns to its own', 
   expect(followed).toEqual(['own', 'other', 'own', 'other'])
   speak(2_250)
   expect(followed).toEqual(['own', 'other', 'own', 'other', 'own'])
+})
+
+it('shows a snapshot only when it is whole, without the parts of an interrupted one', () => {
+  const { made, send } = follower()
+  const part = (name: string, { isFirst = false, isLast = false }) => {
+    const topicId = Buffer.alloc(16, name).toString('base64url')
+    const records = [encodeRecord({ type: 'topic', name, topicId })]
+    send({ update: 'snapshot', snapshot: { offset: 7, records, isFirst, isLast } })
+    return Array.from(made.image().topicsById.values(), (topic) => topic.name).sort()
+  }
+  expect(part('interrupted', { isFirst: true })).toEqual([])
+  expect(part('a', { isFirst: true })).toEqual([])
+  expect(part('b', { isLast: true })).toEqual(['a', 'b'])
 })
