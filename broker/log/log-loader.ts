@@ -4,7 +4,7 @@
 
 import { join } from 'node:path'
 import type { Logger } from '@samsa/proto/logger'
-import { baseOffset, leaderEpoch } from '@samsa/proto/record/batch'
+import { baseOffset, lastOffset, leaderEpoch } from '@samsa/proto/record/batch'
 import { readFileIfExists } from '../disk/atomic-file.ts'
 import type { FileEnds, Folder } from '../disk/disk.ts'
 import { isDiskFull } from '../disk/disk-errors.ts'
@@ -191,6 +191,7 @@ class LogLoader {
       if (!(error instanceof CheckpointDamagedError)) throw error
       events.warn({ path, error }, 'leader epochs are read again from the log')
       this.#epochsAreSound = false
+      this.#epochs.distrustFile()
     }
   }
 
@@ -325,7 +326,9 @@ class LogLoader {
     const batch = buffer.subarray(at, at + size)
     segment.add(batch, 0, size, this.#options.config.indexIntervalBytes)
     const epoch = leaderEpoch(buffer, at)
-    if (epoch > this.#epochs.latest) this.#epochs.assign(epoch, baseOffset(buffer, at))
+    // After an unclean election, deleted batches may have a higher epoch than those behind them.
+    const isKept = lastOffset(buffer, at) >= this.#options.logStartOffset
+    if (isKept && epoch > this.#epochs.latest) this.#epochs.assign(epoch, baseOffset(buffer, at))
     const aborted = this.#producers.apply(buffer, at, this.#options.nowMs)
     if (aborted !== null) segment.transactionIndex.append(aborted)
   }
@@ -389,8 +392,9 @@ class LogLoader {
       Math.max(this.#options.logStartOffset, list.first.baseOffset),
       endOffset,
     )
-    this.#epochs.truncateFromEnd(endOffset)
+    // In this order an emptied log has no epoch, rather than the last one of its file.
     this.#epochs.truncateFromStart(logStartOffset)
+    this.#epochs.truncateFromEnd(endOffset)
     this.#producers.endOffset = endOffset
     return {
       segments: list,

@@ -80,6 +80,7 @@ export class LogState {
   relocated(directory: string): void {
     this.#identity = { ...this.#identity, directory }
     this.snapshots.relocate(directory)
+    this.epochs.distrustFile()
   }
 
   /** Refuses appends until `unblock` is called with the same reason. */

@@ -28,14 +28,16 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   readonly #reader: LogReader
   readonly #tasks = new SerialTasks()
   readonly #epochWrites = new SerialTasks()
-  readonly #background: Background
+  /** Null until it is needed, which for most logs is days away. */
+  #startedBackground: Background | null = null
   /** Segments that have left the log and wait for file.delete.delay.ms; they may be open. */
   readonly #leaving = new Set<Segment>()
   #writer: LogWriter | null = null
   #unflushedRecords = 0
   #isFlushDue = false
   #isIndexWriteDue = false
-  #savedEpochs: number
+  /** A version of the epochs with which batches may be written. */
+  #checkedEpochs = -1
   /** The log start of the last checkpoint that this log has waited for. */
   #savedLogStart: number
   /** Files were created since the folder's entries were last forced to the device. */
@@ -47,12 +49,15 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     this.#state = state
     this.#environment = environment
     this.#reader = reader
-    this.#savedEpochs = 0
     this.#savedLogStart = state.logStartOffset
-    this.#background = new Background(environment.timers, (what, error) => {
-      const { directory } = state.identity
-      environment.events.warn({ directory, error, what }, 'upkeep of a log failed')
+  }
+
+  get #background(): Background {
+    this.#startedBackground ??= new Background(this.#environment.timers, (what, error) => {
+      const { directory } = this.#state.identity
+      this.#environment.events.warn({ directory, error, what }, 'upkeep of a log failed')
     })
+    return this.#startedBackground
   }
 
   /** Set after construction, because the writer needs this object. */
@@ -95,33 +100,38 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     await this.#flushTo(next.baseOffset)
   }
 
+  /** A new epoch alone needs nothing, so an election costs no file operation for each partition. */
   beforeWrite(): Promise<void> | undefined {
-    const { owesAborted } = this.#state
-    return owesAborted === null ? this.saveEpochs() : this.#saveOwed(owesAborted)
+    const { owesAborted, isStartLowered, epochs } = this.#state
+    if (owesAborted !== null || isStartLowered) return this.#prepareWrite()
+    if (epochs.version === this.#checkedEpochs) return undefined
+    if (!epochs.isSavedBelow(this.#state.recoveryPoint)) return this.#prepareWrite()
+    this.#checkedEpochs = epochs.version
+    return undefined
   }
 
-  async #saveOwed(segment: Segment): Promise<void> {
-    if (this.#state.segments.all.includes(segment)) await segment.transactionIndex.sync()
+  /** Makes durable what recovery must find together with the next batches. */
+  async #prepareWrite(): Promise<void> {
+    const { owesAborted, segments } = this.#state
+    if (owesAborted !== null && segments.all.includes(owesAborted)) {
+      await owesAborted.transactionIndex.sync()
+    }
     this.#state.owesAborted = null
-    await this.saveEpochs()
+    if (this.#state.isStartLowered) await this.#checkpointLogStart()
+    await this.#saveEpochsBelow(this.#state.recoveryPoint)
   }
 
-  saveEpochs(): Promise<void> | undefined {
-    if (this.#savedEpochs === this.#state.epochs.version) return undefined
-    return this.#writeEpochs('rebuildable')
-  }
-
-  /** The writer and a flush may both need the file written, so writes are serialised. */
-  #writeEpochs(durability: 'durable' | 'rebuildable'): Promise<void> {
-    return this.#epochWrites.run(async () => {
-      // A lowered log start must be durable before records are written. An emptied log has no
-      // epochs, so its first write comes here.
-      if (this.#state.isStartLowered) await this.#checkpointLogStart()
-      const { epochs, identity } = this.#state
-      const version = epochs.version
-      const path = join(identity.directory, leaderEpochFile)
-      await replaceFile(this.#environment.context.files.disk, path, epochs.encode(), durability)
-      this.#savedEpochs = version
+  /** Call before the recovery point moves to `offset`. The writer and a flush may do so at once. */
+  async #saveEpochsBelow(offset: number): Promise<void> {
+    const { epochs } = this.#state
+    if (epochs.isSavedBelow(offset)) return
+    await this.#epochWrites.run(async () => {
+      if (epochs.isSavedBelow(offset)) return
+      const { disk } = this.#environment.context.files
+      const path = join(this.#state.identity.directory, leaderEpochFile)
+      await epochs.save(this.#state.nextOffset, (content) =>
+        replaceFile(disk, path, content, 'durable'),
+      )
     })
   }
 
@@ -139,6 +149,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       .slice(segments.indexFor(recoveryPoint))
       .filter(({ baseOffset }) => baseOffset <= cycle.segment.baseOffset)
     for (const segment of unflushed) await segment.sync()
+    await this.#saveEpochsBelow(cycle.endOffset)
     await this.#syncNewFiles()
     this.#unflushedRecords = 0
     // Beyond a closed segment, the recovery point advances with its indexes, in #flushTo.
@@ -211,7 +222,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   }
 
   async #flushTo(endOffset: number): Promise<void> {
-    const { segments, recoveryPoint, epochs } = this.#state
+    const { segments, recoveryPoint } = this.#state
     if (endOffset <= recoveryPoint) return
     // The segment whose indexes stay in memory. An append may close it before this flush ends.
     let open: Segment | null = null
@@ -225,7 +236,9 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       await segment.freeze()
       await segment.syncIndexes()
     }
-    if (epochs.version !== 0) await this.#writeEpochs('durable')
+    await this.#saveEpochsBelow(endOffset)
+    // Indexes and snapshots may have been created.
+    this.#hasNewFiles = true
     await this.#syncNewFiles()
     if (endOffset >= this.#state.logEndOffset) this.#unflushedRecords = 0
     if (open !== null) this.#flushed(open, endOffset)
@@ -429,7 +442,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   async close(): Promise<void> {
     this.#state.block('the log is closed')
     await this.#writer?.idle()
-    await this.#background.stop()
+    await this.#startedBackground?.stop()
     await this.#tasks.run(async () => {
       const { segments, snapshots, producers, logEndOffset } = this.#state
       try {
@@ -437,8 +450,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
           await segments.active.freeze()
           await this.#flushTo(logEndOffset)
           await segments.active.syncIndexes()
+          await this.#saveEpochsBelow(logEndOffset)
           this.#state.flushed(logEndOffset)
-          await this.saveEpochs()
           if (!snapshots.offsets.includes(logEndOffset) && logEndOffset > 0) {
             await snapshots.write(logEndOffset, encodeSnapshot(producers.entries()), 'durable')
           }
@@ -453,7 +466,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   async retire(): Promise<void> {
     this.#state.block('the log is deleted')
     await this.#writer?.idle()
-    await this.#background.stop()
+    await this.#startedBackground?.stop()
     await this.#tasks.run(async () => {
       for (const segment of [...this.#state.segments.all, ...this.#leaving]) await segment.retire()
     })

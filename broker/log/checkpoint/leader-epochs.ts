@@ -1,6 +1,7 @@
 // The start offset of each leader epoch in a log (KIP-101, KIP-279), used to find where two logs
-// diverge. Pure. Epochs and offsets both increase. Stored in `leader-epoch-checkpoint`, in Kafka's
-// format.
+// diverge. Epochs and offsets both increase. Stored in `leader-epoch-checkpoint`, in Kafka's
+// format. That file may lack the latest epochs, because recovery adds those that it finds in the
+// batches. It must not have one that was removed, which recovery would keep.
 
 import { assert } from '../../assert.ts'
 import type { EpochEndOffset } from '../partition-log.ts'
@@ -13,8 +14,10 @@ interface EpochStart {
 
 export class LeaderEpochs {
   #starts: EpochStart[] = []
-  /** Incremented by each change, to detect that the file is outdated. */
+  /** Incremented by each change. */
   #version = 0
+  /** The latest epoch in the file; null if that may have epochs that were removed since. */
+  #latestInFile: number | null = -1
 
   get version(): number {
     return this.#version
@@ -33,10 +36,10 @@ export class LeaderEpochs {
     assert(epoch >= 0 && startOffset >= 0, `epoch ${epoch} at offset ${startOffset}`)
     const last = this.#starts.at(-1)
     if (last !== undefined && last.epoch === epoch && startOffset >= last.startOffset) return
-    this.#starts = this.#starts.filter(
-      (start) => start.epoch < epoch && start.startOffset < startOffset,
+    this.#keep(
+      this.#starts.filter((start) => start.epoch < epoch && start.startOffset < startOffset),
     )
-    this.#starts.push({ epoch, startOffset })
+    this.#starts = this.#starts.concat({ epoch, startOffset })
     this.#version++
   }
 
@@ -61,9 +64,9 @@ export class LeaderEpochs {
 
   /** Removes epochs that began at `endOffset` or later. */
   truncateFromEnd(endOffset: number): void {
-    const kept = this.#starts.filter((start) => start.startOffset < endOffset)
+    const kept = this.#below(endOffset)
     if (kept.length === this.#starts.length) return
-    this.#starts = kept
+    this.#keep(kept)
     this.#version++
   }
 
@@ -81,12 +84,44 @@ export class LeaderEpochs {
 
   clear(): void {
     if (this.#starts.length === 0) return
-    this.#starts = []
+    this.#keep([])
     this.#version++
   }
 
-  encode(): Buffer {
-    return formatCheckpoint(this.#starts.map((start) => `${start.epoch} ${start.startOffset}`))
+  #below(endOffset: number): EpochStart[] {
+    return this.#starts.filter((start) => start.startOffset < endOffset)
+  }
+
+  #keep(first: EpochStart[]): void {
+    if (first.length === this.#starts.length) return
+    this.#starts = first
+    if (this.#latestInFile !== null && this.latest < this.#latestInFile) this.distrustFile()
+  }
+
+  /** Whether the file has the epochs of all offsets below `offset`, and no removed one. */
+  isSavedBelow(offset: number): boolean {
+    return this.#latestInFile !== null && this.epochFor(offset - 1) <= this.#latestInFile
+  }
+
+  distrustFile(): void {
+    this.#latestInFile = null
+  }
+
+  /**
+   * Leaves out an epoch without batches, which the next election would remove again. `write` must
+   * be durable, and calls must not overlap.
+   */
+  async save(endOffset: number, write: (content: Buffer) => Promise<void>): Promise<void> {
+    const version = this.#version
+    this.distrustFile()
+    await write(this.encode(endOffset))
+    if (version === this.#version) this.#latestInFile = this.epochFor(endOffset - 1)
+  }
+
+  encode(endOffset = Number.POSITIVE_INFINITY): Buffer {
+    return formatCheckpoint(
+      this.#below(endOffset).map((start) => `${start.epoch} ${start.startOffset}`),
+    )
   }
 
   /** Throws a CheckpointDamagedError. */
@@ -95,7 +130,7 @@ export class LeaderEpochs {
     for (const [epoch, offset] of parseCheckpoint(content, path, 2)) {
       epochs.assign(parseCheckpointNumber(epoch, path), parseCheckpointNumber(offset, path))
     }
-    epochs.#version = 0
+    epochs.#latestInFile = epochs.latest
     return epochs
   }
 }
