@@ -30,6 +30,28 @@ export class LimitedTasks {
   }
 }
 
+/**
+ * Runs `task` for each item, in order, and keeps nothing for the items that wait. After a failure
+ * it starts no more, and rejects with the first error once the running tasks have ended.
+ */
+export async function forEachLimited<T>(
+  items: readonly T[],
+  atOnceMax: number,
+  task: (item: T) => Promise<void>,
+): Promise<void> {
+  const waiting = items.values()
+  const errors: unknown[] = []
+  const work = async () => {
+    try {
+      for (const item of waiting) if (errors.length === 0) await task(item)
+    } catch (error) {
+      errors.push(error)
+    }
+  }
+  await Promise.all(Array.from({ length: atOnceMax }, work))
+  if (errors.length > 0) throw errors[0]
+}
+
 /** Shared, because each log has several of these queues. */
 const settled = Promise.resolve()
 

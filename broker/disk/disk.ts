@@ -81,11 +81,12 @@ export interface FileEnds {
   readonly tail: Buffer
 }
 
+/** Its buffers may be views of a much larger one: copy what is kept. */
 export interface Folder {
   readonly names: readonly string[]
   /** The content of some of the files, by name. */
   readonly contents: ReadonlyMap<string, Buffer>
-  /** The ends of some of the files, by name. They may be views of a larger buffer. */
+  /** The ends of some of the files, by name. */
   readonly ends: ReadonlyMap<string, FileEnds>
 }
 

@@ -12,28 +12,39 @@ export async function readFolders(
   const large = largeSuffix === undefined ? [] : [largeSuffix]
   const canEncode = ![...paths, ...suffixes, ...large].some((text) => text.includes('\0'))
   const result = canEncode
-    ? await native.scanFolders?.(texts(paths), texts(suffixes), texts(large))
+    ? await native.listFolders?.(texts(paths), texts(suffixes), texts(large))
     : null
   if (!result) return paths.map(() => null)
   let at = 0
-  const nextField = (): Buffer | null => {
-    const size = result.readInt32BE(at)
-    at += 4 + Math.max(0, size)
-    return size < 0 ? null : result.subarray(at - size, at)
+  const nextInt = (): number => {
+    at += 4
+    return result.readInt32BE(at - 4)
   }
+  const nextField = <T>(read: (start: number, end: number) => T): T | null => {
+    const size = nextInt()
+    if (size < 0) return null
+    at += size
+    return read(at - size, at)
+  }
+  const text = (start: number, end: number) => result.toString('utf8', start, end)
+  const bytes = (start: number, end: number) => result.subarray(start, end)
   return paths.map(() => {
-    const names = nextField()?.toString().split('\0').slice(0, -1)
+    const names = nextField(text)?.split('\0').slice(0, -1)
     if (names === undefined) return null
     const contents = new Map<string, Buffer>()
     for (let count = 0; count < suffixes.length; count++) {
-      const [name, content] = [String(nextField()), nextField()]
-      // Copied, because a view that an index keeps would keep the whole result in memory.
-      if (content !== null) contents.set(name, Buffer.from(content))
+      const name = names[nextInt()]
+      const content = nextField(bytes)
+      if (name !== undefined && content !== null) contents.set(name, content)
     }
     const ends = new Map<string, FileEnds>()
-    const [name, sizeBytes] = [String(nextField()), Number(String(nextField()))]
-    const [head, tail] = [nextField(), nextField()]
-    if (head !== null && tail !== null) ends.set(name, { sizeBytes, head, tail })
+    const name = names[nextInt()]
+    const sizeBytes = Number(nextField(text))
+    const head = nextField(bytes)
+    const tail = nextField(bytes)
+    if (name !== undefined && head !== null && tail !== null) {
+      ends.set(name, { sizeBytes, head, tail })
+    }
     return { names, contents, ends }
   })
 }

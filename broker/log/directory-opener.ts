@@ -2,8 +2,8 @@
 // Damaged logs are reported and stay offline. After a clean shutdown, logs need no recovery, except
 // those that the clean shutdown file lists; that file is deleted first.
 
-import { join } from 'node:path'
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { join, sep } from 'node:path'
+import { forEachLimited } from '@samsa/proto/limited-tasks'
 import type { DirectoryLock, Disk, Folder } from '../disk/disk.ts'
 import { isNotDirectory, isNotFound, isSystemError } from '../disk/disk-errors.ts'
 import { KeyMissingError } from '../disk/encryption/encrypted-disk.ts'
@@ -106,10 +106,13 @@ class DirectoryOpener {
     this.#directory.lock.settled()
     this.futures = names.filter((name) => parseFutureDirectory(name) !== null)
     await this.#removeDeleted(names)
-    const tasks = new LimitedTasks(openLogsAtOnce)
-    const paths = partitions.map((name) => join(path, name))
+    // Not `join` for each: its result is a dozen linked strings, which a log would keep.
+    const prefix = join(path, sep)
+    const paths = partitions.map((name) => prefix + name)
     const folders = new LogFolders(disk, paths)
-    await Promise.all(partitions.map((name) => tasks.run(() => this.#openLog(name, folders))))
+    await forEachLimited(partitions, openLogsAtOnce, (name) =>
+      this.#openLog(name, prefix + name, folders),
+    )
     await this.#directory.checkSpace()
     return this.#damaged
   }
@@ -132,11 +135,10 @@ class DirectoryOpener {
     for (const name of names) if (isDeletedDirectory(name)) await disk.remove(join(path, name))
   }
 
-  async #openLog(name: string, folders: LogFolders): Promise<void> {
+  async #openLog(name: string, directory: string, folders: LogFolders): Promise<void> {
     const parsed = parsePartitionDirectory(name)
     if (parsed === null) return
-    const { disk, path, logs } = this.#directory
-    const directory = join(path, name)
+    const { disk, logs } = this.#directory
     const folder = await folders.take(directory).catch((error: unknown) => {
       if (isNotDirectory(error) || isNotFound(error)) return null
       throw error
@@ -151,7 +153,8 @@ class DirectoryOpener {
       return
     }
     try {
-      logs.set(name, await this.#load(name, { ...parsed, topicId, directory }, folder))
+      const { topic, partition } = parsed
+      logs.set(name, await this.#load(name, { topic, partition, topicId, directory }, folder))
     } catch (error) {
       // Disk errors concern the whole directory; errors in the data only this log.
       if (isSystemError(error) || !(error instanceof Error)) throw error

@@ -57,6 +57,7 @@ export async function settleDuplicates(
   directories: readonly LogDirectory[],
   options: DuplicateOptions,
 ): Promise<void> {
+  if (directories.length < 2) return
   const seen = new Map<string, Found>()
   for (const directory of directories) {
     for (const log of Array.from(directory.logs.values())) {

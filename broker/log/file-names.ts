@@ -39,18 +39,27 @@ export const cleanShutdownFile = '.kafka_cleanshutdown'
 export const metadataLogFolder = '__cluster_metadata-0'
 
 const offsetDigits = 20
+const zeros = '0'.repeat(offsetDigits)
+const suffixes = Object.values(fileSuffix)
+
+/** The name without its suffix. Not by `padStart`, whose result is many linked strings. */
+export function offsetFileStem(offset: number): string {
+  const digits = String(offset)
+  return zeros.slice(digits.length) + digits
+}
 
 export function offsetFileName(offset: number, suffix: FileSuffix): string {
-  return String(offset).padStart(offsetDigits, '0') + suffix
+  return offsetFileStem(offset) + suffix
 }
 
 /** Null unless the name is an offset with a known suffix. */
 export function parseOffsetFileName(name: string): { offset: number; suffix: FileSuffix } | null {
-  const match = /^(\d{20})(\.(?:log|index|timeindex|txnindex|snapshot))$/.exec(name)
-  if (match === null) return null
-  const offset = Number(match[1])
-  if (!Number.isSafeInteger(offset)) return null
-  return { offset, suffix: match[2] as FileSuffix }
+  if (!/^\d{20}\./.test(name)) return null
+  const suffix = suffixes.find(
+    (each) => name.length === offsetDigits + each.length && name.endsWith(each),
+  )
+  const offset = Number.parseInt(name, 10)
+  return suffix !== undefined && Number.isSafeInteger(offset) ? { offset, suffix } : null
 }
 
 export function partitionDirectoryName(topic: string, partition: number): string {

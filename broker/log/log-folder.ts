@@ -35,14 +35,12 @@ export class LogFolders {
     this.#paths = paths
   }
 
-  /** The names are sorted. Rejects as `Disk.list` does. */
+  /** Rejects as `Disk.list` does. */
   async take(path: string): Promise<Folder> {
     this.#readAhead()
     const reading = this.#ahead.get(path)
     this.#ahead.delete(path)
-    const folder = await reading
-    const names = folder?.names ?? (await this.#disk.list(path))
-    return { ...(folder ?? nothingRead), names: names.toSorted() }
+    return (await reading) ?? { ...nothingRead, names: await this.#disk.list(path) }
   }
 
   #readAhead(): void {

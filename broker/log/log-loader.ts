@@ -10,18 +10,13 @@ import type { FileEnds, Folder } from '../disk/disk.ts'
 import { isDiskFull } from '../disk/disk-errors.ts'
 import { CheckpointDamagedError } from './checkpoint/checkpoint-text.ts'
 import { LeaderEpochs } from './checkpoint/leader-epochs.ts'
-import { recoverSwaps } from './cleaner/swap-recovery.ts'
+import { isCleanerFile, recoverSwaps } from './cleaner/swap-recovery.ts'
 import { examineDamage } from './damage.ts'
-import {
-  fileSuffix,
-  leaderEpochFile,
-  offsetFileName,
-  parseOffsetFileName,
-  swapSuffix,
-} from './file-names.ts'
+import { leaderEpochFile } from './file-names.ts'
 import type { LogConfig } from './log-config.ts'
 import { LogDamagedError } from './log-errors.ts'
 import { nothingRead } from './log-folder.ts'
+import { type LogListing, listLog } from './log-listing.ts'
 import { encodeSnapshot } from './producer/producer-snapshot.ts'
 import { ProducerState } from './producer/producer-state.ts'
 import { reloadProducers } from './producer/reload.ts'
@@ -86,6 +81,8 @@ class LogLoader {
   #epochs = new LeaderEpochs()
   #epochsAreSound = true
   #readAhead = nothingRead
+  /** The ends of the last segment. Only valid if it is trusted: recovery may change the file. */
+  #activeEnds: FileEnds | undefined
   /** Index of the first segment to scan; the number of segments if there is none. */
   #firstUnsafe = 0
   #owesAborted: Segment | null = null
@@ -96,20 +93,17 @@ class LogLoader {
 
   async load(): Promise<LoadedLog> {
     const { directory, context, folder, shared } = this.#options
-    const listed = folder?.names ?? (await context.files.disk.list(directory))
+    const listed = folder?.names ?? []
     // What was read ahead would be outdated by finishing a swap of the cleaner, or by late writes.
-    const hasSwaps = listed.some((name) => name.endsWith(swapSuffix))
-    if (folder !== undefined && !hasSwaps && shared === undefined) this.#readAhead = folder
-    const found = await recoverSwaps(context.files, directory, listed)
-    const names = await this.#removeLeftovers(found)
-    let segments = await this.#openSegments(names)
-    const snapshots = new SnapshotFiles(
-      context.files.disk,
-      directory,
-      offsetsOf(names, '.snapshot'),
-    )
-    await this.#readEpochs()
-    const trustedEnd = await this.#findTrusted(segments, names)
+    const wasCleaning = listed.some(isCleanerFile)
+    if (folder !== undefined && !wasCleaning && shared === undefined) this.#readAhead = folder
+    const names = wasCleaning ? await recoverSwaps(context.files, directory, listed) : listed
+    const listing = listLog(names)
+    for (const name of listing.leftovers) await context.files.disk.remove(join(directory, name))
+    let segments = await this.#openSegments(listing)
+    const snapshots = new SnapshotFiles(context.files.disk, directory, listing.snapshotOffsets)
+    if (names.includes(leaderEpochFile)) await this.#readEpochs()
+    const trustedEnd = await this.#findTrusted(segments, listing)
     const { endOffset, cutAt } = await this.#replay(segments, trustedEnd, snapshots)
     if (cutAt !== null) segments = await this.#removeFrom(segments, cutAt)
     const { logStartOffset } = this.#options
@@ -128,32 +122,19 @@ class LogLoader {
     return this.#finish([empty], snapshots, logStartOffset)
   }
 
-  /** Removes files that were being written or awaited deletion when the node stopped. */
-  async #removeLeftovers(names: readonly string[]): Promise<string[]> {
-    const { directory, context } = this.#options
-    const logs = new Set(offsetsOf(names, fileSuffix.log))
-    const kept: string[] = []
-    for (const name of names) {
-      const parsed = parseOffsetFileName(name)
-      const isIndex = parsed !== null && parsed.suffix !== '.log' && parsed.suffix !== '.snapshot'
-      const isOrphan = isIndex && !logs.has(parsed.offset)
-      if (isOrphan || /\.(?:deleted|tmp)$/.test(name)) {
-        await context.files.disk.remove(join(directory, name))
-      } else {
-        kept.push(name)
-      }
+  async #openSegments(listing: LogListing): Promise<Segment[]> {
+    const segments: Segment[] = []
+    for (const names of listing.segments) {
+      const segment = this.#newSegment(names.baseOffset)
+      await segment.loadKnown({ names, readAhead: this.#readAhead })
+      this.#activeEnds = this.#readAhead.ends.get(names.log)
+      segments.push(segment)
     }
-    return kept
-  }
-
-  async #openSegments(names: readonly string[]): Promise<Segment[]> {
-    const bases = offsetsOf(names, fileSuffix.log).sort((a, b) => a - b)
-    const isNew = bases.length === 0
-    if (isNew) bases.push(this.#options.logStartOffset)
-    const segments = bases.map((base) => this.#newSegment(base))
-    if (isNew) await segments[0]?.make()
-    const files = { ...this.#readAhead, names: new Set(names) }
-    for (const segment of segments) await segment.load(files)
+    if (segments.length === 0) {
+      const first = this.#newSegment(this.#options.logStartOffset)
+      await first.make()
+      segments.push(first)
+    }
     if (this.#options.shared !== undefined) await this.#settleShared(segments, this.#options.shared)
     return segments
   }
@@ -180,7 +161,7 @@ class LogLoader {
 
   async #readEpochs(): Promise<void> {
     const { directory, context, events } = this.#options
-    const path = join(directory, leaderEpochFile)
+    const path = `${directory}/${leaderEpochFile}`
     const content =
       this.#readAhead.contents.get(leaderEpochFile) ??
       (await readFileIfExists(context.files.disk, path))
@@ -196,22 +177,19 @@ class LogLoader {
   }
 
   /** Determines which segments to scan; returns the offset up to which the log is trusted. */
-  async #findTrusted(segments: readonly Segment[], names: readonly string[]): Promise<number> {
-    this.#firstUnsafe = this.#epochsAreSound ? this.#firstToScan(segments, names) : 0
+  async #findTrusted(segments: readonly Segment[], listing: LogListing): Promise<number> {
+    this.#firstUnsafe = this.#epochsAreSound ? this.#firstToScan(segments, listing) : 0
     const trustedEnd = this.#firstUnsafe < segments.length ? null : await this.#endOf(segments)
     if (trustedEnd !== null) return trustedEnd
     this.#firstUnsafe = Math.min(this.#firstUnsafe, segments.length - 1)
     return segments[this.#firstUnsafe]?.baseOffset ?? 0
   }
 
-  #firstToScan(segments: readonly Segment[], names: readonly string[]): number {
-    const isIncomplete = ({ baseOffset: base, sizeBytes }: Segment) =>
-      sizeBytes > 0 &&
-      !(
-        names.includes(offsetFileName(base, fileSuffix.offsetIndex)) &&
-        names.includes(offsetFileName(base, fileSuffix.timeIndex))
-      )
-    const incomplete = segments.findIndex(isIncomplete)
+  #firstToScan(segments: readonly Segment[], listing: LogListing): number {
+    const incomplete = listing.segments.findIndex(
+      ({ offsetIndex, timeIndex }, index) =>
+        (offsetIndex === null || timeIndex === null) && segments[index]?.sizeBytes !== 0,
+    )
     const unflushed = this.#options.clean ? segments.length : this.#indexOfRecoveryPoint(segments)
     return incomplete < 0 ? unflushed : Math.min(incomplete, unflushed)
   }
@@ -288,15 +266,10 @@ class LogLoader {
       to: active.sizeBytes,
       nextOffset: active.baseOffset,
       checkCrc: false,
-      tail: this.#endsOf(active)?.tail,
+      tail: this.#activeEnds?.tail,
       onBatch: () => undefined,
     })
     return scan.damage === null ? scan.nextOffset : null
-  }
-
-  /** Only for a trusted segment: recovery may change the file. */
-  #endsOf({ baseOffset: base }: Segment): FileEnds | undefined {
-    return this.#readAhead.ends.get(offsetFileName(base, fileSuffix.log))
   }
 
   async #recover(
@@ -386,7 +359,7 @@ class LogLoader {
       // indexes, and no others.
       await (index >= firstUnflushed ? unlessFull(written) : written)
     }
-    if (firstUnsafe >= segments.length) await list.active.activate(this.#endsOf(list.active))
+    if (firstUnsafe >= segments.length) await list.active.activate(this.#activeEnds)
     await snapshots.removeAbove(endOffset)
     const logStartOffset = Math.min(
       Math.max(this.#options.logStartOffset, list.first.baseOffset),
@@ -420,13 +393,4 @@ async function unlessFull(write: Promise<void>): Promise<void> {
   } catch (error) {
     if (!isDiskFull(error)) throw error
   }
-}
-
-function offsetsOf(names: readonly string[], suffix: string): number[] {
-  const offsets: number[] = []
-  for (const name of names) {
-    const parsed = name.endsWith(suffix) ? parseOffsetFileName(name) : null
-    if (parsed !== null) offsets.push(parsed.offset)
-  }
-  return offsets
 }

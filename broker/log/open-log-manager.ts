@@ -244,26 +244,34 @@ class DiskLogManager implements LogManager {
     for (const directory of this.#directories) yield* directory.logs.values()
   }
 
-  getOrCreate(
+  async getOrCreate(
     topic: string,
     topicId: TopicId,
     partition: number,
     config: LogConfig,
   ): Promise<PartitionLog> {
     const name = partitionDirectoryName(topic, partition)
+    // At a start every log is open already, and need not queue.
+    const isSettled = this.#closing === null && !this.#changes.has(name)
+    const open = isSettled ? this.#existing(name, topicId, config) : null
+    if (open !== null) return open
     return this.#change(name, async () => {
-      const found = this.#findAll(name).find(({ log }) => log.topicId === topicId)
-      if (found !== undefined) {
-        if (!found.log.online) throw storageError(`${found.log.directory} is offline`)
-        found.log.setConfig(config)
-        return found.log
-      }
+      const found = this.#existing(name, topicId, config)
+      if (found !== null) return found
       const damaged = this.#damaged.get(name)
       const isOurs = damaged?.topicId === topicId || damaged?.topicId === null
       if (damaged !== undefined && isOurs) throw storageError(damaged.error.message, damaged.error)
       await this.#remove(topic, partition)
       return this.#create({ topic, topicId, partition }, config)
     })
+  }
+
+  #existing(name: string, topicId: TopicId, config: LogConfig): DiskPartitionLog | null {
+    const log = this.#findAll(name).find((placed) => placed.log.topicId === topicId)?.log
+    if (log === undefined) return null
+    if (!log.online) throw storageError(`${log.directory} is offline`)
+    log.setConfig(config)
+    return log
   }
 
   async #create(

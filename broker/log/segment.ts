@@ -17,13 +17,20 @@ import { latestTimestamp } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import type { FileEnds, Folder } from '../disk/disk.ts'
 import { isUnreadable } from '../disk/disk-errors.ts'
-import { deletedSuffix, type FileSuffix, fileSuffix, offsetFileName } from './file-names.ts'
+import {
+  deletedSuffix,
+  type FileSuffix,
+  fileSuffix,
+  offsetFileName,
+  offsetFileStem,
+} from './file-names.ts'
 import { latestTimes } from './hidden-times.ts'
 import type { IndexPages } from './index/index-pages.ts'
 import { OffsetIndex } from './index/offset-index.ts'
 import { TimeIndex, type TimeIndexEntry } from './index/time-index.ts'
 import { TransactionIndex } from './index/transaction-index.ts'
 import type { LogConfig } from './log-config.ts'
+import type { SegmentNames } from './log-listing.ts'
 import { LogFile, type OpenFiles } from './open-files.ts'
 import type { UnpackBatch } from './partition-log.ts'
 
@@ -46,8 +53,10 @@ export interface BatchFacts {
   readonly maxTimestamp: Timestamp
 }
 
-interface KnownFiles extends Omit<Folder, 'names'> {
-  readonly names: ReadonlySet<string>
+/** What the loader knows of a segment's files. */
+interface KnownFiles {
+  readonly names: Readonly<SegmentNames>
+  readonly readAhead: Omit<Folder, 'names'>
 }
 
 export class Segment {
@@ -107,8 +116,8 @@ export class Segment {
     nameEnd = '',
   ) {
     // Not by `path.join`, whose result is a dozen linked strings: 400 bytes for each file.
-    const file = (suffix: FileSuffix) =>
-      new LogFile(context.files, `${directory}/${offsetFileName(firstOffset, suffix)}${nameEnd}`)
+    const stem = `${directory}/${offsetFileStem(firstOffset)}`
+    const file = (suffix: FileSuffix) => new LogFile(context.files, stem + suffix + nameEnd)
     this.#files = context.files
     this.baseOffset = firstOffset
     this.#createdMs = birth.createdMs
@@ -121,26 +130,30 @@ export class Segment {
 
   /**
    * Takes the sizes from the existing files, and the timestamps from the time index: correct for a
-   * segment that was closed properly. `folder`, if it is known, saves asking the disk.
+   * segment that was closed properly. Does not open them, because the cleaner may discard it.
    */
-  async load(folder?: KnownFiles): Promise<void> {
-    const nameOf = (suffix: FileSuffix) => offsetFileName(this.baseOffset, suffix)
-    const has = (suffix: FileSuffix) => folder?.names.has(nameOf(suffix)) ?? true
-    const contentOf = (suffix: FileSuffix) => folder?.contents.get(nameOf(suffix))
-    const { offsetIndex, timeIndex } = fileSuffix
-    // With `folder`, the log is being loaded and reads the file next, so opening it here saves a
-    // call. The cleaner passes no folder: it may discard the segment, so the file is not opened.
-    this.sizeBytes =
-      folder?.ends.get(nameOf(fileSuffix.log))?.sizeBytes ??
-      (await (folder === undefined
-        ? this.file.sizeBytes()
-        : this.file.use((file) => file.sizeBytes())))
-    this.writtenBytes = this.sizeBytes
-    this.syncedBytes = this.sizeBytes
-    if (has(offsetIndex)) await this.offsetIndex.entries.load(contentOf(offsetIndex))
-    if (has(timeIndex)) await this.timeIndex.load(contentOf(timeIndex))
-    if (has(fileSuffix.transactionIndex)) await this.transactionIndex.load()
-    this.#doubtfulBytes = this.sizeBytes
+  async load(): Promise<void> {
+    this.#loaded(await this.file.sizeBytes())
+    await this.offsetIndex.entries.load()
+    await this.timeIndex.load()
+    await this.transactionIndex.load()
+  }
+
+  /** Like `load`, but asks the disk only for what is not known. */
+  async loadKnown({ names, readAhead: { contents, ends } }: KnownFiles): Promise<void> {
+    const { log, offsetIndex, timeIndex, transactionIndex } = names
+    // The loader reads the file next, so opening it here saves a call.
+    this.#loaded(ends.get(log)?.sizeBytes ?? (await this.file.use((file) => file.sizeBytes())))
+    if (offsetIndex !== null) await this.offsetIndex.entries.load(contents.get(offsetIndex))
+    if (timeIndex !== null) await this.timeIndex.load(contents.get(timeIndex))
+    if (transactionIndex !== null) await this.transactionIndex.load()
+  }
+
+  #loaded(sizeBytes: number): void {
+    this.sizeBytes = sizeBytes
+    this.writtenBytes = sizeBytes
+    this.syncedBytes = sizeBytes
+    this.#doubtfulBytes = sizeBytes
   }
 
   /** Prepares a loaded segment for appends. `ends`, if they are known, save a read. */

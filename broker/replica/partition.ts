@@ -188,7 +188,8 @@ export class Partition implements PartitionIdentity {
 
   /** The metadata now contains this process's registration, so the role may start. */
   begin(): void {
-    if (this.#leading === null && this.#following === null) this.#changeRole()
+    const hasRole = this.#leading !== null || this.#following !== null
+    if (!hasRole && this.#image.leader >= 0) this.#changeRole()
   }
 
   /** The partition was deleted, its replica here was removed, or the node stops. */
@@ -230,7 +231,7 @@ export class Partition implements PartitionIdentity {
 
   async #beginRole(change: number): Promise<void> {
     await this.#opened
-    await this.#settled()
+    if (this.#change !== alreadyWritten) await this.#settled()
     if (change !== this.#roleChanges) return
     this.#isBeginning = false
     const log = this.#log

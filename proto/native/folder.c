@@ -38,11 +38,15 @@ static void append(struct bytes *to, const void *more, size_t size) {
   to->size += size;
 }
 
-/** Appends a length-prefixed field. A negative size means no value. */
-static void append_field(struct bytes *to, const void *value, int32_t size) {
-  const uint32_t bits = (uint32_t)size;
+static void append_int(struct bytes *to, int32_t value) {
+  const uint32_t bits = (uint32_t)value;
   const uint8_t big_endian[] = {bits >> 24, bits >> 16, bits >> 8, bits};
   append(to, big_endian, sizeof big_endian);
+}
+
+/** Appends a length-prefixed field. A negative size means no value. */
+static void append_field(struct bytes *to, const void *value, int32_t size) {
+  append_int(to, size);
   if (size > 0) append(to, value, (size_t)size);
 }
 
@@ -125,6 +129,13 @@ static const char *last_with(const struct bytes *names, const char *suffix) {
   return last;
 }
 
+/** The index of a result of `last_with`; the number of names if that was empty. */
+static int32_t index_of(const struct bytes *names, const char *wanted) {
+  int32_t index = 0;
+  for (const char *name = NULL; (name = next_text(names, name)) != NULL && name != wanted;) index++;
+  return index;
+}
+
 static void read_files(struct job *job, int folder, const struct bytes *names) {
   const char *large = next_text(&job->large, NULL);
   const char *large_name = large == NULL ? "" : last_with(names, large);
@@ -133,10 +144,10 @@ static void read_files(struct job *job, int folder, const struct bytes *names) {
   for (const char *suffix = NULL; (suffix = next_text(&job->suffixes, suffix)) != NULL;) {
     char content[small_bytes];
     const char *name = last_with(names, suffix);
-    append_field(&job->result, name, (int32_t)strlen(name));
+    append_int(&job->result, index_of(names, name));
     append_field(&job->result, content, name[0] == '\0' ? -1 : read_small_file(folder, name, content));
   }
-  append_field(&job->result, large_name, (int32_t)strlen(large_name));
+  append_int(&job->result, index_of(names, large_name));
   append_ends(&job->result, file);
 }
 
@@ -185,7 +196,7 @@ static bool get_texts(napi_env env, napi_value buffer, struct bytes *texts) {
   return !texts->is_out_of_memory && (size == 0 || texts->start[size - 1] == '\0');
 }
 
-napi_value call_scan_folders(napi_env env, napi_callback_info info) {
+napi_value call_list_folders(napi_env env, napi_callback_info info) {
   size_t count = 3;
   napi_value given[3], name = NULL, promise = NULL;
   napi_get_cb_info(env, info, &count, given, NULL, NULL);
@@ -196,7 +207,7 @@ napi_value call_scan_folders(napi_env env, napi_callback_info info) {
   }
   const bool is_queued = get_texts(env, given[0], &job->paths) && get_texts(env, given[1], &job->suffixes) &&
                          get_texts(env, given[2], &job->large) &&
-                         napi_create_string_utf8(env, "scanFolders", (size_t)-1, &name) == 0 &&
+                         napi_create_string_utf8(env, "listFolders", (size_t)-1, &name) == 0 &&
                          napi_create_async_work(env, NULL, name, execute, complete, job, &job->work) == 0 &&
                          napi_queue_async_work(env, job->work) == 0;
   if (!is_queued) complete(env, 0, job);

@@ -3,5 +3,5 @@
 #pragma once
 #include "node-api.h"
 
-// scanFolders(paths, suffixes, large): see native.ts.
-napi_value call_scan_folders(napi_env env, napi_callback_info info);
+// listFolders(paths, suffixes, large): see native.ts.
+napi_value call_list_folders(napi_env env, napi_callback_info info);

@@ -213,7 +213,7 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
   add_function(env, exports, "yieldThread", call_yield_thread, NULL);
   add_function(env, exports, "shortenSlice", call_shorten_slice, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
-  add_function(env, exports, "scanFolders", call_scan_folders, NULL);
+  add_function(env, exports, "listFolders", call_list_folders, NULL);
   add_function(env, exports, "acceptWaiting", call_accept_waiting, NULL);
   void *sender = new_sender(env);
   if (sender != NULL) {

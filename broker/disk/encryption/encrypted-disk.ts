@@ -121,7 +121,7 @@ export class EncryptedDisk implements Disk {
     return folders.map((folder) => {
       if (folder === null) return null
       const plain = [...folder.ends].filter(([, { head }]) => !isEncrypted(head))
-      return { ...folder, ends: new Map(plain) }
+      return plain.length === folder.ends.size ? folder : { ...folder, ends: new Map(plain) }
     })
   }
 

@@ -26,7 +26,7 @@ export function parseCheckpoint(content: Buffer, path: string, fieldCount: numbe
     throw new CheckpointDamagedError(`${path} claims ${count} entries and has ${entries.length}`)
   }
   return entries.map((line) => {
-    const fields = line.split(/\s+/)
+    const fields = line.match(/\S+/g) ?? []
     if (fields.length !== fieldCount)
       throw new CheckpointDamagedError(`${path} has a line "${line}"`)
     return fields

@@ -8,6 +8,10 @@ import { scanBatches } from '../segment-scan.ts'
 
 const indexSuffixes = [fileSuffix.offsetIndex, fileSuffix.timeIndex, fileSuffix.transactionIndex]
 
+export function isCleanerFile(name: string): boolean {
+  return name.endsWith(cleanedSuffix) || name.endsWith(swapSuffix)
+}
+
 /** Returns the names in the folder afterwards. */
 export async function recoverSwaps(
   files: OpenFiles,

@@ -53,7 +53,7 @@ export class ProducerState {
   readonly #firstBatches = new FirstBatches()
   readonly #producers = new Map<number, ProducerEntry>()
   /** First offsets of open transactions by producer, oldest first. */
-  #ongoing = new Map<number, number>()
+  readonly #ongoing = new Map<number, number>()
   /** Ended transactions whose markers may still be above the high watermark. */
   #unreplicated: ReplicatedTxn[] = []
   /** One past the last offset that was applied. */
@@ -299,7 +299,7 @@ export class ProducerState {
     for (const entry of entries) this.#producers.set(entry.producerId, entry)
     const open = entries.filter((entry) => entry.currentTxnFirstOffset >= 0)
     open.sort((a, b) => a.currentTxnFirstOffset - b.currentTxnFirstOffset)
-    this.#ongoing = new Map(open.map((entry) => [entry.producerId, entry.currentTxnFirstOffset]))
+    for (const entry of open) this.#ongoing.set(entry.producerId, entry.currentTxnFirstOffset)
   }
 
   /** Takes over the entries of `other`, which must not be used afterwards. */

@@ -1,6 +1,6 @@
 // Tasks with limited concurrency: a failing task also frees its slot.
 
-import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { forEachLimited, LimitedTasks } from '@samsa/proto/limited-tasks'
 import { expect, it } from 'vitest'
 
 it('runs tasks in order up to the limit, and frees the slot of a failed task', async () => {
@@ -31,4 +31,28 @@ it('runs tasks in order up to the limit, and frees the slot of a failed task', a
   void tasks.run(() => Promise.resolve(begun.push(4)))
   void tasks.run(() => Promise.resolve(begun.push(5)))
   expect(begun.slice(-2)).toEqual([4, 5])
+})
+
+it('forEachLimited runs each item once, in order, and up to the limit at a time', async () => {
+  const begun: number[] = []
+  let running = 0
+  let most = 0
+  await forEachLimited([0, 1, 2, 3, 4], 2, async (item) => {
+    begun.push(item)
+    most = Math.max(most, ++running)
+    await new Promise(setImmediate)
+    running--
+  })
+  expect({ begun, most, running }).toEqual({ begun: [0, 1, 2, 3, 4], most: 2, running: 0 })
+})
+
+it('forEachLimited starts no more after a failure, and waits for the running tasks', async () => {
+  const ended: number[] = []
+  const all = forEachLimited([0, 1, 2, 3], 2, async (item) => {
+    if (item === 1) throw new Error('the disk has failed')
+    await new Promise(setImmediate)
+    ended.push(item)
+  })
+  await expect(all).rejects.toThrow('the disk has failed')
+  expect(ended).toEqual([0])
 })

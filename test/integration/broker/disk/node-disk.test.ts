@@ -30,7 +30,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true })
 })
 
-describe.runIf(native.scanFolders)('readFolders', () => {
+describe.runIf(native.listFolders)('readFolders', () => {
   it('returns the content of the last file with each suffix, if it is small', async () => {
     const small = { '2.a': 0, '2.größe-€': 100, '2.b': 4095 }
     const others = { '1.a': 10, '10.b': 10, '1.c': 10, '2.c': 4096, '3.a.tmp': 10 }
