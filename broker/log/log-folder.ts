@@ -35,12 +35,14 @@ export class LogFolders {
     this.#paths = paths
   }
 
-  /** Rejects as `Disk.list` does. */
+  /** The names are sorted. Rejects as `Disk.list` does. */
   async take(path: string): Promise<Folder> {
     this.#readAhead()
     const reading = this.#ahead.get(path)
     this.#ahead.delete(path)
-    return (await reading) ?? { ...nothingRead, names: await this.#disk.list(path) }
+    const folder = await reading
+    const names = folder?.names ?? (await this.#disk.list(path))
+    return { ...(folder ?? nothingRead), names: names.toSorted() }
   }
 
   #readAhead(): void {

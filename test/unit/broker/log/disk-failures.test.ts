@@ -197,7 +197,15 @@ describe('a disk that runs full during background maintenance', () => {
     const events = new RecordedEvents()
     const manager = await openManager(disk, { time, events })
     const log = await openLog(manager, { flushMs: 1000, indexIntervalBytes: 1 })
-    await log.append(batchOf(['a']), client).written
+    // An append writes the epoch file only after a truncation, and a flush only for a new epoch.
+    await appendAll(log, [batchOf(['truncated'])])
+    await log.flush()
+    await log.truncateTo(0)
+    failing(disk, ({ path }) => path.includes('leader-epoch'), 'ENOSPC')
+    await expect(log.append(batchOf(['a']), client).written).rejects.toMatchObject(storageError)
+    disk.onOperation = () => undefined
+    await roomAgain(log, time)
+    await appendAll(log, [batchOf(['b'])], log.latestEpoch + 1)
     failing(disk, ({ path }) => path.includes('leader-epoch'), 'ENOSPC')
     time.advance(1000)
     await until('the warning', () => events.messages('warn').includes('upkeep of a log failed'))

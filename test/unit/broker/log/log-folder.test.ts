@@ -32,7 +32,7 @@ it('gives each folder its own files, and lists those that the disk has left out'
   const folders = new LogFolders(disk, paths)
   for (const path of paths) {
     const { names, contents } = await folders.take(path)
-    expect(names.toSorted()).toEqual(['a', 'b'])
+    expect(names).toEqual(['a', 'b'])
     expect(contents.get('a')?.toString()).toBe(path.endsWith('7') ? undefined : path)
   }
   expect(asked).toEqual(paths)
