@@ -14,7 +14,7 @@ import { type Lockfile, lockfileFor } from './shipped-packages.ts'
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const dist = join(root, 'dist')
 
-/** Each is built separately, so that a worker thread loads one file, with only what it uses. */
+/** Each is built separately, so that a worker thread loads only what it uses. */
 const entries = {
   main: 'cli/main.ts',
   'controller-thread': 'broker/controller-thread/worker.ts',
@@ -72,10 +72,12 @@ async function main(): Promise<void> {
       output: {
         dir: join(dist, 'cli'),
         format: 'esm',
-        codeSplitting: name === 'main',
+        // In one file, Node's modules would be loaded even if only a dynamic import needs them.
+        // node:tls then parses all root certificates, which takes 2 MB (Node 24.21).
+        codeSplitting: true,
         // Names without a hash: stack traces of two builds can be compared.
         entryFileNames: '[name].js',
-        chunkFileNames: '[name].js',
+        chunkFileNames: name === 'main' ? '[name].js' : `${name}.[name].js`,
         // V8 keeps the source in memory.
         comments: { legal: true, annotation: false, jsdoc: false },
       },

@@ -12,6 +12,7 @@ import { freePort } from '../../support/conformance/ports.ts'
 import { run } from '../../support/conformance/processes.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { repositoryDir } from '../../support/conformance/target.ts'
+import { waitFor } from '../../support/conformance/wait.ts'
 import { sendFirstRecord } from '../../support/console/first-record.ts'
 import { consoleUrlOf } from '../../support/console/stage.ts'
 
@@ -49,6 +50,18 @@ conformanceSuite('packages', [], () => {
 
   it('from tarballs run, write to and read from a node on the oldest supported Node', async () => {
     await useInstalled(app, /^v22\.19\.0\n/)
+  })
+
+  it('run a node without TLS whose controller does not load node:tls', async () => {
+    const preload = join(folder, 'list-modules.cjs')
+    writeFileSync(preload, listModules)
+    const { node } = await startDev(app, ['--require', preload])
+    const loaded = await waitFor(() => /^loaded: (.*)\n/m.exec(node.stderr)?.[1]?.split(','), {
+      what: "the modules of the controller's thread",
+      timeoutMs: 60_000,
+    })
+    expect(loaded).toContain('NativeModule zlib')
+    expect(loaded).not.toContain('NativeModule tls')
   })
 
   it('from a git URL are built on install and work on the recommended Node', async () => {
@@ -94,6 +107,16 @@ conformanceSuite('packages', [], () => {
   })
 })
 
+/** Prints the modules that a worker thread has loaded when it says that it listens. */
+const listModules = `const { parentPort } = require('node:worker_threads')
+if (parentPort !== null) {
+  const post = parentPort.postMessage.bind(parentPort)
+  parentPort.postMessage = (message, ...rest) => {
+    if (message.type === 'listening') console.error('loaded: ' + process.moduleLoadList)
+    post(message, ...rest)
+  }
+}`
+
 /** The bytes that the page has transferred so far, and its largest contentful paint time. */
 const firstView = `new Promise((resolve) => {
   const sum = (total, { transferSize = 0 }) => total + transferSize
@@ -109,11 +132,14 @@ function programIn(project: string, name: string): string {
 }
 
 /** Runs the project's `samsa dev` with the project's Node, until the test ends. */
-async function startDev(project: string): Promise<{ node: SamsaProcess; port: number }> {
+async function startDev(
+  project: string,
+  nodeFlags: readonly string[] = [],
+): Promise<{ node: SamsaProcess; port: number }> {
   const port = await freePort([5_000, 10_000, 20_000])
   const where = ['--port', `${port}`, '--data-dir', mkdtempSync(join(project, 'data-'))]
   const samsa = programIn(project, 'samsa')
-  const node = new SamsaProcess(programIn(project, 'node'), samsa, 'dev', ...where)
+  const node = new SamsaProcess(programIn(project, 'node'), ...nodeFlags, samsa, 'dev', ...where)
   onTestFinished(async () => void (await node.stop()))
   await node.ready()
   return { node, port }
