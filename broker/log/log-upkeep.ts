@@ -2,18 +2,15 @@
 // after the other. None of them may wait for the writer while it holds the queue, because a failed
 // write itself waits for the queue.
 
-import { join } from 'node:path'
 import { SerialTasks } from '@samsa/proto/limited-tasks'
-import { replaceFile } from '../disk/atomic-file.ts'
 import { isDiskFull } from '../disk/disk-errors.ts'
 import { BrokerError } from '../errors.ts'
 import { Background } from './background.ts'
 import type { CleaningUpkeep } from './cleaner/log-cleaning.ts'
-import { leaderEpochFile } from './file-names.ts'
-import { largeSyncBytes } from './limits.ts'
 import type { AppendUpkeep } from './log-appender.ts'
 import type { LogEnvironment } from './log-environment.ts'
 import { storageError } from './log-errors.ts'
+import { LogFlusher } from './log-flusher.ts'
 import type { LogReader } from './log-reader.ts'
 import type { LogState } from './log-state.ts'
 import { restartLog, truncateLog } from './log-truncation.ts'
@@ -26,29 +23,25 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   readonly #state: LogState
   readonly #environment: LogEnvironment
   readonly #reader: LogReader
+  readonly #flusher: LogFlusher
   readonly #tasks = new SerialTasks()
-  readonly #epochWrites = new SerialTasks()
   /** Null until it is needed, which for most logs is days away. */
   #startedBackground: Background | null = null
   /** Segments that have left the log and wait for file.delete.delay.ms; they may be open. */
   readonly #leaving = new Set<Segment>()
   #writer: LogWriter | null = null
-  #unflushedRecords = 0
   #isFlushDue = false
   #isIndexWriteDue = false
   /** A version of the epochs with which batches may be written. */
   #checkedEpochs = -1
   /** The log start of the last checkpoint that this log has waited for. */
   #savedLogStart: number
-  /** Files were created since the folder's entries were last forced to the device. */
-  #hasNewFiles = false
-  /** The latest sync of the folder's entries; it may still be in progress. */
-  #folderSync: Promise<void> = Promise.resolve()
 
   constructor(state: LogState, environment: LogEnvironment, reader: LogReader) {
     this.#state = state
     this.#environment = environment
     this.#reader = reader
+    this.#flusher = new LogFlusher(state, environment)
     this.#savedLogStart = state.logStartOffset
   }
 
@@ -97,7 +90,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       if (next.baseOffset <= this.#state.recoveryPoint) await closed.syncIndexes()
     }
     await snapshots.write(next.baseOffset, snapshot, 'rebuildable')
-    await this.#flushTo(next.baseOffset)
+    await this.#flusher.flushTo(next.baseOffset)
   }
 
   /** A new epoch alone needs nothing, so an election costs no file operation for each partition. */
@@ -118,68 +111,11 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     }
     this.#state.owesAborted = null
     if (this.#state.isStartLowered) await this.#checkpointLogStart()
-    await this.#saveEpochsBelow(this.#state.recoveryPoint)
-  }
-
-  /** Call before the recovery point moves to `offset`. The writer and a flush may do so at once. */
-  async #saveEpochsBelow(offset: number): Promise<void> {
-    const { epochs } = this.#state
-    if (epochs.isSavedBelow(offset)) return
-    await this.#epochWrites.run(async () => {
-      if (epochs.isSavedBelow(offset)) return
-      const { disk } = this.#environment.context.files
-      const path = join(this.#state.identity.directory, leaderEpochFile)
-      await epochs.save(this.#state.nextOffset, (content) =>
-        replaceFile(disk, path, content, 'durable'),
-      )
-    })
+    await this.#flusher.saveEpochsBelow(this.#state.recoveryPoint)
   }
 
   syncAfter(cycle: WriteCycle): Promise<void> | undefined {
-    if (cycle.position === 0) this.#hasNewFiles = true
-    this.#unflushedRecords += cycle.records
-    if (this.#unflushedRecords < this.#state.config.flushMessages) return undefined
-    return this.#syncSegment(cycle)
-  }
-
-  async #syncSegment(cycle: WriteCycle): Promise<void> {
-    // Earlier segments are synced when they are closed, which may still be pending for one of them.
-    const { segments, recoveryPoint } = this.#state
-    const unflushed = segments.all
-      .slice(segments.indexFor(recoveryPoint))
-      .filter(({ baseOffset }) => baseOffset <= cycle.segment.baseOffset)
-    for (const segment of unflushed) await segment.sync()
-    await this.#saveEpochsBelow(cycle.endOffset)
-    await this.#syncNewFiles()
-    this.#unflushedRecords = 0
-    // Beyond a closed segment, the recovery point advances with its indexes, in #flushTo.
-    if (unflushed.length === 1) this.#flushed(cycle.segment, cycle.endOffset)
-  }
-
-  /**
-   * A restart trusts the segments before the recovery point with their indexes, and scans the one
-   * that contains it. So it advances beyond a segment only after that is closed and its indexes are
-   * synced.
-   */
-  #flushed({ baseOffset }: Segment, endOffset: number): void {
-    this.#state.flushed(Math.max(baseOffset, endOffset - 1))
-  }
-
-  /**
-   * Syncs the folder if it has new files. The writer and a flush may both call this, and each must
-   * wait for a sync that the other began.
-   */
-  #syncNewFiles(): Promise<void> {
-    if (!this.#hasNewFiles) return this.#folderSync
-    this.#hasNewFiles = false
-    const { disk } = this.#environment.context.files
-    this.#folderSync = disk
-      .syncDirectory(this.#state.identity.directory)
-      .catch((error: unknown) => {
-        this.#hasNewFiles = true
-        throw error
-      })
-    return this.#folderSync
+    return this.#flusher.syncAfter(cycle)
   }
 
   onPublished({ segment }: WriteCycle): void {
@@ -189,7 +125,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     }
     const { flushMs } = this.#state.config
     if (flushMs === Number.MAX_SAFE_INTEGER || this.#isFlushDue) return
-    if (this.#unflushedRecords === 0) return
+    if (!this.#flusher.hasUnflushed) return
     this.#isFlushDue = true
     this.#background.later('flushing', flushMs, () => {
       this.#isFlushDue = false
@@ -212,44 +148,13 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   async flush(): Promise<void> {
     await this.#writer?.settled()
     this.#requireOnline()
-    await this.change(() => this.#flushTo(this.#state.logEndOffset))
+    await this.change(() => this.#flusher.flushTo(this.#state.logEndOffset))
   }
 
   async flushClosed(): Promise<void> {
     await this.#writer?.settled()
     this.#requireOnline()
-    await this.change(() => this.#flushTo(this.#state.segments.active.baseOffset))
-  }
-
-  async #flushTo(endOffset: number): Promise<void> {
-    const { segments, recoveryPoint } = this.#state
-    if (endOffset <= recoveryPoint) return
-    // The segment whose indexes stay in memory. An append may close it before this flush ends.
-    let open: Segment | null = null
-    for (const segment of segments.all.slice(segments.indexFor(recoveryPoint))) {
-      if (segment.baseOffset >= endOffset) break
-      await this.#syncInTurn(segment)
-      if (segment === segments.active) {
-        open = segment
-        break
-      }
-      await segment.freeze()
-      await segment.syncIndexes()
-    }
-    await this.#saveEpochsBelow(endOffset)
-    // Indexes and snapshots may have been created.
-    this.#hasNewFiles = true
-    await this.#syncNewFiles()
-    if (endOffset >= this.#state.logEndOffset) this.#unflushedRecords = 0
-    if (open !== null) this.#flushed(open, endOffset)
-    else this.#state.flushed(endOffset)
-  }
-
-  /** The active segment does not wait: flush.ms or a shutdown asks for its sync. */
-  #syncInTurn(segment: Segment): Promise<void> {
-    const isLarge = segment.writtenBytes - segment.syncedBytes >= largeSyncBytes
-    if (!isLarge || segment === this.#state.segments.active) return segment.sync()
-    return this.#environment.largeSyncs.run(() => segment.sync())
+    await this.change(() => this.#flusher.flushTo(this.#state.segments.active.baseOffset))
   }
 
   async rollBack(): Promise<void> {
@@ -448,9 +353,9 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       try {
         if (this.#environment.online) {
           await segments.active.freeze()
-          await this.#flushTo(logEndOffset)
+          await this.#flusher.flushTo(logEndOffset)
           await segments.active.syncIndexes()
-          await this.#saveEpochsBelow(logEndOffset)
+          await this.#flusher.saveEpochsBelow(logEndOffset)
           this.#state.flushed(logEndOffset)
           if (!snapshots.offsets.includes(logEndOffset) && logEndOffset > 0) {
             await snapshots.write(logEndOffset, encodeSnapshot(producers.entries()), 'durable')
