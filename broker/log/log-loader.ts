@@ -81,7 +81,7 @@ class LogLoader {
   #epochs = new LeaderEpochs()
   #epochsAreSound = true
   #readAhead = nothingRead
-  /** The ends of the last segment. Only valid if it is trusted: recovery may change the file. */
+  /** The ends of the last segment. Outdated once it is scanned, as recovery may cut the file. */
   #activeEnds: FileEnds | undefined
   /** Index of the first segment to scan; the number of segments if there is none. */
   #firstUnsafe = 0
@@ -284,6 +284,7 @@ class LogLoader {
       to: fileBytes,
       nextOffset: segment.baseOffset,
       checkCrc: true,
+      tail: later.length === 0 ? this.#activeEnds?.tail : undefined,
       onBatch: (buffer, at, _position, size) => this.#take(segment, buffer, at, size),
     })
     segment.writtenBytes = segment.sizeBytes

@@ -143,3 +143,19 @@ describe('a start after a clean shutdown', () => {
     expect(log.logEndOffset).toBe(3)
   })
 })
+
+it('a small active segment is recovered from what was read with its folder', async () => {
+  const first = new MemoryDisk()
+  const before = await openLog(await openManager(first), config)
+  await abortOne(before)
+  const disk = first.afterCrash('process', () => 0)
+  const opened: string[] = []
+  disk.onOperation = ({ kind, path }) => {
+    if (kind === 'open' && path.endsWith('.log')) opened.push(path)
+    return undefined
+  }
+  const log = await openLog(await openManager(disk), config)
+  expect(opened).toHaveLength(isEncrypted ? 1 : 0)
+  expect(log.logEndOffset).toBe(2)
+  expect(await abortedAfter(disk, 'process')).toEqual(aborted)
+})
