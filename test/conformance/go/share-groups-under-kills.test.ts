@@ -4,13 +4,18 @@
 
 import { afterAll, beforeAll, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
-import { expectKgoShareGroupsToPass, kgoRuns } from '../../support/conformance/kgo-share-groups.ts'
+import {
+  expectKgoShareGroupsToPass,
+  kgoRuns,
+  kgoShareConfigs,
+} from '../../support/conformance/kgo-share-groups.ts'
 import { NodeKills } from '../../support/conformance/node-kills.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { sizeFromEnvironment } from '../../support/conformance/target.ts'
 
 const everyMs = sizeFromEnvironment('SAMSA_KGO_KILL_EVERY_MS', 20_000)
 const configs = {
+  ...kgoShareConfigs,
   // Apache Kafka's default: on a busy machine only the killed node is to be fenced.
   'broker.session.timeout.ms': '9000',
   // Each node is still a coordinator for some partitions, but has fewer logs to recover.

@@ -2,14 +2,18 @@
 
 import { afterAll, beforeAll, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
-import { expectKgoShareGroupsToPass, kgoRuns } from '../../support/conformance/kgo-share-groups.ts'
+import {
+  expectKgoShareGroupsToPass,
+  kgoRuns,
+  kgoShareConfigs,
+} from '../../support/conformance/kgo-share-groups.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 
 conformanceSuite("franz-go's share groups", ['go'], () => {
   let cluster: Cluster
 
   beforeAll(async () => {
-    cluster = await startCluster()
+    cluster = await startCluster({ configs: kgoShareConfigs })
   })
   afterAll(() => cluster?.close())
 

@@ -51,9 +51,19 @@ export async function goTest(options: GoTestOptions): Promise<GoTestResults> {
     timeoutMs: timeoutMs + 120_000,
     allowFailure: true,
   })
+  const results = goTestResults(done.stdout.toString())
+  if (done.code !== 0 && results.failed.length === 0) {
+    results.failed.push('the build')
+    results.failureText = done.text
+  }
+  return results
+}
+
+/** Reads the output of `go test -json`. */
+export function goTestResults(events: string): GoTestResults {
   const results: GoTestResults = { passed: [], failed: [], skipped: [], failureText: '' }
   const output = new Map<string, string>()
-  for (const line of done.stdout.toString().split('\n')) {
+  for (const line of events.split('\n')) {
     if (!line.startsWith('{')) continue
     const { Action, Test, Output } = JSON.parse(line) as GoTestEvent
     const name = Test ?? 'the package'
@@ -62,10 +72,12 @@ export async function goTest(options: GoTestOptions): Promise<GoTestResults> {
     if (Action === 'skip' && Test !== undefined) results.skipped.push(Test)
     if (Action === 'fail') results.failed.push(name)
   }
-  results.failureText = results.failed.map((name) => output.get(name) ?? '').join('')
-  if (done.code !== 0 && results.failed.length === 0) {
-    results.failed.push('the build')
-    results.failureText = done.text
+  // Tests that are running at the timeout get no verdict, and the stack traces are printed under
+  // whichever test wrote last.
+  const ended = new Set([...results.passed, ...results.skipped, ...results.failed, 'the package'])
+  results.failed.push(...output.keys().filter((name) => !ended.has(name)))
+  for (const [name, text] of output) {
+    if (results.failed.includes(name) || /^panic: /m.test(text)) results.failureText += text
   }
   return results
 }

@@ -16,6 +16,12 @@ const expected = [
 ]
 const records = sizeFromEnvironment('SAMSA_KGO_RECORDS', 5_000)
 
+/**
+ * TestShareGroupETL waits for every record, but has a member that releases all it gets: three polls
+ * and a prefetch. With one release by another member, that reaches the default limit of 5.
+ */
+export const kgoShareConfigs = { 'group.share.delivery.count.limit': '10' }
+
 export const kgoRuns = Array.from(
   { length: sizeFromEnvironment('SAMSA_KGO_RUNS', 1) },
   (_, index) => index + 1,
@@ -31,7 +37,8 @@ export async function expectKgoShareGroupsToPass(cluster: Cluster): Promise<void
       KGO_TEST_RECORDS: String(records),
       KGO_LOG_LEVEL: 'none',
     },
-    timeoutMs: 240_000,
+    // After 4 minutes, TestShareGroupETL itself gives up and names the missing records.
+    timeoutMs: 300_000,
   })
   expect(results.failed, results.failureText).toEqual([])
   // These tests would skip themselves if the broker did not serve ShareFetch.
