@@ -258,8 +258,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   }
 
   /**
-   * Deletes segments that have expired or are below the log start; returns their number. Ends early
-   * when `isWanted` returns false.
+   * Deletes segments that have expired or are below the log start, and returns their number. Also
+   * deletes stray producer snapshots. Ends early when `isWanted` returns false.
    */
   async applyRetention(isWanted = () => true): Promise<number> {
     this.#requireOnline()
@@ -268,7 +268,19 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     const nowMs = this.#environment.clock.nowMs()
     await decideRetention(this.#state, nowMs, isWanted).catch(() => undefined)
     if (!isWanted()) return 0
-    return this.change(() => this.#deleteOld())
+    return this.change(async () => {
+      const count = await this.#deleteOld()
+      await this.#deleteStraySnapshots()
+      return count
+    })
+  }
+
+  /** Each shutdown leaves a snapshot within a segment. A start reads only the latest. */
+  async #deleteStraySnapshots(): Promise<void> {
+    const { segments, snapshots, blocked } = this.#state
+    if (blocked !== null) return
+    const isStray = (offset: number) => segments.at(segments.indexFor(offset)).baseOffset !== offset
+    await snapshots.removeAt(new Set(snapshots.offsets.slice(0, -1).filter(isStray)))
   }
 
   async #deleteOld(): Promise<number> {

@@ -64,10 +64,14 @@ export class SnapshotFiles {
     return null
   }
 
+  /**
+   * Durable, because other batches will get these offsets. If a power loss brought such a snapshot
+   * back, the retry of a removed batch could be acknowledged as a duplicate.
+   */
   async removeAbove(offset: number): Promise<void> {
-    for (const known of this.#offsets.filter((candidate) => candidate > offset)) {
-      await this.#remove(known)
-    }
+    const above = this.#offsets.filter((candidate) => candidate > offset)
+    for (const known of above) await this.#remove(known)
+    if (above.length > 0) await this.#disk.syncDirectory(this.#directory)
   }
 
   async removeBelow(offset: number): Promise<void> {
