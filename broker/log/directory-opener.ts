@@ -92,6 +92,8 @@ class DirectoryOpener {
     const { formerMayWrite } = this.#directory.lock
     const isMarked = names.includes(cleanShutdownFile)
     if (isMarked) await this.#useUpCleanMark()
+    // Also without the mark: a process may have deleted it, and been killed before this sync.
+    await disk.syncDirectory(path)
     this.#clean = isMarked && !formerMayWrite
     const warn = (error: Error) =>
       this.#options.events.warn({ directory: path, error }, 'a checkpoint is damaged and not used')
@@ -123,7 +125,6 @@ class DirectoryOpener {
     const file = join(path, cleanShutdownFile)
     this.#unrecovered = unrecoveredOf(await disk.readFile(file))
     await disk.remove(file)
-    await disk.syncDirectory(path)
   }
 
   #isClean(name: string): boolean {

@@ -99,6 +99,8 @@ async function putAside(
   try {
     await log.retire()
     await directory.disk.rename(log.directory, path)
+    // If it came back after a truncation of the kept log, it would reach further, and be chosen.
+    await directory.syncEntries()
   } catch (error) {
     return directory.fail(error)
   }

@@ -40,7 +40,7 @@ export interface AppendUpkeep {
   /** Creates the next segment and closes the previous one in the background. */
   roll(nowMs: number, baseOffset: number): Segment
   /** Writes what must precede a batch, such as its leader epoch; undefined if there is nothing. */
-  beforeWrite(): Promise<void> | undefined
+  beforeWrite(cycle: WriteCycle): Promise<void> | undefined
   /** Syncs the segment if flush.messages requires it; undefined if not. */
   syncAfter(cycle: WriteCycle): Promise<void> | undefined
   onPublished(cycle: WriteCycle): void
@@ -232,8 +232,8 @@ export class LogAppender implements WriteHost {
     return this.writer.add(segment, position, bytes, count, last + 1)
   }
 
-  beforeWrite(): Promise<void> | undefined {
-    return this.#upkeep.beforeWrite()
+  beforeWrite(cycle: WriteCycle): Promise<void> | undefined {
+    return this.#upkeep.beforeWrite(cycle)
   }
 
   beforePublish(cycle: WriteCycle): Promise<void> | undefined {

@@ -16,8 +16,8 @@ export class LogFlusher {
   readonly #environment: LogEnvironment
   readonly #epochWrites = new SerialTasks()
   #unflushedRecords = 0
-  /** Files were created since the folder's entries were last forced to the device. */
-  #hasNewFiles = false
+  /** The folder may have entries that are not on the device, also from a process that was killed. */
+  #hasNewFiles = true
   /** The latest sync of the folder's entries; it may still be in progress. */
   #folderSync: Promise<void> = Promise.resolve()
 
@@ -77,8 +77,19 @@ export class LogFlusher {
     return this.#folderSync
   }
 
+  /**
+   * A restart or a truncation may leave the recovery point at the log's end. A roll then puts a
+   * segment with unsaved indexes before it, which must be sealed before the next one is written.
+   */
+  get segmentToSeal(): Segment | null {
+    const { segments, recoveryPoint } = this.#state
+    const before = segments.all[segments.indexFor(recoveryPoint) - 1]
+    return before === undefined || before.isSealed ? null : before
+  }
+
   /** Must not overlap with another change of the log's files. */
   async flushTo(endOffset: number): Promise<void> {
+    await this.segmentToSeal?.seal()
     const { segments, recoveryPoint } = this.#state
     if (endOffset <= recoveryPoint) return
     // The segment whose indexes stay in memory. An append may close it before this flush ends.
@@ -90,8 +101,7 @@ export class LogFlusher {
         open = segment
         break
       }
-      await segment.freeze()
-      await segment.syncIndexes()
+      await segment.seal()
     }
     await this.saveEpochsBelow(endOffset)
     // Indexes and snapshots may have been created.

@@ -55,8 +55,6 @@ export interface LoadedLog {
   readonly logStartOffset: number
   /** The log begins below the start that the checkpoint has. */
   readonly isStartLowered: boolean
-  /** The last segment, if the disk had no room for its rebuilt transaction index. */
-  readonly owesAborted: Segment | null
   readonly endOffset: number
   readonly recoveryPoint: number
   readonly cleanedTo: number
@@ -85,7 +83,6 @@ class LogLoader {
   #activeEnds: FileEnds | undefined
   /** Index of the first segment to scan; the number of segments if there is none. */
   #firstUnsafe = 0
-  #owesAborted: Segment | null = null
 
   constructor(options: LoadOptions) {
     this.#options = options
@@ -190,13 +187,16 @@ class LogLoader {
       ({ offsetIndex, timeIndex }, index) =>
         (offsetIndex === null || timeIndex === null) && segments[index]?.sizeBytes !== 0,
     )
-    const unflushed = this.#options.clean ? segments.length : this.#indexOfRecoveryPoint(segments)
+    const unflushed = this.#firstUnflushed(segments)
     return incomplete < 0 ? unflushed : Math.min(incomplete, unflushed)
   }
 
-  #indexOfRecoveryPoint(segments: readonly Segment[]): number {
-    const after = segments.findIndex((segment) => segment.baseOffset > this.#options.recoveryPoint)
-    return Math.max(0, (after < 0 ? segments.length : after) - 1)
+  /** Index of the segment with the recovery point; the number of segments after a clean shutdown. */
+  #firstUnflushed(segments: readonly Segment[]): number {
+    const { clean, recoveryPoint } = this.#options
+    if (clean) return segments.length
+    const index = segments.findLastIndex(({ baseOffset: base }) => base <= recoveryPoint)
+    return Math.max(0, index)
   }
 
   /** Restores the producers up to the log's end, and rebuilds the untrusted segments. */
@@ -226,25 +226,9 @@ class LogLoader {
       }
       const recovered = await this.#recover(segment, segments.slice(index + 1))
       endOffset = recovered.nextOffset
-      // No flush covers a segment below the recovery point, and the next start may trust it.
-      if (endOffset <= this.#options.recoveryPoint) await this.#saveAborted(segment, segments)
       if (recovered.isCut) return { endOffset, cutAt: index + 1 }
     }
     return { endOffset, cutAt: null }
-  }
-
-  /**
-   * Syncs a rebuilt transaction index. On a full disk this is deferred for the segment with the
-   * recovery point, because each start scans that segment again until another one follows it.
-   */
-  async #saveAborted(segment: Segment, segments: readonly Segment[]): Promise<void> {
-    try {
-      await segment.transactionIndex.sync()
-    } catch (error) {
-      const isScannedAgain = segment === segments[this.#indexOfRecoveryPoint(segments)]
-      if (!isDiskFull(error) || !isScannedAgain) throw error
-      this.#owesAborted = segment
-    }
   }
 
   /**
@@ -339,8 +323,11 @@ class LogLoader {
     await unlessFull(snapshots.write(offset, content, 'rebuildable'))
   }
 
+  /** Durable, or another power loss could bring old batches back behind new ones. */
   async #removeFrom(segments: readonly Segment[], index: number): Promise<Segment[]> {
+    const { context, directory } = this.#options
     for (const segment of segments.slice(index).toReversed()) await segment.remove()
+    if (index < segments.length) await context.files.disk.syncDirectory(directory)
     return segments.slice(0, index)
   }
 
@@ -351,14 +338,12 @@ class LogLoader {
   ): Promise<LoadedLog> {
     const list = new SegmentList(segments)
     const firstUnsafe = this.#firstUnsafe
-    const firstUnflushed = this.#options.clean
-      ? segments.length
-      : this.#indexOfRecoveryPoint(segments)
-    for (let index = firstUnsafe; index < segments.length - 1; index++) {
-      const written = list.at(index).freeze()
-      // A full disk is tolerated only from the recovery point on: the next flush writes those
-      // indexes, and no others.
-      await (index >= firstUnflushed ? unlessFull(written) : written)
+    const firstUnflushed = this.#firstUnflushed(segments)
+    // Backwards: while the first one lacks an index, the next start scans them all again.
+    for (let index = segments.length - 2; index >= firstUnsafe; index--) {
+      const segment = list.at(index)
+      // A full disk is tolerated only for the indexes that the next flush writes.
+      await (index >= firstUnflushed ? unlessFull(segment.freeze()) : segment.seal())
     }
     if (firstUnsafe >= segments.length) await list.active.activate(this.#activeEnds)
     await snapshots.removeAbove(endOffset)
@@ -377,7 +362,6 @@ class LogLoader {
       snapshots,
       logStartOffset,
       isStartLowered: logStartOffset < this.#options.logStartOffset,
-      owesAborted: this.#owesAborted,
       endOffset,
       recoveryPoint: this.#options.clean
         ? endOffset

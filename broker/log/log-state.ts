@@ -42,11 +42,6 @@ export class LogState {
    * hide the records appended below it.
    */
   isStartLowered: boolean
-  /**
-   * A segment whose transaction index is not synced yet, because the disk was full at start. It
-   * must be synced before a later segment is written.
-   */
-  owesAborted: LoadedLog['owesAborted']
   onStartMoved: (() => void) | null = null
   #logStartOffset: number
   #highWatermark: number
@@ -64,7 +59,6 @@ export class LogState {
     this.snapshots = loaded.snapshots
     this.#logStartOffset = loaded.logStartOffset
     this.isStartLowered = loaded.isStartLowered
-    this.owesAborted = loaded.owesAborted
     this.#highWatermark = loaded.logStartOffset
     this.#logEndOffset = loaded.endOffset
     this.#nextOffset = loaded.endOffset

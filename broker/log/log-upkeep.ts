@@ -83,20 +83,16 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     const { segments, snapshots } = this.#state
     if (!segments.all.includes(next) || !this.#environment.online) return
     // If retention has deleted the segment, the snapshot is all that is left of its producers.
-    if (segments.all.includes(closed)) {
-      await closed.freeze()
-      // No flush syncs its indexes if a truncation or a recovery left the recovery point at its
-      // end.
-      if (next.baseOffset <= this.#state.recoveryPoint) await closed.syncIndexes()
-    }
+    if (segments.all.includes(closed)) await closed.freeze()
     await snapshots.write(next.baseOffset, snapshot, 'rebuildable')
     await this.#flusher.flushTo(next.baseOffset)
   }
 
   /** A new epoch alone needs nothing, so an election costs no file operation for each partition. */
-  beforeWrite(): Promise<void> | undefined {
-    const { owesAborted, isStartLowered, epochs } = this.#state
-    if (owesAborted !== null || isStartLowered) return this.#prepareWrite()
+  beforeWrite({ position }: WriteCycle): Promise<void> | undefined {
+    const { isStartLowered, epochs } = this.#state
+    const mustSeal = position === 0 && this.#flusher.segmentToSeal !== null
+    if (mustSeal || isStartLowered) return this.#prepareWrite()
     if (epochs.version === this.#checkedEpochs) return undefined
     if (!epochs.isSavedBelow(this.#state.recoveryPoint)) return this.#prepareWrite()
     this.#checkedEpochs = epochs.version
@@ -105,11 +101,9 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
 
   /** Makes durable what recovery must find together with the next batches. */
   async #prepareWrite(): Promise<void> {
-    const { owesAborted, segments } = this.#state
-    if (owesAborted !== null && segments.all.includes(owesAborted)) {
-      await owesAborted.transactionIndex.sync()
+    if (this.#flusher.segmentToSeal !== null) {
+      await this.#tasks.run(async () => this.#flusher.segmentToSeal?.seal())
     }
-    this.#state.owesAborted = null
     if (this.#state.isStartLowered) await this.#checkpointLogStart()
     await this.#flusher.saveEpochsBelow(this.#state.recoveryPoint)
   }
@@ -185,8 +179,6 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       // segment that begins below it would restore a wrong end after a crash.
       if (offset <= logStartOffset) return this.#restart(offset)
       await truncateLog(this.#state, this.#environment, offset)
-      // The recovery point may be at the end: if the next append rolls, a restart trusts this file.
-      await this.#state.segments.active.transactionIndex.sync()
     })
   }
 
@@ -313,7 +305,11 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     }
     this.#environment.events.info(fields, 'old segments are deleted')
     await this.#saveLogStart()
-    for (const segment of removed) await segment.markDeleted()
+    for (const segment of removed) {
+      await segment.markDeleted()
+      // One by one: if a power loss left a gap between segments, recovery would end the log there.
+      await this.#environment.context.files.disk.syncDirectory(state.identity.directory)
+    }
     await state.snapshots.removeBelow(state.segments.first.baseOffset)
     this.removeLater(removed)
     return count
@@ -364,9 +360,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       const { segments, snapshots, producers, logEndOffset } = this.#state
       try {
         if (this.#environment.online) {
-          await segments.active.freeze()
+          await segments.active.seal()
           await this.#flusher.flushTo(logEndOffset)
-          await segments.active.syncIndexes()
           await this.#flusher.saveEpochsBelow(logEndOffset)
           this.#state.flushed(logEndOffset)
           if (!snapshots.offsets.includes(logEndOffset) && logEndOffset > 0) {

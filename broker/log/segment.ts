@@ -105,6 +105,7 @@ export class Segment {
   /** Up to this position, the batches have yet to be searched for such timestamps. */
   #doubtfulBytes = 0
   #bytesSinceIndexEntry = 0
+  #isSealed = false
   readonly #files: OpenFiles
 
   /** `directory` has no slash at its end. */
@@ -154,10 +155,12 @@ export class Segment {
     this.writtenBytes = sizeBytes
     this.syncedBytes = sizeBytes
     this.#doubtfulBytes = sizeBytes
+    this.#isSealed = true
   }
 
   /** Prepares a loaded segment for appends. `ends`, if they are known, save a read. */
   async activate(ends?: FileEnds): Promise<void> {
+    this.#isSealed = false
     await this.offsetIndex.entries.thaw()
     await this.timeIndex.entries.thaw()
     this.#maxTimestamp = await this.timeIndex.last()
@@ -335,14 +338,23 @@ export class Segment {
     this.syncedBytes = written
   }
 
-  async syncIndexes(): Promise<void> {
+  /** Whether the indexes are complete and on the device, so that a restart may trust them. */
+  get isSealed(): boolean {
+    return this.#isSealed
+  }
+
+  /** Like `freeze`, and forces the indexes to the device. */
+  async seal(): Promise<void> {
+    await this.freeze()
     await this.offsetIndex.entries.sync()
     await this.timeIndex.entries.sync()
     await this.transactionIndex.sync()
+    this.#isSealed = true
   }
 
   /** Clears the indexes and statistics, to be rebuilt by a scan with `add`. */
   async reset(): Promise<void> {
+    this.#isSealed = false
     await this.offsetIndex.entries.truncate(0)
     await this.timeIndex.truncateTo(this.baseOffset)
     // Also removes entries with invalid offsets that a crash may have left.
@@ -366,6 +378,7 @@ export class Segment {
    * contains `offset`, or the file's end.
    */
   async truncate(offset: number, position: number, now: number): Promise<void> {
+    this.#isSealed = false
     this.content = {}
     // Set together with `content`, or a move to another directory would copy the bytes being
     // removed and take them for the new content.

@@ -97,7 +97,11 @@ export class EncryptedFile implements DiskFile {
     assert(position === this.#end.position, `a write at ${position} of ${this.#end.position} bytes`)
     const made = this.#made
     this.#made = null
-    if (this.#hasRest) await this.#file.truncate(this.#end.at)
+    if (this.#hasRest) {
+      await this.#file.truncate(this.#end.at)
+      // After a power loss, the old rest in a longer file would look like damage.
+      await this.#file.sync()
+    }
     if (this.#end.at === 0) await this.#renewKey()
     this.#hasRest = true
     const plain = new PlainBytes(made?.buffers === buffers ? [] : buffers)

@@ -68,9 +68,8 @@ export class SegmentOutput {
   }
 
   async finish(): Promise<void> {
-    await this.#segment.freeze()
     await this.#segment.sync()
-    await this.#segment.syncIndexes()
+    await this.#segment.seal()
     this.#finished = true
   }
 

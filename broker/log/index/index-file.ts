@@ -230,9 +230,10 @@ export class IndexFile {
       this.#count = count
       if (this.#written > count) {
         await this.#file.use((file) => file.truncate(count * this.#entryBytes))
-        this.#hasUnsynced = true
         this.#written = count
       }
+      // Even if the file was that short: a process that was killed may have truncated it.
+      this.#hasUnsynced = true
       if (this.#tailStart > count) {
         this.#tail = noEntries
         this.#tailStart = count
@@ -245,7 +246,7 @@ export class IndexFile {
   async sync(): Promise<void> {
     await this.writeAll()
     if (!this.#hasUnsynced) return
-    await this.#file.use((file) => file.sync())
+    await this.#file.useOrMake((file) => file.sync())
     this.#hasUnsynced = false
   }
 

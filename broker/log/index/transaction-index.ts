@@ -41,6 +41,8 @@ export class TransactionIndex {
   async load(): Promise<void> {
     this.#count = Math.floor((await this.#file.sizeBytes()) / entryBytes)
     this.#written = this.#count
+    // A process that was killed may have emptied the file without a sync.
+    this.#hasUnsynced = this.#count === 0 && (await this.#file.exists())
   }
 
   append(entry: AbortedTxn): void {

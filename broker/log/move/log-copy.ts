@@ -134,7 +134,7 @@ export class LogCopy {
       segment,
       content: segment.content,
       sizeBytes: segment.writtenBytes,
-      isSettled: isClosed && next.baseOffset <= this.#state.recoveryPoint,
+      isSettled: isClosed && segment.isSealed && next.baseOffset <= this.#state.recoveryPoint,
       indexBytes: isClosed ? segment.indexBytes : 0,
     }
   }

@@ -75,7 +75,7 @@ export function goTestResults(events: string): GoTestResults {
   // Tests that are running at the timeout get no verdict, and the stack traces are printed under
   // whichever test wrote last.
   const ended = new Set([...results.passed, ...results.skipped, ...results.failed, 'the package'])
-  results.failed.push(...output.keys().filter((name) => !ended.has(name)))
+  for (const name of output.keys()) if (!ended.has(name)) results.failed.push(name)
   for (const [name, text] of output) {
     if (results.failed.includes(name) || /^panic: /m.test(text)) results.failureText += text
   }

@@ -58,7 +58,13 @@ type Entry = MemoryInode | 'directory'
 type Tree = Map<string, Entry>
 interface TreeChange {
   readonly paths: readonly string[]
+  /** The file that it creates. */
+  readonly made?: readonly [path: string, inode: MemoryInode]
   apply(tree: Tree): void
+}
+
+function creation(path: string, inode: MemoryInode): TreeChange {
+  return { paths: [path], made: [path, inode], apply: (tree) => tree.set(path, inode) }
 }
 
 export class MemoryDisk implements Disk {
@@ -89,7 +95,8 @@ export class MemoryDisk implements Disk {
   /**
    * The disk that a new process finds: all written data after kill -9, only the data on the device
    * after a power loss. Unsynced changes of directories survive in operation order, as with a
-   * journal; with 'unordered power' any subset of them does, which POSIX allows.
+   * journal; with 'unordered power' any subset of them does, which POSIX allows. After kill -9
+   * they are still unsynced.
    */
   afterCrash(kind: 'process' | 'power' | 'unordered power', random: () => number): MemoryDisk {
     this.#crashed = true
@@ -104,19 +111,29 @@ export class MemoryDisk implements Disk {
       for (const change of kept) change.apply(tree)
     }
     const copies = new Map<MemoryInode, MemoryInode>()
-    for (const [path, entry] of tree) {
-      if (entry === 'directory') {
-        next.#tree.set(path, entry)
-        continue
-      }
+    const copyOf = (inode: MemoryInode) => {
       const copy =
-        copies.get(entry) ?? (kind === 'process' ? entry.copy() : entry.afterPowerLoss(random))
-      copies.set(entry, copy)
-      next.#tree.set(path, copy)
+        copies.get(inode) ?? (kind === 'process' ? inode.copy() : inode.afterPowerLoss(random))
+      copies.set(inode, copy)
+      return copy
     }
-    next.#durableTree = new Map(next.#tree)
+    const copyTree = (from: Tree): Tree =>
+      new Map([...from].map(([path, one]) => [path, one === 'directory' ? one : copyOf(one)]))
+    next.#tree = copyTree(tree)
+    next.#durableTree = copyTree(kind === 'process' ? this.#durableTree : tree)
+    if (kind === 'process') {
+      next.#changes = this.#changes.map((change) =>
+        change.made ? creation(change.made[0], copyOf(change.made[1])) : change,
+      )
+    }
     next.capacityBytes = this.capacityBytes
     return next
+  }
+
+  /** Puts everything on the device, as the kernel does by itself after some seconds. */
+  writeBack(): void {
+    for (const change of this.#changes.splice(0)) change.apply(this.#durableTree)
+    for (const entry of this.#tree.values()) if (entry !== 'directory') entry.sync()
   }
 
   /** A file's contents as processes see them, for tests to inspect or corrupt. */
@@ -147,9 +164,9 @@ export class MemoryDisk implements Disk {
     if (entry === undefined) {
       if (mode !== 'create') throw new DiskFault('ENOENT', path)
       this.#requireDirectory(dirname(path))
-      const made = new MemoryInode()
-      entry = made
-      this.#change([path], (tree) => tree.set(path, made))
+      entry = new MemoryInode()
+      this.#tree.set(path, entry)
+      this.#changes.push(creation(path, entry))
     }
     this.openFiles++
     return new MemoryFile(this, path, entry)

@@ -133,10 +133,11 @@ describe('start-up on a full disk', () => {
     const full = killedAndFull(disk)
     const between = await openLog(await openManager(full), config)
     expect(await abortedIn(between)).toEqual(aborted)
-    // The append closes the segment, and the process dies before that has written the indexes.
+    // The append closes the segment, and no time index is written once the next one has a file.
     const never = new Promise<void>(() => {})
+    const hasRolled = () => full.files().some((path) => path.endsWith('2.log'))
     full.onOperation = ({ path }) =>
-      path.endsWith('.timeindex') ? { kind: 'wait', until: never } : undefined
+      path.endsWith('.timeindex') && hasRolled() ? { kind: 'wait', until: never } : undefined
     await appendAll(between, [batchOf(['x'.repeat(900)])])
     expect(full.inode('/data/events-0/00000000000000000000.txnindex').sizeBytes).toBeGreaterThan(0)
     const again = await openLog(await openManager(full.afterCrash('process', () => 0)), config)

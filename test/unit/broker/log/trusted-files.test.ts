@@ -74,8 +74,9 @@ describe('a segment keeps its aborted transactions', () => {
     const disk = first.afterCrash('process', () => 0)
     const log = await openLog(await openManager(disk), config)
     const never = new Promise<void>(() => {})
+    const hasRolled = () => disk.files().some((path) => path.endsWith('2.log'))
     disk.onOperation = ({ path }) =>
-      path.endsWith('index') ? { kind: 'wait', until: never } : undefined
+      path.endsWith('index') && hasRolled() ? { kind: 'wait', until: never } : undefined
     await appendAll(log, [rolling()])
     expect(await abortedAfter(disk, 'process')).toEqual(aborted)
   })

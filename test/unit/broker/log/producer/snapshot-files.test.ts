@@ -1,4 +1,5 @@
-// Which producer snapshots a log keeps: none of batches that are gone, and not one for each restart.
+// Which producer snapshots a log keeps: none of batches that are gone, and not one for each
+// restart.
 
 import { basename } from 'node:path'
 import type { LogConfig } from '@samsa/broker/log/log-config'

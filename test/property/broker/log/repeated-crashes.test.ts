@@ -1,0 +1,12 @@
+// After any sequence of writes, truncations, moves, shutdowns and crashes, a log has the batches
+// that it promised, and its indexes, epochs, producers and transactions agree with them.
+
+import * as fc from 'fast-check'
+import { it } from 'vitest'
+import { histories, runHistory } from '../../../support/disk/crashing-log.ts'
+
+const numRuns = Number(process.env['SAMSA_CRASH_HISTORIES'] ?? 300)
+
+it('a log agrees with its batches after repeated crashes', { timeout: numRuns * 500 }, () =>
+  fc.assert(fc.asyncProperty(histories, runHistory), { numRuns }),
+)
