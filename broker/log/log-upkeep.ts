@@ -360,8 +360,9 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       const { segments, snapshots, producers, logEndOffset } = this.#state
       try {
         if (this.#environment.online) {
-          await segments.active.seal()
+          await segments.active.freeze()
           await this.#flusher.flushTo(logEndOffset)
+          await segments.active.seal()
           await this.#flusher.saveEpochsBelow(logEndOffset)
           this.#state.flushed(logEndOffset)
           if (!snapshots.offsets.includes(logEndOffset) && logEndOffset > 0) {

@@ -30,7 +30,7 @@ export async function planClean(
   // Only segments that can be cleaned completely.
   const cleanable = segments.all.filter((segment, index) => {
     const next = segments.all[index + 1]
-    return next !== undefined && next.baseOffset <= uncleanableOffset && isWritten(segment)
+    return next !== undefined && next.baseOffset <= uncleanableOffset && isFinal(segment)
   })
   const end = endOf(state, cleanable.length, firstDirtyOffset)
   const isDirty = (_segment: Segment, index: number) =>
@@ -92,8 +92,9 @@ async function findUncleanable(
   return end
 }
 
-function isWritten(segment: Segment): boolean {
-  return segment.writtenBytes === segment.sizeBytes
+/** Until it is sealed, a failed write can make a closed segment active again. */
+function isFinal(segment: Segment): boolean {
+  return segment.isSealed && segment.writtenBytes === segment.sizeBytes
 }
 
 /** End offset of the first `count` segments. */
