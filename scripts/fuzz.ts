@@ -1,5 +1,4 @@
-// Fuzzes the parsers of all external input: `npm run fuzz -- --minutes 10`. --target NAME selects
-// one target, --seed N sets the seed (default: the time in seconds), --runs N limits the inputs.
+// Fuzzes the parsers of all external input: `npm run fuzz -- --minutes 10`.
 // Prints each failure with the seed that replays it, and fails if there is one. The highest CPU
 // time and memory of an input are printed; they fail only with SAMSA_TEST_FIGURES=check.
 
@@ -12,23 +11,33 @@ import {
 } from '../test/fuzz/engine/run-target.ts'
 import { targets } from '../test/fuzz/targets.ts'
 
+const usage = `usage: npm run fuzz -- [options]
+
+  --minutes M    for all targets together (10)
+  --seed N       of the first input (the time in seconds)
+  --runs N       inputs for each target at most
+  --target NAME  only one of:
+${targets.map(({ name }) => `                   ${name}\n`).join('')}`
+
 const { values } = parseArgs({
   options: {
     minutes: { type: 'string', default: '10' },
     target: { type: 'string' },
     seed: { type: 'string', default: String(Math.floor(Date.now() / 1_000)) },
     runs: { type: 'string' },
+    help: { type: 'boolean', default: false },
   },
 })
+if (values.help) {
+  process.stdout.write(usage)
+  process.exit(0)
+}
 const minutes = Number(values.minutes)
 const seed = Number(values.seed)
 const runsMax = values.runs === undefined ? Number.POSITIVE_INFINITY : Number(values.runs)
 const chosen = targets.filter(({ name }) => values.target === undefined || name === values.target)
 if (chosen.length === 0 || !(minutes > 0) || !Number.isSafeInteger(seed) || !(runsMax > 0)) {
-  const names = targets.map(({ name }) => name).join('|')
-  process.stderr.write(
-    `usage: npm run fuzz -- [--minutes M] [--target ${names}] [--seed N] [--runs N]\n`,
-  )
+  process.stderr.write(usage)
   process.exit(2)
 }
 

@@ -11,24 +11,34 @@ import { runSeed as runShare } from '../test/simulation/share/run-seed.ts'
 const progressEveryMs = 10_000
 const simulators = { raft: runRaft, replica: runReplica, share: runShare, held: runHeld }
 
+const usage = `usage: npm run sim -- [options]
+
+  --what NAME    one of ${Object.keys(simulators).join(', ')} (all)
+  --seeds COUNT  seeds to run (1000)
+  --seed FIRST   the first of them (1)
+  --trace        prints the events of each run
+`
+
 const { values } = parseArgs({
   options: {
     what: { type: 'string' },
     seeds: { type: 'string', default: '1000' },
     seed: { type: 'string', default: '1' },
     trace: { type: 'boolean', default: false },
+    help: { type: 'boolean', default: false },
   },
 })
+if (values.help) {
+  process.stdout.write(usage)
+  process.exit(0)
+}
 
 const first = Number(values.seed)
 const count = Number(values.seeds)
 const { what } = values
 const isKnown = what === undefined || Object.hasOwn(simulators, what)
 if (!isKnown || !Number.isSafeInteger(first) || !Number.isSafeInteger(count) || count < 1) {
-  const names = Object.keys(simulators).join('|')
-  process.stderr.write(
-    `usage: npm run sim -- [--what ${names}] [--seeds COUNT] [--seed FIRST] [--trace]\n`,
-  )
+  process.stderr.write(usage)
   process.exit(2)
 }
 
