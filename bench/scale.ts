@@ -34,7 +34,7 @@ The scrubber is off: its hourly round would begin with the idle measurement.
 
   --consumers N    consumers of one partition each, in long polls of 500 ms (2000)
   --groups N       classic groups of one member; a heartbeat and a commit every 3 s (1000)
-  --partitions N   partitions of one record each: start after a clean shutdown, idle cost, and
+  --partitions N   partitions of one record each: shutdown, the next start, idle cost, and
                    one consumer of half of them, with a fetch session (10000)
   --active N       partitions that get records of 100 B in turn, each read at once, 100 partitions
                    a request: CPU time per record, also with a tenth and a hundredth of them (5000)
@@ -188,10 +188,12 @@ async function measureLoading(): Promise<void> {
 
 async function measurePartitions(): Promise<void> {
   const half = Array.from({ length: Math.ceil(partitionCount / 2) }, (_, index) => index)
-  const topicId = await withNode(async () => {
+  const { topicId, filledMs } = await withNode(async () => {
     if (partitionCount > 1) await filledTopic('unread', partitionCount - half.length)
-    return filledTopic('read', half.length)
+    return { topicId: await filledTopic('read', half.length), filledMs: performance.now() }
   })
+  const stopSeconds = ((performance.now() - filledMs) / 1000).toFixed(1)
+  console.log(`${partitionCount} partitions with unflushed records, shutdown: ${stopSeconds} s`)
   await withNode(async (server) => {
     const seconds = ((performance.now() - server.startedAtMs) / 1000).toFixed(1)
     const { userSeconds, systemSeconds } = cpuTime(server.pid)
