@@ -7,7 +7,6 @@ import type { LogState } from './log-state.ts'
 import { ProducerState } from './producer/producer-state.ts'
 import { reloadProducers } from './producer/reload.ts'
 import { Segment } from './segment.ts'
-import type { SegmentList } from './segment-list.ts'
 import { locateBatch } from './segment-locate.ts'
 
 /** Keeps the records below `offset`. No appends may run meanwhile. */
@@ -17,7 +16,7 @@ export async function truncateLog(
   offset: number,
 ): Promise<void> {
   const { segments } = state
-  const keptIndex = lastKept(segments, offset)
+  const keptIndex = lastKept(state, offset)
   for (const segment of segments.removeFrom(keptIndex + 1).toReversed()) await segment.remove()
   await environment.context.files.disk.syncDirectory(state.identity.directory)
   const { active } = segments
@@ -40,13 +39,14 @@ export async function truncateLog(
 }
 
 /**
- * A roll whose first write has failed is undone, unless the closed segment is sealed already: a
- * restart may trust its indexes as soon as the next segment has a file.
+ * A roll at the recovery point whose first write has failed is undone, unless the closed segment is
+ * sealed already: a restart trusts its indexes as soon as the next segment has a file.
  */
-function lastKept(segments: SegmentList, offset: number): number {
+function lastKept({ segments, recoveryPoint }: LogState, offset: number): number {
   const index = segments.indexFor(offset)
-  const isUnwritten = index > 0 && segments.at(index).writtenBytes === 0
-  return isUnwritten && !segments.at(index - 1).isSealed ? index - 1 : index
+  const { baseOffset, writtenBytes } = segments.at(index)
+  if (index === 0 || writtenBytes > 0 || baseOffset > recoveryPoint) return index
+  return segments.at(index - 1).isSealed ? index : index - 1
 }
 
 /** Empties the log; its next batch gets `offset`. */
