@@ -37,8 +37,7 @@ export async function expectKgoShareGroupsToPass(cluster: Cluster): Promise<void
       KGO_TEST_RECORDS: String(records),
       KGO_LOG_LEVEL: 'none',
     },
-    // After 4 minutes, TestShareGroupETL itself gives up and names the missing records.
-    timeoutMs: 300_000,
+    timeoutMs: 240_000,
   })
   expect(results.failed, results.failureText).toEqual([])
   // These tests would skip themselves if the broker did not serve ShareFetch.

@@ -3,9 +3,10 @@
 
 import * as fc from 'fast-check'
 import { it } from 'vitest'
+import { sizeFromEnvironment } from '../../../support/conformance/target.ts'
 import { histories, runHistory } from '../../../support/disk/crashing-log.ts'
 
-const numRuns = Number(process.env['SAMSA_CRASH_HISTORIES'] ?? 300)
+const numRuns = sizeFromEnvironment('SAMSA_CRASH_HISTORIES', 300)
 
 it('a log agrees with its batches after repeated crashes', { timeout: numRuns * 500 }, () =>
   fc.assert(fc.asyncProperty(histories, runHistory), { numRuns }),

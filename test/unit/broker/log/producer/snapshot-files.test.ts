@@ -46,6 +46,8 @@ describe('a snapshot of removed batches', () => {
   it('does not turn their retry into a duplicate after a power loss', async () => {
     const disk = await withTwoBatches()
     const before = await start(disk)
+    // A log's first flush syncs its folder, which would hide a missing sync below.
+    await before.put(1, 2)
     await before.log.truncateTo(1)
     await before.put(2, 0)
     await before.put(2, 1)
