@@ -37,6 +37,8 @@ export class IndexFile {
   #count = 0
   /** Entries that are on the file. */
   #written = 0
+  /** The most entries that the file may have: a failed write can leave some beyond #written. */
+  #attempted = 0
   #hasUnsynced = false
   #writing: Promise<void> = Promise.resolve()
 
@@ -80,6 +82,7 @@ export class IndexFile {
     const size = content?.length ?? (await this.#file.sizeBytes())
     this.#count = Math.floor(size / this.#entryBytes)
     this.#written = this.#count
+    this.#attempted = this.#count
     this.#tailStart = content === undefined ? this.#count : 0
     if (content === undefined || this.#count === 0) return
     this.#tail = Buffer.alloc(this.sizeBytes)
@@ -182,7 +185,10 @@ export class IndexFile {
       )
       // Copied, because the tail may change during the write.
       const copy = Buffer.from(bytes)
-      await this.#file.useOrMake((file) => file.write([copy], this.#written * this.#entryBytes))
+      await this.#file.useOrMake((file) => {
+        this.#attempted = Math.max(this.#attempted, end)
+        return file.write([copy], this.#written * this.#entryBytes)
+      })
       this.#hasUnsynced = true
       this.#written = end
     }
@@ -228,9 +234,11 @@ export class IndexFile {
     await this.#enqueue(async () => {
       this.#dropPages()
       this.#count = count
-      if (this.#written > count) {
-        await this.#file.use((file) => file.truncate(count * this.#entryBytes))
-        this.#written = count
+      if (this.#attempted > count) {
+        const kept = Math.min(this.#written, count)
+        await this.#file.use((file) => file.truncate(kept * this.#entryBytes))
+        this.#written = kept
+        this.#attempted = kept
       }
       // Even if the file was that short: a process that was killed may have truncated it.
       this.#hasUnsynced = true

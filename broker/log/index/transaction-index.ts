@@ -21,6 +21,8 @@ export class TransactionIndex {
   /** Entries in the file and in memory. */
   #count = 0
   #written = 0
+  /** A failed write may have left entries in the file beyond #written. */
+  #isWriteUnfinished = false
   /** Entries that are not written yet. */
   #pending: AbortedTxn[] = []
   #hasUnsynced = false
@@ -71,7 +73,11 @@ export class TransactionIndex {
     const buffer = Buffer.alloc(entries.length * entryBytes)
     entries.forEach((entry, index) => encode(buffer, index * entryBytes, entry))
     const position = this.#written * entryBytes
-    await this.#file.useOrMake((file) => file.write([buffer], position))
+    await this.#file.useOrMake((file) => {
+      this.#isWriteUnfinished = true
+      return file.write([buffer], position)
+    })
+    this.#isWriteUnfinished = false
     this.#written += entries.length
     this.#hasUnsynced = true
     this.#pending = this.#pending.slice(entries.length)
@@ -86,19 +92,20 @@ export class TransactionIndex {
 
   /** Drops the transactions whose marker is at `offset` or after it. */
   async truncateTo(offset: number): Promise<void> {
-    const before = this.#count
-    if (before === 0) return
     const kept = (await this.all()).filter((entry) => entry.lastOffset < offset)
-    if (kept.length === before) return
-    this.#pending = []
-    this.#count = kept.length
-    if (this.#written > kept.length) {
-      this.#written = kept.length
-      await this.#file.use((file) => file.truncate(kept.length * entryBytes))
-      this.#hasUnsynced = true
-    } else {
-      this.#pending = kept.slice(this.#written)
-    }
+    if (kept.length < this.#count) await this.truncate(kept.length)
+  }
+
+  /** Keeps the first `count` entries. */
+  async truncate(count: number): Promise<void> {
+    const isFileLonger = this.#written > count || this.#isWriteUnfinished
+    this.#count = count
+    this.#written = Math.min(this.#written, count)
+    this.#pending = this.#pending.slice(0, count - this.#written)
+    // Even if the file was that short: a process that was killed may have truncated it.
+    this.#hasUnsynced ||= isFileLonger || this.#written > 0
+    if (isFileLonger) await this.#file.use((file) => file.truncate(this.#written * entryBytes))
+    this.#isWriteUnfinished = false
   }
 }
 
