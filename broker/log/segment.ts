@@ -402,13 +402,13 @@ export class Segment {
   }
 
   /**
-   * Finds where the batches end, and the largest timestamp: the time index may lack it, so the
-   * batches after its last entry are read, too.
+   * Finds where the batches end, and the largest timestamp: the time index covers the batches up
+   * to the last entry of the offset index, so the later ones are read.
    */
   async #readLastBatches(): Promise<void> {
     let keptUpTo: number | null = null
     let largest = await this.timeIndex.last()
-    const from = largest === null ? 0 : (await this.offsetIndex.lookup(largest.offset)).position
+    const from = await this.offsetIndex.positionAtMost(this.writtenBytes - 1)
     const header = Buffer.allocUnsafe(batchHeaderBytes)
     for (let at = from; at + batchHeaderBytes <= this.writtenBytes; ) {
       await this.file.use((file) => file.read(header, 0, batchHeaderBytes, at))

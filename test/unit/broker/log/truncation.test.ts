@@ -38,6 +38,19 @@ async function filled(): Promise<{ disk: MemoryDisk; log: PartitionLog }> {
 }
 
 describe('truncateTo', () => {
+  it('reads only the last batches, even if the first has the largest timestamp', async () => {
+    const { disk, log } = await open({ segmentBytes: 1_000_000 })
+    const timeOf = (index: number) => ({ timestampMs: 1_700_000_000_000 - index })
+    await appendAll(
+      log,
+      Array.from({ length: 1000 }, (_, index) => batchOf(['v'], timeOf(index))),
+    )
+    const before = disk.operations
+    await log.truncateTo(999)
+    expect(disk.operations - before).toBeLessThan(100)
+    expect(await log.offsetOfMaxTimestamp()).toMatchObject({ offset: 0 })
+  })
+
   it.each([0, 1, 7, 15, 29, 30])('%s keeps only lower offsets', async (offset) => {
     const { disk, log } = await filled()
     await log.truncateTo(offset)
