@@ -18,7 +18,7 @@ import {
 import { spaceCheckIntervalMs } from './limits.ts'
 import type { LogEnvironment } from './log-environment.ts'
 import type { LogManagerConfig } from './log-manager.ts'
-import type { SegmentContext } from './segment.ts'
+import type { SegmentContext } from './segment-files.ts'
 import { WriteScheduler } from './write-scheduler.ts'
 
 export interface DirectoryOptions {

@@ -3,7 +3,7 @@
 import type { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../clock.ts'
-import type { SegmentContext } from './segment.ts'
+import type { SegmentContext } from './segment-files.ts'
 import type { WriteScheduler } from './write-scheduler.ts'
 
 export interface LogEnvironment {

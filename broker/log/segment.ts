@@ -2,7 +2,6 @@
 // assigned to it and the size written; log-writer.ts writes the bytes, and segment-scan.ts reads
 // them for recovery.
 
-import { join } from 'node:path'
 import {
   baseOffset,
   batchHeaderBytes,
@@ -17,28 +16,12 @@ import { latestTimestamp } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import type { FileEnds, Folder } from '../disk/disk.ts'
 import { isUnreadable } from '../disk/disk-errors.ts'
-import {
-  deletedSuffix,
-  type FileSuffix,
-  fileSuffix,
-  offsetFileName,
-  offsetFileStem,
-} from './file-names.ts'
 import { latestTimes } from './hidden-times.ts'
-import type { IndexPages } from './index/index-pages.ts'
-import { OffsetIndex } from './index/offset-index.ts'
-import { TimeIndex, type TimeIndexEntry } from './index/time-index.ts'
-import { TransactionIndex } from './index/transaction-index.ts'
+import type { TimeIndexEntry } from './index/time-index.ts'
 import type { LogConfig } from './log-config.ts'
 import type { SegmentNames } from './log-listing.ts'
-import { LogFile, type OpenFiles } from './open-files.ts'
 import type { UnpackBatch } from './partition-log.ts'
-
-/** Shared by all segments. */
-export interface SegmentContext {
-  readonly files: OpenFiles
-  readonly pages: IndexPages
-}
+import { type SegmentContext, SegmentFiles } from './segment-files.ts'
 
 export interface SegmentBirth {
   readonly createdMs: number
@@ -59,17 +42,12 @@ interface KnownFiles {
   readonly readAhead: Omit<Folder, 'names'>
 }
 
-export class Segment {
-  readonly baseOffset: number
+export class Segment extends SegmentFiles {
   /**
    * Replaced at each `truncate`, so that earlier copies of the segment can be recognised as
    * outdated.
    */
   content: object = {}
-  readonly file: LogFile
-  readonly offsetIndex: OffsetIndex
-  readonly timeIndex: TimeIndex
-  readonly transactionIndex: TransactionIndex
   /** Bytes of all batches assigned to the segment. */
   sizeBytes = 0
   /** Readable bytes; less than sizeBytes while a write is in progress. */
@@ -106,9 +84,7 @@ export class Segment {
   #doubtfulBytes = 0
   #bytesSinceIndexEntry = 0
   #isSealed = false
-  readonly #files: OpenFiles
 
-  /** `directory` has no slash at its end. */
   constructor(
     context: SegmentContext,
     directory: string,
@@ -116,17 +92,9 @@ export class Segment {
     birth: SegmentBirth,
     nameEnd = '',
   ) {
-    // Not by `path.join`, whose result is a dozen linked strings: 400 bytes for each file.
-    const stem = `${directory}/${offsetFileStem(firstOffset)}`
-    const file = (suffix: FileSuffix) => new LogFile(context.files, stem + suffix + nameEnd)
-    this.#files = context.files
-    this.baseOffset = firstOffset
+    super(context, directory, firstOffset, nameEnd)
     this.#createdMs = birth.createdMs
     this.#jitterMs = birth.jitterMs
-    this.file = file(fileSuffix.log)
-    this.offsetIndex = new OffsetIndex(file(fileSuffix.offsetIndex), context.pages, firstOffset)
-    this.timeIndex = new TimeIndex(file(fileSuffix.timeIndex), context.pages, firstOffset)
-    this.transactionIndex = new TransactionIndex(file(fileSuffix.transactionIndex))
   }
 
   /**
@@ -195,7 +163,7 @@ export class Segment {
   }
 
   async #writtenMs(): Promise<number> {
-    const status = await this.#files.disk.status(this.file.path)
+    const status = await this.disk.status(this.file.path)
     return status?.modifiedMs ?? this.#createdMs
   }
 
@@ -308,20 +276,6 @@ export class Segment {
     this.#addedUpTo = next
   }
 
-  /** Size of the offset and time indexes. */
-  get indexBytes(): number {
-    return this.offsetIndex.entries.sizeBytes + this.timeIndex.entries.sizeBytes
-  }
-
-  get hasLongIndexTail(): boolean {
-    return this.offsetIndex.entries.tailIsLong || this.timeIndex.entries.tailIsLong
-  }
-
-  async writeFullIndexPages(): Promise<void> {
-    await this.offsetIndex.entries.writeFullPages()
-    await this.timeIndex.entries.writeFullPages()
-  }
-
   /** Ends appends: adds the largest timestamp to the time index and writes the indexes. */
   async freeze(): Promise<void> {
     if (this.#maxTimestamp !== null) this.timeIndex.append(this.#maxTimestamp)
@@ -366,11 +320,6 @@ export class Segment {
     this.#bytesSinceIndexEntry = 0
     this.#hidden = null
     this.#doubtfulBytes = 0
-  }
-
-  /** Creates the file of a new segment. */
-  async make(): Promise<void> {
-    await this.file.useOrMake(async () => undefined)
   }
 
   /**
@@ -433,74 +382,9 @@ export class Segment {
   /** Replaces an empty file, which another process may have open, by a new one. */
   async makeAnew(): Promise<void> {
     await this.file.close()
-    await this.#files.disk.remove(this.file.path)
+    await this.disk.remove(this.file.path)
     await this.make()
     this.isShared = false
-  }
-
-  get #all(): LogFile[] {
-    return [
-      this.file,
-      this.offsetIndex.entries.file,
-      this.timeIndex.entries.file,
-      this.transactionIndex.file,
-    ]
-  }
-
-  /** Renames the files, so that a restart ignores them; they remain readable until `remove`. */
-  async markDeleted(): Promise<void> {
-    for (const file of this.#all) await file.rename(file.path + deletedSuffix)
-  }
-
-  /**
-   * Changes the ending of all file names. The log file is renamed last: once it has the new name,
-   * so have the others.
-   */
-  async renameAll(from: string, to: string): Promise<void> {
-    for (const file of this.#all.toReversed()) {
-      await file.rename(file.path.slice(0, file.path.length - from.length) + to)
-    }
-  }
-
-  /** Continues with copies of the files in another folder. */
-  async relocate(directory: string): Promise<void> {
-    const { log, offsetIndex, timeIndex, transactionIndex } = fileSuffix
-    const suffixes = [log, offsetIndex, timeIndex, transactionIndex]
-    await Promise.all(
-      this.#all.map((file, index) => {
-        const suffix = suffixes[index] ?? log
-        return file.relocate(join(directory, offsetFileName(this.baseOffset, suffix)))
-      }),
-    )
-  }
-
-  async remove(): Promise<void> {
-    this.#release()
-    for (const file of this.#all) await file.remove()
-  }
-
-  /** Removes the files of a segment that was not finished. */
-  async discard(): Promise<void> {
-    for (const file of this.#all) {
-      await file.close()
-      await this.#files.disk.remove(file.path)
-    }
-  }
-
-  async close(): Promise<void> {
-    this.#release()
-    for (const file of this.#all) await file.close()
-  }
-
-  /** Closes the files for good. */
-  async retire(): Promise<void> {
-    this.#release()
-    for (const file of this.#all) await file.retire()
-  }
-
-  #release(): void {
-    this.offsetIndex.entries.release()
-    this.timeIndex.entries.release()
   }
 }
 
