@@ -36,7 +36,7 @@ export default defineConfig({
             'test/unit/broker/log/{crash,disk-partition-log,faults,read,retention}.test.ts',
             'test/unit/broker/log/{background-writes,segment-scan,transactions,truncation}.test.ts',
             'test/unit/broker/log/cleaner/crash.test.ts',
-            'test/unit/broker/log/move/**/*.test.ts',
+            'test/unit/broker/log/{move,recovery}/**/*.test.ts',
             'test/property/broker/log/**/*.test.ts',
             'test/integration/broker/log/**/*.test.ts',
             'test/integration/broker/{data-path,transactions}.test.ts',

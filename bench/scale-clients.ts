@@ -77,11 +77,16 @@ async function appendToEach(client: KafkaClient, name: string, indexes: number[]
   for (const { partitionResponses } of responses) check('Produce', partitionResponses)
 }
 
-/** Appends at least `bytes` to the first partition of an empty topic; returns its end offset. */
-export async function fillBytes(client: KafkaClient, name: string, bytes: number): Promise<number> {
+/** Appends at least `bytes` to an empty partition; returns its end offset. */
+export async function fillBytes(
+  client: KafkaClient,
+  name: string,
+  bytes: number,
+  index = 0,
+): Promise<number> {
   const record = { key: null, value: Buffer.alloc(recordBytes, 'samsa'), timestampMs: Date.now() }
   const records = encodeBatch(Array.from({ length: recordsPerBatch }, () => record))
-  const topicData = [{ name, partitionData: [{ index: 0, records }] }]
+  const topicData = [{ name, partitionData: [{ index, records }] }]
   const batchCount = Math.ceil(bytes / records.length)
   let left = batchCount
   const produce = async () => {

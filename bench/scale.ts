@@ -1,8 +1,9 @@
 // `npm run bench:scale`: what one node costs with many partitions, consumers or groups, idle or
-// active, with a consumer that is far behind, and with many commits to load.
+// active, with a consumer that is far behind, after a crash, and with many commits to load.
 // Prints figures, and fails only if the node refuses a request.
 
-import { appendFileSync, mkdirSync, rmSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { appendFileSync, globSync, mkdirSync, rmSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -42,6 +43,8 @@ The scrubber is off: its hourly round would begin with the idle measurement.
                    node, beside one that begins a tenth of that behind, at most 1 GB: CPU-s per GB
                    and time to the first record. Needs X GB of disk; the page cache is left as it
                    is (10)
+  --crash-gb X     a start after kill -9 with X GB in the active segments of 100 partitions, without
+                   and with recovery snapshots; the segments are dropped from the page cache (10)
   --offsets N      offsets that 200 groups have committed, which the node loads after a restart as
                    after an election: the time that takes, and a producer's waits (5000000)
   --seconds N      length of each other measurement, and of the warm-up before it (10)
@@ -55,6 +58,7 @@ const { values: options } = parseArgs({
     partitions: { type: 'string', default: '10000' },
     active: { type: 'string', default: '5000' },
     'behind-gb': { type: 'string', default: '10' },
+    'crash-gb': { type: 'string', default: '10' },
     offsets: { type: 'string', default: '5000000' },
     seconds: { type: 'string', default: '10' },
     port: { type: 'string', default: '12000' },
@@ -67,11 +71,13 @@ const groupCount = numberOf('groups')
 const partitionCount = numberOf('partitions')
 const activeCount = numberOf('active')
 const behindBytes = numberOf('behind-gb', { isWhole: false }) * 1e9
+const crashBytes = numberOf('crash-gb', { isWhole: false }) * 1e9
 const offsetCount = numberOf('offsets')
 const measuredMs = numberOf('seconds') * 1000
 const port = numberOf('port')
 const paths = { port, dir: join(options['data-dir'], 'scale'), nodeFlags: [] }
 const sharedPartitions = 6
+const crashedPartitions = 100
 const committingGroups = 200
 
 function numberOf(name: keyof typeof options, { isWhole = true } = {}): number {
@@ -89,6 +95,7 @@ async function main(): Promise<void> {
     if (behindBytes > 0) await measureBehind()
     if (partitionCount > 0) await measurePartitions()
     if (activeCount > 0) await measureActive()
+    if (crashBytes > 0) await measureCrash()
     // Last, because every later start would load these offsets, too.
     if (offsetCount > 0) await measureLoading()
     console.log(`${systems.samsa.title}, load average ${loadavg()[0]?.toFixed(1)}`)
@@ -163,6 +170,53 @@ async function measureBehind(): Promise<void> {
   await withNode(() => deleteTopic(port, name))
 }
 
+async function measureCrash(): Promise<void> {
+  await prepareEmptyNode()
+  const name = 'crashed'
+  const filesOf = (pattern: string) => globSync(`${paths.dir}/**/${name}-*/${pattern}`)
+  const configure = (line: string) =>
+    appendFileSync(samsaConfig(paths, 1), `samsa.log.recovery.snapshot.${line}\n`)
+  configure('interval.ms=86400000')
+  await withNode(async (server) => {
+    await createTopic(port, name, { partitions: crashedPartitions, replicas: 1 })
+    const client = await KafkaClient.connect({ port })
+    for (let index = 0; index < crashedPartitions; index++) {
+      await fillBytes(client, name, crashBytes / crashedPartitions, index)
+    }
+    await client.close()
+    await server.kill()
+  })
+  configure('interval.ms=1000')
+  configure('min.bytes=1')
+  for (const title of ['without', 'with']) {
+    for (const path of filesOf('*.{log,index,timeindex}')) {
+      execFileSync('dd', [
+        `of=${path}`,
+        'oflag=nocache',
+        'conv=notrunc,fdatasync',
+        'count=0',
+        'status=none',
+      ])
+    }
+    await withNode(async (server) => {
+      console.log(
+        `${crashBytes / 1e9} GB, start after kill -9 ${title} snapshots: ${startOf(server)}`,
+      )
+      while (filesOf('recovery-snapshot').length < crashedPartitions) {
+        server.assertRuns()
+        await delay(100)
+      }
+      await server.kill()
+    })
+  }
+}
+
+function startOf(server: Server): string {
+  const seconds = ((performance.now() - server.startedAtMs) / 1000).toFixed(1)
+  const { userSeconds, systemSeconds } = cpuTime(server.pid)
+  return `${seconds} s, ${userSeconds} + ${systemSeconds} CPU-s`
+}
+
 async function measureLoading(): Promise<void> {
   await prepareEmptyNode()
   const [topic, partitions] = ['committed', 20]
@@ -195,10 +249,7 @@ async function measurePartitions(): Promise<void> {
   const stopSeconds = ((performance.now() - filledMs) / 1000).toFixed(1)
   console.log(`${partitionCount} partitions with unflushed records, shutdown: ${stopSeconds} s`)
   await withNode(async (server) => {
-    const seconds = ((performance.now() - server.startedAtMs) / 1000).toFixed(1)
-    const { userSeconds, systemSeconds } = cpuTime(server.pid)
-    const cost = `${userSeconds} + ${systemSeconds} CPU-s`
-    console.log(`${partitionCount} partitions, start to first answer: ${seconds} s, ${cost}`)
+    console.log(`${partitionCount} partitions, start to first answer: ${startOf(server)}`)
     await report(server, `${partitionCount} partitions, idle`)
     await withClients(
       1,

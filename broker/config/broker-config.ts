@@ -421,6 +421,8 @@ function samsaFields(values: BrokerValues) {
     grpcListener: address('samsa.grpc.listener'),
     grpcAdvertisedListener: address('samsa.grpc.advertised.listener'),
     logDirReserveBytes: values.number('samsa.log.dir.reserve.bytes'),
+    logRecoverySnapshotIntervalMs: values.number('samsa.log.recovery.snapshot.interval.ms'),
+    logRecoverySnapshotBytesMin: values.number('samsa.log.recovery.snapshot.min.bytes'),
     logScrubBytesPerSecond: values.number('samsa.log.scrub.bytes.per.second'),
     auditEvents: new Set(values.list('samsa.audit.events')) as ReadonlySet<
       (typeof auditKinds)[number]

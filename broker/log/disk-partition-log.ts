@@ -34,6 +34,7 @@ import type {
 } from './partition-log.ts'
 import type { ProducedBatch } from './producer/producer-entry.ts'
 import type { GuardedBatch, TransactionGuard } from './producer/transaction-guards.ts'
+import { RecoverySnapshots } from './recovery/take-snapshot.ts'
 import type { FoundRecord } from './time-lookup.ts'
 
 export class DiskPartitionLog implements PartitionLog {
@@ -44,6 +45,7 @@ export class DiskPartitionLog implements PartitionLog {
   readonly #upkeep: LogUpkeep
   readonly cleaning: LogCleaning
   readonly moving: LogMoving
+  readonly recoverySnapshots: RecoverySnapshots
 
   constructor(
     identity: LogIdentity,
@@ -60,6 +62,7 @@ export class DiskPartitionLog implements PartitionLog {
     this.#upkeep.attach(this.#appender.writer)
     this.cleaning = new LogCleaning(this.#state, environment, this.#upkeep)
     this.moving = new LogMoving(this.#state, environment, this.#upkeep, this.#appender.writer)
+    this.recoverySnapshots = new RecoverySnapshots(this.#state, environment, this.#upkeep)
   }
 
   get topic(): string {

@@ -29,6 +29,8 @@ const strayDirectorySuffix = '-stray'
 
 export const leaderEpochFile = 'leader-epoch-checkpoint'
 export const partitionMetadataFile = 'partition.metadata'
+/** Kafka has no such file. */
+export const recoverySnapshotFile = 'recovery-snapshot'
 export const recoveryPointFile = 'recovery-point-offset-checkpoint'
 export const logStartOffsetFile = 'log-start-offset-checkpoint'
 export const highWatermarkFile = 'replication-offset-checkpoint'

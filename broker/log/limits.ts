@@ -82,6 +82,9 @@ export const producersCountedForMs = 1000
  */
 export const openLogsAtOnce = 8
 
+/** Recovery snapshots that wait in memory to share one write of the recovery points. */
+export const recoverySnapshotsPerCheckpoint = 64
+
 /** Logs closed at the same time: files in use stay open, also beyond the limit of open files. */
 export const closeLogsAtOnce = 32
 /**

@@ -12,7 +12,7 @@ import { CheckpointDamagedError } from './checkpoint/checkpoint-text.ts'
 import { LeaderEpochs } from './checkpoint/leader-epochs.ts'
 import { isCleanerFile, recoverSwaps } from './cleaner/swap-recovery.ts'
 import { examineDamage } from './damage.ts'
-import { leaderEpochFile } from './file-names.ts'
+import { leaderEpochFile, recoverySnapshotFile } from './file-names.ts'
 import type { LogConfig } from './log-config.ts'
 import { LogDamagedError } from './log-errors.ts'
 import { nothingRead } from './log-folder.ts'
@@ -21,6 +21,7 @@ import { encodeSnapshot } from './producer/producer-snapshot.ts'
 import { ProducerState } from './producer/producer-state.ts'
 import { reloadProducers } from './producer/reload.ts'
 import { SnapshotFiles } from './producer/snapshot-files.ts'
+import { type RecoveryStart, readRecoveryStart } from './recovery/read-snapshot.ts'
 import { Segment } from './segment.ts'
 import type { SegmentContext } from './segment-files.ts'
 import { SegmentList } from './segment-list.ts'
@@ -102,7 +103,8 @@ class LogLoader {
     const snapshots = new SnapshotFiles(context.files.disk, directory, listing.snapshotOffsets)
     if (names.includes(leaderEpochFile)) await this.#readEpochs()
     const trustedEnd = await this.#findTrusted(segments, listing)
-    const { endOffset, cutAt } = await this.#replay(segments, trustedEnd, snapshots)
+    const start = names.includes(recoverySnapshotFile) ? await this.#findStart(segments) : null
+    const { endOffset, cutAt } = await this.#replay(segments, trustedEnd, snapshots, start)
     if (cutAt !== null) segments = await this.#removeFrom(segments, cutAt)
     const { logStartOffset } = this.#options
     // An empty log starts at its segment's offset: the log was restarted there, and the checkpoint
@@ -200,18 +202,29 @@ class LogLoader {
     return Math.max(0, index)
   }
 
+  /** Where the scan may begin within the first untrusted segment. */
+  async #findStart(segments: readonly Segment[]): Promise<RecoveryStart | null> {
+    const { context, directory, recoveryPoint } = this.#options
+    const segment = segments[this.#firstUnsafe]
+    if (segment === undefined || !this.#epochsAreSound) return null
+    const log = { directory, segment, recoveryPoint, epochs: this.#epochs }
+    return readRecoveryStart(context.files.disk, log)
+  }
+
   /** Restores the producers up to the log's end, and rebuilds the untrusted segments. */
   async #replay(
     segments: readonly Segment[],
     trustedEnd: number,
     snapshots: SnapshotFiles,
+    start: RecoveryStart | null,
   ): Promise<{ endOffset: number; cutAt: number | null }> {
     await reloadProducers({
       producers: this.#producers,
       snapshots,
       readAhead: this.#readAhead.contents,
       segments,
-      endOffset: trustedEnd,
+      known: start,
+      endOffset: start?.offset ?? trustedEnd,
       nowMs: this.#options.nowMs,
       expirationMs: this.#options.producerIdExpirationMs,
     })
@@ -225,7 +238,8 @@ class LogLoader {
         }
         await this.#takeSnapshot(snapshots, segment.baseOffset)
       }
-      const recovered = await this.#recover(segment, segments.slice(index + 1))
+      const from = index === this.#firstUnsafe ? start : null
+      const recovered = await this.#recover(segment, segments.slice(index + 1), from)
       endOffset = recovered.nextOffset
       if (recovered.isCut) return { endOffset, cutAt: index + 1 }
     }
@@ -260,14 +274,15 @@ class LogLoader {
   async #recover(
     segment: Segment,
     later: readonly Segment[],
+    start: RecoveryStart | null,
   ): Promise<{ nextOffset: number; isCut: boolean }> {
     const fileBytes = segment.sizeBytes
-    await segment.reset()
+    await (start === null ? segment.reset() : segment.resetTo(start.prefix))
     const scan = await scanBatches({
       file: segment.file,
-      from: 0,
+      from: segment.sizeBytes,
       to: fileBytes,
-      nextOffset: segment.baseOffset,
+      nextOffset: start?.offset ?? segment.baseOffset,
       checkCrc: true,
       tail: later.length === 0 ? this.#activeEnds?.tail : undefined,
       onBatch: (buffer, at, _position, size) => this.#take(segment, buffer, at, size),

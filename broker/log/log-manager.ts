@@ -36,7 +36,15 @@ export interface LogManagerConfig {
   readonly cordonedLogDirs: readonly string[]
   /** replica.alter.log.dirs.io.max.bytes.per.second */
   readonly moveBytesPerSecond: number
+  readonly recoverySnapshots: RecoverySnapshotConfig
   readonly cleaner: CleanerConfig
+}
+
+export interface RecoverySnapshotConfig {
+  /** samsa.log.recovery.snapshot.interval.ms */
+  readonly intervalMs: number
+  /** samsa.log.recovery.snapshot.min.bytes */
+  readonly bytesMin: number
 }
 
 export interface LogManagerOptions {

@@ -6,6 +6,7 @@ import type { LogEnvironment } from './log-environment.ts'
 import type { LogState } from './log-state.ts'
 import { ProducerState } from './producer/producer-state.ts'
 import { reloadProducers } from './producer/reload.ts'
+import { readRecoveryStart } from './recovery/read-snapshot.ts'
 import { Segment } from './segment.ts'
 import { locateBatch } from './segment-locate.ts'
 
@@ -24,11 +25,15 @@ export async function truncateLog(
   await active.truncate(offset, position, environment.clock.nowMs())
   state.cut(offset)
   await state.snapshots.removeAbove(offset)
+  const { identity, recoveryPoint, epochs } = state
+  const log = { directory: identity.directory, segment: active, recoveryPoint, epochs }
+  const known = await readRecoveryStart(environment.context.files.disk, log)
   // Rebuilt apart, because readers rely on the last stable offset meanwhile.
   const producers = new ProducerState()
   await reloadProducers({
     producers,
     snapshots: state.snapshots,
+    known,
     segments: segments.all,
     endOffset: offset,
     nowMs: environment.clock.nowMs(),

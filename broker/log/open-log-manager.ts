@@ -1,6 +1,5 @@
-// The log manager on real log directories: the table of logs, their placement, deletion and the
-// recurring tasks (retention, checkpoints, expiry of producers). A directory's failure does not
-// affect logs in others.
+// The log manager on real log directories: the table of logs, their placement and deletion. A
+// directory's failure does not affect logs in others.
 
 import { dirname, join } from 'node:path'
 import { LimitedTasks, SerialTasks } from '@samsa/proto/limited-tasks'
@@ -34,6 +33,7 @@ import { ReplicaMoves } from './move/replica-moves.ts'
 import { OpenFiles } from './open-files.ts'
 import type { PartitionLog, TopicId } from './partition-log.ts'
 import { ProducerMemory } from './producer/producer-memory.ts'
+import { startRecurringTasks } from './recurring-tasks.ts'
 
 /**
  * Rejects if a directory belongs to another node or cluster, or is locked by another process, or if
@@ -179,7 +179,12 @@ class DiskLogManager implements LogManager {
     const remove = (path: string) => this.#removeLater(path, 0)
     await settleDuplicates(this.#directories, { events, newUnique, remove })
     for (const { directory, name } of futures) await this.#goOnMoving(directory, name)
-    this.#startRecurring()
+    startRecurringTasks(this.#background, {
+      config,
+      online: () => this.#online,
+      logs: () => this.all(),
+      isWanted: () => this.#closing === null,
+    })
     this.cleaner.start()
   }
 
@@ -436,49 +441,6 @@ class DiskLogManager implements LogManager {
 
   onDirectoryFailure(listener: (directoryId: string, error: Error) => void): void {
     this.#failureListeners.push(listener)
-  }
-
-  #startRecurring(): void {
-    const { config } = this.#options
-    const each = (work: (directory: LogDirectory) => Promise<void>) => async () => {
-      for (const directory of this.#online) await work(directory)
-    }
-    const start = this.#background.repeat.bind(this.#background)
-    start(
-      'retention',
-      () => config().retentionCheckIntervalMs,
-      () => this.#applyRetention(),
-    )
-    start(
-      'recovery points',
-      () => config().flushOffsetCheckpointIntervalMs,
-      each((directory) => directory.checkpointRecoveryPoints()),
-    )
-    start(
-      'log start offsets',
-      () => config().flushStartOffsetCheckpointIntervalMs,
-      each((directory) => directory.checkpointLogStartOffsets()),
-    )
-    start(
-      'high watermarks',
-      () => config().highWatermarkCheckpointIntervalMs,
-      each((directory) => directory.checkpointHighWatermarks()),
-    )
-    start(
-      'producer expiry',
-      () => config().producerIdExpirationCheckIntervalMs,
-      async () => {
-        for (const log of this.all()) log.expireProducers()
-      },
-    )
-  }
-
-  async #applyRetention(): Promise<void> {
-    const isWanted = () => this.#closing === null
-    for (const log of Array.from(this.all())) {
-      // The log reports its error itself; continue with the others.
-      if (log.online && isWanted()) await log.applyRetention(isWanted).catch(() => 0)
-    }
   }
 
   close(options?: { brokerEpoch: number }): Promise<void> {

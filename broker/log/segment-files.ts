@@ -62,6 +62,13 @@ export class SegmentFiles {
     await this.timeIndex.entries.writeFullPages()
   }
 
+  /** Writes the entries so far, and forces them to the device. */
+  async syncIndexes(): Promise<void> {
+    await this.offsetIndex.entries.sync()
+    await this.timeIndex.entries.sync()
+    await this.transactionIndex.sync()
+  }
+
   get #all(): LogFile[] {
     return [
       this.file,

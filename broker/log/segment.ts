@@ -36,6 +36,15 @@ export interface BatchFacts {
   readonly maxTimestamp: Timestamp
 }
 
+/** The batches of a segment up to some position, and their index entries. */
+export interface SegmentPrefix {
+  readonly baseOffset: number
+  readonly sizeBytes: number
+  readonly offsetEntries: number
+  readonly timeEntries: number
+  readonly transactionEntries: number
+}
+
 /** What the loader knows of a segment's files. */
 interface KnownFiles {
   readonly names: Readonly<SegmentNames>
@@ -95,6 +104,11 @@ export class Segment extends SegmentFiles {
     super(context, directory, firstOffset, nameEnd)
     this.#createdMs = birth.createdMs
     this.#jitterMs = birth.jitterMs
+  }
+
+  /** When it was created, loaded or emptied. */
+  get createdMs(): number {
+    return this.#createdMs
   }
 
   /**
@@ -300,9 +314,7 @@ export class Segment extends SegmentFiles {
   /** Like `freeze`, and forces the indexes to the device. */
   async seal(): Promise<void> {
     await this.freeze()
-    await this.offsetIndex.entries.sync()
-    await this.timeIndex.entries.sync()
-    await this.transactionIndex.sync()
+    await this.syncIndexes()
     this.#isSealed = true
   }
 
@@ -310,9 +322,8 @@ export class Segment extends SegmentFiles {
   async reset(): Promise<void> {
     this.#isSealed = false
     await this.offsetIndex.entries.truncate(0)
-    await this.timeIndex.truncateTo(this.baseOffset)
-    // Also removes entries with invalid offsets that a crash may have left.
-    await this.transactionIndex.truncateTo(Number.NEGATIVE_INFINITY)
+    await this.timeIndex.truncate(0)
+    await this.transactionIndex.truncate(0)
     await this.timeIndex.last()
     this.sizeBytes = 0
     this.#firstTimestamp = null
@@ -320,6 +331,28 @@ export class Segment extends SegmentFiles {
     this.#bytesSinceIndexEntry = 0
     this.#hidden = null
     this.#doubtfulBytes = 0
+  }
+
+  /** The batches so far. Adds their largest timestamp to the time index, for `resetTo`. */
+  markPrefix(): SegmentPrefix {
+    if (this.#maxTimestamp !== null) this.timeIndex.append(this.#maxTimestamp)
+    return {
+      baseOffset: this.baseOffset,
+      sizeBytes: this.sizeBytes,
+      offsetEntries: this.offsetIndex.entries.count,
+      timeEntries: this.timeIndex.entries.count,
+      transactionEntries: this.transactionIndex.count,
+    }
+  }
+
+  /** Like `reset`, for a scan that begins after the prefix. */
+  async resetTo(prefix: SegmentPrefix): Promise<void> {
+    // By count, because a crash may have left any bytes behind these entries.
+    await this.offsetIndex.entries.truncate(prefix.offsetEntries)
+    await this.timeIndex.truncate(prefix.timeEntries)
+    await this.transactionIndex.truncate(prefix.transactionEntries)
+    this.#loaded(prefix.sizeBytes)
+    await this.activate()
   }
 
   /**

@@ -48,6 +48,10 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
           producerIdExpirationMs: broker.producerIdExpirationMs,
           producerIdExpirationCheckIntervalMs: broker.producerIdExpirationCheckIntervalMs,
           logDirReserveBytes: broker.logDirReserveBytes,
+          recoverySnapshots: {
+            intervalMs: broker.logRecoverySnapshotIntervalMs,
+            bytesMin: broker.logRecoverySnapshotBytesMin,
+          },
           cordonedLogDirs: broker.cordonedLogDirs,
           moveBytesPerSecond: broker.replicaAlterLogDirsIoMaxBytesPerSecond,
           cleaner: cleanerConfig(broker),

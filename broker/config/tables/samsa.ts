@@ -1,7 +1,7 @@
 // Samsa's own broker configs. All start with `samsa.`.
 
 import { atLeast, hostAndPort, listOf, oneOf } from '../checks.ts'
-import { type ConfigDefinition, flag, list, long, password, string } from '../definition.ts'
+import { type ConfigDefinition, flag, int, list, long, password, string } from '../definition.ts'
 
 /** The kinds of audit events. */
 export const auditKinds = ['log-in', 'failed-log-in', 'denied', 'allowed', 'change'] as const
@@ -34,6 +34,15 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     dynamic: 'cluster-wide',
     effective:
       'Free space of a log directory below which it refuses writes, before the disk is full.',
+  }),
+  int('samsa.log.recovery.snapshot.interval.ms', 300_000, 'low', {
+    check: atLeast(1),
+    effective: 'Time between two rounds of the snapshots that shorten recovery after a crash.',
+  }),
+  long('samsa.log.recovery.snapshot.min.bytes', 8_388_608, 'low', {
+    check: atLeast(1),
+    dynamic: 'cluster-wide',
+    effective: 'Growth of an active segment after which it is flushed for a recovery snapshot.',
   }),
   long('samsa.log.scrub.bytes.per.second', 4_194_304, 'low', {
     check: atLeast(0),

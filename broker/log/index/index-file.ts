@@ -27,7 +27,7 @@ export class IndexFile {
   readonly #file: LogFile
   readonly #pages: IndexPages
   readonly #fileId: number
-  readonly #entryBytes: number
+  readonly entryBytes: number
   readonly #pageEntries: number
   /**
    * Entries before it are only in the file; while the index grows, a multiple of a page's entries.
@@ -46,7 +46,7 @@ export class IndexFile {
     this.#file = file
     this.#pages = pages
     this.#fileId = pages.newFileId()
-    this.#entryBytes = entryBytes
+    this.entryBytes = entryBytes
     this.#pageEntries = Math.floor(pageBytesMax / entryBytes)
   }
 
@@ -59,14 +59,14 @@ export class IndexFile {
   }
 
   get sizeBytes(): number {
-    return this.#count * this.#entryBytes
+    return this.#count * this.entryBytes
   }
 
   /**
    * Whether the tail is long enough to be worth writing: the owner should call `writeFullPages`.
    */
   get tailIsLong(): boolean {
-    return (this.#count - this.#tailStart) * this.#entryBytes >= indexTailBytesMax
+    return (this.#count - this.#tailStart) * this.entryBytes >= indexTailBytesMax
   }
 
   /** Bytes allocated for the tail. */
@@ -80,7 +80,7 @@ export class IndexFile {
    */
   async load(content?: Buffer): Promise<void> {
     const size = content?.length ?? (await this.#file.sizeBytes())
-    this.#count = Math.floor(size / this.#entryBytes)
+    this.#count = Math.floor(size / this.entryBytes)
     this.#written = this.#count
     this.#attempted = this.#count
     this.#tailStart = content === undefined ? this.#count : 0
@@ -92,14 +92,14 @@ export class IndexFile {
   /** Adds an entry and returns where to write it. */
   append(): Slot {
     assert(this.#tailStart % this.#pageEntries === 0, 'an index that is only read was appended to')
-    const at = (this.#count - this.#tailStart) * this.#entryBytes
-    if (at + this.#entryBytes > this.#tail.length) this.#growTail()
+    const at = (this.#count - this.#tailStart) * this.entryBytes
+    if (at + this.entryBytes > this.#tail.length) this.#growTail()
     return { entry: this.#count++, buffer: this.#tail, at }
   }
 
   #growTail(): void {
-    const entries = Math.max(firstTailEntries, (this.#tail.length / this.#entryBytes) * 2)
-    const grown = Buffer.alloc(entries * this.#entryBytes)
+    const entries = Math.max(firstTailEntries, (this.#tail.length / this.entryBytes) * 2)
+    const grown = Buffer.alloc(entries * this.entryBytes)
     this.#tail.copy(grown)
     this.#tail = grown
   }
@@ -111,26 +111,26 @@ export class IndexFile {
 
   #slotInMemory(entry: number): Slot | undefined {
     if (entry >= this.#tailStart) {
-      return { entry, buffer: this.#tail, at: (entry - this.#tailStart) * this.#entryBytes }
+      return { entry, buffer: this.#tail, at: (entry - this.#tailStart) * this.entryBytes }
     }
     const page = Math.floor(entry / this.#pageEntries)
     const buffer = this.#pages.get(this.#fileId, page)
     if (buffer === undefined) return undefined
-    return { entry, buffer, at: (entry - page * this.#pageEntries) * this.#entryBytes }
+    return { entry, buffer, at: (entry - page * this.#pageEntries) * this.entryBytes }
   }
 
   async #readSlot(entry: number): Promise<Slot> {
     const page = Math.floor(entry / this.#pageEntries)
     const buffer = await this.#readPage(page)
-    return { entry, buffer, at: (entry - page * this.#pageEntries) * this.#entryBytes }
+    return { entry, buffer, at: (entry - page * this.#pageEntries) * this.entryBytes }
   }
 
   async #readPage(page: number): Promise<Buffer> {
     const first = page * this.#pageEntries
     const entries = Math.min(this.#pageEntries, this.#written - first)
-    const buffer = Buffer.alloc(entries * this.#entryBytes)
+    const buffer = Buffer.alloc(entries * this.entryBytes)
     const count = await this.#file.use((file) =>
-      file.read(buffer, 0, buffer.length, first * this.#entryBytes),
+      file.read(buffer, 0, buffer.length, first * this.entryBytes),
     )
     if (count < buffer.length) throw new Error(`${this.#file.path} is shorter than it was`)
     this.#pages.put(this.#fileId, page, buffer)
@@ -180,14 +180,14 @@ export class IndexFile {
   async #writeUpTo(end: number): Promise<void> {
     if (end > this.#written) {
       const bytes = this.#tail.subarray(
-        (this.#written - this.#tailStart) * this.#entryBytes,
-        (end - this.#tailStart) * this.#entryBytes,
+        (this.#written - this.#tailStart) * this.entryBytes,
+        (end - this.#tailStart) * this.entryBytes,
       )
       // Copied, because the tail may change during the write.
       const copy = Buffer.from(bytes)
       await this.#file.useOrMake((file) => {
         this.#attempted = Math.max(this.#attempted, end)
-        return file.write([copy], this.#written * this.#entryBytes)
+        return file.write([copy], this.#written * this.entryBytes)
       })
       this.#hasUnsynced = true
       this.#written = end
@@ -198,8 +198,8 @@ export class IndexFile {
   #dropTailBefore(entry: number): void {
     if (entry <= this.#tailStart) return
     const rest = this.#tail.subarray(
-      (entry - this.#tailStart) * this.#entryBytes,
-      (this.#count - this.#tailStart) * this.#entryBytes,
+      (entry - this.#tailStart) * this.entryBytes,
+      (this.#count - this.#tailStart) * this.entryBytes,
     )
     this.#tail = Buffer.from(rest)
     this.#tailStart = entry
@@ -218,8 +218,8 @@ export class IndexFile {
   async thaw(): Promise<void> {
     const first = this.#count - (this.#count % this.#pageEntries)
     if (first >= this.#tailStart) return
-    const buffer = Buffer.alloc((this.#count - first) * this.#entryBytes)
-    await this.#file.use((file) => file.read(buffer, 0, buffer.length, first * this.#entryBytes))
+    const buffer = Buffer.alloc((this.#count - first) * this.entryBytes)
+    await this.#file.use((file) => file.read(buffer, 0, buffer.length, first * this.entryBytes))
     this.#tail = buffer
     this.#tailStart = first
     // Its last page may be cached, without the entries to come.
@@ -236,7 +236,7 @@ export class IndexFile {
       this.#count = count
       if (this.#attempted > count) {
         const kept = Math.min(this.#written, count)
-        await this.#file.use((file) => file.truncate(kept * this.#entryBytes))
+        await this.#file.use((file) => file.truncate(kept * this.entryBytes))
         this.#written = kept
         this.#attempted = kept
       }

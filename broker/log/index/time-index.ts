@@ -66,7 +66,12 @@ export class TimeIndex {
   /** Drops the entries of batches that hold `offset` or come after it. */
   async truncateTo(offset: number): Promise<void> {
     const slot = await this.entries.floor(offset - this.#baseOffset - 1, relativeOffset)
-    await this.entries.truncate(slot === null ? 0 : slot.entry + 1)
+    await this.truncate(slot === null ? 0 : slot.entry + 1)
+  }
+
+  /** Keeps the first `count` entries. */
+  async truncate(count: number): Promise<void> {
+    await this.entries.truncate(count)
     this.#last = undefined
   }
 

@@ -35,6 +35,10 @@ export class TransactionIndex {
     return this.#file
   }
 
+  get entryBytes(): number {
+    return entryBytes
+  }
+
   get count(): number {
     return this.#count
   }

@@ -8,11 +8,13 @@ import { locateBatch } from '../segment-locate.ts'
 import { scanBatches } from '../segment-scan.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 import { isExpired, type ProducerState } from './producer-state.ts'
-import type { SnapshotFiles } from './snapshot-files.ts'
+import type { LoadedSnapshot, SnapshotFiles } from './snapshot-files.ts'
 
 export interface ReloadOptions {
   readonly producers: ProducerState
   readonly snapshots: SnapshotFiles
+  /** Used in place of the latest of `snapshots`. */
+  readonly known?: LoadedSnapshot | null
   /** See `Folder.contents`. */
   readonly readAhead?: ReadonlyMap<string, Buffer>
   readonly segments: readonly Segment[]
@@ -25,7 +27,7 @@ export interface ReloadOptions {
 export async function reloadProducers(options: ReloadOptions): Promise<void> {
   const { producers, snapshots, segments, endOffset, nowMs, expirationMs } = options
   const firstOffset = segments[0]?.baseOffset ?? 0
-  const latest = await snapshots.loadLatest(endOffset, options.readAhead)
+  const latest = options.known ?? (await snapshots.loadLatest(endOffset, options.readAhead))
   // A crash may leave a snapshot from before the first segment. Its transactions may have ended
   // since.
   const snapshot = latest !== null && latest.offset >= firstOffset ? latest : null

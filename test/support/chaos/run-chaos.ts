@@ -45,6 +45,8 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
     // Small segments, so that faults also occur while a new one is started.
     configs: {
       'log.segment.bytes': '1048576',
+      'samsa.log.recovery.snapshot.interval.ms': '5000',
+      'samsa.log.recovery.snapshot.min.bytes': '16384',
       'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
       // Few enough to be kept busy by the clients.
       'transaction.state.log.num.partitions': '6',

@@ -15,12 +15,13 @@ import { MemoryDisk } from './memory-disk.ts'
 const action = fc.oneof(
   { weight: 6, arbitrary: fc.constant('append') },
   { weight: 4, arbitrary: fc.constantFrom('truncate', 'flush', 'checkpoint', 'restart') },
+  { weight: 2, arbitrary: fc.constantFrom('snapshot', 'snapshot', 'fetchAgain') },
   { weight: 2, arbitrary: fc.constantFrom('deleteRecords', 'startAt', 'appendToFullDisk', 'move') },
 )
 const crash = fc.record({
   kind: fc.constantFrom('process', 'power', 'unordered power'),
   /** Counts operations that change the disk. With fewer, the crash follows the step. */
-  after: fc.nat(24),
+  after: fc.nat(32),
   seed: fc.nat(999),
 })
 const step = fc.record({
@@ -60,6 +61,7 @@ export async function runHistory({ config, steps }: ValueOf<typeof histories>): 
 
 const partsOfTruncation = /^(truncate|remove) .*\.(log|snapshot)$|^rename .*leader-epoch/
 const logDirs = ['/a', '/b']
+const recoverySnapshots = { intervalMs: 1000, bytesMin: 1 }
 const writers = [
   ['idempotent', 1],
   ['idempotent', 2],
@@ -101,7 +103,12 @@ class CrashingLog {
     this.#time = time
     this.#wasFull = false
     this.#disk.nowMs = () => time.now
-    this.#manager = await openManager(this.#disk, { logDirs, time, topicConfig: this.#config })
+    this.#manager = await openManager(this.#disk, {
+      logDirs,
+      time,
+      config: { recoverySnapshots },
+      topicConfig: this.#config,
+    })
     // The manager opens even if the crash has come between its two directories.
     ok(!this.#disk.crashed)
     same(this.#manager.damaged, [])
@@ -132,7 +139,11 @@ class CrashingLog {
     const leaderEpoch = Math.max(0, latestEpoch) + (number % 5 === 4 ? 1 : 0)
     const sequence = this.#sequence++
     const timestampMs = this.#time.now - 100 + sequence - number
-    const batch = { type, offset, leaderEpoch, producerId, sequence, timestampMs }
+    await this.#write({ type, offset, leaderEpoch, producerId, sequence, timestampMs })
+  }
+
+  async #write(batch: ModelBatch): Promise<void> {
+    const { offset } = batch
     this.#batches.push(batch)
     try {
       await this.#log.appendAsFollower(bytesOf(batch)).written
@@ -172,6 +183,15 @@ class CrashingLog {
     this.#endAt(end)
   }
 
+  /** Truncates, and gets the same batches from the next leader. */
+  async fetchAgain(number: number): Promise<void> {
+    const before = this.#batches.filter(({ offset }) => offset >= this.#log.logStartOffset)
+    await this.truncate(number)
+    for (const batch of before) {
+      if (batch.offset === this.#log.logEndOffset) await this.#write(batch)
+    }
+  }
+
   async startAt(offset: number): Promise<void> {
     this.#writtenEnd = 0
     this.#startMax = Math.max(this.#startMax, offset)
@@ -195,6 +215,14 @@ class CrashingLog {
   async checkpoint(number: number): Promise<void> {
     this.#time.advance(310_000)
     await turns(2 * number)
+  }
+
+  /** Starts a recovery snapshot, which may overlap with an append and with the next steps. */
+  async snapshot(number: number): Promise<void> {
+    const appended = number % 2 === 1 ? this.append(number) : null
+    this.#time.advance(recoverySnapshots.intervalMs)
+    await appended
+    await turns(5 * number)
   }
 
   async restart(): Promise<void> {

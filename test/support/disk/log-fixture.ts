@@ -55,6 +55,7 @@ export const managerConfig: LogManagerConfig = {
   logDirReserveBytes: 0,
   cordonedLogDirs: [],
   moveBytesPerSecond: Number.MAX_SAFE_INTEGER,
+  recoverySnapshots: { intervalMs: 300_000, bytesMin: 8_388_608 },
   cleaner: {
     enabled: true,
     backoffMs: 15_000,

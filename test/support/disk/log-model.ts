@@ -14,6 +14,7 @@ export interface ModelBatch {
   readonly producerId: number
   readonly sequence: number
   readonly timestampMs: number
+  readonly valueBytes?: number
 }
 
 const isMarker = ({ type }: ModelBatch) => type === 'commit' || type === 'abort'
@@ -22,7 +23,7 @@ export function bytesOf(batch: ModelBatch): Buffer {
   const { type, producerId, sequence: baseSequence, timestampMs } = batch
   const fields = { producerId, producerEpoch: 0, timestampMs }
   // Sizes differ, so that an outdated index points into the middle of a batch.
-  const value = 'v'.repeat(1 + (baseSequence % 7))
+  const value = 'v'.repeat(batch.valueBytes ?? 1 + (baseSequence % 7))
   const bytes =
     type === 'commit' || type === 'abort'
       ? encodeEndTransactionMarker({ type, coordinatorEpoch: 0 }, fields)
