@@ -8,20 +8,20 @@ import type { PartitionLog } from '@samsa/broker/log/partition-log'
 import * as fc from 'fast-check'
 import { isEncrypted } from './encryption.ts'
 import { FakeTime, openLog, openManager } from './log-fixture.ts'
-import { bytesOf, expectLogOf, type ModelBatch } from './log-model.ts'
+import { afterCleaning, bytesOf, expectLogOf, type ModelBatch } from './log-model.ts'
 import { seededRandom } from './log-workload.ts'
 import { MemoryDisk } from './memory-disk.ts'
 
 const action = fc.oneof(
   { weight: 6, arbitrary: fc.constant('append') },
   { weight: 4, arbitrary: fc.constantFrom('truncate', 'flush', 'checkpoint', 'restart') },
-  { weight: 2, arbitrary: fc.constantFrom('snapshot', 'snapshot', 'fetchAgain') },
+  { weight: 3, arbitrary: fc.constantFrom('snapshot', 'snapshot', 'fetchAgain', 'compact') },
   { weight: 2, arbitrary: fc.constantFrom('deleteRecords', 'startAt', 'appendToFullDisk', 'move') },
 )
 const crash = fc.record({
   kind: fc.constantFrom('process', 'power', 'unordered power'),
   /** Counts operations that change the disk. With fewer, the crash follows the step. */
-  after: fc.nat(32),
+  after: fc.oneof(fc.nat(24), fc.nat(60)),
   seed: fc.nat(999),
 })
 const step = fc.record({
@@ -118,7 +118,8 @@ class CrashingLog {
     this.#unfinishedCut = null
     const { logStartOffset: start, logEndOffset: end } = this.#log
     const promised = this.#batches.filter(
-      ({ offset }) => offset >= this.#startMax && offset < this.#writtenEnd,
+      ({ offset, mayBeCleaned }) =>
+        !mayBeCleaned && offset >= this.#startMax && offset < this.#writtenEnd,
     )
     for (const { offset } of promised) ok(offset >= start && offset < end, `${offset} is lost`)
     // If files are not created in order, a power loss may take the first unflushed segment alone.
@@ -223,6 +224,19 @@ class CrashingLog {
     this.#time.advance(recoverySnapshots.intervalMs)
     await appended
     await turns(5 * number)
+  }
+
+  async compact(): Promise<void> {
+    const log = this.#log
+    const { config } = log
+    this.#batches = afterCleaning(this.#batches)
+    log.setConfig({
+      ...config,
+      cleanupPolicy: { compact: true, delete: true },
+      minCleanableDirtyRatio: 0,
+    })
+    await this.#manager.cleaner?.cleanAll()
+    log.setConfig(config)
   }
 
   async restart(): Promise<void> {

@@ -2,10 +2,11 @@
 // log takes its answers from indexes, snapshots and checkpoints, which a crash may leave outdated.
 
 import { ok, deepStrictEqual as same } from 'node:assert'
-import type { PartitionLog } from '@samsa/broker/log/partition-log'
+import type { LogRead, PartitionLog } from '@samsa/broker/log/partition-log'
 import { batchField, writeInt64 } from '@samsa/proto/record/batch'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
-import { batchOf } from './log-fixture.ts'
+import { decodeRecords } from '@samsa/proto/record/records'
+import { keyed } from './compacted-log.ts'
 
 export interface ModelBatch {
   readonly type: 'idempotent' | 'transactional' | 'commit' | 'abort'
@@ -15,9 +16,23 @@ export interface ModelBatch {
   readonly sequence: number
   readonly timestampMs: number
   readonly valueBytes?: number
+  /** The cleaner may have removed or rewritten it. */
+  readonly mayBeCleaned?: boolean
 }
 
 const isMarker = ({ type }: ModelBatch) => type === 'commit' || type === 'abort'
+const keyOf = ({ sequence }: ModelBatch) => `key-${sequence % 3}`
+
+/** Marks the batches that a compaction of these need not keep as they are. */
+export function afterCleaning(batches: readonly ModelBatch[]): ModelBatch[] {
+  const isFinal = (batch: ModelBatch) =>
+    batch.type === 'idempotent' || outcomeOf(batch, batches) === 'commit'
+  const latest = new Map(batches.filter(isFinal).map((batch) => [keyOf(batch), batch]))
+  return batches.map((batch) => {
+    const isNeeded = latest.get(keyOf(batch)) === batch || outcomeOf(batch, batches) === 'open'
+    return isNeeded ? batch : { ...batch, mayBeCleaned: true }
+  })
+}
 
 export function bytesOf(batch: ModelBatch): Buffer {
   const { type, producerId, sequence: baseSequence, timestampMs } = batch
@@ -27,7 +42,11 @@ export function bytesOf(batch: ModelBatch): Buffer {
   const bytes =
     type === 'commit' || type === 'abort'
       ? encodeEndTransactionMarker({ type, coordinatorEpoch: 0 }, fields)
-      : batchOf([value], { ...fields, baseSequence, isTransactional: type === 'transactional' })
+      : keyed([[keyOf(batch), value]], {
+          ...fields,
+          baseSequence,
+          isTransactional: type === 'transactional',
+        })
   writeInt64(bytes, batch.offset, batchField.baseOffset)
   bytes.writeInt32BE(batch.leaderEpoch, batchField.leaderEpoch)
   return bytes
@@ -36,13 +55,10 @@ export function bytesOf(batch: ModelBatch): Buffer {
 /** `batches` may begin before the log's start. All of the log must be committed. */
 export async function expectLogOf(log: PartitionLog, batches: readonly ModelBatch[]) {
   const { logStartOffset, logEndOffset: upTo, lastStableOffset } = log
-  const kept = batches.filter(({ offset }) => offset >= logStartOffset)
-  same(upTo - logStartOffset, kept.length, 'number of batches')
-  for (const batch of kept) {
+  const reads = await readEach(log, batches)
+  const kept = [...reads.keys()]
+  for (const [batch, read] of reads) {
     const { offset, producerId, timestampMs } = batch
-    const one = { offset, upTo: offset + 1, maxBytes: 1, minOneBatch: true }
-    const read = await log.read({ ...one, abortedTransactions: true })
-    same(read.records, bytesOf(batch), `batch ${offset}`)
     same(log.epochForOffset(offset), batch.leaderEpoch, `epoch of ${offset}`)
     const first = kept.find((other) => other.timestampMs >= timestampMs)
     same((await log.offsetForTimestamp(timestampMs))?.offset, first?.offset, `time of ${offset}`)
@@ -61,9 +77,31 @@ export async function expectLogOf(log: PartitionLog, batches: readonly ModelBatc
   for (const id of new Set([...known.keys(), ...kept.map(({ producerId }) => producerId)])) {
     const last = batches.findLast((batch) => batch.producerId === id && !isMarker(batch))
     const sequence = known.get(id) ?? -1
+    if (last?.mayBeCleaned && !reads.has(last) && sequence < last.sequence) continue
     if (sequence < 0 && (last?.offset ?? -1) < logStartOffset) continue
     same(sequence, last?.sequence, `last sequence of producer ${id}`)
   }
+}
+
+/** Checks the content of the batches, and returns those that the log has. */
+async function readEach(log: PartitionLog, batches: readonly ModelBatch[]) {
+  const within = batches.filter(({ offset }) => offset >= log.logStartOffset)
+  same(log.logEndOffset - log.logStartOffset, within.length, 'number of batches')
+  const reads = new Map<ModelBatch, LogRead>()
+  for (const batch of within) {
+    const { offset } = batch
+    const one = { offset, upTo: offset + 1, maxBytes: 1, minOneBatch: true }
+    const read = await log.read({ ...one, abortedTransactions: true })
+    if (batch.mayBeCleaned) {
+      const records = [...decodeRecords(read.records)]
+      if (records[0]?.offset !== offset) continue
+      same(records, [...decodeRecords(bytesOf(batch))], `record ${offset}`)
+    } else {
+      same(read.records, bytesOf(batch), `batch ${offset}`)
+    }
+    reads.set(batch, read)
+  }
+  return reads
 }
 
 function outcomeOf(batch: ModelBatch, batches: readonly ModelBatch[]) {

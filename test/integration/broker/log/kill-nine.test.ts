@@ -2,6 +2,7 @@
 // once and in order, and the log stays writable.
 
 import { spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -13,6 +14,16 @@ import { openLog, openManager, RecordedEvents, readAll } from '../../../support/
 
 const writer = fileURLToPath(new URL('log-writer-process.ts', import.meta.url))
 
+const cases = [
+  { name: 'without flushes' },
+  { name: 'with flush.messages 1', topicConfig: { flushMessages: 1 } },
+  {
+    name: 'with recovery snapshots',
+    topicConfig: { segmentBytes: 2 ** 30 },
+    recoverySnapshots: { intervalMs: 1, bytesMin: 1 },
+  },
+]
+
 interface Run {
   /** The log's end and the producer's last sequence at the start. */
   readonly opened: readonly [number, number]
@@ -22,10 +33,10 @@ interface Run {
 /** Lets a process append until it reaches `acknowledgements`, then kills it. */
 async function runAndKill(
   folder: string,
-  flushMessages: number,
+  setup: (typeof cases)[number],
   acknowledgements: number,
 ): Promise<Run> {
-  const child = spawn(process.execPath, [writer, folder, String(flushMessages)], {
+  const child = spawn(process.execPath, [writer, folder, JSON.stringify(setup)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()))
@@ -37,6 +48,7 @@ async function runAndKill(
     if (word === 'opened') opened = [Number(first), Number(second)]
     if (word !== 'acknowledged') continue
     lastAcknowledged = Number(first)
+    if (setup.recoverySnapshots && !existsSync(join(folder, 'events-0/recovery-snapshot'))) continue
     count++
     if (count === acknowledgements) child.kill('SIGKILL')
   }
@@ -44,14 +56,14 @@ async function runAndKill(
   return { opened, lastAcknowledged }
 }
 
-it.each([Number.MAX_SAFE_INTEGER, 1])(
-  'flush.messages %s: nothing acknowledged is lost',
-  async (flushMessages) => {
+it.each(cases)(
+  '$name: nothing acknowledged is lost',
+  async (setup) => {
     const folder = await mkdtemp(join(tmpdir(), 'samsa-log-'))
     try {
       let promised = 0
       for (const acknowledgements of [1, 40, 7, 150]) {
-        const run = await runAndKill(folder, flushMessages, acknowledgements)
+        const run = await runAndKill(folder, setup, acknowledgements)
         expect(run.opened[0]).toBeGreaterThanOrEqual(promised)
         // Sequences and offsets go together: nothing is there twice, nothing is missing.
         expect(run.opened[1]).toBe(run.opened[0] - 1)

@@ -1,5 +1,5 @@
 // Appends to a log until it is killed, and prints each acknowledgement to stdout. Run by
-// kill-nine.test.ts; the arguments are the data folder and flush.messages.
+// kill-nine.test.ts; the arguments are the data folder and, as JSON, the test's case.
 
 import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import { openLogManager } from '@samsa/broker/log/open-log-manager'
@@ -14,8 +14,9 @@ import {
   topicId,
 } from '../../../support/disk/log-fixture.ts'
 
-const [folder = '', flushMessages = ''] = process.argv.slice(2)
-const config = { ...logConfig, segmentBytes: 50_000, flushMessages: Number(flushMessages) }
+const [folder = '', json = ''] = process.argv.slice(2)
+const { topicConfig, recoverySnapshots = managerConfig.recoverySnapshots } = JSON.parse(json)
+const config = { ...logConfig, segmentBytes: 50_000, ...topicConfig }
 const events = new RecordedEvents()
 
 const disk = await suiteDisk(nodeDisk)
@@ -24,7 +25,7 @@ const manager = await openLogManager(disk, {
   logDirs: [folder],
   nodeId: 1,
   clusterId: 'kill-nine',
-  config: () => managerConfig,
+  config: () => ({ ...managerConfig, recoverySnapshots }),
   topicConfig: () => config,
   clock: systemClock,
   timers: systemTimers,
