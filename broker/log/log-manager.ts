@@ -10,6 +10,7 @@ import type { CleanerConfig, CleanerView } from './cleaner/log-cleaner.ts'
 import type { LogConfig } from './log-config.ts'
 import type { OpenFiles } from './open-files.ts'
 import type { PartitionLog, TopicId } from './partition-log.ts'
+import type { RecoverySnapshotConfig } from './recovery/take-snapshot.ts'
 
 /** Broker configs used by logs; read at each use, so that dynamic changes take effect. */
 export interface LogManagerConfig {
@@ -38,13 +39,6 @@ export interface LogManagerConfig {
   readonly moveBytesPerSecond: number
   readonly recoverySnapshots: RecoverySnapshotConfig
   readonly cleaner: CleanerConfig
-}
-
-export interface RecoverySnapshotConfig {
-  /** samsa.log.recovery.snapshot.interval.ms */
-  readonly intervalMs: number
-  /** samsa.log.recovery.snapshot.min.bytes */
-  readonly bytesMin: number
 }
 
 export interface LogManagerOptions {

@@ -4,8 +4,7 @@
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { recoverySnapshotsPerCheckpoint } from '../limits.ts'
 import type { LogDirectory } from '../log-directory.ts'
-import type { RecoverySnapshotConfig } from '../log-manager.ts'
-import type { TakenSnapshot } from './take-snapshot.ts'
+import type { RecoverySnapshotConfig, TakenSnapshot } from './take-snapshot.ts'
 
 /** Ends early when `isWanted` returns false. */
 export async function snapshotLogs(

@@ -5,13 +5,19 @@ import { join } from 'node:path'
 import { replaceFile } from '../../disk/atomic-file.ts'
 import { recoverySnapshotFile } from '../file-names.ts'
 import type { LogEnvironment } from '../log-environment.ts'
-import type { RecoverySnapshotConfig } from '../log-manager.ts'
 import type { LogState } from '../log-state.ts'
 import type { LogUpkeep } from '../log-upkeep.ts'
 import { encodeSnapshot } from '../producer/producer-snapshot.ts'
 import { locateBatch } from '../segment-locate.ts'
 import { fingerprintOf } from './fingerprint.ts'
 import { encodeRecoverySnapshot, type RecoverySnapshot } from './snapshot-format.ts'
+
+export interface RecoverySnapshotConfig {
+  /** samsa.log.recovery.snapshot.interval.ms */
+  readonly intervalMs: number
+  /** samsa.log.recovery.snapshot.min.bytes */
+  readonly bytesMin: number
+}
 
 export interface TakenSnapshot extends RecoverySnapshot {
   /** `Segment.content` when it was taken. */

@@ -227,16 +227,15 @@ class CrashingLog {
   }
 
   async compact(): Promise<void> {
-    const log = this.#log
-    const { config } = log
+    const { config } = this.#log
     this.#batches = afterCleaning(this.#batches)
-    log.setConfig({
+    this.#manager.updateConfig('events', {
       ...config,
       cleanupPolicy: { compact: true, delete: true },
       minCleanableDirtyRatio: 0,
     })
     await this.#manager.cleaner?.cleanAll()
-    log.setConfig(config)
+    this.#manager.updateConfig('events', config)
   }
 
   async restart(): Promise<void> {

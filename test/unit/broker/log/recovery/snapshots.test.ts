@@ -44,7 +44,7 @@ async function start(disk = new MemoryDisk()) {
     time,
     append: (batches: ModelBatch[], to = log) =>
       to.appendAsFollower(Buffer.concat(batches.map(bytesOf))).written,
-    async round(afterMs = recoverySnapshots.intervalMs) {
+    round: async (afterMs = recoverySnapshots.intervalMs) => {
       const { pendingCount } = time
       time.advance(afterMs)
       // The next round is scheduled when this one has ended.
@@ -235,6 +235,18 @@ describe('a round of snapshots', () => {
     const recovered = await start(disk)
     expect(shareRead()).toBeLessThan(0.5)
     await recovered.expectBatches(batchesOf(0, 103))
+  })
+
+  it('does no harm if the log is deleted at any point of it', async () => {
+    for (let turns = 0, isOver = false; !isOver; turns++) {
+      const { disk, manager, events, append, round } = await start()
+      const running = [append(first.slice(0, 10)), round()]
+      for (let turn = 0; turn < turns; turn++) await new Promise(setImmediate)
+      isOver = disk.files().includes(snapshotPath)
+      await Promise.all([...running, manager.delete('events', 0)])
+      await manager.close()
+      expect([...events.messages('warn'), ...events.messages('error')]).toEqual([])
+    }
   })
 
   it('goes on after a log that cannot be read, which stays online', async () => {
