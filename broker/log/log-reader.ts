@@ -182,9 +182,11 @@ async function collectAborted(
   found: AbortedTxn[],
 ): Promise<boolean> {
   if (segment.transactionIndex.count === 0) return false
-  for (const entry of await segment.transactionIndex.all()) {
-    if (entry.lastOffset >= from && entry.firstOffset < to) found.push(entry)
-    if (entry.lastStableOffset >= to) return true
+  for await (const entries of segment.transactionIndex.since(from)) {
+    for (const entry of entries) {
+      if (entry.firstOffset < to) found.push(entry)
+      if (entry.lastStableOffset >= to) return true
+    }
   }
   return false
 }

@@ -6,6 +6,8 @@ import type { LogFile } from '../open-files.ts'
 
 const entryBytes = 34
 const formatVersion = 0
+/** About two pages. */
+const entriesPerRead = 240
 
 export interface AbortedTxn {
   readonly producerId: number
@@ -21,6 +23,8 @@ export class TransactionIndex {
   /** Entries in the file and in memory. */
   #count = 0
   #written = 0
+  /** No marker in the file has a higher offset. */
+  #writtenOffsetMax = Number.POSITIVE_INFINITY
   /** A failed write may have left entries in the file beyond #written. */
   #isWriteUnfinished = false
   /** Entries that are not written yet. */
@@ -57,15 +61,41 @@ export class TransactionIndex {
   }
 
   async all(): Promise<readonly AbortedTxn[]> {
-    if (this.#count === 0) return []
     const pending = [...this.#pending]
-    return [...(await this.#readWritten()), ...pending]
+    return [...(await this.#read(0, this.#written)), ...pending]
   }
 
-  async #readWritten(): Promise<AbortedTxn[]> {
-    if (this.#written === 0) return []
-    const buffer = Buffer.alloc(this.#written * entryBytes)
-    const size = await this.#file.use((file) => file.read(buffer, 0, buffer.length, 0))
+  /** The entries whose marker is at `offset` or later, in pieces, so that a fetch can stop early. */
+  async *since(offset: number): AsyncGenerator<readonly AbortedTxn[]> {
+    // Taken together, because a write may move entries to the file meanwhile.
+    const [written, pending] = [this.#written, this.#pending]
+    const isBefore = ({ lastOffset }: AbortedTxn) => lastOffset < offset
+    const first = offset > this.#writtenOffsetMax ? written : await this.#search(offset, written)
+    for (let at = first; at < written; at += entriesPerRead) {
+      const entries = await this.#read(at, Math.min(written, at + entriesPerRead))
+      yield entries.filter((entry) => !isBefore(entry))
+    }
+    yield pending.slice(pending.findLastIndex(isBefore) + 1)
+  }
+
+  /** An entry at most one read before the first whose marker is at `offset` or later. */
+  async #search(offset: number, written: number): Promise<number> {
+    let [low, high] = [0, written]
+    // The last entry first: most consumers are at the log's end.
+    for (let at = high - 1; high - low > entriesPerRead; at = Math.floor((low + high) / 2)) {
+      const [entry] = await this.#read(at, at + 1)
+      if (entry !== undefined && entry.lastOffset < offset) low = at + 1
+      else high = at
+    }
+    return low
+  }
+
+  async #read(from: number, to: number): Promise<AbortedTxn[]> {
+    if (from >= to) return []
+    const buffer = Buffer.alloc((to - from) * entryBytes)
+    const size = await this.#file.use((file) =>
+      file.read(buffer, 0, buffer.length, from * entryBytes),
+    )
     const entries: AbortedTxn[] = []
     for (let at = 0; at + entryBytes <= size; at += entryBytes) entries.push(decode(buffer, at))
     return entries
@@ -73,7 +103,8 @@ export class TransactionIndex {
 
   async writeAll(): Promise<void> {
     const entries = [...this.#pending]
-    if (entries.length === 0) return
+    const last = entries.at(-1)
+    if (last === undefined) return
     const buffer = Buffer.alloc(entries.length * entryBytes)
     entries.forEach((entry, index) => encode(buffer, index * entryBytes, entry))
     const position = this.#written * entryBytes
@@ -83,6 +114,7 @@ export class TransactionIndex {
     })
     this.#isWriteUnfinished = false
     this.#written += entries.length
+    this.#writtenOffsetMax = last.lastOffset
     this.#hasUnsynced = true
     this.#pending = this.#pending.slice(entries.length)
   }

@@ -205,3 +205,27 @@ describe('the aborted transactions of a read', () => {
     expect(await txns.aborted(0)).toEqual([{ producerId: 1, firstOffset: 0 }])
   })
 })
+
+it('a fetch reads a small part of a long index of aborted transactions', async () => {
+  const disk = new MemoryDisk()
+  const manager = await openManager(disk)
+  const written = new Transactions(await openLog(manager))
+  const count = 5000
+  for (let index = 0; index < count; index++) {
+    await written.write(1)
+    await written.end('abort', 1)
+  }
+  await manager.close()
+  const log = await openLog(await openManager(disk))
+  const inode = disk.inode('/data/events-0/00000000000000000000.txnindex')
+  for (const offset of [0, count, 2 * count - 2]) {
+    let bytes = 0
+    inode.onRead = (read) => {
+      bytes += read
+    }
+    const one = { offset, upTo: offset + 1, maxBytes: 1, minOneBatch: true }
+    const read = await log.read({ ...one, abortedTransactions: true })
+    expect(read.abortedTransactions).toMatchObject([{ producerId: 1, firstOffset: offset }])
+    expect(bytes).toBeLessThan(inode.sizeBytes / 4)
+  }
+})
