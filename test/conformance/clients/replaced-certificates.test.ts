@@ -122,9 +122,13 @@ conformanceSuite('Replacing all certificates', [], () => {
     let signing = old
     const over = new AbortController()
     const staying = send(old, over.signal)
+    let latest = Promise.resolve(0)
     const coming = (async () => {
       let sent = 0
-      while (!over.signal.aborted) sent += await send(signing, once)
+      while (!over.signal.aborted) {
+        latest = send(signing, once)
+        sent += await latest
+      }
       return sent
     })()
     const load = Promise.all([staying, coming])
@@ -132,6 +136,8 @@ conformanceSuite('Replacing all certificates', [], () => {
       await inUse(() => trust(old, next))
       await inUse(() => showLeaves(next))
       signing = next
+      // The last client with an old certificate may still be connecting.
+      await latest
       await inUse(() => trust(next))
     })()
     await Promise.race([changes, load])
