@@ -30,6 +30,46 @@ export class LimitedTasks {
   }
 }
 
+/** Like LimitedTasks, but only tasks of one key are queued in order: the keys take turns. */
+export class FairTasks {
+  readonly #atOnceMax: number
+  #running = 0
+  /** In the order of their turns. No queue is empty. */
+  readonly #waiting = new Map<string, (() => void)[]>()
+
+  constructor(atOnceMax: number) {
+    this.#atOnceMax = atOnceMax
+  }
+
+  async run<T>(key: string, task: () => Promise<T>): Promise<T> {
+    if (this.#running < this.#atOnceMax) this.#running++
+    else await this.#turnOf(key)
+    try {
+      return await task()
+    } finally {
+      this.#passSlot()
+    }
+  }
+
+  #turnOf(key: string): Promise<void> {
+    const queue = this.#waiting.get(key) ?? []
+    this.#waiting.set(key, queue)
+    return new Promise((resolve) => queue.push(resolve))
+  }
+
+  #passSlot(): void {
+    const [next] = this.#waiting
+    if (next === undefined) {
+      this.#running--
+      return
+    }
+    const [key, queue] = next
+    queue.shift()?.()
+    this.#waiting.delete(key)
+    if (queue.length > 0) this.#waiting.set(key, queue)
+  }
+}
+
 /**
  * Runs `task` for each item, in order, and keeps nothing for the items that wait. After a failure
  * it starts no more, and rejects with the first error once the running tasks have ended.

@@ -88,11 +88,16 @@ export const recoverySnapshotsPerCheckpoint = 64
 /** Logs closed at the same time: files in use stay open, also beyond the limit of open files. */
 export const closeLogsAtOnce = 32
 /**
- * Logs created or deleted at the same time, which leaves two threads for clients. While a topic of
- * 2,000 partitions was created, a producer had a p99 of 5 ms with 2, and 8 to 12 ms with 8 (2-core
- * VM).
+ * New logs synced, or old ones deleted, at the same time, which leaves threads for clients. While a
+ * topic of 2,000 partitions was created, a producer had a p99 of 5 ms with 2, and 8 to 12 ms with 8
+ * (2-core VM).
  */
 export const logChangesAtOnce = 2
+/**
+ * Logs created at the same time. Each takes some 15 file operations, and on a busy node each of
+ * those waits milliseconds for the event loop. With this many, only the syncs limit the pace.
+ */
+export const createLogsAtOnce = 12
 
 /**
  * A closed segment with this much to sync takes turns with the others of its log directory. Less

@@ -1,27 +1,25 @@
-// The log manager on real log directories: the table of logs, their placement and deletion. A
-// directory's failure does not affect logs in others.
+// The log manager on real log directories: the table of logs, and their deletion. A directory's
+// failure does not affect logs in others.
 
 import { dirname, join } from 'node:path'
 import { LimitedTasks, SerialTasks } from '@samsa/proto/limited-tasks'
 import { DirectoryLockedError } from '../disk/directory-lock.ts'
 import type { Disk } from '../disk/disk.ts'
-import { isDiskFull } from '../disk/disk-errors.ts'
 import { randomUuid } from '../uuid.ts'
 import { Background } from './background.ts'
 import { ForeignDirectoryError } from './checkpoint/meta-properties.ts'
-import { writePartitionMetadata } from './checkpoint/partition-metadata.ts'
 import { LogCleaner } from './cleaner/log-cleaner.ts'
 import { closeDirectory, describeDirectory } from './directory-closer.ts'
 import { type LockedDirectory, lockDirectory, openDirectory } from './directory-opener.ts'
-import { DiskPartitionLog } from './disk-partition-log.ts'
+import type { DiskPartitionLog } from './disk-partition-log.ts'
 import { settleDuplicates } from './duplicate-logs.ts'
 import { deletedDirectoryName, partitionDirectoryName } from './file-names.ts'
 import { IndexPages } from './index/index-pages.ts'
 import { logChangesAtOnce, openFilesReserved } from './limits.ts'
 import type { LogConfig } from './log-config.ts'
+import { LogCreator } from './log-creator.ts'
 import type { LogDirectory } from './log-directory.ts'
 import { storageError } from './log-errors.ts'
-import { loadLog } from './log-loader.ts'
 import type {
   DamagedLog,
   LogDirectoryDescription,
@@ -85,20 +83,19 @@ class DiskLogManager implements LogManager {
   /** Directories that could not be opened, with the error. */
   readonly #unopened: { readonly path: string; readonly error: Error }[] = []
   readonly #damaged = new Map<string, DamagedLog>()
-  /** Number of logs being created in each directory. */
-  readonly #creating = new Map<LogDirectory, number>()
+  readonly #creator = new LogCreator({
+    discard: (path, log) => this.#discard(path, log, 0),
+    refuseWhenClosing: () => this.#refuseWhenClosing(),
+  })
   readonly #failureListeners: ((directoryId: string, error: Error) => void)[] = []
   readonly #moveListeners: (() => void)[] = []
   readonly #moves: ReplicaMoves
   readonly #moveRequests: MoveRequests
   /** Runs the creations and deletions of one partition one after the other. */
   readonly #changes = new Map<string, SerialTasks>()
-  /** Limits the file operations of those: a topic may have thousands of partitions. */
+  /** Limits the file operations of deletions and moves: a topic may have thousands of partitions. */
   readonly #fileWork = new LimitedTasks(logChangesAtOnce)
-  /**
-   * Separate, because deleting hundreds of gigabytes may take seconds, and new logs should not
-   * wait.
-   */
+  /** Separate, because removing hundreds of gigabytes may take seconds. */
   readonly #removals = new SerialTasks()
   readonly #background: Background
   readonly cleaner: LogCleaner
@@ -267,7 +264,8 @@ class DiskLogManager implements LogManager {
       const isOurs = damaged?.topicId === topicId || damaged?.topicId === null
       if (damaged !== undefined && isOurs) throw storageError(damaged.error.message, damaged.error)
       await this.#remove(topic, partition)
-      return this.#create({ topic, topicId, partition }, config)
+      const home = this.#moveRequests.environmentOf(name) ?? this.#creator.emptiest(this.#online)
+      return this.#creator.create(home, { topic, topicId, partition }, config)
     })
   }
 
@@ -277,78 +275,6 @@ class DiskLogManager implements LogManager {
     if (!log.online) throw storageError(`${log.directory} is offline`)
     log.setConfig(config)
     return log
-  }
-
-  async #create(
-    identity: { topic: string; topicId: TopicId; partition: number },
-    config: LogConfig,
-  ): Promise<DiskPartitionLog> {
-    const name = partitionDirectoryName(identity.topic, identity.partition)
-    const environment = this.#moveRequests.environmentOf(name) ?? this.#emptiest()
-    // Counted at once, so that logs created at the same time are spread over the directories.
-    this.#creating.set(environment, (this.#creating.get(environment) ?? 0) + 1)
-    try {
-      return await this.#createIn(environment, identity, config)
-    } finally {
-      this.#creating.set(environment, (this.#creating.get(environment) ?? 0) - 1)
-    }
-  }
-
-  async #createIn(
-    environment: LogDirectory,
-    identity: { topic: string; topicId: TopicId; partition: number },
-    config: LogConfig,
-  ): Promise<DiskPartitionLog> {
-    const name = partitionDirectoryName(identity.topic, identity.partition)
-    const directory = join(environment.path, name)
-    try {
-      await environment.forget(name)
-      // A folder left by a failed deletion does not belong to the new log.
-      const isTaken = await this.#fileWork.run(() => this.#disk.status(directory))
-      if (isTaken !== null) await this.#discard(directory, identity, 0)
-      await this.#fileWork.run(async () => {
-        this.#refuseWhenClosing()
-        await this.#disk.makeDirectory(directory)
-        await writePartitionMetadata(this.#disk, directory, identity.topicId)
-      })
-      await environment.syncEntries()
-      const fresh = {
-        context: environment.context,
-        directory,
-        config,
-        clean: true,
-        recoveryPoint: 0,
-        logStartOffset: 0,
-        cleanedTo: 0,
-        producerIdExpirationMs: environment.producerIdExpirationMs,
-        nowMs: this.#options.clock.nowMs(),
-        jitterMs: () => 0,
-        events: this.#options.events,
-      }
-      const loaded = await this.#fileWork.run(() => loadLog(fresh))
-      const log = new DiskPartitionLog({ ...identity, directory }, config, loaded, environment)
-      environment.logs.set(name, log)
-      return log
-    } catch (error) {
-      this.#refuseWhenClosing()
-      if (isDiskFull(error)) environment.noteFull(error)
-      else environment.fail(error)
-      throw storageError(`${directory} could not be made`, error)
-    }
-  }
-
-  #load(directory: LogDirectory): number {
-    return directory.logs.size + (this.#creating.get(directory) ?? 0)
-  }
-
-  #emptiest(): LogDirectory {
-    let best: LogDirectory | null = null
-    const open = this.#online.filter((directory) => !directory.isCordoned)
-    for (const directory of open.length > 0 ? open : this.#online) {
-      if (best === null || this.#load(directory) < this.#load(best)) best = directory
-    }
-    if (best === null) throw storageError('no log directory is online')
-    return best
   }
 
   delete(topic: string, partition: number): Promise<void> {

@@ -2,7 +2,7 @@
 // (KIP-516).
 
 import { join } from 'node:path'
-import { readFileIfExists, replaceFile } from '../../disk/atomic-file.ts'
+import { type Durability, readFileIfExists, replaceFile } from '../../disk/atomic-file.ts'
 import type { Disk } from '../../disk/disk.ts'
 import { partitionMetadataFile } from '../file-names.ts'
 import type { TopicId } from '../partition-log.ts'
@@ -25,7 +25,7 @@ export function writePartitionMetadata(
   disk: Disk,
   directory: string,
   id: TopicId,
-  durability: 'durable' | 'rebuildable' = 'durable',
+  durability: Durability = 'durable',
 ): Promise<void> {
   const content = Buffer.from(`version: 0\ntopic_id: ${id}\n`)
   return replaceFile(disk, join(directory, partitionMetadataFile), content, durability)

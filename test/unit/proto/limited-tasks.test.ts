@@ -1,6 +1,6 @@
 // Tasks with limited concurrency: a failing task also frees its slot.
 
-import { forEachLimited, LimitedTasks } from '@samsa/proto/limited-tasks'
+import { FairTasks, forEachLimited, LimitedTasks } from '@samsa/proto/limited-tasks'
 import { expect, it } from 'vitest'
 
 it('runs tasks in order up to the limit, and frees the slot of a failed task', async () => {
@@ -55,4 +55,21 @@ it('forEachLimited starts no more after a failure, and waits for the running tas
   })
   await expect(all).rejects.toThrow('the disk has failed')
   expect(ended).toEqual([0])
+})
+
+it('lets the keys of fair tasks take turns, and frees the slots of failed ones', async () => {
+  const tasks = new FairTasks(2)
+  const begun: string[] = []
+  const run = (name: string) =>
+    tasks.run(name.slice(0, 1), async () => {
+      begun.push(name)
+      throw new Error('the disk is full')
+    })
+  const all = ['a1', 'a2', 'a3', 'a4', 'a5', 'b1', 'b2', 'c1'].map(run)
+  expect(begun.splice(0)).toEqual(['a1', 'a2'])
+  await Promise.allSettled(all)
+  expect(begun.splice(0)).toEqual(['a3', 'b1', 'c1', 'a4', 'b2', 'a5'])
+  const later = ['d1', 'd2', 'd3'].map(run)
+  expect(begun).toEqual(['d1', 'd2'])
+  await Promise.allSettled(later)
 })
