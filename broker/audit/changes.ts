@@ -155,22 +155,26 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
   removeRaftVoter: ({ voterId }, { errorCode }) => [
     { resource: cluster, change: `voter ${voterId} removed`, errorCode },
   ],
-  alterShareGroupOffsets: ({ groupId, topics }, { errorCode: ofAll, responses }) =>
-    topics.map(({ topicName, partitions }) => {
-      const answers = responses.find((one) => one.topicName === topicName)?.partitions ?? []
+  alterShareGroupOffsets: ({ groupId, topics }, { errorCode: ofAll, responses }) => {
+    const byTopic = Map.groupBy(responses, ({ topicName }) => topicName)
+    return topics.map(({ topicName, partitions }) => {
+      const answers = byTopic.get(topicName)?.[0]?.partitions ?? []
       const offsets = partitions.map((one) => `${one.partitionIndex}:${one.startOffset}`)
       return {
         resource: `GROUP:${groupId}`,
         change: `starts in ${topicName} at ${offsets.join(' ')}`,
         errorCode: ofAll || (answers.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0),
       }
-    }),
-  deleteShareGroupOffsets: ({ groupId, topics }, { errorCode: ofAll, responses }) =>
-    topics.map(({ topicName }) => ({
+    })
+  },
+  deleteShareGroupOffsets: ({ groupId, topics }, { errorCode: ofAll, responses }) => {
+    const byTopic = Map.groupBy(responses, ({ topicName }) => topicName)
+    return topics.map(({ topicName }) => ({
       resource: `GROUP:${groupId}`,
       change: `offsets in ${topicName} deleted`,
-      errorCode: ofAll || (responses.find((one) => one.topicName === topicName)?.errorCode ?? 0),
-    })),
+      errorCode: ofAll || (byTopic.get(topicName)?.[0]?.errorCode ?? 0),
+    }))
+  },
   createDelegationToken: (_, { tokenId, principalType, principalName, errorCode }) => [
     {
       resource: `DELEGATION_TOKEN:${tokenId}`,

@@ -10,6 +10,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { describeTopic } from '../config/describe.ts'
+import { mapInTimeSlices } from '../time-slices.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { askController, errorFields } from './shared/ask-controller.ts'
 import { atMostTwice } from './shared/distinct.ts'
@@ -45,7 +46,7 @@ export const createTopics: Handler<'createTopics'> = async (request, services, c
   for (const { name, error } of asked.answer) {
     if (error !== 'NONE') quota.giveBack(paid.get(name) ?? 0)
   }
-  const made = asked.answer.map((result) => topicOf(result, config))
+  const made = await mapInTimeSlices(asked.answer, (result) => topicOf(result, config))
   return { throttleTimeMs: quota.throttleTimeMs, topics: [...made, ...refused] }
 }
 

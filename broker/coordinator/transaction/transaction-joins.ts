@@ -165,10 +165,14 @@ function answerOf(join: Join, response: AddPartitionsResponse): JoinAnswer {
   const result = response.resultsByTransaction.find(
     (one) => one.transactionalId === transactionalId,
   )
+  const codes = new Map(
+    result?.topicResults.map(({ name, resultsByPartition }) => [
+      name,
+      new Map(resultsByPartition.map((one) => [one.partitionIndex, one.partitionErrorCode])),
+    ]),
+  )
   return (topic, partition) => {
-    const found = result?.topicResults
-      .find(({ name }) => name === topic)
-      ?.resultsByPartition.find(({ partitionIndex }) => partitionIndex === partition)
-    return found === undefined ? 'UNKNOWN_SERVER_ERROR' : errorByCode(found.partitionErrorCode).name
+    const code = codes.get(topic)?.get(partition)
+    return code === undefined ? 'UNKNOWN_SERVER_ERROR' : errorByCode(code).name
   }
 }

@@ -95,10 +95,14 @@ export class GroupOffsets {
    * All partitions with a committed offset or a commit in progress, without duplicates; of some
    * topics or all.
    */
-  keys(ofTopics?: Iterable<string>): OffsetKey[] {
+  keys(ofTopics?: ReadonlySet<string>): OffsetKey[] {
     const inFlight = this.partitionsInFlight()
     const keys: OffsetKey[] = []
-    for (const topic of ofTopics ?? new Set([...this.#topics.keys(), ...inFlight.keys()])) {
+    // Goes by the fewer topics: thousands may be deleted at once, and each group is asked.
+    const isFewer = ofTopics !== undefined && ofTopics.size <= this.#topics.size
+    const topics = isFewer ? ofTopics : new Set([...this.#topics.keys(), ...inFlight.keys()])
+    for (const topic of topics) {
+      if (ofTopics?.has(topic) === false) continue
       const committed = this.#topics.get(topic)?.keys() ?? []
       const partitions = new Set([...committed, ...(inFlight.get(topic) ?? [])])
       for (const partition of partitions) keys.push({ topic, partition })
