@@ -18,7 +18,7 @@ const sliceMs = 0.2
  */
 const slicesPerCollection = 4
 
-const nextIteration = () => new Promise((resolve) => setImmediate(resolve))
+export const nextIteration = () => new Promise((resolve) => setImmediate(resolve))
 
 export class TimeSlices {
   #beganMs = performance.now()

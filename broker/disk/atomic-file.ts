@@ -2,7 +2,6 @@
 // the new, never a mix.
 
 import { dirname } from 'node:path'
-import type { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Disk } from './disk.ts'
 import { isNotFound } from './disk-errors.ts'
 
@@ -10,34 +9,26 @@ import { isNotFound } from './disk-errors.ts'
 export const temporarySuffix = '.tmp'
 
 /**
- * `durable`: the new content survives power loss, which costs two syncs. `syncs`: the same, and
- * those two wait their turn there. `rebuildable`: power loss may leave the old content or an empty
- * file.
+ * Replaces a file's content. `durable`: survives power loss once this resolves, which costs two
+ * syncs. `rebuildable`: power loss may leave the old content or an empty file.
  */
-export type Durability = 'durable' | { readonly syncs: LimitedTasks } | 'rebuildable'
-
 export async function replaceFile(
   disk: Disk,
   path: string,
   content: Buffer,
-  durability: Durability,
+  durability: 'durable' | 'rebuildable',
 ): Promise<void> {
   const temporary = path + temporarySuffix
   const file = await disk.open(temporary, 'create')
   try {
     await file.truncate(0)
     await file.write([content], 0)
-    await syncFor(durability, () => file.sync())
+    if (durability === 'durable') await file.sync()
   } finally {
     await file.close()
   }
   await disk.rename(temporary, path)
-  await syncFor(durability, () => disk.syncDirectory(dirname(path)))
-}
-
-async function syncFor(durability: Durability, sync: () => Promise<void>): Promise<void> {
-  if (durability === 'durable') await sync()
-  else if (durability !== 'rebuildable') await durability.syncs.run(sync)
+  if (durability === 'durable') await disk.syncDirectory(dirname(path))
 }
 
 export async function readFileIfExists(disk: Disk, path: string): Promise<Buffer | null> {

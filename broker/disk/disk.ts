@@ -110,6 +110,11 @@ export interface Disk {
   status(path: string): Promise<FileStatus | null>
   /** Creates missing parents, too. Succeeds if the directory exists. */
   makeDirectory(path: string): Promise<void>
+  /**
+   * An optimisation: creates a folder, and a file in it as a durable `replaceFile` does. May return
+   * false and do nothing, and does so if the path exists.
+   */
+  makeFolderWith(path: string, name: string, text: string): Promise<boolean>
   rename(from: string, to: string): Promise<void>
   /** Removes a file, or a directory recursively. Succeeds if the path does not exist. */
   remove(path: string): Promise<void>

@@ -130,10 +130,10 @@ export class ImmediateWrites {
   /**
    * Disables synchronous writes until `flush` settles: the file system may block them meanwhile.
    */
-  async flushing(flush: Promise<void>): Promise<void> {
+  async flushing<T>(flush: Promise<T>): Promise<T> {
     this.#flushes++
     try {
-      await flush
+      return await flush
     } finally {
       this.#flushes--
     }

@@ -24,6 +24,7 @@ import type {
 import { isNotFound } from './disk-errors.ts'
 import { cachedLimits, ImmediateReads, StartReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
+import { makeFolderWith } from './make-folder.ts'
 import { hasZeroPage } from './missing-page.ts'
 import { readFolders } from './read-folders.ts'
 import { RecentWrites } from './recent-writes.ts'
@@ -71,6 +72,7 @@ export const nodeDisk: Disk = {
   makeDirectory: async (path) => {
     await mkdir(path, { recursive: true })
   },
+  makeFolderWith: (path, name, text) => immediateWrites.flushing(makeFolderWith(path, name, text)),
   rename,
   remove,
   syncDirectory,

@@ -311,8 +311,12 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   /** Ends early when `isWanted` returns false. */
-  applyRetention(isWanted?: () => boolean): Promise<number> {
-    return this.#upkeep.applyRetention(isWanted)
+  expireSegments(isWanted: () => boolean): Promise<boolean> {
+    return this.#upkeep.expireSegments(isWanted)
+  }
+
+  applyRetention(): Promise<number> {
+    return this.#upkeep.applyRetention()
   }
 
   close(): Promise<void> {

@@ -85,19 +85,29 @@ export const openLogsAtOnce = 8
 /** Recovery snapshots that wait in memory to share one write of the recovery points. */
 export const recoverySnapshotsPerCheckpoint = 64
 
+/** Logs whose retention shares one write of the log start offsets. */
+export const retentionLogsPerCheckpoint = 128
+/** Logs that the cleaner checks before it yields to requests: about a millisecond. */
+export const cleanerChecksPerTurn = 128
+
 /** Logs closed at the same time: files in use stay open, also beyond the limit of open files. */
 export const closeLogsAtOnce = 32
 /**
- * New logs synced, or old ones deleted, at the same time, which leaves threads for clients. While a
- * topic of 2,000 partitions was created, a producer had a p99 of 5 ms with 2, and 8 to 12 ms with 8
+ * Logs created, and logs deleted, at the same time, which leaves threads for clients. While a topic
+ * of 2,000 partitions was created, a producer had a p99 of 5 ms with 2, and 8 to 12 ms with 8
  * (2-core VM).
  */
 export const logChangesAtOnce = 2
 /**
- * Logs created at the same time. Each takes some 15 file operations, and on a busy node each of
- * those waits milliseconds for the event loop. With this many, only the syncs limit the pace.
+ * This many new logs of a directory, as for the internal topics, are created as fast as possible.
+ * That takes processor time from clients, for up to a second, so further ones are paced.
  */
-export const createLogsAtOnce = 12
+export const newLogsUnpacedMax = 256
+/**
+ * While three nodes on two cores created 3,000 logs each, a producer's median wait was 21 ms with
+ * this many at a time, and 55 ms without the limit.
+ */
+export const newLogsPacedAtOnce = 3
 
 /**
  * A closed segment with this much to sync takes turns with the others of its log directory. Less

@@ -2,12 +2,12 @@
 // that work, and the number of logs that are on their way to each directory.
 
 import { join } from 'node:path'
-import { FairTasks, LimitedTasks } from '@samsa/proto/limited-tasks'
+import { FairTasks } from '@samsa/proto/limited-tasks'
 import { isDiskFull } from '../disk/disk-errors.ts'
-import { writePartitionMetadata } from './checkpoint/partition-metadata.ts'
+import { partitionMetadataText, writePartitionMetadata } from './checkpoint/partition-metadata.ts'
 import { DiskPartitionLog } from './disk-partition-log.ts'
-import { partitionDirectoryName } from './file-names.ts'
-import { createLogsAtOnce, logChangesAtOnce } from './limits.ts'
+import { partitionDirectoryName, partitionMetadataFile } from './file-names.ts'
+import { logChangesAtOnce, newLogsPacedAtOnce, newLogsUnpacedMax } from './limits.ts'
 import type { LogConfig } from './log-config.ts'
 import type { LogDirectory } from './log-directory.ts'
 import { storageError } from './log-errors.ts'
@@ -18,6 +18,8 @@ export interface NewLog {
   readonly topic: string
   readonly topicId: TopicId
   readonly partition: number
+  /** May change until the log exists. */
+  config: LogConfig
 }
 
 export interface LogCreatorOptions {
@@ -31,8 +33,8 @@ export class LogCreator {
   /** Number of logs being created in each directory. */
   readonly #creating = new Map<LogDirectory, number>()
   /** By topic: a small one does not wait for the thousands of partitions of another. */
-  readonly #creations = new FairTasks(createLogsAtOnce)
-  readonly #syncs = new LimitedTasks(logChangesAtOnce)
+  readonly #folders = new FairTasks(logChangesAtOnce)
+  readonly #paced = new FairTasks(newLogsPacedAtOnce)
 
   constructor(options: LogCreatorOptions) {
     this.#options = options
@@ -54,19 +56,22 @@ export class LogCreator {
   }
 
   /** Adds the log to the directory. Rejects with KAFKA_STORAGE_ERROR. */
-  async create(home: LogDirectory, log: NewLog, config: LogConfig): Promise<DiskPartitionLog> {
-    const name = partitionDirectoryName(log.topic, log.partition)
-    const identity = { ...log, directory: join(home.path, name) }
+  async create(home: LogDirectory, log: NewLog): Promise<DiskPartitionLog> {
+    const { topic, topicId, partition } = log
+    const name = partitionDirectoryName(topic, partition)
+    const identity = { topic, topicId, partition, directory: join(home.path, name) }
     // Counted at once, so that logs created at the same time are spread over the directories.
-    this.#creating.set(home, (this.#creating.get(home) ?? 0) + 1)
+    const count = (this.#creating.get(home) ?? 0) + 1
+    this.#creating.set(home, count)
     try {
       await home.forget(name)
-      const loaded = await this.#creations.run(log.topic, async () => {
-        this.#options.refuseWhenClosing()
-        await this.#makeFolder(home, identity.directory, log)
-        return loadEmpty(home, identity.directory, config)
-      })
-      const created = new DiskPartitionLog(identity, config, loaded, home)
+      const make = async () => {
+        await this.#folders.run(topic, () => this.#makeFolder(home, identity.directory, log))
+        await home.syncEntries()
+        return loadEmpty(home, identity.directory, log.config)
+      }
+      const loaded = await (count > newLogsUnpacedMax ? this.#paced.run(topic, make) : make())
+      const created = new DiskPartitionLog(identity, log.config, loaded, home)
       home.logs.set(name, created)
       return created
     } catch (error) {
@@ -80,13 +85,15 @@ export class LogCreator {
   }
 
   /** Durable before a segment exists: a start takes a segment without a topic id for damage. */
-  async #makeFolder(home: LogDirectory, path: string, log: NewLog): Promise<void> {
-    const { disk } = home
+  async #makeFolder({ disk }: LogDirectory, path: string, log: NewLog): Promise<void> {
+    this.#options.refuseWhenClosing()
+    // The steps below are a dozen operations, and on a busy node each waits for the event loop.
+    const text = partitionMetadataText(log.topicId)
+    if (await disk.makeFolderWith(path, partitionMetadataFile, text)) return
     // A folder left by a failed deletion does not belong to the new log.
     if ((await disk.status(path)) !== null) await this.#options.discard(path, log)
     await disk.makeDirectory(path)
-    await writePartitionMetadata(disk, path, log.topicId, { syncs: this.#syncs })
-    await home.syncEntries()
+    await writePartitionMetadata(disk, path, log.topicId)
   }
 }
 

@@ -12,7 +12,6 @@ import {
   cleanerCheckpointFile,
   highWatermarkFile,
   logStartOffsetFile,
-  partitionDirectoryName,
   recoveryPointFile,
 } from './file-names.ts'
 import { spaceCheckIntervalMs } from './limits.ts'
@@ -73,8 +72,6 @@ export class LogDirectory implements LogEnvironment {
   readonly #onFailure: (directory: LogDirectory, error: Error) => void
   readonly #sync = new SerialTasks()
   #nextSync: Promise<void> | null = null
-  readonly #forgetting = new SerialTasks()
-  #nextForgetting: Promise<void> | null = null
   #failure: Error | null = null
   #fullReason: string | null = null
   #spaceCheckedMs = Number.NEGATIVE_INFINITY
@@ -201,8 +198,7 @@ export class LogDirectory implements LogEnvironment {
 
   /**
    * Removes a new log's name from the checkpoints: their entries belong to a deleted log, and a
-   * crash would apply them to the new one. Concurrent calls share a write, like those of
-   * `syncEntries`.
+   * crash would apply them to the new one.
    */
   async forget(name: string): Promise<void> {
     this.unloaded.delete(name)
@@ -212,12 +208,7 @@ export class LogDirectory implements LogEnvironment {
       this.highWatermarks,
       this.cleanerOffsets,
     ]
-    if (!all.some((checkpoint) => checkpoint.mayHold(name))) return
-    this.#nextForgetting ??= this.#forgetting.run(async () => {
-      this.#nextForgetting = null
-      await this.checkpointAll()
-    })
-    await this.#nextForgetting
+    if (all.some((checkpoint) => checkpoint.mayHold(name))) await this.checkpointAll()
   }
 
   /** Writes all checkpoints. */
@@ -231,21 +222,22 @@ export class LogDirectory implements LogEnvironment {
   }
 
   checkpointRecoveryPoints(): Promise<void> {
-    return this.recoveryPoints.write(this.#withUnloaded((log) => log.recoveryPoint))
+    return this.recoveryPoints.write(() => this.#withUnloaded((log) => log.recoveryPoint))
   }
 
   checkpointLogStartOffsets(): Promise<void> {
-    return this.logStartOffsets.write(this.#withUnloaded((log) => log.logStartOffset))
+    return this.logStartOffsets.write(() => this.#withUnloaded((log) => log.logStartOffset))
   }
 
   checkpointHighWatermarks(): Promise<void> {
-    return this.highWatermarks.write(this.#offsets((log) => log.highWatermark))
+    return this.highWatermarks.write(() => this.#offsets((log) => log.highWatermark))
   }
 
   /** Only logs that were compacted, as in Kafka. */
   checkpointCleanerOffsets(): Promise<void> {
-    const offsets = [...this.#offsets((log) => log.cleanedTo)].filter(([, offset]) => offset > 0)
-    return this.cleanerOffsets.write(new Map(offsets))
+    return this.cleanerOffsets.write(
+      () => new Map([...this.#offsets((log) => log.cleanedTo)].filter(([, offset]) => offset > 0)),
+    )
   }
 
   #withUnloaded(offsetOf: (log: DiskPartitionLog | UnloadedLog) => number): Map<string, number> {
@@ -256,9 +248,8 @@ export class LogDirectory implements LogEnvironment {
 
   #offsets(offsetOf: (log: DiskPartitionLog) => number): Map<string, number> {
     const offsets = new Map<string, number>()
-    for (const log of [...this.logs.values(), ...this.arriving.values()]) {
-      offsets.set(partitionDirectoryName(log.topic, log.partition), offsetOf(log))
-    }
+    for (const [name, log] of this.logs) offsets.set(name, offsetOf(log))
+    for (const [name, log] of this.arriving) offsets.set(name, offsetOf(log))
     return offsets
   }
 }

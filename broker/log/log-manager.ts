@@ -141,7 +141,8 @@ export interface LogManager {
    * file.delete.delay.ms.
    */
   delete(topic: string, partition: number): Promise<void>
-  updateConfig(topic: string, config: LogConfig): void
+  /** By topic; also for logs that are being created. Each call visits all logs. */
+  updateConfigs(configs: ReadonlyMap<string, LogConfig>): void
   describe(): Promise<LogDirectoryDescription[]>
   /** Called once for each directory that goes offline, after its logs refuse requests. */
   onDirectoryFailure(listener: (directoryId: string, error: Error) => void): void

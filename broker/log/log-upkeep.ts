@@ -16,7 +16,7 @@ import type { LogState } from './log-state.ts'
 import { restartLog, truncateLog } from './log-truncation.ts'
 import type { LogWriter, WriteCycle } from './log-writer.ts'
 import { encodeSnapshot } from './producer/producer-snapshot.ts'
-import { decideRetention } from './retention.ts'
+import { decideRetention, endOf, type RetentionDecision } from './retention.ts'
 import { Segment } from './segment.ts'
 
 export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
@@ -250,18 +250,33 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   }
 
   /**
-   * Deletes segments that have expired or are below the log start, and returns their number. Also
-   * deletes stray producer snapshots. Ends early when `isWanted` returns false.
+   * Advances the log start past the expired segments, in memory, so that many logs can share the
+   * checkpoint. Returns whether segments wait for `applyRetention`. Ends early when `isWanted`
+   * returns false.
    */
-  async applyRetention(isWanted = () => true): Promise<number> {
+  async expireSegments(isWanted: () => boolean): Promise<boolean> {
     this.#requireOnline()
     // This first pass may read old files to find their timestamps. It runs outside the queue,
     // because it can take long and must not delay other changes. An error will occur again below.
     const nowMs = this.#environment.clock.nowMs()
-    await decideRetention(this.#state, nowMs, isWanted).catch(() => undefined)
-    if (!isWanted()) return 0
+    const first = await decideRetention(this.#state, nowMs, isWanted).catch(() => null)
+    if (first?.count === 0 || !isWanted()) return false
+    return this.change(() =>
+      this.#withOld(({ count }) => {
+        if (count > 0) this.#state.advanceStart(endOf(this.#state, count - 1))
+        return count > 0
+      }),
+    )
+  }
+
+  /**
+   * Deletes segments that have expired or are below the log start, and returns their number. Also
+   * deletes stray producer snapshots.
+   */
+  async applyRetention(): Promise<number> {
+    this.#requireOnline()
     return this.change(async () => {
-      const count = await this.#deleteOld()
+      const count = await this.#withOld((old) => this.#deleteOld(old))
       await this.#deleteStraySnapshots()
       return count
     })
@@ -275,23 +290,23 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     await snapshots.removeAt(new Set(snapshots.offsets.slice(0, -1).filter(isStray)))
   }
 
-  async #deleteOld(): Promise<number> {
+  /** Calls `use` with the segments that may go, before an append can change that. */
+  async #withOld<T>(use: (old: RetentionDecision) => T | Promise<T>): Promise<T> {
     const state = this.#state
-    const nowMs = this.#environment.clock.nowMs()
     const { nextOffset, segments } = state
     const active = segments.count - 1
-    const decision = await decideRetention(state, nowMs)
-    if (state.blocked !== null) return 0
-    const { reason } = decision
-    let { count } = decision
-    // Batches appended since the decision are not old, even if committed by now.
-    if (state.nextOffset !== nextOffset) count = Math.min(count, active)
-    if (count === segments.count) {
-      // The log continues in a new segment, unless appends are in progress.
-      if (nextOffset === state.highWatermark) this.roll(nowMs, nextOffset)
-      else count--
-    }
+    const { count, reason } = await decideRetention(state, this.#environment.clock.nowMs())
+    if (state.blocked !== null) return use({ count: 0, reason })
+    // Batches in progress, or appended since the decision, are not old, even if committed by now.
+    const isAtRest = state.nextOffset === nextOffset && nextOffset === state.highWatermark
+    return use({ count: isAtRest ? count : Math.min(count, active), reason })
+  }
+
+  async #deleteOld({ count, reason }: RetentionDecision): Promise<number> {
+    const state = this.#state
     if (count === 0) return 0
+    // The log continues in a new segment.
+    if (count === state.segments.count) this.roll(this.#environment.clock.nowMs(), state.nextOffset)
     const removed = state.segments.removeFirst(count)
     state.advanceStart(state.segments.first.baseOffset)
     this.#reader.forget()
@@ -320,6 +335,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
    * first segment tells where the log begins.
    */
   async #saveLogStart(): Promise<void> {
+    const { logStartOffset, isStartLowered } = this.#state
+    if (logStartOffset === this.#savedLogStart && !isStartLowered) return
     try {
       await this.#checkpointLogStart()
     } catch (error) {

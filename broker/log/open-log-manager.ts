@@ -17,7 +17,7 @@ import { deletedDirectoryName, partitionDirectoryName } from './file-names.ts'
 import { IndexPages } from './index/index-pages.ts'
 import { logChangesAtOnce, openFilesReserved } from './limits.ts'
 import type { LogConfig } from './log-config.ts'
-import { LogCreator } from './log-creator.ts'
+import { LogCreator, type NewLog } from './log-creator.ts'
 import type { LogDirectory } from './log-directory.ts'
 import { storageError } from './log-errors.ts'
 import type {
@@ -83,6 +83,8 @@ class DiskLogManager implements LogManager {
   /** Directories that could not be opened, with the error. */
   readonly #unopened: { readonly path: string; readonly error: Error }[] = []
   readonly #damaged = new Map<string, DamagedLog>()
+  /** Logs that `getOrCreate` has not returned yet. */
+  readonly #asked = new Set<NewLog>()
   readonly #creator = new LogCreator({
     discard: (path, log) => this.#discard(path, log, 0),
     refuseWhenClosing: () => this.#refuseWhenClosing(),
@@ -130,8 +132,8 @@ class DiskLogManager implements LogManager {
     })
     this.cleaner = new LogCleaner({
       ...options,
-      // Logs that are moving are not compacted: their copy would have to start again.
-      logs: () => [...this.all()].filter((log) => !this.#moves.isMoving(log)),
+      logs: () => this.all(),
+      isMoving: (log) => this.#moves.isMoving(log),
       worker: options.cleanWorker,
       config: () => options.config().cleaner,
     })
@@ -257,16 +259,25 @@ class DiskLogManager implements LogManager {
     const isSettled = this.#closing === null && !this.#changes.has(name)
     const open = isSettled ? this.#existing(name, topicId, config) : null
     if (open !== null) return open
-    return this.#change(name, async () => {
-      const found = this.#existing(name, topicId, config)
-      if (found !== null) return found
-      const damaged = this.#damaged.get(name)
-      const isOurs = damaged?.topicId === topicId || damaged?.topicId === null
-      if (damaged !== undefined && isOurs) throw storageError(damaged.error.message, damaged.error)
-      await this.#remove(topic, partition)
-      const home = this.#moveRequests.environmentOf(name) ?? this.#creator.emptiest(this.#online)
-      return this.#creator.create(home, { topic, topicId, partition }, config)
-    })
+    const asked = { topic, topicId, partition, config }
+    this.#asked.add(asked)
+    try {
+      return await this.#change(name, () => this.#findOrCreate(name, asked))
+    } finally {
+      this.#asked.delete(asked)
+    }
+  }
+
+  async #findOrCreate(name: string, asked: NewLog): Promise<DiskPartitionLog> {
+    const { topic, topicId, partition } = asked
+    const found = this.#existing(name, topicId, asked.config)
+    if (found !== null) return found
+    const damaged = this.#damaged.get(name)
+    const isOurs = damaged?.topicId === topicId || damaged?.topicId === null
+    if (damaged !== undefined && isOurs) throw storageError(damaged.error.message, damaged.error)
+    await this.#remove(topic, partition)
+    const home = this.#moveRequests.environmentOf(name) ?? this.#creator.emptiest(this.#online)
+    return this.#creator.create(home, asked)
   }
 
   #existing(name: string, topicId: TopicId, config: LogConfig): DiskPartitionLog | null {
@@ -344,8 +355,9 @@ class DiskLogManager implements LogManager {
     if (this.#closing !== null) throw storageError('the logs are being closed')
   }
 
-  updateConfig(topic: string, config: LogConfig): void {
-    for (const log of this.all()) if (log.topic === topic) log.setConfig(config)
+  updateConfigs(configs: ReadonlyMap<string, LogConfig>): void {
+    for (const log of this.all()) log.setConfig(configs.get(log.topic) ?? log.config)
+    for (const asked of this.#asked) asked.config = configs.get(asked.topic) ?? asked.config
   }
 
   async describe(): Promise<LogDirectoryDescription[]> {

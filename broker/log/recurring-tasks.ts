@@ -1,8 +1,10 @@
 // The work that is repeated for all logs of a node: retention, checkpoints, recovery snapshots and
 // the expiry of producers.
 
+import { nextIteration } from '../time-slices.ts'
 import type { Background } from './background.ts'
 import type { DiskPartitionLog } from './disk-partition-log.ts'
+import { retentionLogsPerCheckpoint } from './limits.ts'
 import type { LogDirectory } from './log-directory.ts'
 import type { LogManagerConfig } from './log-manager.ts'
 import { snapshotLogs } from './recovery/snapshot-round.ts'
@@ -54,9 +56,21 @@ export function startRecurringTasks(background: Background, managed: ManagedLogs
   )
 }
 
+/** A log reports its errors itself; the round continues with the others. */
 async function applyRetention({ logs, isWanted }: ManagedLogs): Promise<void> {
-  for (const log of Array.from(logs())) {
-    // The log reports its error itself; continue with the others.
-    if (log.online && isWanted()) await log.applyRetention(isWanted).catch(() => 0)
+  const isUsable = (log: DiskPartitionLog) => log.online && isWanted()
+  const waiting = Array.from(logs())
+  while (waiting.length > 0 && isWanted()) {
+    const some = waiting.splice(0, retentionLogsPerCheckpoint)
+    const expired: DiskPartitionLog[] = []
+    for (const log of some) {
+      if (isUsable(log) && (await log.expireSegments(isWanted).catch(() => false)))
+        expired.push(log)
+    }
+    // Saves their starts, in one write.
+    await Promise.allSettled(expired.map((log) => log.deleteRecords(log.logStartOffset)))
+    for (const log of some) if (isUsable(log)) await log.applyRetention().catch(() => 0)
+    // Logs with nothing to delete never wait for the disk, and would hold up requests.
+    if (waiting.length > 0) await nextIteration()
   }
 }

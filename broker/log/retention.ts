@@ -34,7 +34,8 @@ export async function decideRetention(
   return { count: Math.min(count, segments.count), reason }
 }
 
-function endOf(state: LogState, index: number): number {
+/** The offset after a segment. */
+export function endOf(state: LogState, index: number): number {
   const { segments, logEndOffset } = state
   return index + 1 < segments.count ? segments.at(index + 1).baseOffset : logEndOffset
 }

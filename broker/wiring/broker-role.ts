@@ -380,12 +380,11 @@ export class BrokerRole {
     this.#coordinators.onMetadata(image, delta)
     if (delta.quotasChanged) this.#quotas.update(image.clientQuotas, systemClock.monotonicMs())
     this.#replication?.onMetadata(image, delta)
-    for (const key of delta.changedConfigs) {
+    const changed = [...delta.changedConfigs].flatMap((key) => {
       const [type, name] = [key.slice(0, key.indexOf(':')), key.slice(key.indexOf(':') + 1)]
-      if (type === 'topic' && image.topicsByName.has(name)) {
-        this.#logs?.updateConfig(name, this.#config.topic(name))
-      }
-    }
+      return type === 'topic' && image.topicsByName.has(name) ? [name] : []
+    })
+    if (changed.length > 0) this.#configureLogs(changed)
     if (delta.deletedTopics.length === 0) return
     for (const { name } of delta.deletedTopics) {
       this.#config.forget(name)
@@ -400,9 +399,11 @@ export class BrokerRole {
     for (const warning of warnings) this.#events.warn({ warning }, 'a dynamic config was ignored')
     if (!changed) return
     this.#options.onLogLevel(this.#config.broker.logLevel)
-    for (const name of this.#client.image().topicsByName.keys()) {
-      this.#logs?.updateConfig(name, this.#config.topic(name))
-    }
+    this.#configureLogs([...this.#client.image().topicsByName.keys()])
+  }
+
+  #configureLogs(topics: readonly string[]): void {
+    this.#logs?.updateConfigs(new Map(topics.map((name) => [name, this.#config.topic(name)])))
   }
 
   #services(replicas: ReplicaManager): Services {

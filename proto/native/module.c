@@ -6,6 +6,7 @@
 #include "aes-gcm.h"
 #include "crc32c.h"
 #include "folder.h"
+#include "new-folder.h"
 #include "node-api.h"
 #include "page-cache.h"
 #include "records.h"
@@ -214,6 +215,7 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
   add_function(env, exports, "shortenSlice", call_shorten_slice, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
   add_function(env, exports, "listFolders", call_list_folders, NULL);
+  add_function(env, exports, "makeFolder", call_make_folder, NULL);
   add_function(env, exports, "acceptWaiting", call_accept_waiting, NULL);
   void *sender = new_sender(env);
   if (sender != NULL) {

@@ -48,6 +48,16 @@ interface Native {
     suffixes: Buffer,
     large: Buffer,
   ) => Promise<Buffer | null> | undefined
+  /**
+   * See `Disk.makeFolderWith`. No argument may be empty or have a zero byte. Resolves with 0 or an
+   * errno; undefined when out of memory.
+   */
+  readonly makeFolder?: (
+    path: Buffer,
+    name: Buffer,
+    temporary: Buffer,
+    content: Buffer,
+  ) => Promise<number> | undefined
   /** Accepts a connection of a non-blocking listener: its descriptor, or -1 on none or an error. */
   readonly acceptWaiting?: (listener: number) => number
   /**

@@ -43,6 +43,7 @@ export class EncryptedDisk implements Disk {
   readonly readFile: Disk['readFile']
   readonly list: Disk['list']
   readonly makeDirectory: Disk['makeDirectory']
+  readonly makeFolderWith: Disk['makeFolderWith']
   readonly rename: Disk['rename']
   readonly remove: Disk['remove']
   readonly syncDirectory: Disk['syncDirectory']
@@ -55,6 +56,7 @@ export class EncryptedDisk implements Disk {
     this.readFile = disk.readFile.bind(disk)
     this.list = disk.list.bind(disk)
     this.makeDirectory = disk.makeDirectory.bind(disk)
+    this.makeFolderWith = disk.makeFolderWith.bind(disk)
     this.rename = disk.rename.bind(disk)
     this.remove = disk.remove.bind(disk)
     this.syncDirectory = disk.syncDirectory.bind(disk)

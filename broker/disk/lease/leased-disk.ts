@@ -52,6 +52,10 @@ export class LeasedDisk implements Disk {
     return this.#during(path, () => this.#disk.makeDirectory(path))
   }
 
+  makeFolderWith(path: string, name: string, text: string): Promise<boolean> {
+    return this.#during(path, () => this.#disk.makeFolderWith(path, name, text))
+  }
+
   rename(from: string, to: string): Promise<void> {
     return this.#during(from, () => this.#during(to, () => this.#disk.rename(from, to)))
   }

@@ -3,6 +3,7 @@
 // empty: recovery and cleaning then take longer, and each log starts at its first segment.
 
 import { join } from 'node:path'
+import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { readFileIfExists, replaceFile } from '../../disk/atomic-file.ts'
 import type { Disk } from '../../disk/disk.ts'
 import {
@@ -18,12 +19,15 @@ export type PartitionOffsets = ReadonlyMap<string, number>
 export class OffsetCheckpoint {
   readonly #disk: Disk
   readonly #path: string
-  #writing: Promise<void> = Promise.resolve()
-  /**
-   * The content of the file and of the writes in progress: after a crash the file may have any of
-   * them.
-   */
-  #versions: readonly PartitionOffsets[] = []
+  readonly #writes = new SerialTasks()
+  /** The write that has not begun yet. */
+  #next: Promise<void> | null = null
+  /** What the file had when it was last read or written. */
+  #stored: PartitionOffsets = new Map()
+  /** Whether this process has written `#stored`, and has begun no write since. */
+  #isSynced = false
+  /** Further names that the file may have after a crash: of writes that have not succeeded. */
+  readonly #uncertain = new Set<string>()
 
   constructor(disk: Disk, directory: string, name: string) {
     this.#disk = disk
@@ -44,30 +48,45 @@ export class OffsetCheckpoint {
       offsets.clear()
       onDamage(error)
     }
-    this.#versions = [offsets]
+    this.#stored = offsets
     return offsets
   }
 
   mayHold(name: string): boolean {
-    return this.#versions.some((offsets) => offsets.has(name))
+    return this.#stored.has(name) || this.#uncertain.has(name)
   }
 
-  /** Writes run one after the other. */
-  write(offsets: PartitionOffsets): Promise<void> {
+  /**
+   * Resolves once the file has the offsets of now or later. Calls made during a write share the
+   * next one, which asks the first of them for the `current` offsets: a request for thousands of
+   * partitions must not write the lines of all for each.
+   */
+  write(current: () => PartitionOffsets): Promise<void> {
+    this.#next ??= this.#writes.run(() => {
+      this.#next = null
+      return this.#replace(current())
+    })
+    return this.#next
+  }
+
+  async #replace(offsets: PartitionOffsets): Promise<void> {
+    if (this.#isSynced && areEqual(offsets, this.#stored)) return
+    this.#isSynced = false
     const lines: string[] = []
-    this.#versions = [...this.#versions, offsets]
     for (const [name, offset] of offsets) {
+      if (!this.#stored.has(name)) this.#uncertain.add(name)
       const dash = name.lastIndexOf('-')
       lines.push(`${name.slice(0, dash)} ${name.slice(dash + 1)} ${offset}`)
     }
-    const content = formatCheckpoint(lines)
-    const done = this.#writing.then(() => replaceFile(this.#disk, this.#path, content, 'durable'))
-    this.#writing = done.then(
-      () => {
-        this.#versions = this.#versions.slice(this.#versions.indexOf(offsets))
-      },
-      () => undefined,
-    )
-    return done
+    await replaceFile(this.#disk, this.#path, formatCheckpoint(lines), 'durable')
+    this.#stored = offsets
+    this.#isSynced = true
+    this.#uncertain.clear()
   }
+}
+
+function areEqual(a: PartitionOffsets, b: PartitionOffsets): boolean {
+  if (a.size !== b.size) return false
+  for (const [name, offset] of a) if (b.get(name) !== offset) return false
+  return true
 }

@@ -2,7 +2,7 @@
 // (KIP-516).
 
 import { join } from 'node:path'
-import { type Durability, readFileIfExists, replaceFile } from '../../disk/atomic-file.ts'
+import { readFileIfExists, replaceFile } from '../../disk/atomic-file.ts'
 import type { Disk } from '../../disk/disk.ts'
 import { partitionMetadataFile } from '../file-names.ts'
 import type { TopicId } from '../partition-log.ts'
@@ -21,12 +21,16 @@ export async function readPartitionMetadata(
   return match?.[1] ?? null
 }
 
+export function partitionMetadataText(id: TopicId): string {
+  return `version: 0\ntopic_id: ${id}\n`
+}
+
 export function writePartitionMetadata(
   disk: Disk,
   directory: string,
   id: TopicId,
-  durability: Durability = 'durable',
+  durability: 'durable' | 'rebuildable' = 'durable',
 ): Promise<void> {
-  const content = Buffer.from(`version: 0\ntopic_id: ${id}\n`)
+  const content = Buffer.from(partitionMetadataText(id))
   return replaceFile(disk, join(directory, partitionMetadataFile), content, durability)
 }

@@ -6,8 +6,10 @@ import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../../clock.ts'
 import { isDiskFull, isSystemError } from '../../disk/disk-errors.ts'
+import { nextIteration } from '../../time-slices.ts'
 import { Background } from '../background.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
+import { cleanerChecksPerTurn } from '../limits.ts'
 import type { CleanLimits, CleanResult, CleanWorker } from './clean-job.ts'
 import { type CleanPlan, dirtyRatio } from './clean-plan.ts'
 import { CleanerStats } from './cleaner-stats.ts'
@@ -23,6 +25,8 @@ export interface CleanerConfig {
 
 export interface LogCleanerOptions {
   readonly logs: () => Iterable<DiskPartitionLog>
+  /** A log that moves to another directory is not compacted: its copy would have to start again. */
+  readonly isMoving: (log: DiskPartitionLog) => boolean
   readonly worker: CleanWorker
   readonly config: () => CleanerConfig
   readonly clock: Clock
@@ -85,39 +89,73 @@ export class LogCleaner {
     return this.#runs.run(() => this.#cleanDue())
   }
 
+  get #isWanted(): boolean {
+    return !this.#isStopping && this.#options.config().enabled
+  }
+
   async #cleanDue(): Promise<void> {
-    const withoutRoom = new Set<DiskPartitionLog>()
-    while (!this.#isStopping && this.#options.config().enabled) {
-      const candidate = await this.#dirtiest(withoutRoom)
-      if (candidate === null) return
-      if (!(await this.#clean(candidate))) withoutRoom.add(candidate.log)
+    /** Logs that are left to the next run, as when their disk is full. */
+    const postponed = new Set<DiskPartitionLog>()
+    while (this.#isWanted) {
+      const due = (await this.#dueLogs()).filter((log) => !postponed.has(log))
+      if (due.length === 0) return
+      const cleaned = await this.#cleanSome(due, postponed)
+      // A log reports an error of its disk itself.
+      await Promise.allSettled(cleaned.map(({ cleaning }) => cleaning.save()))
     }
   }
 
-  async #dirtiest(withoutRoom: ReadonlySet<DiskPartitionLog>): Promise<Candidate | null> {
+  /**
+   * Cleans logs for the time of one back-off, and returns them. Checking all logs, and writing the
+   * checkpoint, after each would cost more than cleaning a small one.
+   */
+  async #cleanSome(due: readonly DiskPartitionLog[], postponed: Set<DiskPartitionLog>) {
+    const { clock, config } = this.#options
+    const endMs = clock.monotonicMs() + config().backoffMs
+    const cleaned: DiskPartitionLog[] = []
+    for (const log of due) {
+      // The log may have changed while it waited. The next check reports an error.
+      const plan = this.#isCleanable(log)
+        ? await log.cleaning.plan(clock.nowMs()).catch(() => null)
+        : null
+      if (!this.#isWanted) break
+      if (plan?.isDue === true && (await this.#clean({ log, plan }))) cleaned.push(log)
+      else postponed.add(log)
+      if (clock.monotonicMs() >= endMs) break
+    }
+    return cleaned
+  }
+
+  #isCleanable(log: DiskPartitionLog): boolean {
+    const { isCompacted, isBlocked, uncleanable } = log.cleaning
+    return isCompacted && !isBlocked && uncleanable === null && !this.#options.isMoving(log)
+  }
+
+  /** The most urgent first. */
+  async #dueLogs(): Promise<DiskPartitionLog[]> {
     const { logs, clock, events } = this.#options
     this.#lastRunMs = clock.monotonicMs()
     this.stats.beginLook()
-    let best: Candidate | null = null
+    const due: Candidate[] = []
     let problem: unknown = null
+    let checkedCount = 0
     for (const log of Array.from(logs())) {
-      const { cleaning } = log
-      if (!cleaning.isCompacted || cleaning.isBlocked || cleaning.uncleanable !== null) continue
+      if (!this.#isCleanable(log)) continue
       // An error concerns this log only, such as a full disk.
-      const plan = await cleaning.plan(clock.nowMs()).catch((error: unknown) => {
+      const plan = await log.cleaning.plan(clock.nowMs()).catch((error: unknown) => {
         problem ??= error
         return null
       })
+      if (++checkedCount % cleanerChecksPerTurn === 0) await nextIteration()
       if (plan === null) continue
       this.stats.noteLog(plan)
-      if (!plan.isDue || withoutRoom.has(log)) continue
-      if (best === null || isBefore(plan, best.plan)) best = { log, plan }
+      if (plan.isDue) due.push({ log, plan })
     }
     this.stats.endLook()
     if (problem !== null) {
       events.warn({ error: problem }, 'some logs could not be looked at for compaction')
     }
-    return best
+    return due.sort(byUrgency).map(({ log }) => log)
   }
 
   /** False if the disk is full, and it is better to wait. */
@@ -139,7 +177,7 @@ export class LogCleaner {
         random,
       })
       if (result === null || under.isVoid) return true
-      await cleaning.finish(result)
+      cleaning.finish(result)
       const tookMs = clock.monotonicMs() - startedMs
       this.stats.noteCleaned(result, tookMs)
       events.info({ topic, partition, ...told(result), tookMs }, 'a log was compacted')
@@ -187,9 +225,8 @@ export class LogCleaner {
 }
 
 /** Logs beyond max.compaction.lag.ms come first, then the dirtiest. */
-function isBefore(a: CleanPlan, b: CleanPlan): boolean {
-  if (a.delayMs !== b.delayMs) return a.delayMs > b.delayMs
-  return dirtyRatio(a) > dirtyRatio(b)
+function byUrgency({ plan: a }: Candidate, { plan: b }: Candidate): number {
+  return b.delayMs - a.delayMs || dirtyRatio(b) - dirtyRatio(a)
 }
 
 function told({ endOffset, bytesRead, bytesWritten, recordsRead, recordsKept }: CleanResult) {

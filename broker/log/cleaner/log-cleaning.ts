@@ -122,11 +122,14 @@ export class LogCleaning {
     return new CleaningUnderWay(this.#state, this.#environment, this.#upkeep, plan, onHalfSwapped)
   }
 
-  /** Records how far the log is clean. */
-  async finish(result: CleanResult): Promise<void> {
+  /** Records how far the log is clean. After a crash before `save`, that part is cleaned again. */
+  finish(result: CleanResult): void {
     this.#nextHorizonMs = result.nextHorizonMs
     this.#state.cleaned(result.endOffset)
-    await this.#upkeep.change(() => this.#environment.checkpointCleanerOffsets())
+  }
+
+  save(): Promise<void> {
+    return this.#upkeep.change(() => this.#environment.checkpointCleanerOffsets())
   }
 }
 

@@ -86,7 +86,7 @@ export class ModelLogs implements LogManager {
     })
   }
 
-  updateConfig(): void {}
+  updateConfigs(): void {}
 
   describe(): Promise<LogDirectoryDescription[]> {
     return Promise.resolve([])

@@ -229,13 +229,20 @@ class CrashingLog {
   async compact(): Promise<void> {
     const { config } = this.#log
     this.#batches = afterCleaning(this.#batches)
-    this.#manager.updateConfig('events', {
-      ...config,
-      cleanupPolicy: { compact: true, delete: true },
-      minCleanableDirtyRatio: 0,
-    })
+    this.#manager.updateConfigs(
+      new Map([
+        [
+          'events',
+          {
+            ...config,
+            cleanupPolicy: { compact: true, delete: true },
+            minCleanableDirtyRatio: 0,
+          },
+        ],
+      ]),
+    )
     await this.#manager.cleaner?.cleanAll()
-    this.#manager.updateConfig('events', config)
+    this.#manager.updateConfigs(new Map([['events', config]]))
   }
 
   async restart(): Promise<void> {

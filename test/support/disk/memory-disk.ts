@@ -237,6 +237,11 @@ export class MemoryDisk implements Disk {
     for (const made of missing) this.#change([made], (tree) => tree.set(made, 'directory'))
   }
 
+  /** Declines, so that a fault can hit each single step. */
+  async makeFolderWith(): Promise<boolean> {
+    return false
+  }
+
   async rename(from: string, to: string): Promise<void> {
     await this.step('rename', from)
     if (!this.#tree.has(from)) throw new DiskFault('ENOENT', from)

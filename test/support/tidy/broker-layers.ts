@@ -66,6 +66,11 @@ export const broker: readonly Layer[] = [
   },
   { path: 'broker/disk/cached-file.ts', values: ['broker/disk', 'proto/record/native.ts'] },
   { path: 'broker/disk/read-folders.ts', values: ['broker/disk', 'proto/record/native.ts'] },
+  {
+    path: 'broker/disk/make-folder.ts',
+    values: ['broker/disk', 'proto/record/native.ts'],
+    packages: ['node:os'],
+  },
   // A directory's lock is a socket: see that file.
   { path: 'broker/disk/directory-lock.ts', packages: ['node:fs/promises', 'node:net'] },
   {

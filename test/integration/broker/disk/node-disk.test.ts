@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -28,6 +28,34 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await rm(folder, { recursive: true })
+})
+
+describe.runIf(native.makeFolder)('makeFolderWith', () => {
+  it('leaves the same as the single operations', async () => {
+    expect(await nodeDisk.makeFolderWith(at('größe'), 'id', 'text €\n')).toBe(true)
+    await nodeDisk.makeDirectory(at('steps'))
+    await replaceFile(nodeDisk, at('steps/id'), Buffer.from('text €\n'), 'durable')
+    const stateOf = async (name: string) => ({
+      names: await readdir(at(name)),
+      text: await readFile(at(`${name}/id`), 'utf8'),
+      modes: [statSync(at(name)).mode, statSync(at(`${name}/id`)).mode],
+    })
+    expect(await stateOf('größe')).toEqual(await stateOf('steps'))
+  })
+
+  it('does not change what exists', async () => {
+    await nodeDisk.makeFolderWith(at('new'), 'id', 'first')
+    expect(await nodeDisk.makeFolderWith(at('new'), 'id', 'second')).toBe(false)
+    expect(await readFile(at('new/id'), 'utf8')).toBe('first')
+  })
+
+  it.each([
+    ['ENOENT', 'missing/new', 'id'],
+    ['ENAMETOOLONG', 'new', 'x'.repeat(300)],
+    ['EINVAL', 'new\0more', 'id'],
+  ])('rejects with %s', async (code, path, name) => {
+    await expect(nodeDisk.makeFolderWith(at(path), name, 'text')).rejects.toMatchObject({ code })
+  })
 })
 
 describe.runIf(native.listFolders)('readFolders', () => {

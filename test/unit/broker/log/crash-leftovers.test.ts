@@ -68,7 +68,7 @@ describe('after kill -9', () => {
     await put(log, 20)
     await log.truncateFullyAndStartAt(5)
     const before = new OffsetCheckpoint(disk, '/data', 'log-start-offset-checkpoint')
-    await before.write(new Map([['events-0', 15]]))
+    await before.write(() => new Map([['events-0', 15]]))
     const between = disk.afterCrash('process', () => 0)
     const again = await openLog(await openManager(between))
     expect(ends(again)).toEqual([5, 5])

@@ -124,7 +124,7 @@ describe('start-up on a full disk', () => {
     await endTransaction(log, { type: 'abort', producerId: 7 })
     await log.flush()
     const checkpoint = new OffsetCheckpoint(disk, '/data', 'recovery-point-offset-checkpoint')
-    await checkpoint.write(new Map([['events-0', 2]]))
+    await checkpoint.write(() => new Map([['events-0', 2]]))
     const abortedIn = async (of: PartitionLog) => {
       const range = { offset: 0, maxBytes: 1, minOneBatch: true, upTo: 2 }
       return (await of.read({ ...range, abortedTransactions: true })).abortedTransactions

@@ -1,6 +1,6 @@
 // Creating many logs at once: who waits for whom, and what a crash leaves.
 
-import { logChangesAtOnce } from '@samsa/broker/log/limits'
+import { logChangesAtOnce, newLogsPacedAtOnce, newLogsUnpacedMax } from '@samsa/broker/log/limits'
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import { describe, expect, it } from 'vitest'
 import {
@@ -43,15 +43,6 @@ describe('while a topic of 200 partitions is created', () => {
     await Promise.all(logs)
   })
 
-  // On a busy node a turn takes much longer than the disk's operation.
-  it('a log takes less than two turns of the event loop', async () => {
-    const manager = await openManager(new MemoryDisk())
-    const logs = createWide(manager, 200)
-    await turns(400)
-    expect([...manager.all()]).toHaveLength(200)
-    await Promise.all(logs)
-  })
-
   it.each(['sync', 'syncDirectory'])('a slow %s leaves threads to clients', async (slow) => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
@@ -81,6 +72,24 @@ describe('while a topic of 200 partitions is created', () => {
     expect(disk.files()).toContain('/data/.kafka_cleanshutdown')
     expect(disk.openFiles).toBe(0)
   })
+})
+
+it('a very wide topic is paced after its first logs, and still lets others by', async () => {
+  const disk = new MemoryDisk()
+  const manager = await openManager(disk)
+  const synced = Promise.withResolvers<void>()
+  disk.onOperation = ({ path, kind }) =>
+    kind === 'syncDirectory' && path === '/data'
+      ? { kind: 'wait', until: synced.promise }
+      : undefined
+  const logs = createWide(manager, 2 * newLogsUnpacedMax)
+  const small = manager.getOrCreate('small', otherTopicId, 0, logConfig)
+  await turns(10 * newLogsUnpacedMax)
+  expect(await folderCount(disk)).toBe(newLogsUnpacedMax + newLogsPacedAtOnce)
+  synced.resolve()
+  await small
+  expect(await folderCount(disk)).toBeLessThan(newLogsUnpacedMax + 20)
+  await Promise.all(logs)
 })
 
 it('a new log does not wait for the deletion of a wide topic', async () => {

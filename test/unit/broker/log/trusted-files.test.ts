@@ -33,7 +33,7 @@ async function abortedAfter(disk: MemoryDisk, kind: 'process' | 'power') {
 }
 
 function writeCheckpoint(disk: MemoryDisk, name: string, offset: number): Promise<void> {
-  return new OffsetCheckpoint(disk, '/data', name).write(new Map([['events-0', offset]]))
+  return new OffsetCheckpoint(disk, '/data', name).write(() => new Map([['events-0', offset]]))
 }
 
 describe('a segment keeps its aborted transactions', () => {

@@ -145,7 +145,7 @@ describe('old records in recently written files, as in a moved or restored log,'
 
   it('are scanned by retention without blocking appends', async () => {
     const { log, hold, isLookedAt, time } = await restored()
-    const deleted = log.applyRetention()
+    const deleted = log.expireSegments(() => true).then(() => log.applyRetention())
     await isLookedAt
     await appendAll(log, [batchAt([time.now])])
     await log.flush()

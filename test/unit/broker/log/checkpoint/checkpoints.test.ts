@@ -64,7 +64,7 @@ describe('an offset checkpoint', () => {
       ['events-0', 5],
       ['my-topic-with-3-12', 2 ** 52],
     ])
-    await checkpoint.write(offsets)
+    await checkpoint.write(() => offsets)
     expect(disk.inode('/offsets').bytes().toString()).toBe(
       `0\n2\nevents 0 5\nmy-topic-with-3 12 ${2 ** 52}\n`,
     )
@@ -80,18 +80,37 @@ describe('an offset checkpoint', () => {
   it('holds the last of several concurrent writes', async () => {
     const disk = new MemoryDisk()
     const checkpoint = new OffsetCheckpoint(disk, '/', 'offsets')
-    await Promise.all([1, 2, 3].map((offset) => checkpoint.write(new Map([['t-0', offset]]))))
+    let offset = 0
+    const advance = () => {
+      offset++
+      return checkpoint.write(() => new Map([['t-0', offset]]))
+    }
+    await Promise.all([advance(), advance(), advance()])
     expect(await checkpoint.read(noDamage)).toEqual(new Map([['t-0', 3]]))
+  })
+
+  it('is written with its former offsets after a write whose outcome is unknown', async () => {
+    const disk = new MemoryDisk()
+    const checkpoint = new OffsetCheckpoint(disk, '/', 'offsets')
+    await checkpoint.write(() => new Map([['t-0', 1]]))
+    disk.onOperation = ({ kind }) =>
+      kind === 'syncDirectory' ? { kind: 'error', code: 'ENOSPC' } : undefined
+    await expect(checkpoint.write(() => new Map([['u-0', 2]]))).rejects.toThrow('ENOSPC')
+    expect(['t-0', 'u-0'].map((name) => checkpoint.mayHold(name))).toEqual([true, true])
+    disk.onOperation = () => undefined
+    await checkpoint.write(() => new Map([['t-0', 1]]))
+    expect(checkpoint.mayHold('u-0')).toBe(false)
+    expect(await checkpoint.read(noDamage)).toEqual(new Map([['t-0', 1]]))
   })
 
   it('holds the old or the new offsets whole after power loss at any operation', async () => {
     for (let at = 0; at < 14; at++) {
       const disk = new MemoryDisk()
-      await new OffsetCheckpoint(disk, '/', 'offsets').write(new Map([['t-0', 1]]))
+      await new OffsetCheckpoint(disk, '/', 'offsets').write(() => new Map([['t-0', 1]]))
       const start = disk.operations
       disk.onOperation = ({ index }) => (index === start + at ? { kind: 'crash' } : undefined)
       const written = await new OffsetCheckpoint(disk, '/', 'offsets')
-        .write(new Map([['t-0', 2]]))
+        .write(() => new Map([['t-0', 2]]))
         .then(
           () => true,
           () => false,
