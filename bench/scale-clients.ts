@@ -27,7 +27,7 @@ const coordinatorStarting: readonly number[] = [
   errorCodes.NOT_COORDINATOR,
 ]
 
-function check(what: string, answers: readonly { errorCode: number }[]): void {
+export function check(what: string, answers: readonly { errorCode: number }[]): void {
   for (const { errorCode } of answers) {
     if (errorCode !== errorCodes.NONE) throw new Error(`${what}: ${errorByCode(errorCode).name}`)
   }

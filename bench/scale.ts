@@ -14,6 +14,7 @@ import { firstAnswer } from './first-answer.ts'
 import { cpuSince, cpuTime, memory } from './process-stats.ts'
 import type { Server } from './processes.ts'
 import { quantile } from './ready-requests.ts'
+import { measureChanges } from './scale-changes.ts'
 import {
   catchUp,
   consumer,
@@ -37,6 +38,8 @@ The scrubber is off: its hourly round would begin with the idle measurement.
   --groups N       classic groups of one member; a heartbeat and a commit every 3 s (1000)
   --partitions N   partitions of one record each: shutdown, the next start, idle cost, and
                    one consumer of half of them, with a fetch session (10000)
+  --topics N       topics of one partition that are created, get a new default config, and have
+                   their records deleted: the time of each, and a producer's longest wait (5000)
   --active N       partitions that get records of 100 B in turn, each read at once, 100 partitions
                    a request: CPU time per record, also with a tenth and a hundredth of them (5000)
   --behind-gb X    a consumer that begins X GB behind in one partition, after a restart of the
@@ -56,6 +59,7 @@ const { values: options } = parseArgs({
     consumers: { type: 'string', default: '2000' },
     groups: { type: 'string', default: '1000' },
     partitions: { type: 'string', default: '10000' },
+    topics: { type: 'string', default: '5000' },
     active: { type: 'string', default: '5000' },
     'behind-gb': { type: 'string', default: '10' },
     'crash-gb': { type: 'string', default: '10' },
@@ -69,6 +73,7 @@ const { values: options } = parseArgs({
 const consumerCount = numberOf('consumers')
 const groupCount = numberOf('groups')
 const partitionCount = numberOf('partitions')
+const topicCount = numberOf('topics')
 const activeCount = numberOf('active')
 const behindBytes = numberOf('behind-gb', { isWhole: false }) * 1e9
 const crashBytes = numberOf('crash-gb', { isWhole: false }) * 1e9
@@ -94,6 +99,7 @@ async function main(): Promise<void> {
     // Before the many partitions, which would slow its restarts.
     if (behindBytes > 0) await measureBehind()
     if (partitionCount > 0) await measurePartitions()
+    if (topicCount > 0) await measureTopics()
     if (activeCount > 0) await measureActive()
     if (crashBytes > 0) await measureCrash()
     // Last, because every later start would load these offsets, too.
@@ -257,6 +263,11 @@ async function measurePartitions(): Promise<void> {
       () => report(server, `the same with a consumer of ${half.length}`),
     )
   })
+}
+
+async function measureTopics(): Promise<void> {
+  await prepareEmptyNode()
+  await withNode(() => measureChanges(port, topicCount))
 }
 
 async function measureActive(): Promise<void> {
