@@ -87,7 +87,7 @@ export const recoverySnapshotsPerCheckpoint = 64
 
 /** Logs whose retention shares one write of the log start offsets. */
 export const retentionLogsPerCheckpoint = 128
-/** Logs that the cleaner checks before it yields to requests: about a millisecond. */
+/** Logs that the cleaner checks before it yields to requests. */
 export const cleanerChecksPerTurn = 128
 
 /** Logs closed at the same time: files in use stay open, also beyond the limit of open files. */
@@ -100,7 +100,7 @@ export const closeLogsAtOnce = 32
 export const logChangesAtOnce = 2
 /**
  * This many new logs of a directory, as for the internal topics, are created as fast as possible.
- * That takes processor time from clients, for up to a second, so further ones are paced.
+ * That takes processor time from clients, so further ones are paced.
  */
 export const newLogsUnpacedMax = 256
 /**

@@ -229,18 +229,9 @@ class CrashingLog {
   async compact(): Promise<void> {
     const { config } = this.#log
     this.#batches = afterCleaning(this.#batches)
-    this.#manager.updateConfigs(
-      new Map([
-        [
-          'events',
-          {
-            ...config,
-            cleanupPolicy: { compact: true, delete: true },
-            minCleanableDirtyRatio: 0,
-          },
-        ],
-      ]),
-    )
+    const cleanupPolicy = { compact: true, delete: true }
+    const compacted = { ...config, cleanupPolicy, minCleanableDirtyRatio: 0 }
+    this.#manager.updateConfigs(new Map([['events', compacted]]))
     await this.#manager.cleaner?.cleanAll()
     this.#manager.updateConfigs(new Map([['events', config]]))
   }
