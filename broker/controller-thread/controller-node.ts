@@ -124,6 +124,7 @@ export class ControllerNode {
       voters: staticVoters(config),
       bootstrap: [],
       credentials,
+      clock: systemClock,
     })
     const leader = () => this.#leaderAndAddress()
     this.#feed = new MetadataFeed({ image, leader })

@@ -29,6 +29,8 @@ export async function listen(options: ListenOptions): Promise<BoundServer> {
     server.once('error', reject)
     server.listen({ host: listeningHost(host), port, backlog }, () => {
       server.removeListener('error', reject)
+      // An accept error concerns only that connection.
+      server.on('error', () => {})
       resolve()
     })
   })

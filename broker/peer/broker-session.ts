@@ -55,7 +55,11 @@ export class BrokerSession {
   #unanswered = new Map<number, number>()
   #lastHeartbeatId = 0
   #lastContactMs = Number.NEGATIVE_INFINITY
-  #openedAtMs = 0
+  /**
+   * Heartbeat intervals without an answer on this stream. They are counted, not measured, because
+   * after a stall of this broker its timers run before it reads the answers that have arrived.
+   */
+  #silentIntervals = 0
   /** Whether the controller has answered on this stream. */
   #isAnswered = false
   #failures = 0
@@ -195,9 +199,9 @@ export class BrokerSession {
     const { address } = this.#options.follower.leader()
     const mayConnect = this.#started && !this.#closed && this.#stream === null
     if (!mayConnect || address === null) return
-    const { addresses, registration, clock } = this.#options
+    const { addresses, registration } = this.#options
     this.#target = address
-    this.#openedAtMs = clock.monotonicMs()
+    this.#silentIntervals = 0
     this.#isAnswered = false
     this.#unanswered.clear()
     const stream = addresses.caller(address).session()
@@ -233,10 +237,11 @@ export class BrokerSession {
 
   #scheduleHeartbeat(): void {
     this.#heartbeat?.cancel()
-    const { timers, heartbeatMs } = this.#options
+    const { timers, heartbeatMs, sessionTimeoutMs } = this.#options
     this.#heartbeat = timers.schedule(heartbeatMs, () => {
       if (this.#stream === null) return
-      if (this.#isUnanswered()) {
+      // The failure of a host breaks no stream.
+      if (++this.#silentIntervals * heartbeatMs >= sessionTimeoutMs) {
         this.#options.events.debug({}, 'the controller does not answer; it is looked for anew')
         this.#drop()
         if (this.#target !== null) this.#options.addresses.renew(this.#target)
@@ -246,16 +251,6 @@ export class BrokerSession {
       this.#scheduleHeartbeat()
       this.#beat()
     })
-  }
-
-  /**
-   * Whether the controller was silent for the session timeout: the failure of a host breaks no
-   * stream.
-   */
-  #isUnanswered(): boolean {
-    const { clock, sessionTimeoutMs } = this.#options
-    const sinceMs = Math.max(this.#openedAtMs, this.#lastContactMs)
-    return clock.monotonicMs() - sinceMs > sessionTimeoutMs
   }
 
   #beat(): void {
@@ -278,6 +273,7 @@ export class BrokerSession {
       if (leader !== null) this.#options.follower.hint(leader)
     } else if (answer.answer === 'state') {
       this.#failures = 0
+      this.#silentIntervals = 0
       this.#refusal = null
       this.#learn(answer.state)
     }

@@ -5,6 +5,8 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
+import { connectionSetupMs } from '@samsa/proto/grpc/options'
+import type { Clock } from '../clock.ts'
 import { type ControllerCaller, GrpcControllerCaller } from './controller-caller.ts'
 
 export interface OwnController {
@@ -20,6 +22,12 @@ export interface ControllerAddressesOptions {
   readonly voters: ReadonlyMap<number, Address>
   readonly bootstrap: readonly Address[]
   readonly credentials: NodeCredentials
+  readonly clock: Clock
+}
+
+interface OpenCaller {
+  readonly caller: ControllerCaller
+  readonly openedAtMs: number
 }
 
 /** Most open callers, more than a quorum needs; beyond it the least recently used is closed. */
@@ -27,7 +35,7 @@ const callersMax = 16
 
 export class ControllerAddresses {
   readonly #options: ControllerAddressesOptions
-  readonly #callers = new Map<string, ControllerCaller>()
+  readonly #callers = new Map<string, OpenCaller>()
 
   constructor(options: ControllerAddressesOptions) {
     this.#options = options
@@ -59,32 +67,35 @@ export class ControllerAddresses {
       // Keeps the most recently used last.
       this.#callers.delete(target)
       this.#callers.set(target, existing)
-      return existing
+      return existing.caller
     }
     const caller = new GrpcControllerCaller(target, this.#options.credentials)
-    this.#callers.set(target, caller)
+    this.#callers.set(target, { caller, openedAtMs: this.#options.clock.monotonicMs() })
     const [oldest] = this.#callers
     if (this.#callers.size > callersMax && oldest !== undefined) {
       this.#callers.delete(oldest[0])
-      oldest[1].close()
+      oldest[1].caller.close()
     }
     return caller
   }
 
   /**
    * Closes the caller, so that the next one opens a new connection: on a broken one, TCP may take
-   * seconds to retransmit after the network is back. Calls in progress continue.
+   * seconds to retransmit after the network is back. Calls in progress continue. A caller that may
+   * still be connecting is kept, for the next attempt and for the others who share it.
    */
   renew(address: Address): void {
     const target = addressText(address)
-    const caller = this.#callers.get(target)
+    const open = this.#callers.get(target)
+    if (open === undefined) return
+    if (this.#options.clock.monotonicMs() - open.openedAtMs < connectionSetupMs) return
     this.#callers.delete(target)
-    caller?.close()
+    open.caller.close()
   }
 
   close(): void {
     this.#options.own?.caller.close()
-    for (const caller of this.#callers.values()) caller.close()
+    for (const { caller } of this.#callers.values()) caller.close()
     this.#callers.clear()
   }
 }

@@ -3,7 +3,7 @@
 // services before the start. gRPC is loaded only with the first connection or by `prepare`, because
 // a single node does not need it.
 
-import { createServer, type Server as NetServer, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import type { Server, ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js'
 import type { Address } from '@samsa/proto/address'
@@ -11,7 +11,8 @@ import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { brokerServerOptions } from '@samsa/proto/grpc/options'
 import { status } from '@samsa/proto/grpc/status-codes'
 import { setTimeout } from '@samsa/proto/timers'
-import { callerHost, listeningHost } from '../address.ts'
+import { callerHost } from '../address.ts'
+import { type BoundServer, listen } from '../network/accept.ts'
 import type { TlsAcceptor } from '../network/tls-acceptor.ts'
 import type { NodeKeys } from '../security/tls/node-keys.ts'
 import { nodeIdsOf } from '../security/tls/node-names.ts'
@@ -37,6 +38,8 @@ interface Secured {
  * together.
  */
 const handshakesMax = 256
+/** Most connections that wait to be accepted: Node's default. */
+const backlog = 511
 
 type Handler = UntypedServiceImplementation[string]
 type UntypedHandler = (call: UntypedCall, answer?: (error: object) => void) => void
@@ -46,7 +49,7 @@ interface UntypedCall extends PeerCall {
 
 export class GrpcServer {
   readonly #services: [ServiceDefinition, UntypedServiceImplementation][] = []
-  readonly #listener: NetServer
+  #listener: BoundServer | null = null
   /** The node ids in a connection's certificate, by the remote address. */
   readonly #nodes = new Map<string, ReadonlySet<number>>()
   readonly #handshakes = new Set<Socket>()
@@ -55,15 +58,6 @@ export class GrpcServer {
   #isPublic = false
   #served: Served | null = null
   #closed = false
-
-  constructor() {
-    // The socket must be handed over synchronously, before anything is read from it.
-    this.#listener = createServer({ noDelay: true }, (socket) => {
-      if (this.#closed) socket.destroy()
-      else if (this.#secured !== null) this.#handshake(socket, this.#secured)
-      else this.#serve().take(socket)
-    })
-  }
 
   /** Adds a service for nodes only. `handlers` has the names of `methods` (see proto/grpc/gen). */
   add(methods: ServiceDefinition, handlers: UntypedServiceImplementation): void {
@@ -78,17 +72,17 @@ export class GrpcServer {
   }
 
   /** Resolves with the port; rejects if the address cannot be bound. Without keys: plaintext. */
-  start({ host, port }: Address, keys: NodeKeys | null = null): Promise<number> {
+  async start({ host, port }: Address, keys: NodeKeys | null = null): Promise<number> {
     if (keys !== null) this.#secured = { keys, acceptor: keys.newAcceptor() }
-    return new Promise((resolve, reject) => {
-      this.#listener.once('error', reject)
-      this.#listener.listen({ host: listeningHost(host), port }, () => {
-        this.#listener.off('error', reject)
-        // An accept error concerns only that connection.
-        this.#listener.on('error', () => {})
-        resolve((this.#listener.address() as { readonly port: number }).port)
-      })
-    })
+    this.#listener = await listen({ host, port, backlog, onSocket: (socket) => this.#take(socket) })
+    if (this.#closed) this.#listener.stop()
+    return this.#listener.port
+  }
+
+  #take(socket: Socket): void {
+    if (this.#closed) socket.destroy()
+    else if (this.#secured !== null) this.#handshake(socket, this.#secured)
+    else this.#serve().take(socket.resume())
   }
 
   /** Loads gRPC, so that the first connection does not wait for it. */
@@ -161,7 +155,7 @@ export class GrpcServer {
   async close(graceMs: number): Promise<void> {
     if (this.#closed) return
     this.#closed = true
-    this.#listener.close()
+    this.#listener?.stop()
     for (const socket of this.#handshakes) socket.destroy()
     const server = this.#served?.server
     if (server === undefined) return

@@ -15,7 +15,7 @@ import {
   Replication,
 } from '@samsa/proto/grpc/gen/replication'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
-import { replicationChannelOptions } from '@samsa/proto/grpc/options'
+import { connectionSetupMs, replicationChannelOptions } from '@samsa/proto/grpc/options'
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
 import { assertNever } from '../assert.ts'
@@ -51,12 +51,6 @@ export type LeaderStream = Pick<
 /** Short at first, since the leader may be back at once; longer while it stays away. */
 const reconnectMsMin = 20
 const reconnectMsMax = 500
-/**
- * A leader answers the first follow request at once. Without an answer for this long, a new
- * connection is opened: on the old one, TCP could take seconds to retransmit after the network is
- * back.
- */
-const firstAnswerMs = 1_500
 
 interface Subscription {
   readonly subscriber: LinkSubscriber
@@ -139,8 +133,8 @@ export class LeaderLink implements PeerLink {
 
   #expectAnswer(stream: LeaderStream): void {
     if (this.#isAnswered || this.#answerDue !== null) return
-    this.#answerDue = this.#options.timers.schedule(firstAnswerMs, () => {
-      this.#onBreak(stream, new Error(`no answer in ${firstAnswerMs} ms`))
+    this.#answerDue = this.#options.timers.schedule(connectionSetupMs, () => {
+      this.#onBreak(stream, new Error(`no answer in ${connectionSetupMs} ms`))
     })
   }
 
@@ -256,7 +250,7 @@ export class LeaderLink implements PeerLink {
     this.#events = []
     this.#progressed = []
     stream.cancel()
-    // Each stream uses a new connection: see firstAnswerMs.
+    // Each stream uses a new connection: see connectionSetupMs.
     this.#client?.close()
     this.#client = null
     const { leaderId, events } = this.#options

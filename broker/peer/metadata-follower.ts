@@ -52,7 +52,7 @@ const cutOffMs = 1_000
  */
 const silenceMaxMs = 1_250
 const silenceOfOtherMaxMs = 700
-/** Delay between checks of a silent controller while there is no other. */
+/** Delay before a check that could decide nothing is repeated. */
 const recheckMs = 100
 /**
  * After this long with another address, the first (this node's own controller, if it has one) is
@@ -70,7 +70,10 @@ export class MetadataFollower {
   #leader: KnownLeader = { nodeId: -1, epoch: -1, address: null }
   #stream: MetadataStream | null = null
   #following: Address | null = null
-  /** A snapshot that is partly received. Each part is replayed while the next is on its way. */
+  /**
+   * A snapshot that is partly received. Each part is replayed while the next is on its way. Only
+   * silence interrupts it, because the next controller would send it from the beginning.
+   */
   #snapshot: MetadataDraft | null = null
   #committedOffset = Number.POSITIVE_INFINITY
   /** Index of the controller address in use; 0 is this node's own controller, if it has one. */
@@ -127,9 +130,15 @@ export class MetadataFollower {
     const followsOther = this.#addressIndex > 0
     const silentAtMs = this.#lastUpdateMs + (followsOther ? silenceOfOtherMaxMs : silenceMaxMs)
     const returnAtMs = followsOther ? this.#followedSinceMs + returnMs : Number.POSITIVE_INFINITY
-    const delayMs = Math.min(silentAtMs, returnAtMs) - nowMs
+    const leftMs = Math.min(silentAtMs, returnAtMs) - nowMs
+    const delayMs = leftMs > 0 ? leftMs : recheckMs
     this.#check?.cancel()
-    this.#check = timers.schedule(delayMs > 0 ? delayMs : recheckMs, () => this.#checkFollowed())
+    this.#check = timers.schedule(delayMs, () => {
+      // After a stall of this broker, timers run before it reads the updates that have arrived.
+      const hasStalled = clock.monotonicMs() - nowMs > delayMs + recheckMs
+      if (hasStalled) this.#check = timers.schedule(recheckMs, () => this.#checkFollowed())
+      else this.#checkFollowed()
+    })
   }
 
   #checkFollowed(): void {
@@ -138,7 +147,9 @@ export class MetadataFollower {
     if (nowMs - this.#lastUpdateMs >= (followsOther ? silenceOfOtherMaxMs : silenceMaxMs)) {
       if (this.#following !== null) this.#options.addresses.renew(this.#following)
       this.#leave('it is silent')
-    } else if (followsOther && nowMs - this.#followedSinceMs >= returnMs) this.#return()
+    } else if (followsOther && nowMs - this.#followedSinceMs >= returnMs) {
+      if (this.#snapshot === null) this.#return()
+    }
     this.#scheduleCheck()
   }
 
@@ -253,7 +264,7 @@ export class MetadataFollower {
     if (this.#cutOffTimer !== null || this.#closed) return
     this.#cutOffTimer = this.#options.timers.schedule(cutOffMs, () => {
       this.#cutOffTimer = null
-      if (isCutOff()) this.#leave('it is cut off from the quorum')
+      if (this.#snapshot === null && isCutOff()) this.#leave('it is cut off from the quorum')
     })
   }
 

@@ -51,6 +51,7 @@ export function makeClusterLink(options: ControllerLinkOptions): ClusterLink {
     voters: staticVoters(config),
     bootstrap: bootstrapServers(config),
     credentials: options.keys.toControllers,
+    clock: systemClock,
   })
   const client = new ControllerClient({
     nodeId,

@@ -28,6 +28,14 @@ const sizes = {
 /** Without an answer to a ping for 2 s, the peer is considered dead. */
 const keepalive = { 'grpc.keepalive_time_ms': 5_000, 'grpc.keepalive_timeout_ms': 2_000 }
 
+/**
+ * Time for a broker's new connection to bring its first answer, before another is opened. That
+ * takes several iterations of both event loops, and each attempt starts from the beginning: with
+ * too little time, a busy node is never reached. Not longer, because TCP waits ever longer to
+ * retransmit, so that an old connection is late to notice that the network is back.
+ */
+export const connectionSetupMs = 5_000
+
 export const channelOptions: ChannelOptions = {
   ...sizes,
   ...keepalive,

@@ -433,6 +433,7 @@ export const broker: readonly Layer[] = [
       'proto/kafka/errors.ts',
       'proto/record',
       'broker/config',
+      'broker/network/accept.ts',
       'broker/security/tls/node-names.ts',
       ...common,
     ],

@@ -1,5 +1,4 @@
-// Controlled shutdown of a broker, when the controller approves it and when a new controller
-// rejects the broker.
+// A broker's session: its controlled shutdown, and when it gives up a stream.
 
 import { EventEmitter } from 'node:events'
 import { BrokerSession, type BrokerSessionOptions } from '@samsa/broker/peer/broker-session'
@@ -9,11 +8,17 @@ import { expect, it } from 'vitest'
 import { FakeTime } from '../../../support/fake-time.ts'
 
 class Stream extends EventEmitter {
-  write(): void {}
+  lastHeartbeatId = 0
+  isCancelled = false
+  write({ heartbeat }: { heartbeat?: { id: number } }): void {
+    if (heartbeat !== undefined) this.lastHeartbeatId = heartbeat.id
+  }
   end(): void {
     this.emit('status')
   }
-  cancel(): void {}
+  cancel(): void {
+    this.isCancelled = true
+  }
 }
 
 function registered() {
@@ -21,7 +26,7 @@ function registered() {
   const time = new FakeTime()
   const address = { host: '127.0.0.1', port: 14_000 }
   const session = new BrokerSession({
-    addresses: { caller: () => ({ session: () => stream }) },
+    addresses: { caller: () => ({ session: () => stream }), renew: () => {} },
     follower: {
       onLeader: () => () => {},
       subscribe: () => () => {},
@@ -40,7 +45,9 @@ function registered() {
   session.start()
   const state = { epoch: 1, fenced: false, mayStop: false, heartbeatId: 0, committedOffset: 0 }
   stream.emit('data', { answer: 'state', state })
-  return { session, stream, state }
+  const answer = (heartbeatId: number) =>
+    stream.emit('data', { answer: 'state', state: { ...state, heartbeatId, nowMs: 0 } })
+  return { session, stream, state, time, answer }
 }
 
 it('completes a controlled shutdown when the controller approves it', async () => {
@@ -57,4 +64,26 @@ it('ends a controlled shutdown unapproved when a new controller rejects the brok
   stream.emit('data', { answer: 'refusal', refusal })
   expect(await stopped).toBe(false)
   await session.close()
+})
+
+it('gives up the stream to a controller that is silent for the session timeout', () => {
+  const { stream, time } = registered()
+  time.advance(900)
+  expect(stream.isCancelled).toBe(false)
+  time.advance(200)
+  expect(stream.isCancelled).toBe(true)
+})
+
+it('keeps the stream through its own stalls, though late answers do not renew the session', () => {
+  const { session, stream, time, answer } = registered()
+  for (let stalls = 0; stalls < 20; stalls++) {
+    const sentBefore = stream.lastHeartbeatId
+    time.stall(1_500)
+    // Timers run before the socket is read.
+    time.advance(0)
+    answer(sentBefore)
+    expect([stream.isCancelled, session.isFencedFromCluster()]).toEqual([false, true])
+  }
+  answer(stream.lastHeartbeatId)
+  expect(session.isFencedFromCluster()).toBe(false)
 })

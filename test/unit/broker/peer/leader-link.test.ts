@@ -1,27 +1,30 @@
-// How a follower reports throttle changes to its leader.
+// How a follower reports throttle changes to its leader, and how long it waits for an answer.
 
+import { EventEmitter } from 'node:events'
+import type { Timers } from '@samsa/broker/clock'
 import { LeaderLink } from '@samsa/broker/peer/leader-link'
 import type { LinkSubscriber } from '@samsa/broker/replica/peer-link'
 import { grpcListenerName } from '@samsa/controller/image'
 import type { FollowerMessageInit } from '@samsa/proto/grpc/gen/replication'
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { FakeTime } from '../../../support/fake-time.ts'
 import { realTimers } from '../../../support/kube-api/connect.ts'
 
-it('resubscribes when the throttle rate is raised or the replica is unthrottled', async () => {
+function following(timers: Timers) {
+  const streams: EventEmitter[] = []
   const told: string[] = []
   const endpoints = [{ listener: grpcListenerName, host: 'a', port: 1 }]
   const image = { clusterId: 'c', brokers: new Map([[1, { fenced: false, endpoints }]]) }
-  let rate = 1_000
-  let throttled = ['*']
+  const throttle = { rate: 1_000, replicas: ['*'] }
   const nothing = () => {}
   const link = new LeaderLink({
     nodeId: 4,
     leaderId: 1,
     image: () => image as never,
     brokerEpoch: () => 7,
-    throttledRate: () => rate,
-    throttledReplicas: () => throttled,
-    timers: realTimers,
+    throttledRate: () => throttle.rate,
+    throttledReplicas: () => throttle.replicas,
+    timers,
     events: { debug: nothing, info: nothing, warn: nothing, error: nothing },
     memory: { shortLived: nothing },
     credentials: nothing as never,
@@ -33,7 +36,8 @@ it('resubscribes when the throttle rate is raised or the replica is unthrottled'
         }
         return true
       }
-      return { on: nothing, write, cancel: nothing } as never
+      streams.push(Object.assign(new EventEmitter(), { write, cancel: nothing }))
+      return streams.at(-1) as never
     },
   })
   const start = { leaderEpoch: 0, logEndOffset: 0, lastEpoch: -1, logStartOffset: 0 }
@@ -45,15 +49,36 @@ it('resubscribes when the throttle rate is raised or the replica is unthrottled'
     onDisconnected: nothing,
   } as unknown as LinkSubscriber
   link.add(subscriber)
+  onTestFinished(() => link.close())
+  return { link, told, throttle, streams }
+}
+
+it('resubscribes when the throttle rate is raised or the replica is unthrottled', async () => {
+  const { link, told, throttle } = following(realTimers)
   await vi.waitFor(() => expect(told).toEqual(['rate 1000', 'throttled true']))
   const all = new Set(['t'])
   link.onConfigs(all)
-  rate = 9_000
+  throttle.rate = 9_000
   link.onConfigs(all)
   await vi.waitFor(() => expect(told.slice(2)).toEqual(['rate 9000', 'throttled true']))
-  throttled = []
+  throttle.replicas = []
   link.onConfigs(new Set(['other']))
   link.onConfigs(all)
   await vi.waitFor(() => expect(told.slice(4)).toEqual(['throttled false']))
-  link.close()
+})
+
+it('waits for a busy leader that needs seconds for its first answer', () => {
+  const time = new FakeTime()
+  const { streams } = following(time)
+  time.advance(4_000)
+  streams[0]?.emit('data', { events: [] })
+  time.advance(60_000)
+  expect(streams).toHaveLength(1)
+})
+
+it('connects again to a leader that never answers', () => {
+  const time = new FakeTime()
+  const { streams } = following(time)
+  time.advance(6_000)
+  expect(streams).toHaveLength(2)
 })

@@ -85,3 +85,44 @@ it('shows a snapshot only when it is whole, without the parts of an interrupted 
   expect(part('a', { isFirst: true })).toEqual([])
   expect(part('b', { isLast: true })).toEqual(['a', 'b'])
 })
+
+it('does not take its own stall for the silence of the controller', () => {
+  const { time, followed, speak } = follower()
+  speak(500)
+  time.stall(3_000)
+  // Timers run before the socket is read.
+  time.advance(0)
+  speak(1_000)
+  expect(followed).toEqual(['own'])
+})
+
+it('leaves a silent controller even if it stalls all the time', () => {
+  const { time, followed } = follower()
+  for (let stalls = 0; stalls < 3; stalls++) {
+    time.stall(3_000)
+    time.advance(0)
+  }
+  expect(followed).toEqual(['own', 'other'])
+})
+
+it.each([
+  { from: 'own', silentMs: 0, visited: ['own'] },
+  { from: 'other', silentMs: 1_300, visited: ['own', 'other'] },
+])('finishes a snapshot that takes seconds, from controller $from', ({ silentMs, visited }) => {
+  const { time, followed, made, send } = follower()
+  time.advance(silentMs)
+  for (let part = 0; part <= 20; part++) {
+    made.committed(7)
+    time.advance(250)
+    const snapshot = { offset: 7, records: [], isFirst: part === 0, isLast: part === 20 }
+    send({ update: 'snapshot', snapshot })
+  }
+  expect([followed, made.image().offset]).toEqual([visited, 7])
+})
+
+it('leaves a controller that falls silent within a snapshot', () => {
+  const { time, followed, send } = follower()
+  send({ update: 'snapshot', snapshot: { offset: 7, records: [], isFirst: true, isLast: false } })
+  time.advance(1_300)
+  expect(followed).toEqual(['own', 'other'])
+})
