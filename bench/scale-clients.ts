@@ -48,17 +48,26 @@ export async function writeAndRead(
   { name, topicId, count }: { name: string; topicId: string; count: number },
   fetchOffset: number,
 ): Promise<void> {
-  const position = { fetchOffset, partitionMaxBytes: 1 << 20 }
   for (const indexes of inRequests(count)) {
     await appendToEach(client, name, indexes)
-    const partitions = indexes.map((partition) => ({ partition, ...position }))
-    const request = { maxWaitMs, minBytes: 1, topics: [{ topicId, partitions }] }
-    const answer = await client.send('fetch', 17, request)
-    const rows = answer.responses.flatMap((topic) => topic.partitions)
-    check('Fetch', [answer, ...rows])
-    const filled = rows.filter(({ records }) => (records?.length ?? 0) > 0)
-    if (filled.length < indexes.length) throw new Error(`Fetch: no record at offset ${fetchOffset}`)
+    await readFromEach(client, { topicId, indexes }, fetchOffset)
   }
+}
+
+/** One fetch, which must find a record in each partition. */
+export async function readFromEach(
+  client: KafkaClient,
+  { topicId, indexes }: { topicId: string; indexes: number[] },
+  fetchOffset: number,
+): Promise<void> {
+  const position = { fetchOffset, partitionMaxBytes: 1 << 20 }
+  const partitions = indexes.map((partition) => ({ partition, ...position }))
+  const request = { maxWaitMs, minBytes: 1, topics: [{ topicId, partitions }] }
+  const answer = await client.send('fetch', 17, request)
+  const rows = answer.responses.flatMap((topic) => topic.partitions)
+  check('Fetch', [answer, ...rows])
+  const filled = rows.filter(({ records }) => (records?.length ?? 0) > 0)
+  if (filled.length < indexes.length) throw new Error(`Fetch: no record at offset ${fetchOffset}`)
 }
 
 /** The indexes of `count` partitions, split into requests. */

@@ -26,6 +26,7 @@ import {
   untilServed,
   writeAndRead,
 } from './scale-clients.ts'
+import { measureSaturated } from './scale-saturated.ts'
 import { samsaConfig, systems } from './systems.ts'
 import { createTopic, deleteTopic } from './topics.ts'
 
@@ -42,6 +43,8 @@ The scrubber is off: its hourly round would begin with the idle measurement.
                    their records deleted: the time of each, and a producer's longest wait (5000)
   --active N       partitions that get records of 100 B in turn, each read at once, 100 partitions
                    a request: CPU time per record, also with a tenth and a hundredth of them (5000)
+  --saturated N    partitions in a Fetch and in a Metadata response while 100 producers saturate
+                   the node: the time of each, and a producer's wait (2000)
   --behind-gb X    a consumer that begins X GB behind in one partition, after a restart of the
                    node, beside one that begins a tenth of that behind, at most 1 GB: CPU-s per GB
                    and time to the first record. Needs X GB of disk; the page cache is left as it
@@ -61,6 +64,7 @@ const { values: options } = parseArgs({
     partitions: { type: 'string', default: '10000' },
     topics: { type: 'string', default: '5000' },
     active: { type: 'string', default: '5000' },
+    saturated: { type: 'string', default: '2000' },
     'behind-gb': { type: 'string', default: '10' },
     'crash-gb': { type: 'string', default: '10' },
     offsets: { type: 'string', default: '5000000' },
@@ -75,6 +79,7 @@ const groupCount = numberOf('groups')
 const partitionCount = numberOf('partitions')
 const topicCount = numberOf('topics')
 const activeCount = numberOf('active')
+const saturatedCount = numberOf('saturated')
 const behindBytes = numberOf('behind-gb', { isWhole: false }) * 1e9
 const crashBytes = numberOf('crash-gb', { isWhole: false }) * 1e9
 const offsetCount = numberOf('offsets')
@@ -99,7 +104,8 @@ async function main(): Promise<void> {
     // Before the many partitions, which would slow its restarts.
     if (behindBytes > 0) await measureBehind()
     if (partitionCount > 0) await measurePartitions()
-    if (topicCount > 0) await measureTopics()
+    if (topicCount > 0) await onEmptyNode(() => measureChanges(port, topicCount))
+    if (saturatedCount > 0) await onEmptyNode(() => measureSaturated(port, saturatedCount))
     if (activeCount > 0) await measureActive()
     if (crashBytes > 0) await measureCrash()
     // Last, because every later start would load these offsets, too.
@@ -265,9 +271,9 @@ async function measurePartitions(): Promise<void> {
   })
 }
 
-async function measureTopics(): Promise<void> {
+async function onEmptyNode(measure: () => Promise<void>): Promise<void> {
   await prepareEmptyNode()
-  await withNode(() => measureChanges(port, topicCount))
+  await withNode(measure)
 }
 
 async function measureActive(): Promise<void> {

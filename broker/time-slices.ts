@@ -5,11 +5,17 @@ import { counted } from './busy-time.ts'
 import { collectYoung } from './garbage.ts'
 
 /**
- * Length of a slice, and so the delay of requests that arrive during one. While requests for
+ * Usual length of a slice, and so the delay of requests that arrive during one. While requests for
  * 100,000 items ran, other requests had a p99 of 3 ms with slices of 0.2 ms, and 4 ms with slices
  * of 0.5 ms; both took the same processor time (`npm run test:hostile`).
  */
-const sliceMs = 0.2
+const sliceMsMin = 0.2
+/**
+ * On a saturated node an iteration of the event loop takes many milliseconds, and one such slice in
+ * each would starve the work. So all jobs together get this fraction of the time that they waited.
+ */
+const shareOfWait = 0.25
+const sliceMsMax = 10
 
 /**
  * Slices between two minor garbage collections. Objects of long work survive V8's own collections
@@ -20,12 +26,17 @@ const slicesPerCollection = 4
 
 export const nextIteration = () => new Promise((resolve) => setImmediate(resolve))
 
+/** Jobs of this thread that wait for their next slice. */
+let waitingJobs = 0
+
 export class TimeSlices {
   #beganMs = performance.now()
   #count = 0
+  #sliceMs = sliceMsMin
+  #lastWaitMs = 0
 
   get isOver(): boolean {
-    return performance.now() - this.#beganMs >= sliceMs
+    return performance.now() - this.#beganMs >= this.#sliceMs
   }
 
   /** Starts the slice now: time spent waiting did not occupy the thread. */
@@ -40,13 +51,24 @@ export class TimeSlices {
 
   /** Yields to the event loop. */
   async next(): Promise<void> {
+    const yieldedMs = performance.now()
+    waitingJobs++
     await nextIteration()
+    this.#resize(performance.now() - yieldedMs)
     if (++this.#count % slicesPerCollection === 0) {
       // `collectYoung` must not run while V8 is marking, which it learns one iteration late.
       await nextIteration()
       collectYoung()
     }
+    waitingJobs--
     this.begin()
+  }
+
+  #resize(waitMs: number): void {
+    // A single long wait, such as for a garbage collection, is no sign of load.
+    const shareMs = (Math.min(waitMs, this.#lastWaitMs) * shareOfWait) / waitingJobs
+    this.#lastWaitMs = waitMs
+    this.#sliceMs = Math.min(Math.max(shareMs, sliceMsMin), sliceMsMax)
   }
 }
 

@@ -66,3 +66,43 @@ it('charges a request for all its slices, once, and not for other work in betwee
   expect(others.tookMs).toBeGreaterThan(steps * stepMs)
   expect(busyTime.ms).toBe(work.tookMs)
 })
+
+/** The time that all jobs together get in each iteration, while other work takes `othersMs`. */
+async function sharesMs(jobs: number, othersMs: (iteration: number) => number): Promise<number[]> {
+  const shares: number[] = []
+  let sinceMs = nowMs
+  const stop = inEachIteration(() => {
+    shares.push(nowMs - sinceMs)
+    nowMs += othersMs(shares.length)
+    sinceMs = nowMs
+  })
+  function* job(): Generator<void, void, void> {
+    while (shares.length < 40) {
+      nowMs += 1 / 32
+      yield
+    }
+  }
+  await Promise.all(Array.from({ length: jobs }, () => inTimeSlices(job())))
+  stop()
+  return shares
+}
+
+it.each([1, 5])('gives %i jobs together about a fifth of a saturated node', async (jobs) => {
+  const shares = await sharesMs(jobs, () => 12)
+  const meanMs = shares.reduce((sum, ms) => sum + ms) / shares.length
+  expect(meanMs).toBeGreaterThan(2)
+  expect(meanMs).toBeLessThan(4.5)
+})
+
+it.each([1, 50])('keeps the slices of %i jobs short while nothing else runs', async (jobs) => {
+  expect(Math.max(...(await sharesMs(jobs, () => 0)))).toBeLessThan(jobs * 0.25)
+})
+
+it('does not follow a single stall with a long slice', async () => {
+  const shares = await sharesMs(1, (iteration) => (iteration === 7 ? 1_000 : 0))
+  expect(Math.max(...shares)).toBeLessThan(0.25)
+})
+
+it('bounds a slice however busy the node is', async () => {
+  expect(Math.max(...(await sharesMs(1, () => 1_000)))).toBe(10)
+})
