@@ -18,6 +18,10 @@ export class ByteBudget {
     return this.#usedBytes >= this.#bytesMax
   }
 
+  get isNearlySpent(): boolean {
+    return this.#usedBytes >= 0.75 * this.#bytesMax
+  }
+
   /** Takes `bytes` if available; more than the whole budget is available when nothing is used. */
   tryTake(bytes: number): boolean {
     if (this.#usedBytes > 0 && this.#usedBytes + bytes > this.#bytesMax) return false

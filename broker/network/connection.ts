@@ -122,8 +122,8 @@ export class Connection {
   #isSendDue = false
   /** Set while the connection is muted. `holdsReceived`: requests already received wait, too. */
   #mute: { timer: NodeJS.Timeout; holdsReceived: boolean; readonly untilMs: number } | null = null
-  /** End of the last mute. Time before it does not count against a slow large frame. */
-  #mutedUntilMs = 0
+  /** End of the last mute or wait for the byte budget: see FrameSender. */
+  #heldBackUntilMs = 0
   #awaitsByteBudget = false
   /** Bytes reserved, or waited for, for the large frame that is arriving. */
   #arrivingBytes = 0
@@ -233,7 +233,7 @@ export class Connection {
         this.#advance()
       },
       evict: () => this.close(new FrameError('a large frame was slow while others waited')),
-      mutedUntilMs: () => this.#mutedUntilMs,
+      heldBackUntilMs: () => this.#heldBackUntilMs,
     }
     this.#arrivingBytes = largeFrameBytes
     const room = this.#options.frameBudgets.of(largeFrameBytes)
@@ -289,17 +289,22 @@ export class Connection {
       const heldMs =
         this.#leavingTimer === null ? this.#options.service.heldBackMs(next.frame, this) : 0
       if (heldMs > 0) return this.#muteFor(heldMs)
-      if (!this.#options.budget.tryTake(next.frame.length)) {
-        this.#awaitsByteBudget = true
-        this.#options.budget.wait(() => {
-          this.#awaitsByteBudget = false
-          this.#advance()
-        })
-        return
-      }
+      if (!this.#options.budget.tryTake(next.frame.length)) return this.#awaitByteBudget()
       this.#queued.shift()
       this.#start(next)
     }
+  }
+
+  #awaitByteBudget(): void {
+    const { budget, monotonicMs } = this.#options
+    this.#awaitsByteBudget = true
+    // Otherwise the request waits because it is huge, perhaps for as long as others write.
+    if (budget.isNearlySpent) this.#heldBackUntilMs = Number.POSITIVE_INFINITY
+    budget.wait(() => {
+      this.#awaitsByteBudget = false
+      if (!Number.isFinite(this.#heldBackUntilMs)) this.#heldBackUntilMs = monotonicMs()
+      this.#advance()
+    })
   }
 
   #start(request: QueuedRequest): void {
@@ -421,7 +426,7 @@ export class Connection {
     }
     const mute = { timer: setTimeout(goOn, heldMs), holdsReceived: true, untilMs: nowMs + allMs }
     this.#mute = mute
-    this.#mutedUntilMs = nowMs + heldMs
+    this.#heldBackUntilMs = nowMs + heldMs
   }
 
   /** Starts queued requests that may start now, then resumes reading. */

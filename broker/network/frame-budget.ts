@@ -17,8 +17,11 @@ export interface FrameSender {
   admitted(): void
   /** Closes the connection, because others wait for its memory. */
   evict(): void
-  /** Until when a quota kept the connection muted; that time does not count as slow. */
-  mutedUntilMs(): number
+  /**
+   * Until when the node itself held the connection back, for a quota or for earlier writes; that
+   * time does not count as slow. Infinite while the end is unknown.
+   */
+  heldBackUntilMs(): number
 }
 
 /**
@@ -127,13 +130,13 @@ export class FrameBudget {
     let againMs = Number.POSITIVE_INFINITY
     for (const [sender, { sinceMs }] of this.#reservations) {
       if (this.#waiting.size === 0) return
-      const heldMs = this.#monotonicMs() - Math.max(sinceMs, sender.mutedUntilMs())
+      const heldMs = this.#monotonicMs() - Math.max(sinceMs, sender.heldBackUntilMs())
       const leftMs = Math.max(
-        frameBudgetHeldMaxMs - heldMs,
+        frameBudgetHeldMaxMs - Math.max(heldMs, 0),
         evictions < evictionsPerIterationMax ? 0 : 1,
       )
       againMs = Math.min(againMs, leftMs > 0 ? leftMs : againMs)
-      // Still muted, so it does not count as slow; later connections in the list may.
+      // Still held back, so it does not count as slow; later connections in the list may.
       if (heldMs < 0) continue
       if (leftMs > 0) break
       evictions++

@@ -279,6 +279,42 @@ describe('NetworkServer', () => {
     await eventually(() => expect(service.held).toHaveLength(1))
   })
 
+  it('keeps a producer that waits for earlier writes, and closes one that stalls', async () => {
+    let nowMs = 0
+    const frameBytesMax = largeFrameBudgetBytesMax
+    const options = { frameBytesMax, requestBytesMax: 'p1'.length, monotonicMs: () => nowMs }
+    const { server, service, port } = await start(options)
+    const wait = vi.spyOn(server.budget, 'wait')
+    const take = vi.spyOn(server.frameBudgets.of(frameBytesMax), 'take')
+    const [waiting, stalled] = [open(port), open(port)]
+    const text = `p${'x'.repeat(300_000)}`
+    waiting.send('p1', text)
+    await eventually(() => expect(wait).toHaveBeenCalled())
+    stalled.socket.write(frame(text).subarray(0, 10_000))
+    await eventually(() => expect(take).toHaveBeenCalledTimes(2))
+    nowMs += 20 * frameBudgetHeldMaxMs
+    open(port).socket.write(startOfHugeFrame())
+    await eventually(() => expect(stalled.isClosed()).toBe(true))
+    expect(waiting.isClosed()).toBe(false)
+    service.take('p1').answer()
+    await eventually(() => service.take(text).answer())
+    await eventually(() => expect(waiting.texts()).toEqual(['p1', text]))
+  })
+
+  it('closes a producer that holds up others only because its request is so large', async () => {
+    let nowMs = 0
+    const frameBytesMax = largeFrameBudgetBytesMax
+    const options = { frameBytesMax, requestBytesMax: 1_000, monotonicMs: () => nowMs }
+    const { server, port } = await start(options)
+    const wait = vi.spyOn(server.budget, 'wait')
+    const large = open(port)
+    large.send('p1', `p${'x'.repeat(300_000)}`)
+    await eventually(() => expect(wait).toHaveBeenCalled())
+    nowMs += 2 * frameBudgetHeldMaxMs
+    open(port).socket.write(startOfHugeFrame())
+    await eventually(() => expect(large.isClosed()).toBe(true))
+  })
+
   it('starts requests in order when one frees the memory that a later frame awaits', async () => {
     const frameBytesMax = largeFrameBudgetBytesMax
     const { server, service, port } = await start({ frameBytesMax, monotonicMs: () => 0 })
