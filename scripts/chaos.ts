@@ -27,7 +27,7 @@ Usage: npm run chaos -- [options]
   --partitions P    partitions of the topic (default 6)
   --faults NAME,... ${faultNames.join(', ')} (default: all that this system can do)
   --system NAME     samsa or kafka (default samsa)
-  --dir DIR         where the history goes (default .cache/chaos/SEED)
+  --dir DIR         where the history and the nodes' logs go (default .cache/chaos/SEED)
   --from DIR        check the history of an earlier run again, without a cluster
 
 As root it runs in namespaces of its own, where it can break networks and disks. The same seed and
@@ -62,6 +62,8 @@ async function main(): Promise<number> {
   const chosen = chooseFaults(values.faults, kind)
   console.log(`seed ${seed}, faults: ${chosen.join(', ')}`)
   mkdirSync(dir, { recursive: true })
+  // An anomaly depends on timing, so a second run may not show it.
+  process.env.SAMSA_TEST_KEEP_LOGS ??= dir
   await runChaos({
     kind,
     seed,
