@@ -7,7 +7,7 @@ import { handlers } from '@samsa/broker/handlers/registry'
 import { type ApiName, apis } from '@samsa/proto/kafka/apis'
 import { requestHeader, requestHeaderVersion } from '@samsa/proto/kafka/headers'
 import { Writer } from '@samsa/proto/wire/writer'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { extremesOf } from '../../support/extremes.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
@@ -21,6 +21,7 @@ const oneIn = isWhole ? 1 : 5
 const checkedEvery = isWhole ? 500 : 100
 /** APIs for which the client chooses how long the broker waits. */
 const mayWait: ReadonlySet<ApiName> = new Set(['fetch', 'joinGroup', 'syncGroup', 'produce'])
+const shareGroup = 'extremes-share'
 const waitMs = 20
 const patienceMs = 10_000
 const correlationId = 0x1234_5678
@@ -72,8 +73,10 @@ let onClosed: () => void = () => undefined
 let requests: Requests
 
 beforeAll(async () => {
-  const remember = (level: string) => (fields: object, message: string) =>
+  const remember = (level: string) => (fields: object, message: string) => {
+    if (level === 'warn' && isAboutUnjoinedGroup(fields, message)) return
     told.push(`${level}: ${message} ${printed(fields)}`)
+  }
   node = await startTestNode(
     [
       `transaction.state.log.num.partitions=${coordinatorPartitions}`,
@@ -95,8 +98,27 @@ beforeAll(async () => {
   })
   const topicId = topics[0]?.topicId ?? ''
   requests = { ...plainRequests({ topic: 'extremes', topicId, group: 'extremes' }), ...fuller }
+  await untilShareGroupAssigns(admin)
 })
 afterAll(() => node.close())
+
+/** The group's state exists only then. A ShareFetch that overtakes it is rightly warned about. */
+async function untilShareGroupAssigns(admin: KafkaClient): Promise<void> {
+  const member = { groupId: shareGroup, memberId: 'member', memberEpoch: 0 }
+  const isAssigned = async () => {
+    await admin.send('findCoordinator', 3, { key: member.groupId, keyType: 0 })
+    const request = { ...member, subscribedTopicNames: ['extremes'] }
+    const { assignment } = await admin.send('shareGroupHeartbeat', 1, request)
+    return assignment?.topicPartitions.length === 1
+  }
+  await vi.waitUntil(isAssigned, { timeout: patienceMs })
+}
+
+/** A ShareFetch with an extreme group id names a group without state, which the broker reports. */
+function isAboutUnjoinedGroup(fields: { groupId?: unknown; error?: unknown }, message: string) {
+  const isUnjoined = fields.groupId !== shareGroup && fields.error === 'INVALID_REQUEST'
+  return isUnjoined && message.startsWith('a share group gets nothing')
+}
 
 function* extremes() {
   for (const { api } of handlers) {
@@ -136,7 +158,7 @@ it('extreme values are answered and harm no other client', { timeout: 1_800_000 
 })
 
 /** Waits for the response, but abandons requests that may wait for long. */
-async function send({ api, version, bytes }: Request): Promise<string> {
+async function send({ api, version, what, bytes }: Request): Promise<string> {
   const writer = new Writer()
   const { key, request } = apis[api]
   const header = { requestApiKey: key, requestApiVersion: version, correlationId, clientId: 'x' }
@@ -145,7 +167,7 @@ async function send({ api, version, bytes }: Request): Promise<string> {
   const frame = Buffer.concat([writer.toBuffer(), bytes])
   frame.writeInt32BE(frame.length - 4, 0)
   const { promise, resolve } = Promise.withResolvers<string>()
-  const isGivenUp = mayWait.has(api)
+  const isGivenUp = mayWait.has(api) || what.startsWith('maxWaitMs =')
   const timer = isGivenUp
     ? setTimeout(() => resolve('given up'), waitMs)
     : setTimeout(() => resolve('there was no answer'), patienceMs)
