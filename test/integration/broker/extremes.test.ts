@@ -21,7 +21,8 @@ const oneIn = isWhole ? 1 : 5
 const checkedEvery = isWhole ? 500 : 100
 /** APIs for which the client chooses how long the broker waits. */
 const mayWait: ReadonlySet<ApiName> = new Set(['fetch', 'joinGroup', 'syncGroup', 'produce'])
-const shareGroup = 'extremes-share'
+/** The group of the plain requests, and the extreme string that is a valid group id. */
+const shareGroups = ['extremes-share', '_____________________w']
 const waitMs = 20
 const patienceMs = 10_000
 const correlationId = 0x1234_5678
@@ -73,10 +74,8 @@ let onClosed: () => void = () => undefined
 let requests: Requests
 
 beforeAll(async () => {
-  const remember = (level: string) => (fields: object, message: string) => {
-    if (level === 'warn' && isAboutUnjoinedGroup(fields, message)) return
+  const remember = (level: string) => (fields: object, message: string) =>
     told.push(`${level}: ${message} ${printed(fields)}`)
-  }
   node = await startTestNode(
     [
       `transaction.state.log.num.partitions=${coordinatorPartitions}`,
@@ -98,26 +97,20 @@ beforeAll(async () => {
   })
   const topicId = topics[0]?.topicId ?? ''
   requests = { ...plainRequests({ topic: 'extremes', topicId, group: 'extremes' }), ...fuller }
-  await untilShareGroupAssigns(admin)
+  for (const groupId of shareGroups) await untilShareGroupAssigns(admin, groupId)
 })
 afterAll(() => node.close())
 
 /** The group's state exists only then. A ShareFetch that overtakes it is rightly warned about. */
-async function untilShareGroupAssigns(admin: KafkaClient): Promise<void> {
-  const member = { groupId: shareGroup, memberId: 'member', memberEpoch: 0 }
+async function untilShareGroupAssigns(admin: KafkaClient, groupId: string): Promise<void> {
+  const member = { groupId, memberId: 'member', memberEpoch: 0 }
   const isAssigned = async () => {
-    await admin.send('findCoordinator', 3, { key: member.groupId, keyType: 0 })
+    await admin.send('findCoordinator', 3, { key: groupId, keyType: 0 })
     const request = { ...member, subscribedTopicNames: ['extremes'] }
     const { assignment } = await admin.send('shareGroupHeartbeat', 1, request)
     return assignment?.topicPartitions.length === 1
   }
   await vi.waitUntil(isAssigned, { timeout: patienceMs })
-}
-
-/** A ShareFetch with an extreme group id names a group without state, which the broker reports. */
-function isAboutUnjoinedGroup(fields: { groupId?: unknown; error?: unknown }, message: string) {
-  const isUnjoined = fields.groupId !== shareGroup && fields.error === 'INVALID_REQUEST'
-  return isUnjoined && message.startsWith('a share group gets nothing')
 }
 
 function* extremes() {
@@ -149,7 +142,9 @@ it('extreme values are answered and harm no other client', { timeout: 1_800_000 
     if (++sentCount % checkedEvery === 0) await witness.check()
   }
   await witness.check()
-  expect(findings).toEqual([])
+  // Nobody can join the group with the empty id, so it has no state. The sample leaves it out.
+  const emptyGroup = expect.stringMatching(/warn: a share group gets nothing .*"groupId":"",/)
+  expect(findings).toEqual(isWhole ? [emptyGroup] : [])
   expect(sentCount).toBeGreaterThan(400)
   await node.restart()
   const after = new Witness(await node.connect(), 'witness')
@@ -167,7 +162,7 @@ async function send({ api, version, what, bytes }: Request): Promise<string> {
   const frame = Buffer.concat([writer.toBuffer(), bytes])
   frame.writeInt32BE(frame.length - 4, 0)
   const { promise, resolve } = Promise.withResolvers<string>()
-  const isGivenUp = mayWait.has(api) || what.startsWith('maxWaitMs =')
+  const isGivenUp = mayWait.has(api) || what === 'maxWaitMs = 2147483647'
   const timer = isGivenUp
     ? setTimeout(() => resolve('given up'), waitMs)
     : setTimeout(() => resolve('there was no answer'), patienceMs)
