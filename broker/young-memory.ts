@@ -1,4 +1,4 @@
-// Triggers minor garbage collections for short-lived buffers. grpc-js assembles every message
+// Triggers minor garbage collections for short-lived buffers. Every gRPC message has memory
 // outside V8's heap; V8 reacts to that growth with full collections, though a minor one would free
 // it all. So code that creates or receives many buffers requests minor ones, by bytes.
 

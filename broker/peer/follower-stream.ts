@@ -2,7 +2,6 @@
 // limit on unacknowledged bytes. A subscription is a `Feed` of a partition's channel
 // (partition-channel.ts); its slot is the number that the follower chose for it.
 
-import type { ServerDuplexStream } from '@grpc/grpc-js'
 import type { BrokerId } from '@samsa/controller/image'
 import {
   type FollowerEvent,
@@ -24,7 +23,16 @@ import type { Throttle } from './throttle.ts'
  */
 const unacknowledgedBytesMax = 8 * 1024 * 1024
 
-export type FollowerCall = ServerDuplexStream<FollowerMessage, JoinedPieces>
+/** A call of Follow: one of follow-call/, or of grpc-js. */
+export interface FollowerCall {
+  on(event: 'data', listener: (message: FollowerMessage) => void): unknown
+  on(event: 'error' | 'close' | 'cancelled' | 'end', listener: () => void): unknown
+  /** Ends the call with that status. */
+  emit(event: 'error', status: { code: number; details: string }): unknown
+  write(message: JoinedPieces, done: () => void): unknown
+  end(): unknown
+  getPeer(): string
+}
 
 /** The replication server, as its streams call it. */
 export interface StreamHost {

@@ -28,6 +28,9 @@ export interface PeerCall {
   getPeer(): string
 }
 
+/** Serves a node's connection without grpc-js, or calls `giveBack` with all its bytes unread. */
+export type DirectService = (socket: Socket, giveBack: () => void) => void
+
 interface Secured {
   readonly keys: NodeKeys
   readonly acceptor: TlsAcceptor
@@ -57,6 +60,8 @@ export class GrpcServer {
   /** Whether some service is open to clients that are not nodes. */
   #isPublic = false
   #served: Served | null = null
+  #direct: DirectService | null = null
+  readonly #directSockets = new Set<Socket>()
   #closed = false
 
   /** Adds a service for nodes only. `handlers` has the names of `methods` (see proto/grpc/gen). */
@@ -71,6 +76,11 @@ export class GrpcServer {
     this.#services.push([methods, handlers])
   }
 
+  /** Offers each connection of a node to this service first. */
+  setDirect(service: DirectService): void {
+    this.#direct = service
+  }
+
   /** Resolves with the port; rejects if the address cannot be bound. Without keys: plaintext. */
   async start({ host, port }: Address, keys: NodeKeys | null = null): Promise<number> {
     if (keys !== null) this.#secured = { keys, acceptor: keys.newAcceptor() }
@@ -82,7 +92,25 @@ export class GrpcServer {
   #take(socket: Socket): void {
     if (this.#closed) socket.destroy()
     else if (this.#secured !== null) this.#handshake(socket, this.#secured)
-    else this.#serve().take(socket.resume())
+    else this.#route(socket)
+  }
+
+  #route(socket: Socket): void {
+    const isOfNode = this.#isOfNode(`${socket.remoteAddress}:${socket.remotePort}`)
+    if (this.#direct === null || !isOfNode) {
+      // Node's HTTP/2 does not start to read a paused plaintext socket.
+      return this.#serve().take(this.#secured === null ? socket.resume() : socket)
+    }
+    this.#directSockets.add(socket)
+    socket.once('close', () => this.#directSockets.delete(socket))
+    this.#direct(socket, () => {
+      this.#directSockets.delete(socket)
+      this.#serve().take(socket)
+    })
+  }
+
+  #isOfNode(peer: string): boolean {
+    return this.#secured === null || (this.#nodes.get(peer)?.size ?? 0) > 0
   }
 
   /** Loads gRPC, so that the first connection does not wait for it. */
@@ -97,8 +125,7 @@ export class GrpcServer {
 
   #guard(handler: Handler | undefined): Handler {
     const guarded: UntypedHandler = (call, answer) => {
-      const isOfNode = this.#secured === null || (this.#nodes.get(call.getPeer())?.size ?? 0) > 0
-      if (isOfNode) return (handler as UntypedHandler)(call, answer)
+      if (this.#isOfNode(call.getPeer())) return (handler as UntypedHandler)(call, answer)
       const refusal = { code: status.PERMISSION_DENIED, details: 'only nodes may ask for this' }
       if (answer === undefined) call.emit('error', refusal)
       else answer(refusal)
@@ -117,7 +144,7 @@ export class GrpcServer {
       onSecure: (encrypted) => {
         this.#handshakes.delete(socket)
         const problem = this.#admit(encrypted)
-        if (problem === null) return this.#serve().take(encrypted)
+        if (problem === null) return this.#route(encrypted)
         encrypted.destroy()
         keys.refused(host, new Error(problem))
       },
@@ -156,7 +183,7 @@ export class GrpcServer {
     if (this.#closed) return
     this.#closed = true
     this.#listener?.stop()
-    for (const socket of this.#handshakes) socket.destroy()
+    for (const socket of [...this.#handshakes, ...this.#directSockets]) socket.destroy()
     const server = this.#served?.server
     if (server === undefined) return
     await new Promise<void>((resolve) => {

@@ -2,26 +2,22 @@
 // passes received data to the partitions. Owns the slots: the numbers by which both sides name a
 // subscription, new for each follow request.
 
-import type { Client, ClientDuplexStream } from '@grpc/grpc-js'
+import type { Socket } from 'node:net'
 import { type BrokerId, grpcListenerName, type MetadataImage } from '@samsa/controller/image'
 import type { Address } from '@samsa/proto/address'
-import { openBidiStream } from '@samsa/proto/grpc/calls'
-import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
-import {
-  type FollowerEventInit,
-  type FollowerMessageInit,
-  type LeaderEvent,
-  type LeaderMessage,
-  Replication,
+import type {
+  FollowerEventInit,
+  LeaderEvent,
+  LeaderMessage,
 } from '@samsa/proto/grpc/gen/replication'
-import { grpcJs } from '@samsa/proto/grpc/grpc-js'
-import { connectionSetupMs, replicationChannelOptions } from '@samsa/proto/grpc/options'
+import { connectionSetupMs } from '@samsa/proto/grpc/options'
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
 import { assertNever } from '../assert.ts'
 import type { Timers } from '../clock.ts'
 import type { FollowStart, LinkSubscriber, PeerLink } from '../replica/peer-link.ts'
 import type { YoungMemory } from '../young-memory.ts'
+import { OutgoingCall } from './follow-call/outgoing-call.ts'
 import { isThrottledReplica } from './throttle.ts'
 
 export interface LeaderLinkOptions {
@@ -37,16 +33,14 @@ export interface LeaderLinkOptions {
   readonly timers: Timers
   readonly events: Logger
   readonly memory: Pick<YoungMemory, 'shortLived'>
-  readonly credentials: NodeCredentials
+  /** Makes the TLS handshake with a broker; null for plaintext. */
+  readonly secure: ((socket: Socket, brokerId: BrokerId) => Promise<Socket>) | null
   /** gRPC by default; the simulation passes its own. */
   readonly openStream?: (address: Address) => LeaderStream
 }
 
 /** The used methods of a stream to a leader. */
-export type LeaderStream = Pick<
-  ClientDuplexStream<FollowerMessageInit, LeaderMessage>,
-  'on' | 'write' | 'cancel'
->
+export type LeaderStream = Pick<OutgoingCall, 'on' | 'write' | 'cancel'>
 
 /** Short at first, since the leader may be back at once; longer while it stays away. */
 const reconnectMsMin = 20
@@ -70,7 +64,6 @@ export class LeaderLink implements PeerLink {
   readonly #bySlot = new Map<number, Subscription>()
   readonly #byChannel = new Map<number, Subscription>()
   #nextSlot = 1
-  #client: Client | null = null
   #stream: LeaderStream | null = null
   #brokerEpoch = -1
   /** As sent to the leader; 0 for none. */
@@ -213,7 +206,6 @@ export class LeaderLink implements PeerLink {
     this.#brokerEpoch = brokerEpoch
     stream.on('data', (message: LeaderMessage) => this.#onMessage(stream, message))
     stream.on('error', (error: Error) => this.#onBreak(stream, error))
-    stream.on('end', () => this.#onBreak(stream, null))
     const throttledRate = this.#rate()
     this.#throttledRate = throttledRate
     const hello = { clusterId, leaderId, brokerId: nodeId, brokerEpoch, throttledRate }
@@ -222,17 +214,12 @@ export class LeaderLink implements PeerLink {
   }
 
   #open(address: Address): LeaderStream {
-    const { openStream } = this.#options
+    const { openStream, secure, leaderId, timers } = this.#options
     if (openStream !== undefined) return openStream(address)
-    return openBidiStream(this.#clientTo(address), Replication.follow)
-  }
-
-  #clientTo({ host, port }: Address): Client {
-    const target = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
-    const { credentials, leaderId } = this.#options
-    const client = new (grpcJs().Client)(target, credentials(leaderId), replicationChannelOptions)
-    this.#client = client
-    return client
+    return new OutgoingCall(address, {
+      timers,
+      secure: secure === null ? null : (socket) => secure(socket, leaderId),
+    })
   }
 
   #connectLater(): void {
@@ -250,9 +237,6 @@ export class LeaderLink implements PeerLink {
     this.#events = []
     this.#progressed = []
     stream.cancel()
-    // Each stream uses a new connection: see connectionSetupMs.
-    this.#client?.close()
-    this.#client = null
     const { leaderId, events } = this.#options
     events.debug({ leaderId, error }, 'the stream to a leader broke')
     for (const subscription of this.#bySlot.values()) {

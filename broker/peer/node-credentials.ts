@@ -1,4 +1,4 @@
-// Mutual TLS credentials for grpc-js calls to other nodes. Each new connection uses the node's
+// Mutual TLS credentials for gRPC calls to other nodes. Each new connection uses the node's
 // current keys, and requires the server's certificate to name the called node, or any node if no id
 // is given, as for controllers.
 
@@ -51,7 +51,8 @@ export function tlsCredentials(keys: NodeKeys): NodeCredentials {
   return (nodeId) => new TlsCredentials(nodeId)
 }
 
-function secured(socket: Socket, keys: NodeKeys, nodeId: number | null): Promise<Socket> {
+/** Makes the handshake on a connected socket. */
+export function secured(socket: Socket, keys: NodeKeys, nodeId: number | null): Promise<Socket> {
   const remoteHost = callerHost(socket)
   const checkServerIdentity = (_: string, { raw }: PeerCertificate) =>
     identityError(new X509Certificate(raw), nodeId)

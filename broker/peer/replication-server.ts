@@ -2,7 +2,6 @@
 // their records on them. Owns the channels, one per partition with followers. Channels woken during
 // one event-loop iteration are processed together at its end.
 
-import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js'
 import type { BrokerId, MetadataImage } from '@samsa/controller/image'
 import {
   type FollowerMessage,
@@ -17,7 +16,9 @@ import type { Clock, Timers } from '../clock.ts'
 import type { Leading } from '../replica/leading.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
 import type { YoungMemory } from '../young-memory.ts'
+import { IncomingCall, recognizeFollower } from './follow-call/incoming-call.ts'
 import { type FollowerCall, FollowerStream, type StreamHost } from './follower-stream.ts'
+import type { GrpcServer } from './grpc-server.ts'
 import { serializeJoined } from './outbox.ts'
 import { type Feed, PartitionChannel } from './partition-channel.ts'
 import { isThrottledReplica, Throttle } from './throttle.ts'
@@ -55,16 +56,22 @@ export class ReplicationServer implements StreamHost {
     this.throttle = new Throttle(options.throttledRate, options.clock, options.timers)
   }
 
-  /** For Server.addService. Messages to followers are encoded already. */
-  get service(): ServiceDefinition {
-    return { follow: { ...Replication.follow, responseSerialize: serializeJoined } }
+  /** grpc-js serves the calls of release 0.1.0, and those that a proxy has passed on. */
+  addTo(server: Pick<GrpcServer, 'add' | 'setDirect'>): void {
+    // Messages to followers are encoded already.
+    const follow = { ...Replication.follow, responseSerialize: serializeJoined }
+    server.add({ follow }, { follow: (call: FollowerCall) => this.serve(call) })
+    server.setDirect((socket, giveBack) => {
+      recognizeFollower(socket, this.timers, (isFollower) => {
+        if (!isFollower) return giveBack()
+        const call = new IncomingCall(socket, this.timers)
+        this.serve(call)
+        call.startReading()
+      })
+    })
   }
 
-  get handlers(): UntypedServiceImplementation {
-    return { follow: (call: FollowerCall) => this.#onCall(call) }
-  }
-
-  #onCall(call: FollowerCall): void {
+  serve(call: FollowerCall): void {
     let stream: FollowerStream | null = null
     const close = () => {
       if (stream === null) return
@@ -90,6 +97,7 @@ export class ReplicationServer implements StreamHost {
   #welcome(call: FollowerCall, hello: Hello): FollowerStream | null {
     const refusal = this.#refusalOf(call, hello)
     if (refusal !== null) {
+      this.#options.events.debug({ brokerId: hello.brokerId, refusal }, 'a follower was refused')
       call.emit('error', { code: status.FAILED_PRECONDITION, details: refusal })
       return null
     }

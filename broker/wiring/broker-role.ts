@@ -344,7 +344,7 @@ export class BrokerRole {
       inContact: () => this.#inContact(),
       leadership: this.#coordinators,
       grpc: this.#grpc,
-      credentials: this.#options.keys.toBrokers,
+      secure: this.#options.keys.secureToBroker,
       events: this.#events,
     })
     this.#replication = replication

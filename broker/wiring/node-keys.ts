@@ -1,6 +1,7 @@
 // Opens the keys for connections between nodes, for one of the node's threads. Loads no TLS code if
 // nodes use plaintext.
 
+import type { Socket } from 'node:net'
 import { type NodeCredentials, plainCredentials } from '@samsa/proto/grpc/credentials'
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
@@ -12,6 +13,8 @@ import { systemClock, systemTimers } from '../system-time.ts'
 export interface OpenedKeys {
   readonly toControllers: NodeCredentials
   readonly toBrokers: NodeCredentials
+  /** Makes the TLS handshake with a broker, for a call without grpc-js; null for plaintext. */
+  readonly secureToBroker: ((socket: Socket, brokerId: number) => Promise<Socket>) | null
   /** For this node's gRPC servers; null for plaintext. */
   readonly ofControllers: NodeKeys | null
   readonly ofBrokers: NodeKeys | null
@@ -21,6 +24,7 @@ export interface OpenedKeys {
 export const plainKeys: OpenedKeys = {
   toControllers: plainCredentials,
   toBrokers: plainCredentials,
+  secureToBroker: null,
   ofControllers: null,
   ofBrokers: null,
   close() {},
@@ -49,7 +53,8 @@ export async function openKeys(config: Config, events: Logger): Promise<OpenedKe
     const ofBrokers = await open(brokers, brokerListener)
     const toControllers = await credentialsOf(ofControllers)
     const toBrokers = await credentialsOf(ofBrokers)
-    return { toControllers, toBrokers, ofControllers, ofBrokers, close }
+    const secureToBroker = await handshakeOf(ofBrokers)
+    return { toControllers, toBrokers, secureToBroker, ofControllers, ofBrokers, close }
   } catch (error) {
     close()
     throw error
@@ -69,4 +74,10 @@ async function credentialsOf(keys: NodeKeys | null): Promise<NodeCredentials> {
   if (keys === null) return plainCredentials
   const { tlsCredentials } = await import('../peer/node-credentials.ts')
   return tlsCredentials(keys)
+}
+
+async function handshakeOf(keys: NodeKeys | null): Promise<OpenedKeys['secureToBroker']> {
+  if (keys === null) return null
+  const { secured } = await import('../peer/node-credentials.ts')
+  return (socket, brokerId) => secured(socket, keys, brokerId)
 }

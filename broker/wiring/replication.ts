@@ -2,12 +2,11 @@
 // leaders, and the service for followers.
 
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
-import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
-import { ReplicationClient } from '../peer/replication-client.ts'
+import { ReplicationClient, type ReplicationClientOptions } from '../peer/replication-client.ts'
 import { ReplicationServer } from '../peer/replication-server.ts'
 import {
   DirectoryAssignments,
@@ -32,7 +31,7 @@ export interface ReplicationOptions extends Pick<ReplicaManagerOptions, FromNode
   readonly config: CurrentConfig
   readonly grpc: GrpcServer
   readonly events: Logger
-  readonly credentials: NodeCredentials
+  readonly secure: ReplicationClientOptions['secure']
   readonly assignDirectories: DirectoryAssignmentsOptions['assign']
 }
 
@@ -50,7 +49,7 @@ export class Replication {
     const memory = new YoungMemory()
     this.#links = new ReplicationClient({
       ...shared,
-      credentials: options.credentials,
+      secure: options.secure,
       memory,
       throttledRate: () => config.broker.followerReplicationThrottledRate,
       throttledReplicas: (topic) => config.topic(topic).followerThrottledReplicas,
@@ -83,7 +82,7 @@ export class Replication {
       onDamage: (partition, error) => this.replicas.onDamage(partition, error),
     })
     this.#scrubber.start()
-    options.grpc.add(this.#service.service, this.#service.handlers)
+    this.#service.addTo(options.grpc)
     this.#directories = new DirectoryAssignments({
       ...shared,
       partitions: () => this.replicas.all(),

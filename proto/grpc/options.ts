@@ -11,7 +11,7 @@ export const messageBytesMax = 64 * mebibyte
  * A batch is replicated in one message, and max.message.bytes allows up to 2 GiB. A message that
  * fails would end the stream of all partitions that two brokers share.
  */
-const replicationBytesMax = 2049 * mebibyte
+export const replicationBytesMax = 2049 * mebibyte
 
 /**
  * Flow-control window for data to a client, per stream and connection. With HTTP/2's default of 64
@@ -25,8 +25,14 @@ const sizes = {
   'grpc.max_send_message_length': messageBytesMax,
 }
 
-/** Without an answer to a ping for 2 s, the peer is considered dead. */
-const keepalive = { 'grpc.keepalive_time_ms': 5_000, 'grpc.keepalive_timeout_ms': 2_000 }
+/** Time between two pings, and without an answer to one until the peer is considered dead. */
+export const keepaliveMs = 5_000
+export const keepaliveTimeoutMs = 2_000
+
+const keepalive = {
+  'grpc.keepalive_time_ms': keepaliveMs,
+  'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
+}
 
 /**
  * Time for a broker's new connection to bring its first answer, before another is opened. That
@@ -60,12 +66,6 @@ export const serverOptions: ServerOptions = {
   ...sizes,
   ...keepalive,
   'grpc.enable_channelz': 0,
-}
-
-/** For a follower's channel to a leader. */
-export const replicationChannelOptions: ChannelOptions = {
-  ...channelOptions,
-  'grpc.max_receive_message_length': replicationBytesMax,
 }
 
 /** For the server that leaders replicate from; grpc-js has no limits per service. */

@@ -8,7 +8,6 @@ import { ReplicationClient } from '@samsa/broker/peer/replication-client'
 import { ReplicationServer } from '@samsa/broker/peer/replication-server'
 import type { ReplicaManager } from '@samsa/broker/replica/replica-manager'
 import type { MetadataImage } from '@samsa/controller/image'
-import { plainCredentials } from '@samsa/proto/grpc/credentials'
 import {
   FollowerMessage,
   type FollowerMessageInit,
@@ -41,7 +40,7 @@ function shared({ process, brokerId, brokerEpoch, image }: WireWorld) {
     throttledRate: () => Number.MAX_SAFE_INTEGER,
     throttledReplicas: () => [],
     memory: { shortLived: () => {} },
-    credentials: plainCredentials,
+    secure: null,
     isNode: () => true,
   }
 }
@@ -91,8 +90,7 @@ export class WireServer {
     })
     // The server refuses a call by emitting an error.
     events.on('error', () => stream.close())
-    const follow = this.#server.handlers['follow'] as (call: unknown) => void
-    follow(call)
+    this.#server.serve(call as never)
     return {
       onMessage: (bytes) => events.emit('data', FollowerMessage.decode(bytes)),
       onClosed: () => {

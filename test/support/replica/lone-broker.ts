@@ -155,8 +155,8 @@ export class LoneBroker {
       },
       end: () => {},
     })
-    const follow = this.#server.handlers['follow'] as (call: unknown) => void
-    follow(call)
+
+    this.#server.serve(call as never)
     const send = (...events: FollowerEventInit[]) => {
       const bytes = Buffer.from(FollowerMessage.encode({ events }).finish())
       call.emit('data', FollowerMessage.decode(bytes))

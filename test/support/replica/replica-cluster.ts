@@ -28,7 +28,6 @@ import type {
   AssignDirectories,
   AssignDirectoriesResult,
 } from '@samsa/controller/requests'
-import { plainCredentials } from '@samsa/proto/grpc/credentials'
 import { waitFor } from '../conformance/wait.ts'
 import { decideContext } from '../controller/controllers.ts'
 import { suiteDisk } from '../disk/encryption.ts'
@@ -185,7 +184,7 @@ export class TestBroker {
       throttledRate: () => Number.MAX_SAFE_INTEGER,
       throttledReplicas: () => [],
       memory: { shortLived: () => {} },
-      credentials: plainCredentials,
+      secure: null,
       isNode: () => true,
     }
     this.#links = new ReplicationClient(shared)
@@ -213,7 +212,7 @@ export class TestBroker {
     this.#controller.follow(nodeId, (image, delta) => this.#onMetadata(image, delta))
     this.#service = new ReplicationServer({ ...shared, replicas: this.#replicas })
     this.#server = new GrpcServer()
-    this.#server.add(this.#service.service, this.#service.handlers)
+    this.#service.addTo(this.#server)
     this.#register(await this.#server.start({ host: '127.0.0.1', port: 0 }))
   }
 

@@ -450,6 +450,18 @@ export const broker: readonly Layer[] = [
     packages: ['@grpc/grpc-js', 'node:net', 'node:tls'],
   },
   // Mutual TLS to other nodes; loaded only if configured.
+  // The replication stream without grpc-js: HTTP/2 on a socket.
+  {
+    path: 'broker/peer/follow-call',
+    values: [
+      'proto/address.ts',
+      'proto/grpc',
+      'broker/network/send-parts.ts',
+      'broker/network/socket-reader.ts',
+    ],
+    types: ['broker/peer/outbox.ts', ...commonTypes],
+    packages: ['node:events', 'node:net'],
+  },
   {
     path: 'broker/peer/node-credentials.ts',
     values: ['proto/grpc', 'broker/address.ts', 'broker/security/tls/node-names.ts'],

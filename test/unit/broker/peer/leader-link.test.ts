@@ -27,7 +27,7 @@ function following(timers: Timers) {
     timers,
     events: { debug: nothing, info: nothing, warn: nothing, error: nothing },
     memory: { shortLived: nothing },
-    credentials: nothing as never,
+    secure: null,
     openStream: () => {
       const write = ({ events = [] }: FollowerMessageInit) => {
         for (const { hello, follow } of events ?? []) {

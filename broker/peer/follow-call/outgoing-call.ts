@@ -1,0 +1,105 @@
+// A follower's call of Follow, on a connection of its own. Any gRPC server can answer it.
+
+import { EventEmitter } from 'node:events'
+import { connect, type Socket } from 'node:net'
+import { type Address, addressText } from '@samsa/proto/address'
+import {
+  type FollowerMessageInit,
+  type LeaderMessage,
+  Replication,
+} from '@samsa/proto/grpc/gen/replication'
+import { replicationBytesMax } from '@samsa/proto/grpc/options'
+import type { Timers } from '../../clock.ts'
+import { openingFrames } from './call-protocol.ts'
+import { CallSocket } from './call-socket.ts'
+import { clientPreface, headersFrame } from './frames.ts'
+import type { ReceiveLimits } from './receiving.ts'
+
+const limits: ReceiveLimits = {
+  bufferBytes: 512 * 1024,
+  // Holds any message of a leader but those with a larger batch, which are copied once more.
+  frameBytesMax: 2 * 1024 * 1024,
+  messageBytesMax: replicationBytesMax,
+}
+
+/** The first frames of a follower; a leader recognizes the call by them. */
+export const followerOpening = Buffer.concat([clientPreface, openingFrames(limits)])
+
+export interface OutgoingCallOptions {
+  readonly timers: Timers
+  /** Makes the TLS handshake; null for plaintext. */
+  readonly secure: ((socket: Socket) => Promise<Socket>) | null
+}
+
+interface Events {
+  data: [message: LeaderMessage]
+  error: [error: Error]
+}
+
+/** Emits 'error' when it ends, unless it was cancelled. */
+export class OutgoingCall extends EventEmitter<Events> {
+  readonly #options: OutgoingCallOptions
+  readonly #socket: Socket
+  #call: CallSocket<LeaderMessage> | null = null
+  /** Messages written before the connection is established. */
+  readonly #early: Buffer[] = []
+  #hasEnded = false
+
+  constructor(address: Address, options: OutgoingCallOptions) {
+    super()
+    this.#options = options
+    const socket = connect({ host: address.host, port: address.port, noDelay: true })
+    this.#socket = socket
+    socket.on('error', (error) => this.#end(error))
+    socket.once('connect', () => {
+      if (options.secure === null) return this.#start(socket, address)
+      options.secure(socket).then(
+        (secured) => this.#start(secured, address),
+        (error: Error) => this.#end(error),
+      )
+    })
+  }
+
+  #start(socket: Socket, address: Address): void {
+    if (this.#hasEnded) return void socket.destroy()
+    const headers = headersFrame({
+      ':method': 'POST',
+      ':scheme': this.#options.secure === null ? 'http' : 'https',
+      ':path': Replication.follow.path,
+      ':authority': addressText(address),
+      'content-type': 'application/grpc',
+      te: 'trailers',
+    })
+    const call = new CallSocket(socket, {
+      limits,
+      timers: this.#options.timers,
+      opening: Buffer.concat([followerOpening, headers]),
+      decode: Replication.follow.responseDeserialize,
+      onMessage: (message) => this.emit('data', message),
+      onEnd: (error) => this.#end(error),
+    })
+    this.#call = call
+    for (const message of this.#early.splice(0)) call.write([message])
+    call.startReading()
+  }
+
+  write(message: FollowerMessageInit): void {
+    if (this.#hasEnded) return
+    const bytes = Replication.follow.requestSerialize(message)
+    if (this.#call === null) this.#early.push(bytes)
+    else this.#call.write([bytes])
+  }
+
+  /** Closes the connection. Idempotent. */
+  cancel(): void {
+    this.#hasEnded = true
+    this.#call?.destroy()
+    this.#socket.destroy()
+  }
+
+  #end(error: Error | null): void {
+    if (this.#hasEnded) return
+    this.cancel()
+    this.emit('error', error ?? new Error('the leader has ended the call'))
+  }
+}
