@@ -26,6 +26,9 @@ export interface FollowingOptions {
   readonly onAdvance: () => void
 }
 
+/** Records that wait behind an earlier write keep at most this many times their size in use. */
+const keptPerWaitingMax = 16
+
 export class Following implements LinkSubscriber {
   readonly topic: string
   readonly topicId: TopicId
@@ -168,7 +171,8 @@ export class Following implements LinkSubscriber {
     if (follow === this.#failedFollow) return
     const { log, onChange } = this.#options
     try {
-      const { write } = log.appendAsFollower(records)
+      const isQueued = this.#lastWrite?.isWritten === false
+      const { write } = log.appendAsFollower(isQueued ? unshared(records) : records)
       this.#reported = null
       if (write === this.#lastWrite && !write.isWritten) return
       this.#lastWrite = write
@@ -235,4 +239,15 @@ export class Following implements LinkSubscriber {
       this.#whenSettled(() => this.#step({ type: 'retryDue', follow }))
     })
   }
+}
+
+/**
+ * Received records share their memory with those of other partitions. While one disk hangs, a few
+ * small batches would keep all that arrives for the other disks from being freed.
+ */
+function unshared(records: Buffer): Buffer {
+  if (records.buffer.byteLength <= records.length * keptPerWaitingMax) return records
+  const copy = Buffer.allocUnsafeSlow(records.length)
+  records.copy(copy)
+  return copy
 }

@@ -1,7 +1,7 @@
 // A followed partition on a real log: which batches it accepts after an append has failed, and
 // which truncations it warns of.
 
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { batchOf } from '../../../support/disk/log-fixture.ts'
 import { imageWith, LoneBroker, quiet } from '../../../support/replica/lone-broker.ts'
 
@@ -30,6 +30,25 @@ it('ignores batches sent after a refused one, and requests that one again', asyn
   for (const records of [batchAt(1), batchAt(2)]) send(records)
   await quiet()
   expect(broker.progress).toEqual([1, 3])
+})
+
+it('does not keep a whole receive buffer for each small batch that waits for the disk', async () => {
+  const broker = await LoneBroker.open()
+  await broker.start(imageWith([{ leader: 2 }]))
+  await quiet()
+  const { subscriber, follow } = broker.follows[0] as Asked
+  const appends = vi.spyOn(await broker.partition(0).openLog(), 'appendAsFollower')
+  const buffers = [0, 1, 2, 3].map((offset) => {
+    const batch = batchAt(offset)
+    const received = Buffer.allocUnsafeSlow(offset === 3 ? 2 * batch.length : 512 * 1024)
+    const records = received.subarray(0, batch.copy(received))
+    subscriber.onData(follow, { records, highWatermark: 0, logStartOffset: 0 })
+    return received.buffer
+  })
+  const isKept = appends.mock.calls.map(([{ buffer }], index) => buffer === buffers[index])
+  expect(isKept).toEqual([true, false, false, true])
+  await quiet()
+  expect(broker.progress).toEqual([4])
 })
 
 describe('a follower with three records', () => {
