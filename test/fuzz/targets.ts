@@ -3,6 +3,7 @@
 import type { Target } from './engine/target.ts'
 import { batches } from './targets/batches.ts'
 import { compression } from './targets/compression.ts'
+import { followCall } from './targets/follow-call.ts'
 import { grpcMessages } from './targets/grpc-messages.ts'
 import { messages } from './targets/messages.ts'
 import { metadataLog } from './targets/metadata-log.ts'
@@ -22,6 +23,7 @@ export const targets: readonly Target[] = [
   logIn,
   telemetry,
   grpcMessages,
+  followCall,
   raftFiles,
   metadataLog,
   logState,

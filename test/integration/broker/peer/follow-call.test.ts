@@ -2,6 +2,7 @@
 // which nodes of release 0.1.0 use.
 
 import { once } from 'node:events'
+import { connect as connectHttp2 } from 'node:http2'
 import { connect, type Socket } from 'node:net'
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { Client, credentials, Server, ServerCredentials, status } from '@grpc/grpc-js'
@@ -168,6 +169,35 @@ describe("a node's gRPC port", () => {
     expect(calls).toHaveLength(0)
     await ownFollower(port).exchange()
     expect(calls).toHaveLength(1)
+  })
+
+  it('gives grpc-js all that a client sends before it has had an answer', async () => {
+    const { port } = await ownLeader()
+    // Holds the client's first bytes back, so that the node gets more in one read than Node buffers.
+    const proxy = await listener((socket) => {
+      const toLeader = connect({ host, port }).on('error', () => {})
+      const first: Buffer[] = []
+      const gather = (bytes: Buffer) => {
+        first.push(bytes)
+        if (Buffer.concat(first).length < 65_536) return
+        toLeader.write(Buffer.concat(first))
+        socket.off('data', gather).pipe(toLeader).pipe(socket)
+      }
+      socket.on('error', () => {}).on('data', gather)
+      socket.resume()
+    })
+    const session = connectHttp2(`http://${host}:${proxy.port}`).on('error', () => {})
+    onTestFinished(() => session.destroy())
+    const headers = { ':method': 'POST', 'content-type': 'application/grpc', te: 'trailers' }
+    const stream = session.request({ ...headers, ':path': follow.path }).on('error', () => {})
+    const filler = { follow: { topicId: 'x'.repeat(200_000) } }
+    const message = follow.requestSerialize({
+      events: [filler, { progress: { slot: 7, logEndOffset: 13 } }],
+    })
+    const header = Buffer.alloc(5)
+    header.writeUInt32BE(message.length, 1)
+    stream.write(Buffer.concat([header, message]))
+    expect(String(await once(stream, 'data'))).toContain('records of 7;')
   })
 
   it('recognizes a follower whose first bytes arrive one by one', async () => {
