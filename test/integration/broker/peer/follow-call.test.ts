@@ -173,7 +173,7 @@ describe("a node's gRPC port", () => {
 
   it('gives grpc-js all that a client sends before it has had an answer', async () => {
     const { port } = await ownLeader()
-    // Holds the client's first bytes back, so that the node gets more in one read than Node buffers.
+    // Holds the client's first bytes back, so that one read gets more than Node buffers.
     const proxy = await listener((socket) => {
       const toLeader = connect({ host, port }).on('error', () => {})
       const first: Buffer[] = []
