@@ -3,7 +3,7 @@
 // alternating slices, so that other load affects both. Even two equal nodes can differ by more than
 // the limit for as long as they run, so several pairs are measured. Exits with 1 above the limit.
 
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { appendFileSync, mkdirSync, rmSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -12,6 +12,7 @@ import { errorByCode } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { KafkaClient } from '../test/support/kafka-client.ts'
 import { firstAnswer } from './first-answer.ts'
+import { cpuSeconds } from './process-stats.ts'
 import type { Server } from './processes.ts'
 import { systems } from './systems.ts'
 
@@ -216,14 +217,6 @@ const records = encodeBatch(
   })),
 )
 const partitionData = Array.from({ length: partitions }, (_, index) => ({ index, records }))
-
-/** In nanosecond resolution; the ticks of /proc/PID/stat are too coarse. */
-function cpuSeconds(pid: number): number {
-  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => {
-    const [nanoseconds] = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')
-    return sum + Number(nanoseconds) / 1e9
-  }, 0)
-}
 
 /** For an even count, the mean of the middle two. */
 function median(values: readonly number[]): number {

@@ -1,6 +1,6 @@
 // Reads the CPU time and resident memory of a process from /proc (Linux).
 
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 
 /** USER_HZ: the unit of CPU times in /proc, the same on every Linux that Node runs on. */
 const ticksPerSecond = 100
@@ -24,6 +24,14 @@ export function cpuSince(pid: number, before: CpuTime): CpuTime {
     userSeconds: now.userSeconds - before.userSeconds,
     systemSeconds: now.systemSeconds - before.systemSeconds,
   }
+}
+
+/** Of the living threads, in nanosecond resolution: for spans that are too short for ticks. */
+export function cpuSeconds(pid: number): number {
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => {
+    const [nanoseconds] = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')
+    return sum + Number(nanoseconds) / 1e9
+  }, 0)
 }
 
 /** CPU time of several processes together. */

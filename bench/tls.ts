@@ -1,7 +1,6 @@
 // `npm run bench:tls`: what TLS costs a node. The same requests go to a plain and to an encrypted
-// listener of one node in turn, as Kafka's producer sends them under load; the node's lowest CPU
-// time for each listener counts. Requests are built once, so that a busy machine changes none of
-// them.
+// listener of one node in short alternating slices, so that other load affects both. They are those
+// of Kafka's producer under load, then those of a consumer that reads the slice back.
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -13,17 +12,18 @@ import { certificatePath } from '../test/support/tls/certificates.ts'
 import { firstAnswer } from './first-answer.ts'
 import { builtMain } from './options.ts'
 import { warmPageCache } from './page-cache.ts'
-import { cpuSince, cpuTime } from './process-stats.ts'
+import { cpuSeconds } from './process-stats.ts'
 import { type Server, startServer } from './processes.ts'
 import { nodeFlags, node as nodeProgram, samsaMain } from './systems.ts'
 
 const ratioMax = 1.6
-const help = `What TLS costs a node, as a ratio to plaintext. Exits with 1 above ${ratioMax}.
+const help = `What TLS costs a node, as a ratio to plaintext.
+Exits with 1 if that of producing is above ${ratioMax}.
 
 Usage: npm run bench:tls -- [options]
 
-  --gigabytes N       produced in each run (default 2)
-  --rounds N          measured runs of each listener, in turn; the best counts (default 5)
+  --gigabytes N       produced to each listener in a round (default 2)
+  --rounds N          measured rounds, after one to warm up; their mean counts (default 5)
   --baseline DIR      another checkout of Samsa, built, that is measured in the same run.
                       Then also exits with 1 above that one's ratio
   --port P            first of the ports used (default 12000)
@@ -49,6 +49,24 @@ const recordsPerBatch = 15
 const recordBytes = 1024
 const inFlight = 5
 const timeoutMs = 60_000
+/** Some 100 MB, or a quarter of a second. */
+const requestsPerSlice = 1_000
+/** The default of Kafka's consumer. */
+const partitionMaxBytes = 1024 * 1024
+
+const batch = encodeBatch(
+  Array.from({ length: recordsPerBatch }, () => ({
+    key: null,
+    value: Buffer.alloc(recordBytes, 'samsa '),
+    headers: [],
+  })),
+)
+const partitionData = Array.from({ length: partitions }, (_, index) => ({ index, records: batch }))
+const sliceGigabytes = (requestsPerSlice * partitions * batch.length) / 1e9
+
+const loads = { produce, consume }
+type Load = keyof typeof loads
+const loadNames = Object.keys(loads) as Load[]
 
 const names = ['plain', 'tls'] as const
 type Name = (typeof names)[number]
@@ -60,14 +78,16 @@ interface RunningNode {
   readonly title: string
   readonly port: number
   readonly server: Server
-  /** The lowest CPU seconds per gigabyte so far. */
-  readonly best: Record<Name, number>
+  /** CPU seconds per gigabyte of each slice. */
+  readonly slices: Record<Load, Record<Name, number[]>>
 }
 
 interface Listener {
   readonly node: RunningNode
   readonly name: Name
   readonly connection: Connection
+  /** The next offset to read, in each partition. */
+  offset: number
 }
 
 async function main(): Promise<void> {
@@ -80,7 +100,11 @@ async function main(): Promise<void> {
   try {
     const listeners: Listener[] = []
     for (const each of nodes) listeners.push(...(await connect(each)))
-    await measureInTurn(listeners)
+    for (let round = 0; round <= Number(options.rounds); round++) {
+      await measureRound(listeners)
+      console.log(`${round === 0 ? 'warm-up' : `round ${round}`}, load ${loadavg()[0]?.toFixed(1)}`)
+      for (const each of nodes) print(each, round)
+    }
     for (const { connection } of listeners) connection.close()
     report(samsa, baseline)
   } finally {
@@ -97,42 +121,58 @@ function start(title: string, mainFile: string, port: number): RunningNode {
   const flags = options['node-flags'].split(' ').filter((flag) => flag !== '')
   const args = [...nodeFlags, ...flags, mainFile, 'node', '--config', config]
   const server = startServer(nodeProgram, args, join(nodeDir, 'samsa.log'))
-  const best = { plain: Number.POSITIVE_INFINITY, tls: Number.POSITIVE_INFINITY }
-  return { title, port, server, best }
+  const slices = { produce: { plain: [], tls: [] }, consume: { plain: [], tls: [] } }
+  return { title, port, server, slices }
 }
 
 async function connect(node: RunningNode): Promise<Listener[]> {
   await firstAnswer(node.port, node.server.assertRuns)
   const connections = { plain: await open('plain', node.port), tls: await open('tls', node.port) }
   await createTopics(connections.plain)
-  return names.map((name) => ({ node, name, connection: connections[name] }))
+  return names.map((name) => ({ node, name, connection: connections[name], offset: 0 }))
 }
 
-async function measureInTurn(listeners: readonly Listener[]): Promise<void> {
-  for (let round = 0; round <= Number(options.rounds); round++) {
-    // No listener is always first.
-    for (const listener of round % 2 === 0 ? listeners : listeners.toReversed()) {
-      await warmPageCache(dir, 2e9 * Number(options.gigabytes))
-      const used = await measure(listener)
-      const { node, name } = listener
-      // The first round warms all up.
-      if (round > 0) node.best[name] = Math.min(node.best[name], used)
+const slicesPerRound = Math.ceil(Number(options.gigabytes) / sliceGigabytes)
+
+async function measureRound(listeners: readonly Listener[]): Promise<void> {
+  for (let slice = 0; slice < slicesPerRound; slice++) {
+    await warmPageCache(dir, 2e9 * sliceGigabytes * listeners.length)
+    for (const load of loadNames) {
+      // No listener is always first.
+      for (const listener of slice % 2 === 0 ? listeners : listeners.toReversed()) {
+        const { server, slices } = listener.node
+        const before = cpuSeconds(server.pid)
+        await loads[load](listener)
+        slices[load][listener.name].push((cpuSeconds(server.pid) - before) / sliceGigabytes)
+      }
     }
   }
 }
 
-function report(samsa: RunningNode, baseline: RunningNode | null): void {
-  const ratioOf = ({ best }: RunningNode) => best.tls / best.plain
-  const print = (label: string, node: RunningNode) => {
-    const [plain, tls] = names.map((name) => node.best[name].toFixed(2))
-    console.log(`${label}: ${plain} plain, ${tls} TLS, CPU-s/GB: ${ratioOf(node).toFixed(2)} times`)
+/** The means of the slices from the given round on. */
+function costOf(node: RunningNode, load: Load, firstRound: number) {
+  const mean = (name: Name) => {
+    const slices = node.slices[load][name].slice(firstRound * slicesPerRound)
+    return slices.reduce((sum, each) => sum + each, 0) / slices.length
   }
-  print('best', samsa)
+  return { plain: mean('plain'), tls: mean('tls'), ratio: mean('tls') / mean('plain') }
+}
+
+function print(node: RunningNode, firstRound: number): void {
+  for (const load of loadNames) {
+    const { plain, tls, ratio } = costOf(node, load, firstRound)
+    const figures = `${plain.toFixed(2)} plain, ${tls.toFixed(2)} TLS, CPU-s/GB`
+    console.log(`  ${node.title.padEnd(8)} ${load}: ${figures}: ${ratio.toFixed(2)} times`)
+  }
+}
+
+function report(samsa: RunningNode, baseline: RunningNode | null): void {
+  const ratioOf = (node: RunningNode) => costOf(node, 'produce', 1).ratio
+  console.log('all measured rounds')
+  print(samsa, 1)
   if (!(ratioOf(samsa) <= ratioMax)) process.exitCode = 1
   if (baseline === null) return
-  print("baseline's best", baseline)
-  const [plain, tls] = names.map((name) => (samsa.best[name] / baseline.best[name]).toFixed(2))
-  console.log(`ratio to the baseline: ${plain} plain, ${tls} TLS`)
+  print(baseline, 1)
   if (!(ratioOf(samsa) <= ratioOf(baseline))) process.exitCode = 1
 }
 
@@ -155,19 +195,7 @@ async function createTopics(connection: Connection): Promise<void> {
   if (failed !== undefined) throw new Error(`${failed.name} was not made: ${failed.errorMessage}`)
 }
 
-/** CPU seconds of the node for each gigabyte. */
-async function measure({ node, name, connection }: Listener): Promise<number> {
-  const { pid } = node.server
-  const records = Array.from({ length: recordsPerBatch }, () => ({
-    key: null,
-    value: Buffer.alloc(recordBytes, 'samsa '),
-    headers: [],
-  }))
-  const batch = encodeBatch(records)
-  const partitionData = Array.from({ length: partitions }, (_, index) => ({
-    index,
-    records: batch,
-  }))
+async function produce({ name, connection }: Listener): Promise<void> {
   // Until version 12 a topic goes by its name.
   const body = { acks: -1, timeoutMs, topicData: [{ name, partitionData }] }
   const send = async () => {
@@ -179,23 +207,38 @@ async function measure({ node, name, connection }: Listener): Promise<number> {
       throw new Error(`produce was answered with ${codes.join()}`)
     }
   }
-  const gigabytes = Number(options.gigabytes)
-  let left = Math.ceil((gigabytes * 1e9) / (partitions * batch.length))
-  const startedMs = performance.now()
-  const before = cpuTime(pid)
+  let left = requestsPerSlice
   const lane = async () => {
     while (left-- > 0) await send()
   }
   await Promise.all(Array.from({ length: inFlight }, lane))
-  const { userSeconds, systemSeconds } = cpuSince(pid, before)
-  const [user, system] = [userSeconds / gigabytes, systemSeconds / gigabytes]
-  const rate = (gigabytes * 1e6) / (performance.now() - startedMs)
-  console.log(
-    `${node.title.padEnd(8)} ${name.padEnd(5)} ` +
-      `${user.toFixed(2)} user + ${system.toFixed(2)} system CPU-s/GB, ` +
-      `${rate.toFixed(0)} MB/s, load ${loadavg()[0]?.toFixed(1)}`,
-  )
-  return user + system
+}
+
+/** Reads what `produce` has written. All partitions have the same batches. */
+async function consume(listener: Listener): Promise<void> {
+  const end = listener.offset + requestsPerSlice * recordsPerBatch
+  while (listener.offset < end) {
+    const fetchOffset = listener.offset
+    const wanted = partitionData.map(({ index }) => ({
+      partition: index,
+      fetchOffset,
+      partitionMaxBytes,
+    }))
+    const topics = [{ topic: listener.name, partitions: wanted }]
+    const body = { maxWaitMs: 0, minBytes: 1, topics }
+    const { response } = await listener.connection.request('fetch', body, {
+      timeoutMs,
+      versionMax: 12,
+    })
+    const counts = response.responses.flatMap((one) =>
+      one.partitions.map(({ records }) => Math.floor((records?.length ?? 0) / batch.length)),
+    )
+    const [count = 0] = counts
+    if (count === 0 || counts.some((other) => other !== count)) {
+      throw new Error(`a fetch was answered with ${counts.join()} batches`)
+    }
+    listener.offset += count * recordsPerBatch
+  }
 }
 
 function configLines(nodeDir: string, port: number): string[] {
