@@ -2,7 +2,7 @@
 // included, and their limits: number, number per address, rate, idle time. Knows nothing of the
 // protocol; requests go to the given service.
 
-import type { Socket } from 'node:net'
+import { Socket } from 'node:net'
 import { setInterval, setTimeout } from '@samsa/proto/timers'
 import { callerHost } from '../address.ts'
 import { ByteBudget } from '../byte-budget.ts'
@@ -18,18 +18,23 @@ import {
   idleCheckMaxMs,
   idleChecksPerTimeout,
 } from './limits.ts'
-import type { TlsAcceptor } from './tls-acceptor.ts'
+import type { TlsTransport } from './native-tls/transport.ts'
+import type { Acceptor } from './tls-acceptor.ts'
+import { SocketTransport } from './transport.ts'
+
+/** A connection after its TLS handshake, if it needs one. */
+export type Established = Socket | TlsTransport
 
 export interface ListenerOptions {
   readonly name: string
   readonly host: string
   readonly port: number
   /** Null for a plaintext listener. */
-  readonly tls: TlsAcceptor | null
+  readonly tls: Acceptor<Established> | null
   /**
    * The principal of a new connection, in Kafka's form. If it throws, the connection is refused.
    */
-  readonly principalOf: (socket: Socket) => string
+  readonly principalOf: (established: Established) => string
 }
 
 export interface ServerOptions {
@@ -184,13 +189,18 @@ export class NetworkServer {
     else this.#handshake(listener, listener.tls, accepted, host)
   }
 
-  #handshake(listener: ListenerOptions, tls: TlsAcceptor, accepted: Socket, host: string): void {
+  #handshake(
+    listener: ListenerOptions,
+    tls: Acceptor<Established>,
+    accepted: Socket,
+    host: string,
+  ): void {
     this.#handshakes.add(accepted)
     accepted.on('error', () => accepted.destroy())
     tls.accept(accepted, {
-      onSecure: (socket) => {
+      onSecure: (secured) => {
         this.#handshakes.delete(accepted)
-        this.#open(listener, socket, host)
+        this.#open(listener, secured, host)
       },
       onFailed: (error) => {
         this.#handshakes.delete(accepted)
@@ -202,18 +212,19 @@ export class NetworkServer {
     })
   }
 
-  #open(listener: ListenerOptions, accepted: Socket, host: string): void {
+  #open(listener: ListenerOptions, established: Established, host: string): void {
+    const transport = established instanceof Socket ? new SocketTransport(established) : established
     let principal: string
     try {
-      principal = listener.principalOf(accepted)
+      principal = listener.principalOf(established)
     } catch (error) {
-      accepted.destroy()
+      transport.socket.destroy()
       this.#count(listener.name, host, -1)
       const { message: reason } = error as Error
       this.#options.onConnectionRefused({ by: 'tls', listener: listener.name, host, reason })
       return
     }
-    const connection = new Connection(accepted, {
+    const connection = new Connection(transport, {
       listener: listener.name,
       principal,
       pool: this.pool,

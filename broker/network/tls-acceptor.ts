@@ -18,12 +18,22 @@ export interface TlsAcceptorOptions {
   readonly applicationProtocols?: readonly string[]
 }
 
-interface Waiting {
-  readonly onSecure: (socket: TLSSocket) => void
+export interface Waiting<Secured = TLSSocket> {
+  readonly onSecure: (secured: Secured) => void
   readonly onFailed: (error: Error) => void
 }
 
-export class TlsAcceptor {
+export interface Acceptor<Secured> {
+  /**
+   * Sets the key material for later handshakes; if it is unusable, throws and changes nothing.
+   * Session tickets become invalid, so that no client skips the certificate check by resuming.
+   */
+  replace(material: SecureContextOptions, clientAuth?: TlsContext['clientAuth']): void
+  /** Performs the handshake of an accepted, unread connection; calls one of the callbacks. */
+  accept(socket: Socket, waiting: Waiting<Secured>): void
+}
+
+export class TlsAcceptor implements Acceptor<TLSSocket> {
   readonly #options: TlsAcceptorOptions
   #server: Server
   /** By local and remote address and port, which identify an open connection. */
@@ -50,15 +60,10 @@ export class TlsAcceptor {
     return server
   }
 
-  /**
-   * Sets the key material for later handshakes; if it is unusable, throws and changes nothing.
-   * Session tickets become invalid, so that no client skips the certificate check by resuming.
-   */
   replace(material: SecureContextOptions, clientAuth = this.#options.context.clientAuth): void {
     this.#server = this.#serverFor({ material, clientAuth })
   }
 
-  /** Performs the handshake of an accepted, unread connection; calls one of the callbacks. */
   accept(socket: Socket, waiting: Waiting): void {
     // Reset before it was accepted: it has no address, and emits no close event.
     if (socket.remoteAddress === undefined) {

@@ -5,8 +5,6 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#define IN_NODE extern __attribute__((weak))
-
 IN_NODE const void *EVP_aes_256_gcm(void);
 IN_NODE void *EVP_CIPHER_CTX_new(void);
 IN_NODE void EVP_CIPHER_CTX_free(void *);

@@ -5,12 +5,11 @@
 
 #include "unpack.h"
 #include "blocks.h"
+#include "node-api.h"
 #include <limits.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define IN_NODE extern __attribute__((weak))
 
 IN_NODE void *ZSTD_createDCtx(void);
 IN_NODE size_t ZSTD_freeDCtx(void *);
