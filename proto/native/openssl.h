@@ -18,7 +18,7 @@
   F(void *, SSL_new, void *)                                                                                  \
   F(void, SSL_free, void *)                                                                                   \
   F(void, SSL_set_bio, void *, void *, void *)                                                                \
-  F(void, SSL_set_verify, void *, int, void *)                                                                \
+  F(void, SSL_set_verify, void *, int, int (*)(int, void *))                                                  \
   F(uint64_t, SSL_set_options, void *, uint64_t)                                                              \
   F(long, SSL_ctrl, void *, int, long, void *)                                                                \
   F(int, SSL_accept, void *)                                                                                  \

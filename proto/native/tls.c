@@ -133,14 +133,19 @@ static void free_session(napi_env env, void *data, void *hint) {
   free(own);
 }
 
+/** Fails the handshake for an untrusted certificate. Node's own checks of certificates call this, too. */
+static int keep_verdict(int is_trusted, void *store) {
+  (void)store;
+  return is_trusted;
+}
+
 static bool set_up(struct session *own, void *context, int verify_mode) {
   own->ssl = SSL_new(context);
   void *bio = own->ssl == NULL ? NULL : BIO_new(bio_method);
   if (bio == NULL) return false;
   BIO_set_data(bio, own);
   SSL_set_bio(own->ssl, bio, bio);
-  // Without a callback, the handshake fails for a certificate that is not trusted.
-  SSL_set_verify(own->ssl, verify_mode, NULL);
+  SSL_set_verify(own->ssl, verify_mode, keep_verdict);
   SSL_set_options(own->ssl, SSL_OP_NO_RENEGOTIATION);
   SSL_ctrl(own->ssl, SSL_CTRL_MODE, SSL_MODE_RELEASE_BUFFERS, NULL);
   return true;
@@ -172,6 +177,8 @@ static bool decrypt(struct session *own, struct cursor *into) {
   int result = 1;
   if (own->state == in_handshake) {
     result = SSL_accept(own->ssl);
+    // Node may have given the context a callback that records a failure and lets the handshake go on.
+    if (SSL_get_verify_result(own->ssl) != X509_V_OK) return false;
     if (result == 1) own->state = is_open;
   }
   while (result == 1 && into->used < into->size) {
