@@ -4,7 +4,7 @@
 import { defineConfig } from 'vitest/config'
 import { ChangedFirst } from './scripts/changed-first.ts'
 
-/** As nodes are started: see broker/garbage.ts. */
+/** As nodes are started: see broker/runtime/garbage.ts. */
 const execArgv = ['--expose-gc']
 const setupFiles = ['test/support/fresh-seed.ts']
 
@@ -33,14 +33,13 @@ export default defineConfig({
           setupFiles,
           env: { SAMSA_TEST_ENCRYPTION: '1' },
           include: [
-            'test/unit/broker/log/{crash,disk-partition-log,faults,read,retention}.test.ts',
-            'test/unit/broker/log/{background-writes,segment-scan,transactions,truncation}.test.ts',
-            'test/unit/broker/log/cleaner/crash.test.ts',
+            'test/unit/broker/log/**/{crash,disk-partition-log,faults,read,retention}.test.ts',
+            'test/unit/broker/log/**/{background-writes,segment-scan,transactions,truncation}.test.ts',
             'test/unit/broker/log/{move,recovery}/**/*.test.ts',
             'test/property/broker/log/**/*.test.ts',
             'test/integration/broker/log/**/*.test.ts',
             'test/integration/broker/{data-path,transactions}.test.ts',
-            'test/integration/broker/replica/**/*.test.ts',
+            'test/integration/broker/partition/replica/**/*.test.ts',
           ],
           testTimeout: 30_000,
           hookTimeout: 30_000,

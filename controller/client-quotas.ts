@@ -1,5 +1,5 @@
 // Client quotas in the metadata (KIP-546): the limits of an entity, which is a combination of user,
-// client id or address, each by name or as the default. Brokers enforce them (broker/quota);
+// client id or address, each by name or as the default. Brokers enforce them (broker/access/quota);
 // client-quota-changes.ts decides changes.
 
 import type { MetadataDraft } from './image/draft.ts'

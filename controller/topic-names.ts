@@ -23,7 +23,7 @@ const internalTopics: ReadonlySet<string> = new Set([
 
 /**
  * Topics that the brokers themselves write to. Produce requests to them are refused, except from
- * Kafka's repair tools (broker/handlers/produce.ts).
+ * Kafka's repair tools (broker/protocols/kafka/handlers/produce.ts).
  */
 export function isInternalTopic(name: string): boolean {
   return internalTopics.has(name)

@@ -17,11 +17,11 @@ const dist = join(root, 'dist')
 /** Each is built separately, so that a worker thread loads only what it uses. */
 const entries = {
   main: 'cli/main.ts',
-  'controller-thread': 'broker/controller-thread/worker.ts',
-  'cleaner-thread': 'broker/cleaner-thread/worker.ts',
-  'held-thread': 'broker/held-thread/worker.ts',
-  'pattern-thread': 'broker/pattern-thread/worker.ts',
-  'unpacking-thread': 'broker/unpacking-thread/worker.ts',
+  'controller-thread': 'broker/wiring/controller-thread/worker.ts',
+  'cleaner-thread': 'broker/log/cleaner-thread/worker.ts',
+  'held-thread': 'broker/queues/held-thread/worker.ts',
+  'pattern-thread': 'broker/runtime/pattern-thread/worker.ts',
+  'unpacking-thread': 'broker/partition/unpacking-thread/worker.ts',
 }
 /** Packages that are bundled, because their many files would be loaded one by one. */
 const inlined: readonly string[] = [

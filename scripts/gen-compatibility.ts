@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { handlers } from '@samsa/broker/handlers/registry'
+import { handlers } from '@samsa/broker/protocols/kafka/handlers/registry'
 import { type ApiName, advertisedVersions, apis } from '@samsa/proto/kafka/apis'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
@@ -34,7 +34,7 @@ export function compatibilityPage(): string {
   const outsideRows = outside.map((cells) => `| ${cells.join(' | ')} |`)
   return `# Compatibility
 
-<!-- Made by \`npm run gen\` from broker/handlers: change it there. -->
+<!-- Made by \`npm run gen\` from broker/protocols/kafka/handlers: change it there. -->
 
 Samsa speaks the wire protocol of Apache Kafka 4.3.1. ApiVersions returns the versions of that
 release for each served API, and leaves out the others, so that clients and tools can adapt.
@@ -90,7 +90,7 @@ const marker = 'Differs from Kafka:'
 
 /** The text of a handler's header from the marker to its end. */
 function differences(name: ApiName): string {
-  const file = join('broker/handlers', `${kebabCase(name)}.ts`)
+  const file = join('broker/protocols/kafka/handlers', `${kebabCase(name)}.ts`)
   const header = headerOf(readFileSync(join(root, file), 'utf8'))
   const at = header.indexOf(marker)
   if (at < 0) throw new Error(`${file} does not say '${marker}' in its header`)

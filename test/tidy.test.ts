@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest'
 import { compatibilityPage } from '../scripts/gen-compatibility.ts'
 import { configurationPage } from '../scripts/gen-configuration.ts'
 import { grpcFiles } from '../scripts/gen-grpc.ts'
+import { rooms } from './support/tidy/broker-layers.ts'
 import { importCycle } from './support/tidy/cycles.ts'
 import { type Exception, exceptions } from './support/tidy/exceptions.ts'
 import { forbidden } from './support/tidy/forbidden-imports.ts'
@@ -69,13 +70,14 @@ describe('files', () => {
     if (advice.length > 0) console.warn(`longer than most readers like:\n${advice.join('\n')}`)
   })
 
-  it(`have lines of at most ${lineColumnsMax} columns, except lone strings and titles`, () => {
+  it(`have lines of at most ${lineColumnsMax} columns, except lone strings, imports and titles`, () => {
     const title = /^\s*(?:it|describe)\((?:'|`).*(?:'|`), (?:async )?\(\) => \{$/
+    const loneImport = /^import (?:type )?\{ \w+ \} from '/
     const loneText =
       /^\s*(?:[\w.]+\s*[:=(]\s*|return |throw )?[`'"/].*[`'"/][gimsuy]*[,;)]*(?: \+)?$/
     const found = files.flatMap(({ path, lines }) =>
       lines.flatMap((line, index) => {
-        const isBreakable = !loneText.test(line) && !title.test(line)
+        const isBreakable = ![loneText, title, loneImport].some((form) => form.test(line))
         const isLong = line.length > lineColumnsMax && isBreakable
         return isLong ? [[path, `:${index + 1}: ${line.length} columns`] as const] : []
       }),
@@ -86,7 +88,7 @@ describe('files', () => {
   it(`open with a header of one to ${headerLinesMax} lines`, () => {
     const found = files.flatMap(({ path, lines }) => {
       const size = headerLines(lines)
-      const isHandler = path.startsWith('broker/handlers/')
+      const isHandler = path.startsWith('broker/protocols/kafka/handlers/')
       const sizeMax = isHandler ? handlerHeaderLinesMax : headerLinesMax
       return size < 1 || size > sizeMax ? [[path, `: ${size} header lines`] as const] : []
     })
@@ -122,8 +124,8 @@ describe('files', () => {
     expectNone(found.map(([path, where]) => `${path}${where}`))
   })
 
-  it('read batches from a log only through partition-io, except for replication', () => {
-    const readers = /^broker\/(?:log\/|partition-io\/|peer\/partition-channel\.ts$)/
+  it('read batches from a log only through partition/io, except for replication', () => {
+    const readers = /^broker\/(?:log\/|partition\/io\/|peer\/partition-channel\.ts$)/
     const isOther = (path: string) => path.startsWith('broker/') && !readers.test(path)
     const found = matches(/(?:\blog|Log)\??\.(?:read|findRange)\(/, isOther)
     expectNone(found.map(([path, where]) => `${path}${where}`))
@@ -191,6 +193,31 @@ describe('imports', () => {
         .map(({ target }) => target),
     )
     expect([...imported].sort()).toEqual(Object.keys(dependencies()).sort())
+  })
+})
+
+describe('rooms of the broker', () => {
+  const within = files.flatMap(({ path, imports }) =>
+    imports
+      .filter(({ target }) => path.startsWith('broker/') && target.startsWith('broker/'))
+      .map(({ target }) => ({ from: path.split('/'), to: target.split('/') })),
+  )
+  const named = (found: typeof within) =>
+    found.map(({ from, to }) => `${from.join('/')} imports ${to.join('/')}`)
+
+  it('are all that its folder has', () => {
+    const names = [...paths].filter((path) => path.startsWith('broker/'))
+    expect(new Set(names.map((path) => path.split('/')[1]))).toEqual(new Set(rooms))
+  })
+
+  it('import only the rooms below them, types included', () => {
+    const floor = ([, room = '']: readonly string[]) => rooms.indexOf(room)
+    expectNone(named(within.filter(({ from, to }) => floor(to) < floor(from))))
+  })
+
+  it('have protocols that do not import each other', () => {
+    const between = within.filter(({ from, to }) => from[1] === 'protocols' && to[1] === from[1])
+    expectNone(named(between.filter(({ from, to }) => to[2] !== from[2] && to[2] !== 'shared')))
   })
 })
 

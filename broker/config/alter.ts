@@ -14,7 +14,7 @@ import type {
   IncrementalConfigChange,
 } from '@samsa/controller/requests'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { assertNever } from '../assert.ts'
+import { assertNever } from '../runtime/assert.ts'
 import { type BrokerConfig, resolveBrokerConfig } from './broker-config.ts'
 import { brokerConfigs, brokerDefinition, listenerBaseName } from './broker-configs.ts'
 import { checkBrokerConfig } from './cross-checks.ts'

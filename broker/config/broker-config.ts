@@ -3,7 +3,7 @@
 // one calls, or in topic-configs.ts.
 
 import type { Endpoint } from '@samsa/controller/image'
-import { plainAddress } from '../address.ts'
+import { plainAddress } from '../runtime/address.ts'
 import { parseHostPort } from './checks.ts'
 import { readFirstUsers } from './first-users.ts'
 import { readHttpConfig } from './http.ts'

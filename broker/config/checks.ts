@@ -4,8 +4,8 @@
 import { isIPv4 } from 'node:net'
 import { topicNameProblem } from '@samsa/controller/topic-names'
 import type { Address } from '@samsa/proto/address'
-import { FilterError } from '../filter/filter-error.ts'
-import { parseFilter } from '../filter/parse.ts'
+import { FilterError } from './filter/filter-error.ts'
+import { parseFilter } from './filter/parse.ts'
 import { ConfigError, type ConfigValue, formatValue, invalidValue } from './value.ts'
 
 export interface Check {

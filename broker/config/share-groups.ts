@@ -1,7 +1,8 @@
 // The typed settings of share groups (KIP-932): broker-wide settings, per-group settings, and those
 // of the share coordinator, which stores their state.
 
-import { type Filter, parseFilter } from '../filter/parse.ts'
+import { parseFilter } from './filter/parse.ts'
+import type { FilterSyntax } from './filter/syntax.ts'
 import { type BrokerDefaults, groupValue } from './group-configs.ts'
 import type { BrokerValues, Overrides } from './layers.ts'
 import type { ConfigValue } from './value.ts'
@@ -47,7 +48,7 @@ export interface ShareGroupSettings {
   readonly releaseBackoff: ReleaseBackoff | null
   readonly deadLetters: DeadLetterSettings | null
   /** share.filter; null for all records. */
-  readonly filter: Filter | null
+  readonly filter: FilterSyntax | null
   /** share.priority.enable */
   readonly hasPriorities: boolean
 }

@@ -1,7 +1,7 @@
 // Typed values of Kafka's configs and their text form. Text is parsed and formatted exactly as by
 // Kafka's ConfigDef in Java, because tools compare the results of DescribeConfigs.
 
-import { assertNever } from '../assert.ts'
+import { assertNever } from '../runtime/assert.ts'
 
 export type ConfigType =
   | 'boolean'

@@ -3,7 +3,7 @@
 // each write once, in order.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../errors.ts'
+import { BrokerError } from '../runtime/errors.ts'
 
 import { appendBytesMax } from './limits.ts'
 import type { BatchKind, KeyValueRecord } from './partition-writer.ts'

@@ -3,7 +3,7 @@
 // tasks. Common to all coordinators.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Timers } from '../clock.ts'
+import type { Timers } from '../runtime/clock.ts'
 
 export interface Asked<Response> {
   readonly refused: (error: KafkaErrorName) => Response

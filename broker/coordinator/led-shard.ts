@@ -4,8 +4,8 @@
 // close(); a new election creates a new one.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Clock, Timers } from '../clock.ts'
-import { BrokerError } from '../errors.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
+import { BrokerError } from '../runtime/errors.ts'
 import { AppendQueue, type QueuedWrite } from './append-queue.ts'
 import { Isolation } from './isolation.ts'
 import type { Asked } from './led-partitions.ts'

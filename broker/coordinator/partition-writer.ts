@@ -1,6 +1,6 @@
 // The interface of coordinators to the partitions with their state (`__consumer_offsets`,
 // `__transaction_state`, `__share_group_state`): append records durably, and read a partition from
-// its start. Implemented in partition-io/internal-topic.ts.
+// its start. Implemented in partition/io/internal-topic.ts.
 
 export interface KeyValueRecord {
   readonly key: Buffer

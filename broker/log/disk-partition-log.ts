@@ -2,18 +2,15 @@
 // the reader and the file maintenance.
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
-import { BrokerError } from '../errors.ts'
+import { BrokerError } from '../runtime/errors.ts'
+import { LogAppender } from './append/log-appender.ts'
 import { LogCleaning } from './cleaner/log-cleaning.ts'
 import { CurrentEnvironment } from './current-environment.ts'
-import { LogAppender } from './log-appender.ts'
-import { DiskLogCheck } from './log-check.ts'
+import type { LoadedLog } from './lifecycle/log-loader.ts'
 import type { LogConfig } from './log-config.ts'
 import type { LogEnvironment } from './log-environment.ts'
 import { storageError } from './log-errors.ts'
-import type { LoadedLog } from './log-loader.ts'
-import { LogReader } from './log-reader.ts'
 import { type LogIdentity, LogState } from './log-state.ts'
-import { LogUpkeep } from './log-upkeep.ts'
 import { LogMoving } from './move/log-moving.ts'
 import type {
   ActiveProducer,
@@ -34,8 +31,11 @@ import type {
 } from './partition-log.ts'
 import type { ProducedBatch } from './producer/producer-entry.ts'
 import type { GuardedBatch, TransactionGuard } from './producer/transaction-guards.ts'
+import { LogReader } from './read/log-reader.ts'
+import type { FoundRecord } from './read/time-lookup.ts'
 import { RecoverySnapshots } from './recovery/take-snapshot.ts'
-import type { FoundRecord } from './time-lookup.ts'
+import { DiskLogCheck } from './upkeep/log-check.ts'
+import { LogUpkeep } from './upkeep/log-upkeep.ts'
 
 export class DiskPartitionLog implements PartitionLog {
   readonly #state: LogState

@@ -2,9 +2,9 @@
 
 import type { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
-import type { Clock, Timers } from '../clock.ts'
-import type { SegmentContext } from './segment-files.ts'
-import type { WriteScheduler } from './write-scheduler.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
+import type { WriteScheduler } from './append/write-scheduler.ts'
+import type { SegmentContext } from './segment/segment-files.ts'
 
 export interface LogEnvironment {
   readonly context: SegmentContext

@@ -1,7 +1,7 @@
 // Errors of damaged logs, and the Kafka errors that clients get for disk failures.
 
 import { RecordError } from '@samsa/proto/record/record-error'
-import { BrokerError } from '../errors.ts'
+import { BrokerError } from '../runtime/errors.ts'
 
 /**
  * There are sound batches after damaged bytes: truncating the log would lose acknowledged records.

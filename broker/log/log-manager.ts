@@ -3,14 +3,14 @@
 // it.
 
 import type { Logger } from '@samsa/proto/logger'
-import type { Clock, Timers } from '../clock.ts'
-import type { MemoryBudget } from '../memory-budget.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
+import type { MemoryBudget } from '../runtime/memory-budget.ts'
 import type { CleanWorker } from './cleaner/clean-job.ts'
 import type { CleanerConfig, CleanerView } from './cleaner/log-cleaner.ts'
 import type { LogConfig } from './log-config.ts'
-import type { OpenFiles } from './open-files.ts'
 import type { PartitionLog, TopicId } from './partition-log.ts'
 import type { RecoverySnapshotConfig } from './recovery/take-snapshot.ts'
+import type { OpenFiles } from './segment/open-files.ts'
 
 /** Broker configs used by logs; read at each use, so that dynamic changes take effect. */
 export interface LogManagerConfig {

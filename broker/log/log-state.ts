@@ -2,14 +2,14 @@
 // only through the methods here, which keep them in order: log start <= high watermark <= log end
 // <= next offset.
 
-import { assert } from '../assert.ts'
+import { assert } from '../runtime/assert.ts'
 import type { LeaderEpochs } from './checkpoint/leader-epochs.ts'
+import type { LoadedLog } from './lifecycle/log-loader.ts'
 import type { LogConfig } from './log-config.ts'
-import type { LoadedLog } from './log-loader.ts'
 import type { TopicId } from './partition-log.ts'
 import type { ProducerState } from './producer/producer-state.ts'
 import type { SnapshotFiles } from './producer/snapshot-files.ts'
-import type { SegmentList } from './segment-list.ts'
+import type { SegmentList } from './segment/segment-list.ts'
 
 export interface LogIdentity {
   readonly topic: string

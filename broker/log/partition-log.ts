@@ -3,9 +3,9 @@
 // from outside.
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
-import type { FileRange } from '../file-range.ts'
+import type { FileRange } from '../runtime/file-range.ts'
+import type { PendingWrite } from './append/pending-write.ts'
 import type { LogConfig } from './log-config.ts'
-import type { PendingWrite } from './pending-write.ts'
 import type { ProducedBatch } from './producer/producer-entry.ts'
 import type { CheckOptions } from './producer/producer-state.ts'
 import type { GuardedBatch, TransactionGuard } from './producer/transaction-guards.ts'

@@ -2,7 +2,7 @@
 
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { native } from '@samsa/proto/record/native'
-import { listeningHost } from '../address.ts'
+import { listeningHost } from '../runtime/address.ts'
 import { acceptsPerIterationMax } from './limits.ts'
 import { listeningDescriptorOf, pausedSocket } from './socket-reader.ts'
 

@@ -3,8 +3,8 @@
 // it, and must not be used afterwards (CVE-2026-35554 was a pool that forgot this). Only the
 // produce and fetch paths hold chunks across event-loop iterations; other requests get a copy.
 
-import { assert } from '../assert.ts'
-import { inTimeSlices } from '../time-slices.ts'
+import { assert } from '../runtime/assert.ts'
+import { inTimeSlices } from '../runtime/time-slices.ts'
 import {
   largeBytesAmple,
   largeBytesMax,

@@ -3,7 +3,7 @@
 // `heldConnectionMaxMs`; those above an address's rate are refused. Pure: the time is passed in.
 // Owns the token buckets.
 
-import { TokenBucket } from '../quota/token-bucket.ts'
+import { TokenBucket } from '../runtime/token-bucket.ts'
 import { heldConnectionMaxMs, ratedAddressesMax } from './limits.ts'
 
 export interface ConnectionRateLimits {

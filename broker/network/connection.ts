@@ -5,9 +5,9 @@
 
 import type { Socket } from 'node:net'
 import { setTimeout } from '@samsa/proto/timers'
-import { callerHost } from '../address.ts'
-import type { ByteBudget } from '../byte-budget.ts'
-import type { ResponsePart } from '../file-range.ts'
+import { callerHost } from '../runtime/address.ts'
+import type { ByteBudget } from '../runtime/byte-budget.ts'
+import type { ResponsePart } from '../runtime/file-range.ts'
 import type { Chunk, ChunkPool } from './chunk-pool.ts'
 import type { FrameBudgets, FrameSender } from './frame-budget.ts'
 import { FrameError, FrameReader } from './frame-reader.ts'

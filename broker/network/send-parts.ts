@@ -4,7 +4,7 @@
 import { writeSync, writevSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { native } from '@samsa/proto/record/native'
-import type { ResponsePart } from '../file-range.ts'
+import type { ResponsePart } from '../runtime/file-range.ts'
 import type { ChunkPool } from './chunk-pool.ts'
 import { fileBytesPerIterationMax, filePieceBytes, partsPerIterationMax } from './limits.ts'
 import { descriptorOf } from './socket-reader.ts'

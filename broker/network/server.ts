@@ -4,8 +4,8 @@
 
 import { Socket } from 'node:net'
 import { setInterval, setTimeout } from '@samsa/proto/timers'
-import { callerHost } from '../address.ts'
-import { ByteBudget } from '../byte-budget.ts'
+import { callerHost } from '../runtime/address.ts'
+import { ByteBudget } from '../runtime/byte-budget.ts'
 import { type BoundServer, listen } from './accept.ts'
 import { ChunkPool } from './chunk-pool.ts'
 import { Connection, type ConnectionService } from './connection.ts'

@@ -2,7 +2,7 @@
 // TLS, or through native-tls/.
 
 import type { Socket } from 'node:net'
-import type { ResponsePart } from '../file-range.ts'
+import type { ResponsePart } from '../runtime/file-range.ts'
 import type { ChunkPool } from './chunk-pool.ts'
 import { sendBuffers, sendParts } from './send-parts.ts'
 import { descriptorOf, type ReadTarget, SocketReader } from './socket-reader.ts'

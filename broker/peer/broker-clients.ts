@@ -7,7 +7,7 @@ import { addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { channelOptions } from '@samsa/proto/grpc/options'
-import { BrokerError } from '../errors.ts'
+import { BrokerError } from '../runtime/errors.ts'
 
 export class BrokerClients {
   readonly #image: () => MetadataImage

@@ -1,9 +1,9 @@
-// The time by which the delays of records are measured (broker/held). So that one node's wrong
+// The time by which the delays of records are measured (queues/held). So that one node's wrong
 // clock cannot shorten a delay, it combines this node's clock with the time that the active
 // controller reports (controller/sessions/node-clocks.ts). Each response gives a lower and an upper
 // bound of that time. Pure.
 
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../runtime/clock.ts'
 
 /** `askedAtMs` and `answeredAtMs` are on this node's monotonic clock. */
 export interface TimeSample {

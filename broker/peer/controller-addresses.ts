@@ -6,7 +6,7 @@ import type { MetadataImage } from '@samsa/controller/image'
 import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { connectionSetupMs } from '@samsa/proto/grpc/options'
-import type { Clock } from '../clock.ts'
+import type { Clock } from '../runtime/clock.ts'
 import { type ControllerCaller, GrpcControllerCaller } from './controller-caller.ts'
 
 export interface OwnController {

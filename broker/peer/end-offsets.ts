@@ -5,7 +5,7 @@ import { callUnary } from '@samsa/proto/grpc/calls'
 import { LogEnds, type LogEndsHandlers, type Partitions } from '@samsa/proto/grpc/gen/log-ends'
 import { status } from '@samsa/proto/grpc/status-codes'
 import { errorByCode, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../errors.ts'
+import { BrokerError } from '../runtime/errors.ts'
 import type { BrokerClients } from './broker-clients.ts'
 import type { GrpcServer } from './grpc-server.ts'
 

@@ -12,7 +12,7 @@ import {
   type LeaderMessageInit,
 } from '@samsa/proto/grpc/gen/replication'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Clock, Timers } from '../clock.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
 import { type JoinedPieces, laterMaxMs, Outbox } from './outbox.ts'
 import { Feed, type FeedStream, type PartitionChannel } from './partition-channel.ts'
 import type { Throttle } from './throttle.ts'

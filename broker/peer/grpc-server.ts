@@ -11,11 +11,11 @@ import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { brokerServerOptions } from '@samsa/proto/grpc/options'
 import { status } from '@samsa/proto/grpc/status-codes'
 import { setTimeout } from '@samsa/proto/timers'
-import { callerHost } from '../address.ts'
+import type { NodeKeys } from '../access/security/tls/node-keys.ts'
+import { nodeIdsOf } from '../access/security/tls/node-names.ts'
 import { type BoundServer, listen } from '../network/accept.ts'
 import type { TlsAcceptor } from '../network/tls-acceptor.ts'
-import type { NodeKeys } from '../security/tls/node-keys.ts'
-import { nodeIdsOf } from '../security/tls/node-names.ts'
+import { callerHost } from '../runtime/address.ts'
 
 /** A gRPC server without a listening socket, which is passed accepted connections. */
 interface Served {

@@ -17,7 +17,7 @@ import type {
   SnapshotPart,
 } from '@samsa/proto/grpc/gen/controller'
 import type { Logger } from '@samsa/proto/logger'
-import type { Clock, Timers } from '../clock.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
 import type { ControllerAddresses } from './controller-addresses.ts'
 import type { MetadataStream } from './controller-caller.ts'
 

@@ -8,9 +8,9 @@ import { connect, type PeerCertificate } from 'node:tls'
 import type { experimental } from '@grpc/grpc-js'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
-import { callerHost } from '../address.ts'
-import type { NodeKeys } from '../security/tls/node-keys.ts'
-import { nodeIdsOf, nodeName } from '../security/tls/node-names.ts'
+import type { NodeKeys } from '../access/security/tls/node-keys.ts'
+import { nodeIdsOf, nodeName } from '../access/security/tls/node-names.ts'
+import { callerHost } from '../runtime/address.ts'
 
 /**
  * grpc-js offers credentials that reload certificates only as an experiment, without TLS versions

@@ -2,7 +2,7 @@
 // that of 100 KiB of content. So waiting pieces (encoded events) are joined into one message, up to
 // `joinedBytesMax`, and only one message is written at a time.
 
-import type { Timers } from '../clock.ts'
+import type { Timers } from '../runtime/clock.ts'
 
 /** A larger piece is sent alone. */
 const joinedBytesMax = 1024 * 1024

@@ -1,7 +1,7 @@
 // The links to the leaders of followed partitions, one per broker.
 
 import type { BrokerId, MetadataDelta } from '@samsa/controller/image'
-import type { PeerLink, PeerLinks } from '../replica/peer-link.ts'
+import type { PeerLink, PeerLinks } from '../partition/replica/peer-link.ts'
 import { LeaderLink, type LeaderLinkOptions } from './leader-link.ts'
 
 export type ReplicationClientOptions = Omit<LeaderLinkOptions, 'leaderId'>

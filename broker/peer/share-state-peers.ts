@@ -16,9 +16,9 @@ import {
 } from '@samsa/proto/grpc/gen/share-state'
 import { status } from '@samsa/proto/grpc/status-codes'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
-import { assertNever } from '../assert.ts'
 import type { StateAnswer, StateQuestion, StoredState } from '../coordinator/share/events.ts'
 import type { StateBatch, StoredDeliveryState } from '../coordinator/share/persister.ts'
+import { assertNever } from '../runtime/assert.ts'
 import type { BrokerClients } from './broker-clients.ts'
 import type { GrpcServer } from './grpc-server.ts'
 

@@ -2,7 +2,7 @@
 // may become negative; then callers wait until it is positive again.
 
 import type { BrokerId } from '@samsa/controller/image'
-import type { Clock, Timers } from '../clock.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
 
 /** Whether `replicas`, a list of `partition:broker` or `*`, contains the replica. */
 export function isThrottledReplica(

@@ -11,46 +11,50 @@ import {
 } from '@samsa/controller/image'
 import type { RegisterInit } from '@samsa/proto/grpc/gen/controller'
 import type { Logger } from '@samsa/proto/logger'
-import { registerFetchSessionMetrics } from '../admin/fetch-session-metrics.ts'
-import { registerGroupLag } from '../admin/group-lag.ts'
-import { registerGroupMetrics } from '../admin/group-metrics.ts'
-import { registerMemoryMetrics } from '../admin/memory-metrics.ts'
-import { registerNodeMetrics } from '../admin/node-metrics.ts'
-import type { MetricsRegistry } from '../admin/prometheus.ts'
-import { registerQuotaMetrics } from '../admin/quota-metrics.ts'
-import {
-  registerShareCoordinatorMetrics,
-  registerShareGroupMetrics,
-} from '../admin/share-group-metrics.ts'
-import { TrafficMetrics } from '../admin/traffic-metrics.ts'
-import type { Audit } from '../audit/audit.ts'
-import type { Authorizer } from '../authorization/authorizer.ts'
+import type { Audit } from '../access/audit/audit.ts'
+import type { Authorizer } from '../access/authorization/authorizer.ts'
+import { ClientQuotas } from '../access/quota/client-quotas.ts'
+import { registerQuotaMetrics } from '../access/quota/metrics.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { CurrentConfig } from '../config/current-config.ts'
+import { registerGroupLag } from '../coordinator/group/group-lag.ts'
+import { registerGroupMetrics } from '../coordinator/group/metrics.ts'
+import { ProducerIds } from '../coordinator/producer-ids.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
-import { FetchSessions } from '../fetch-sessions/fetch-sessions.ts'
-import { collectAll } from '../garbage.ts'
-import { handlers } from '../handlers/registry.ts'
-import type { HeldTopics } from '../held/held-topics.ts'
 import type { LogManager } from '../log/log-manager.ts'
+import { registerLogMetrics } from '../log/metrics.ts'
+import { registerNetworkMetrics } from '../network/metrics.ts'
 import type { NetworkServer } from '../network/server.ts'
-import { LookUps } from '../partition-io/look-up.ts'
-import { Patterns } from '../pattern-thread/patterns.ts'
+import { LookUps } from '../partition/io/look-up.ts'
+import { registerPartitionMetrics } from '../partition/metrics.ts'
+import { registerReplicaMetrics } from '../partition/replica/metrics.ts'
+import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
+import { LargeBatches } from '../partition/unpacking-thread/large-batches.ts'
 import { BrokerClients } from '../peer/broker-clients.ts'
 import { BrokerSession } from '../peer/broker-session.ts'
 import { ClusterTime } from '../peer/cluster-time.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
 import { GrpcServer } from '../peer/grpc-server.ts'
 import { isAlone } from '../peer/quorum-addresses.ts'
-import { ProducerIds } from '../producer-ids.ts'
-import { ClientQuotas } from '../quota/client-quotas.ts'
-import type { ReplicaManager } from '../replica/replica-manager.ts'
-import { advertised } from '../request/api-table.ts'
-import type { Services } from '../services.ts'
-import { PublicServices } from '../storage/public-services.ts'
-import { systemClock, systemTimers } from '../system-time.ts'
-import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
-import { LargeBatches } from '../unpacking-thread/large-batches.ts'
+import { PublicServices } from '../protocols/grpc/public-services.ts'
+import { FetchSessions } from '../protocols/kafka/fetch-sessions/fetch-sessions.ts'
+import { registerFetchSessionMetrics } from '../protocols/kafka/fetch-sessions/metrics.ts'
+import { handlers } from '../protocols/kafka/handlers/registry.ts'
+import { advertised } from '../protocols/kafka/request/api-table.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import { ClientTelemetry } from '../protocols/kafka/telemetry/client-telemetry.ts'
+import { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
+import type { HeldTopics } from '../queues/held/held-topics.ts'
+import {
+  registerShareCoordinatorMetrics,
+  registerShareGroupMetrics,
+} from '../queues/share-partition/metrics.ts'
+import { collectAll } from '../runtime/garbage.ts'
+import { registerMemoryMetrics } from '../runtime/memory-metrics.ts'
+import { Patterns } from '../runtime/pattern-thread/patterns.ts'
+import { registerProcessMetrics } from '../runtime/process-metrics.ts'
+import type { MetricsRegistry } from '../runtime/prometheus.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { NodeAudit } from './audit.ts'
 import { makeClientServer } from './client-server.ts'
 import type { ClusterLink } from './cluster-link.ts'
@@ -63,7 +67,7 @@ import { holdRecords } from './held.ts'
 import type { NodeIdentity } from './identity.ts'
 import { openNodeLogs } from './logs.ts'
 import type { OpenedKeys } from './node-keys.ts'
-import { makeAppends } from './own-appends.ts'
+import { makeAppends, type OwnAppends } from './own-appends.ts'
 import { Replication } from './replication.ts'
 import {
   makeAuthorizer,
@@ -104,6 +108,8 @@ export interface BrokerRoleOptions {
   readonly onLogLevel: (level: string) => void
   readonly onFault: (error: Error) => void
 }
+
+type NodeServices = Services & { readonly ownAppends: OwnAppends }
 
 export interface OpenedPorts {
   /** The port of each client listener, by its name. */
@@ -266,7 +272,11 @@ export class BrokerRole {
   #registerMetrics(services: Services, server: NetworkServer): void {
     const { registry } = this.#options
     const { replicas, groups, transactions } = services
-    registerNodeMetrics(registry, { server: () => server, replicas })
+    registerNetworkMetrics(registry, server)
+    registerLogMetrics(registry, replicas.logs)
+    registerPartitionMetrics(registry, replicas)
+    registerReplicaMetrics(registry, replicas)
+    registerProcessMetrics(registry)
     registerMemoryMetrics(registry, {
       ...groups.memory,
       transactional_ids: transactions.memory,
@@ -406,7 +416,7 @@ export class BrokerRole {
     this.#logs?.updateConfigs(new Map(topics.map((name) => [name, this.#config.topic(name)])))
   }
 
-  #services(replicas: ReplicaManager): Services {
+  #services(replicas: ReplicaManager): NodeServices {
     const { nodeId } = this.#file
     const delegationTokens = makeDelegationTokens(this.#security())
     const { audit } = this.#audit
@@ -473,7 +483,7 @@ export class BrokerRole {
   }
 
   /** Starts the delivery of delayed records; returns the function that stops it. */
-  #holdRecords(services: Services, traces: Traces): () => Promise<void> {
+  #holdRecords(services: NodeServices, traces: Traces): () => Promise<void> {
     const { held, close } = holdRecords(services, {
       client: this.#client,
       time: this.#time,
@@ -485,7 +495,7 @@ export class BrokerRole {
     return close
   }
 
-  #writeTraces(services: Services): Traces {
+  #writeTraces(services: NodeServices): Traces {
     return writeTraces(services, {
       file: this.#file,
       client: this.#client,

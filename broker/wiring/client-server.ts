@@ -2,23 +2,27 @@
 
 import type { Logger } from '@samsa/proto/logger'
 import { DecodeError } from '@samsa/proto/wire/errors'
-import type { TrafficMetrics } from '../admin/traffic-metrics.ts'
-import { UnansweredRefusal } from '../authorization/guard.ts'
+import type { ListenerTls } from '../access/security/tls/listener-tls.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
-import { BrokerError } from '../errors.ts'
-import { handlers } from '../handlers/registry.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { Connection, ConnectionService } from '../network/connection.ts'
 import { ConnectionRates } from '../network/connection-rates.ts'
 import { FrameError } from '../network/frame-reader.ts'
 import { NetworkServer } from '../network/server.ts'
-import { apiTable } from '../request/api-table.ts'
-import { Dispatcher, InvalidRequestError, UnservedRequestError } from '../request/dispatcher.ts'
-import { PlainFetches } from '../request/plain-fetch/plain-fetch.ts'
-import { UnservedClients } from '../request/unserved-clients.ts'
-import type { ListenerTls } from '../security/tls/listener-tls.ts'
-import type { Services } from '../services.ts'
-import { systemClock } from '../system-time.ts'
+import { UnansweredRefusal } from '../protocols/kafka/guards/guard.ts'
+import { handlers } from '../protocols/kafka/handlers/registry.ts'
+import { apiTable } from '../protocols/kafka/request/api-table.ts'
+import {
+  Dispatcher,
+  InvalidRequestError,
+  UnservedRequestError,
+} from '../protocols/kafka/request/dispatcher.ts'
+import { PlainFetches } from '../protocols/kafka/request/plain-fetch/plain-fetch.ts'
+import { UnservedClients } from '../protocols/kafka/request/unserved-clients.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import type { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
+import { BrokerError } from '../runtime/errors.ts'
+import { systemClock } from '../runtime/system-time.ts'
 import {
   connectionsPossible,
   type DescriptorShares,

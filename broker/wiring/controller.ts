@@ -1,8 +1,8 @@
 // Starts the controller's thread. In a file of its own, because the rest of the wiring is loaded
 // while the thread starts.
 
-import { ControllerThread } from '../controller-thread/controller-thread.ts'
 import type { ClusterLinkOptions } from './cluster-link.ts'
+import { ControllerThread } from './controller-thread/controller-thread.ts'
 
 /** Resolves with the thread's handle and port once the controller is reachable. */
 export async function startControllerThread(

@@ -8,7 +8,7 @@ import type { ControllerClient } from '../peer/controller-client.ts'
 import type {
   DeadLetterTopic,
   DeadLetterTopics,
-} from '../share-partition/dead-letters/letter-writer.ts'
+} from '../queues/share-partition/dead-letters/letter-writer.ts'
 
 export interface DeadLetterTopicsOptions {
   readonly config: CurrentConfig

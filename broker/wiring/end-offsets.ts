@@ -1,6 +1,5 @@
 // Wires the lookup of end offsets: locally for partitions led here, otherwise at their leaders.
 
-import { BrokerError } from '../errors.ts'
 import type { BrokerClients } from '../peer/broker-clients.ts'
 import {
   type EndOffsets,
@@ -9,7 +8,8 @@ import {
   serveEndOffsetPeers,
 } from '../peer/end-offsets.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
-import type { Services } from '../services.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import { BrokerError } from '../runtime/errors.ts'
 
 type LocalLogs = Pick<Services, 'replicas' | 'lookUps'>
 

@@ -3,8 +3,8 @@
 
 import { hostname } from 'node:os'
 import { type Endpoint, grpcListenerName } from '@samsa/controller/image'
-import { isEveryAddress } from '../address.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import { isEveryAddress } from '../runtime/address.ts'
 
 export function brokerEndpoints(
   config: BrokerConfig,

@@ -3,8 +3,8 @@
 
 import { pbkdf2Sync, randomBytes } from 'node:crypto'
 import type { ScramCredential } from '@samsa/controller/image'
+import { scramKeysOf, scramMechanisms } from '../access/security/sasl/scram.ts'
 import type { FirstUser } from '../config/first-users.ts'
-import { scramKeysOf, scramMechanisms } from '../security/sasl/scram.ts'
 
 const saltBytes = 24
 const hashBytes = { sha256: 32, sha512: 64 } as const

@@ -3,15 +3,16 @@
 // to, and the other brokers.
 
 import type { Logger } from '@samsa/proto/logger'
-import { registerHeldMetrics } from '../admin/held-metrics.ts'
-import type { MetricsRegistry } from '../admin/prometheus.ts'
-import { HeldTopics } from '../held/held-topics.ts'
-import { Targets } from '../held/targets.ts'
-import { HeldThread } from '../held-thread/held-thread.ts'
 import type { ClusterTime } from '../peer/cluster-time.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
-import type { Services } from '../services.ts'
-import type { TraceEvent } from '../trace/event.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import { HeldTopics } from '../queues/held/held-topics.ts'
+import { registerHeldMetrics } from '../queues/held/metrics.ts'
+import { Targets } from '../queues/held/targets.ts'
+import { HeldThread } from '../queues/held-thread/held-thread.ts'
+import type { TraceEvent } from '../queues/trace/event.ts'
+import type { MetricsRegistry } from '../runtime/prometheus.ts'
+import type { OwnAppends } from './own-appends.ts'
 
 export interface HeldWiring {
   readonly client: Pick<ControllerClient, 'subscribe'>
@@ -23,7 +24,7 @@ export interface HeldWiring {
 
 /** Runs until the returned `close` is called. */
 export function holdRecords(
-  services: Services,
+  services: Services & { readonly ownAppends: OwnAppends },
   { client, time, registry, events, tellTrace }: HeldWiring,
 ): { readonly held: HeldTopics; readonly close: () => Promise<void> } {
   const { timers, replicas, ownAppends, producerIds } = services

@@ -2,21 +2,21 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
-import {
-  type HttpOptions,
-  type HttpServer,
-  type HttpTls,
-  startHttpServer,
-} from '../admin/http-server.ts'
-import type { AuditEvent } from '../audit/event.ts'
-import { clusterResource } from '../authorization/acl.ts'
+import type { AuditEvent } from '../access/audit/event.ts'
+import { clusterResource } from '../access/authorization/acl.ts'
+import { HttpGate } from '../access/security/http/gate.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { HttpConfig } from '../config/http.ts'
 import type { TlsConfig } from '../config/listener-tls.ts'
 import { httpName } from '../config/listeners.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
-import { HttpGate } from '../security/http/gate.ts'
-import { systemClock, systemTimers } from '../system-time.ts'
+import {
+  type HttpOptions,
+  type HttpServer,
+  type HttpTls,
+  startHttpServer,
+} from '../protocols/http/http-server.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { openNamed, tlsFiles } from './named-files.ts'
 import { makeAuthorizer } from './security.ts'
 
@@ -81,7 +81,7 @@ async function makeGate(options: NodeHttpOptions): Promise<HttpGate> {
 }
 
 async function openTokens(path: string, events: Logger) {
-  const { TokenFile } = await import('../security/http/token-file.ts')
+  const { TokenFile } = await import('../access/security/http/token-file.ts')
   const opening = TokenFile.open({
     path,
     disk: nodeDisk,
@@ -93,7 +93,7 @@ async function openTokens(path: string, events: Logger) {
 }
 
 async function makePasswords(image: () => MetadataImage) {
-  const { Passwords } = await import('../security/http/passwords.ts')
+  const { Passwords } = await import('../access/security/http/passwords.ts')
   return new Passwords(image)
 }
 
@@ -104,9 +104,9 @@ interface OpenedKeys {
 
 async function openKeys(tls: TlsConfig, { events }: NodeHttpOptions): Promise<OpenedKeys> {
   const [{ principalOf }, { PrincipalRules }, { WatchedKeys }] = await Promise.all([
-    import('../security/tls/listener-tls.ts'),
-    import('../security/tls/principal-rules.ts'),
-    import('../security/tls/watched-keys.ts'),
+    import('../access/security/tls/listener-tls.ts'),
+    import('../access/security/tls/principal-rules.ts'),
+    import('../access/security/tls/watched-keys.ts'),
   ])
   const rules = new PrincipalRules(tls.principalMappingRules)
   const config = () => tls

@@ -13,7 +13,7 @@ import {
   writeMetaProperties,
 } from '../log/checkpoint/meta-properties.ts'
 import { cleanShutdownFile } from '../log/file-names.ts'
-import { randomUuid } from '../uuid.ts'
+import { randomUuid } from '../runtime/uuid.ts'
 
 export interface NodeIdentity {
   /** Null before the node has joined a cluster. */

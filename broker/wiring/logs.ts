@@ -1,8 +1,6 @@
 // Opens the log manager of a node with the node's configuration, disk and clocks.
 
 import type { Logger } from '@samsa/proto/logger'
-import { CleanerThread } from '../cleaner-thread/cleaner-thread.ts'
-import type { Clock } from '../clock.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { CurrentConfig } from '../config/current-config.ts'
 import { EncryptedDisk, type Encryption } from '../disk/encryption/encrypted-disk.ts'
@@ -10,9 +8,11 @@ import { MasterKeys } from '../disk/encryption/master-keys.ts'
 import { LeasedDisk, waitingForLease } from '../disk/lease/leased-disk.ts'
 import { nodeDisk, startReads } from '../disk/node-disk.ts'
 import type { CleanerConfig } from '../log/cleaner/log-cleaner.ts'
+import { CleanerThread } from '../log/cleaner-thread/cleaner-thread.ts'
+import { openLogManager } from '../log/lifecycle/open-log-manager.ts'
 import type { LogManager } from '../log/log-manager.ts'
-import { openLogManager } from '../log/open-log-manager.ts'
-import { systemTimers } from '../system-time.ts'
+import type { Clock } from '../runtime/clock.ts'
+import { systemTimers } from '../runtime/system-time.ts'
 import { openNamed } from './named-files.ts'
 
 export interface NodeLogsOptions {

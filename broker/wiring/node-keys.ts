@@ -4,11 +4,11 @@
 import type { Socket } from 'node:net'
 import { type NodeCredentials, plainCredentials } from '@samsa/proto/grpc/credentials'
 import type { Logger } from '@samsa/proto/logger'
+import type { NodeKeys } from '../access/security/tls/node-keys.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { TlsConfig } from '../config/listener-tls.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
-import type { NodeKeys } from '../security/tls/node-keys.ts'
-import { systemClock, systemTimers } from '../system-time.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
 
 export interface OpenedKeys {
   readonly toControllers: NodeCredentials
@@ -65,7 +65,7 @@ async function openOne(
   { nodeId }: Config,
   { tls, ...rest }: { tls: TlsConfig; listener: string; events: Logger },
 ): Promise<NodeKeys> {
-  const { NodeKeys: Keys } = await import('../security/tls/node-keys.ts')
+  const { NodeKeys: Keys } = await import('../access/security/tls/node-keys.ts')
   const time = { clock: systemClock, timers: systemTimers }
   return Keys.open({ ...rest, ...time, nodeId, config: () => tls, disk: nodeDisk })
 }

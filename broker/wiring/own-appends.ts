@@ -3,21 +3,21 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { isInternalTopic, traceTopic } from '@samsa/controller/topic-names'
-import type { TrafficMetrics } from '../admin/traffic-metrics.ts'
-import { BrokerError } from '../errors.ts'
 import {
   type AppendedOnce,
   type AppendOnceOptions,
   type AppendOnceRequest,
   appendOnce,
-} from '../partition-io/append-once.ts'
-import { ClientAppends } from '../partition-io/client-appends.ts'
+} from '../partition/io/append-once.ts'
+import { ClientAppends } from '../partition/io/client-appends.ts'
+import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
+import type { LargeBatches } from '../partition/unpacking-thread/large-batches.ts'
 import { appendAtPeer, serveAppends } from '../peer/append-peers.ts'
 import type { BrokerClients } from '../peer/broker-clients.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
-import type { ReplicaManager } from '../replica/replica-manager.ts'
-import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
-import { YoungMemory } from '../young-memory.ts'
+import type { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
+import { BrokerError } from '../runtime/errors.ts'
+import { YoungMemory } from '../runtime/young-memory.ts'
 
 export interface AppendsOptions {
   readonly nodeId: number

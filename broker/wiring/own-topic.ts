@@ -3,8 +3,8 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { firstCopies } from '../config/internal-topics.ts'
-import { BrokerError } from '../errors.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
+import { BrokerError } from '../runtime/errors.ts'
 
 export interface OwnTopicOptions {
   readonly name: string

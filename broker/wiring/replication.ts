@@ -5,17 +5,17 @@ import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { LogManager } from '../log/log-manager.ts'
-import type { GrpcServer } from '../peer/grpc-server.ts'
-import { ReplicationClient, type ReplicationClientOptions } from '../peer/replication-client.ts'
-import { ReplicationServer } from '../peer/replication-server.ts'
 import {
   DirectoryAssignments,
   type DirectoryAssignmentsOptions,
-} from '../replica/directory-assignments.ts'
-import { ReplicaManager, type ReplicaManagerOptions } from '../replica/replica-manager.ts'
-import { Scrubber } from '../replica/scrubber.ts'
-import { systemClock, systemTimers } from '../system-time.ts'
-import { YoungMemory } from '../young-memory.ts'
+} from '../partition/replica/directory-assignments.ts'
+import { ReplicaManager, type ReplicaManagerOptions } from '../partition/replica/replica-manager.ts'
+import { Scrubber } from '../partition/replica/scrubber.ts'
+import type { GrpcServer } from '../peer/grpc-server.ts'
+import { ReplicationClient, type ReplicationClientOptions } from '../peer/replication-client.ts'
+import { ReplicationServer } from '../peer/replication-server.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import { YoungMemory } from '../runtime/young-memory.ts'
 
 type FromNode =
   | 'nodeId'

@@ -3,17 +3,17 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
-import type { Audit } from '../audit/audit.ts'
-import { Authorizer } from '../authorization/authorizer.ts'
+import type { Audit } from '../access/audit/audit.ts'
+import { Authorizer } from '../access/authorization/authorizer.ts'
+import { DelegationTokens } from '../access/security/sasl/delegation-tokens.ts'
+import { LogIn, type LogInOptions } from '../access/security/sasl/log-in.ts'
+import type { TokenVerifier } from '../access/security/sasl/oauth/bearer.ts'
+import type { ListenerTls } from '../access/security/tls/listener-tls.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { OauthConfig } from '../config/listener-oauth.ts'
 import type { TlsConfig } from '../config/listener-tls.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
-import { DelegationTokens } from '../security/sasl/delegation-tokens.ts'
-import { LogIn, type LogInOptions } from '../security/sasl/log-in.ts'
-import type { TokenVerifier } from '../security/sasl/oauth/bearer.ts'
-import type { ListenerTls } from '../security/tls/listener-tls.ts'
-import { systemClock, systemTimers } from '../system-time.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { openNamed, tlsFiles } from './named-files.ts'
 
 export interface SecurityOptions {
@@ -36,7 +36,7 @@ export async function openListenerTls({
     if (first === null) continue
     const config = (): TlsConfig => current().listenerSecurity(listener).tls ?? first
     const options = { listener, config, disk: nodeDisk, timers: systemTimers, events }
-    const tls = await import('../security/tls/listener-tls.ts')
+    const tls = await import('../access/security/tls/listener-tls.ts')
     // A dynamic config can only be corrected on a running node, so it must not prevent the start.
     // The fallback uses the config file's keys, but keeps the dynamic trust store and client
     // authentication, which decide which clients may connect.
@@ -89,9 +89,9 @@ function makeTokenVerifiers(events: Logger): LogInOptions['tokenVerifier'] {
   const known = new Map<string, Promise<TokenVerifier>>()
   const make = async (listener: string, config: OauthConfig): Promise<TokenVerifier> => {
     const [{ makeTokenVerifier }, { Jwks }, { fetchJwks }] = await Promise.all([
-      import('../security/sasl/oauth/jwt.ts'),
-      import('../security/sasl/oauth/jwks.ts'),
-      import('../security/sasl/oauth/fetch-jwks.ts'),
+      import('../access/security/sasl/oauth/jwt.ts'),
+      import('../access/security/sasl/oauth/jwks.ts'),
+      import('../access/security/sasl/oauth/fetch-jwks.ts'),
     ])
     const url = config.jwksUrl
     const jwks = new Jwks({

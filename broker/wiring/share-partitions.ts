@@ -9,7 +9,8 @@ import type { CurrentConfig } from '../config/current-config.ts'
 import type { Overrides } from '../config/layers.ts'
 import { type ShareGroupSettings, shareGroupSettings } from '../config/share-groups.ts'
 import type { Persister } from '../coordinator/share/persister.ts'
-import type { LookUps } from '../partition-io/look-up.ts'
+import type { LookUps } from '../partition/io/look-up.ts'
+import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerClients } from '../peer/broker-clients.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
@@ -19,11 +20,10 @@ import {
   serveShareLeaderPeers,
   settleSharesBy,
 } from '../peer/share-leader-peers.ts'
-import type { ReplicaManager } from '../replica/replica-manager.ts'
-import type { Services } from '../services.ts'
-import type { DeadLetterTopics } from '../share-partition/dead-letters/letter-writer.ts'
-import { SharePartitions } from '../share-partition/share-partitions.ts'
-import { systemClock, systemTimers } from '../system-time.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import type { DeadLetterTopics } from '../queues/share-partition/dead-letters/letter-writer.ts'
+import { SharePartitions } from '../queues/share-partition/share-partitions.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
 
 export interface SharePartitionsWiring {
   readonly image: () => MetadataImage

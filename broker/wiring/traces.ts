@@ -4,13 +4,14 @@
 import { traceTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { Counter, type MetricsRegistry } from '../admin/prometheus.ts'
-import { type AuditRecord, TopicQueue } from '../audit/topic-queue.ts'
+import { type AuditRecord, TopicQueue } from '../access/audit/topic-queue.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
-import { BrokerError } from '../errors.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
-import type { Services } from '../services.ts'
-import { type TraceEvent, traceKey } from '../trace/event.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import { type TraceEvent, traceKey } from '../queues/trace/event.ts'
+import { BrokerError } from '../runtime/errors.ts'
+import { Counter, type MetricsRegistry } from '../runtime/prometheus.ts'
+import type { OwnAppends } from './own-appends.ts'
 import { createOwnTopic } from './own-topic.ts'
 
 export interface TracesWiring {
@@ -28,7 +29,7 @@ export interface Traces {
 }
 
 export function writeTraces(
-  services: Services,
+  services: Services & { readonly ownAppends: OwnAppends },
   { file, client, registry, events }: TracesWiring,
 ): Traces {
   const { clock, timers, sharePartitions, ownAppends, producerIds } = services
@@ -66,7 +67,7 @@ export function writeTraces(
   return { tell, close: () => queue.close() }
 }
 
-interface TraceWriterOptions extends Pick<Services['ownAppends'], 'append'> {
+interface TraceWriterOptions extends Pick<OwnAppends, 'append'> {
   /** Undefined if the topic does not exist yet. */
   readonly topicId: () => Promise<string | undefined>
   readonly nextProducerId: () => Promise<number>
@@ -89,7 +90,7 @@ class TraceWriter {
     }
     this.#producerId ??= await this.#options.nextProducerId()
     // After a lost response, the first attempt only learns this producer's last offset (see
-    // partition-io/append-once.ts). The second one may then write the same events twice.
+    // partition/io/append-once.ts). The second one may then write the same events twice.
     if (await this.#append(topicId, records, this.#producerId)) return
     await this.#append(topicId, records, this.#producerId)
   }

@@ -5,6 +5,7 @@ import type { MetadataImage } from '@samsa/controller/image'
 import { transactionTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
+import type { ProducerIds } from '../coordinator/producer-ids.ts'
 import { MarkerSender } from '../coordinator/transaction/marker-sender.ts'
 import {
   addPartitionsMessages,
@@ -15,17 +16,15 @@ import {
 import { transactionConfig } from '../coordinator/transaction/transaction-config.ts'
 import { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts'
 import { TransactionJoins } from '../coordinator/transaction/transaction-joins.ts'
-import { addForSeveral } from '../handlers/add-partitions-to-txn.ts'
-import { writeMarkers } from '../handlers/write-txn-markers.ts'
-
-import { InternalTopic } from '../partition-io/internal-topic.ts'
+import { InternalTopic } from '../partition/io/internal-topic.ts'
+import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerClients } from '../peer/broker-clients.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
 import { serveTransactionPeers, TransactionPeers } from '../peer/transaction-peers.ts'
-import type { ProducerIds } from '../producer-ids.ts'
-import type { ReplicaManager } from '../replica/replica-manager.ts'
-import type { Services } from '../services.ts'
-import { systemClock, systemTimers } from '../system-time.ts'
+import { addForSeveral } from '../protocols/kafka/handlers/add-partitions-to-txn.ts'
+import { writeMarkers } from '../protocols/kafka/handlers/write-txn-markers.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
 
 export interface NodeTransactionsOptions {
   readonly nodeId: number

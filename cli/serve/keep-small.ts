@@ -1,6 +1,6 @@
 // Limits the memory of a mostly idle process with short bursts of work: responses for thousands of
 // topics are garbage once sent, and V8 lets garbage grow to several times the live heap. Only for
-// the console: broker/garbage.ts manages a node's memory.
+// the console: broker/runtime/garbage.ts manages a node's memory.
 
 import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'

@@ -2,8 +2,8 @@
 // starts, so that the error for a port in use names the setting.
 
 import { createServer } from 'node:net'
-import { listeningHost } from '@samsa/broker/address'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
+import { listeningHost } from '@samsa/broker/runtime/address'
 import { CommandError } from '../errors.ts'
 
 export interface PortUse {

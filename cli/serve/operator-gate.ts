@@ -2,10 +2,10 @@
 // are open if the port listens on a loopback address, and otherwise closed to everyone.
 
 import { readFile } from 'node:fs/promises'
+import { HttpGate } from '@samsa/broker/access/security/http/gate'
+import { TokenFile } from '@samsa/broker/access/security/http/token-file'
 import { isLoopback } from '@samsa/broker/config/checks'
-import { HttpGate } from '@samsa/broker/security/http/gate'
-import { TokenFile } from '@samsa/broker/security/http/token-file'
-import { systemClock, systemTimers } from '@samsa/broker/system-time'
+import { systemClock, systemTimers } from '@samsa/broker/runtime/system-time'
 import type { Logger } from 'pino'
 
 /**

@@ -2,7 +2,7 @@
 // authorities of the cluster itself, which clients and other clusters do not share. Pure. Nodes
 // reload changed files without a restart.
 
-import { nodeName } from '@samsa/broker/security/tls/node-names'
+import { nodeName } from '@samsa/broker/access/security/tls/node-names'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { certificatesDir } from './listener-security.ts'
 import { type ClusterNode, hasRole, hostOf, operatorHostOf, operatorListener } from './names.ts'

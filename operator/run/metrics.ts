@@ -7,7 +7,7 @@ import {
   Histogram,
   type MetricsRegistry,
   Registry,
-} from '@samsa/broker/admin/prometheus'
+} from '@samsa/broker/runtime/prometheus'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'

@@ -85,7 +85,7 @@ export const describeProducersResponse = message(
                 /**
                  * The record's x-delay-id or x-half-id header. Like `key`, set only if the topic
                  * delivers to itself, where consumers cannot read held records, and only for the
-                 * first 100 listed (broker/held/shown-records.ts).
+                 * first 100 listed (broker/queues/held/shown-records.ts).
                  */
                 name: nullable(bytes),
                 key: nullable(bytes),

@@ -1,6 +1,6 @@
 // A clock and timers that a test advances. Both clocks advance together.
 
-import type { Clock, Timers } from '../../broker/clock.ts'
+import type { Clock, Timers } from '../../broker/runtime/clock.ts'
 
 interface Timer {
   readonly atMs: number

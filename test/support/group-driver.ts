@@ -24,7 +24,7 @@ import { countOffsetsBytes } from '../../broker/coordinator/group/offsets/count-
 import type { StateFailures, StateJob } from '../../broker/coordinator/group/share/state-job.ts'
 import { noTopics, type TopicsView } from '../../broker/coordinator/group/topics-view.ts'
 import type { KeyValueRecord } from '../../broker/coordinator/partition-writer.ts'
-import { MemoryBudget } from '../../broker/memory-budget.ts'
+import { MemoryBudget } from '../../broker/runtime/memory-budget.ts'
 import { subscription } from './consumer-protocol.ts'
 import { defaultGroupConfig } from './group-config.ts'
 import { fetchedWords, type ResponseFields, recordWords, responseWords } from './group-words.ts'

@@ -1,7 +1,7 @@
 // Matches patterns synchronously; a node uses a thread for that.
 
-import { PatternMatcher } from '@samsa/broker/pattern-thread/matcher'
-import type { MatchPattern } from '@samsa/broker/pattern-thread/patterns'
+import { PatternMatcher } from '@samsa/broker/runtime/pattern-thread/matcher'
+import type { MatchPattern } from '@samsa/broker/runtime/pattern-thread/patterns'
 
 const matcher = new PatternMatcher()
 

@@ -10,23 +10,23 @@ import type {
   StateSummary,
   StateWrite,
 } from '@samsa/broker/coordinator/share/persister'
-import { BrokerError } from '@samsa/broker/errors'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
-import type { AppendedOnce, AppendOnceRequest } from '@samsa/broker/partition-io/append-once'
-import type { AdvanceListener, Partition } from '@samsa/broker/replica/partition'
-import type { ReplicaManager } from '@samsa/broker/replica/replica-manager'
-import type { DeadLetterTopics } from '@samsa/broker/share-partition/dead-letters/letter-writer'
-import type { SharePartition } from '@samsa/broker/share-partition/share-partition'
+import type { AppendedOnce, AppendOnceRequest } from '@samsa/broker/partition/io/append-once'
+import type { AdvanceListener, Partition } from '@samsa/broker/partition/replica/partition'
+import type { ReplicaManager } from '@samsa/broker/partition/replica/replica-manager'
+import type { DeadLetterTopics } from '@samsa/broker/queues/share-partition/dead-letters/letter-writer'
+import type { SharePartition } from '@samsa/broker/queues/share-partition/share-partition'
 import {
   SharePartitions,
   type SharePartitionsOptions,
-} from '@samsa/broker/share-partition/share-partitions'
+} from '@samsa/broker/queues/share-partition/share-partitions'
+import { BrokerError } from '@samsa/broker/runtime/errors'
 import type { TopicImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { recordCount } from '@samsa/proto/record/batch'
 import { deadLetterHeaders } from '@samsa/proto/record/dead-letter'
 import { decodeRecords } from '@samsa/proto/record/records'
-import { ModelStore } from '../property/broker/share-partition/model.ts'
+import { ModelStore } from '../property/broker/queues/share-partition/model.ts'
 import { appendAll, batchOf, FakeTime, openLog, openManager, topicId } from './disk/log-fixture.ts'
 import { MemoryDisk } from './disk/memory-disk.ts'
 import { turns } from './turns.ts'

@@ -15,7 +15,7 @@ import type {
 } from '../../broker/coordinator/transaction/transaction.ts'
 import type { TransactionConfig } from '../../broker/coordinator/transaction/transaction-config.ts'
 import { TransactionShard } from '../../broker/coordinator/transaction/transaction-shard.ts'
-import { MemoryBudget } from '../../broker/memory-budget.ts'
+import { MemoryBudget } from '../../broker/runtime/memory-budget.ts'
 
 export interface Producer {
   readonly producerId: number

@@ -1,7 +1,7 @@
 // Checks for members that join or stay in a consumer (KIP-848), share or streams group: limits of
 // groups and members, and the member epoch.
 
-import { BrokerError } from '../../errors.ts'
+import { BrokerError } from '../../runtime/errors.ts'
 import { restoreGroup } from './apply-record.ts'
 import type { Changes } from './changes.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'

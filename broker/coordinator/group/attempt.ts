@@ -1,7 +1,7 @@
 // Makes the changes of one request to a group, all or none.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../../errors.ts'
+import { BrokerError } from '../../runtime/errors.ts'
 import { Changes } from './changes.ts'
 import { commitChanges } from './commit-changes.ts'
 import type { Step } from './step.ts'

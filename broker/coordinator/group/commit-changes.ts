@@ -2,7 +2,7 @@
 // undoes all later changes of its group, as they depend on it.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { assert } from '../../assert.ts'
+import { assert } from '../../runtime/assert.ts'
 import type { AfterWrite, Answer } from './after-write.ts'
 import type { Changes } from './changes.ts'
 import { answerWaiting } from './classic/answers.ts'

@@ -1,6 +1,6 @@
 // The two budgets of memory that all shards of a group coordinator share.
 
-import { MemoryBudget, type Shortage } from '../../memory-budget.ts'
+import { MemoryBudget, type Shortage } from '../../runtime/memory-budget.ts'
 import { membersBytesMax, membersHeapShare, offsetsHeapShare } from './limits.ts'
 import { MemberMemory } from './member-memory.ts'
 import { countOffsetsBytes } from './offsets/count-memory.ts'

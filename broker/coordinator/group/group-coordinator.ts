@@ -3,8 +3,8 @@
 // depend on the state of the group.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Clock, Timers } from '../../clock.ts'
-import type { MatchPattern } from '../../pattern-thread/patterns.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
 import { keyPartition } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
 import type { MarkerBatch, PartitionWriter } from '../partition-writer.ts'

@@ -2,8 +2,8 @@
 // events and returns effects. Pure: no clock, I/O, timers or randomness. It can be dropped at any
 // time, because everything that it has acknowledged is in the partition's records.
 
-import { assert, assertNever } from '../../assert.ts'
-import { noRoomError } from '../../memory-budget.ts'
+import { assert, assertNever } from '../../runtime/assert.ts'
+import { noRoomError } from '../../runtime/memory-budget.ts'
 import type { Core } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import { joinError } from './classic/answers.ts'

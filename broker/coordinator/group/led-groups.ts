@@ -2,7 +2,7 @@
 // out its effects. Owns the groups' timers, and keeps the topics that are deleted while the shard
 // is loading.
 
-import type { MatchPattern } from '../../pattern-thread/patterns.ts'
+import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
 import { LedShard, type LedShardOptions } from '../led-shard.ts'
 import type { Persister } from '../share/persister.ts'
 import type { CoordinatorMemory } from './coordinator-memory.ts'

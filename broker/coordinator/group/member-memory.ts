@@ -1,7 +1,7 @@
 // Estimates the memory that the members of all groups of one coordinator use, and by how much a
 // JoinGroup makes it grow. Each kind of group counts its own members.
 
-import { MemoryBudget, type MemoryBudgetOptions } from '../../memory-budget.ts'
+import { MemoryBudget, type MemoryBudgetOptions } from '../../runtime/memory-budget.ts'
 import { protocolsBytes } from './classic/classic-member.ts'
 import type { JoinGroupEvent } from './events.ts'
 import type { Group } from './group.ts'

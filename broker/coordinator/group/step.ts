@@ -2,7 +2,7 @@
 // functions of the core get a Step and only change the shard's state, the memory budgets and this
 // list; led-groups.ts carries out the effects.
 
-import type { MemoryBudget } from '../../memory-budget.ts'
+import type { MemoryBudget } from '../../runtime/memory-budget.ts'
 import type { Now } from '../led-shard.ts'
 import type { BatchKind, KeyValueRecord } from '../partition-writer.ts'
 import type { AfterWrite } from './after-write.ts'

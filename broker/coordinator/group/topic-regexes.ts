@@ -1,7 +1,7 @@
 // Matches the patterns of a group's members with the topics (KIP-848).
 
-import type { MatchPattern } from '../../pattern-thread/patterns.ts'
-import { mapInTimeSlices } from '../../time-slices.ts'
+import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
+import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import type { TopicsView } from './topics-view.ts'
 
 /**

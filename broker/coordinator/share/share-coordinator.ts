@@ -1,7 +1,7 @@
 // The share coordinator (KIP-932): one LedShareState for each partition of `__share_group_state`
 // that this node leads. Routes each request to the one that stores its share partition.
 
-import type { Clock, Timers } from '../../clock.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
 import { javaHash } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
 import {

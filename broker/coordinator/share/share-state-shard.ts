@@ -5,7 +5,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { DecodeError } from '@samsa/proto/wire/errors'
-import { assert, assertNever } from '../../assert.ts'
+import { assert, assertNever } from '../../runtime/assert.ts'
 import { responseErrorOf } from '../group/write-errors.ts'
 import type { Core, Now, RespondEffect, WriteEffect } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'

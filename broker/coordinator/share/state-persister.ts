@@ -4,7 +4,7 @@
 // decisions about the state.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Clock, Timers } from '../../clock.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
 import { refusedState, type StateAnswer, type StateQuestion, textOfKey } from './events.ts'
 import { questionsPerCallMax, waitingQuestionsMax } from './limits.ts'
 import type {

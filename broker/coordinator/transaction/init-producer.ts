@@ -2,7 +2,7 @@
 // transactions of earlier producers (KIP-98, KIP-360, KIP-588).
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { noRoomError } from '../../memory-budget.ts'
+import { noRoomError } from '../../runtime/memory-budget.ts'
 import { responseErrorOf } from '../group/write-errors.ts'
 import { prepareFence } from './end-transaction.ts'
 import type { InitProducerEvent, ProducerIdAndEpoch } from './events.ts'

@@ -1,7 +1,7 @@
 // Runs the TransactionShard of one partition of `__transaction_state` that this node leads. Owns
 // the unsent markers and the requests for producer ids.
 
-import type { MemoryBudget } from '../../memory-budget.ts'
+import type { MemoryBudget } from '../../runtime/memory-budget.ts'
 import { LedShard, type LedShardOptions } from '../led-shard.ts'
 import type { Allocated, TransactionEvent, TransactionRequest } from './events.ts'
 import type { MarkerSender } from './marker-sender.ts'

@@ -8,7 +8,7 @@ import type {
   writeTxnMarkersResponse,
 } from '@samsa/proto/kafka/write-txn-markers'
 import type { Decoded, Encodable } from '@samsa/proto/wire/message'
-import type { Clock, Timers } from '../../clock.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
 import { markersPerRequestMax } from './limits.ts'
 
 export type WriteMarkersRequest = Encodable<typeof writeTxnMarkersRequest>

@@ -1,8 +1,8 @@
 // One step of the core: the current time, the configuration, and the effects collected so far.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { assert } from '../../assert.ts'
-import type { MemoryBudget } from '../../memory-budget.ts'
+import { assert } from '../../runtime/assert.ts'
+import type { MemoryBudget } from '../../runtime/memory-budget.ts'
 import type { Now, RespondEffect, WriteEffect } from '../led-shard.ts'
 import type { EndTransactionEvent, InitProducerEvent, Token, TransactionRequest } from './events.ts'
 import { transactionRecord, transactionTombstone } from './records.ts'

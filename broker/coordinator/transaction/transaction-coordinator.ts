@@ -3,8 +3,8 @@
 // checks what does not depend on the state of the transaction.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { Clock, Timers } from '../../clock.ts'
-import { MemoryBudget, type Shortage } from '../../memory-budget.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import { MemoryBudget, type Shortage } from '../../runtime/memory-budget.ts'
 import { keyPartition } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
 import type { PartitionWriter } from '../partition-writer.ts'

@@ -9,7 +9,7 @@ import type {
 } from '@samsa/proto/kafka/add-partitions-to-txn'
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Decoded, Encodable } from '@samsa/proto/wire/message'
-import type { Clock, Timers } from '../../clock.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
 import { joinsPerRequestMax } from './limits.ts'
 import type { TopicPartitions } from './transaction.ts'
 

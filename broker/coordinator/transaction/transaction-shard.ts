@@ -3,8 +3,8 @@
 // at any time: everything that it has acknowledged is in the partition's records, and the next
 // coordinator completes what they decided.
 
-import { assert, assertNever } from '../../assert.ts'
-import type { MemoryBudget } from '../../memory-budget.ts'
+import { assert, assertNever } from '../../runtime/assert.ts'
+import type { MemoryBudget } from '../../runtime/memory-budget.ts'
 import type { Core, Now } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import { addPartitions, verifyPartitions } from './add-partitions.ts'

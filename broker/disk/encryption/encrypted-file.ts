@@ -3,7 +3,7 @@
 // they read as zeros, so that the reader's checksums detect them like any other damage.
 
 import type { KeyObject } from 'node:crypto'
-import { assert } from '../../assert.ts'
+import { assert } from '../../runtime/assert.ts'
 import type { DiskFile } from '../disk.ts'
 import { immediateBytesMax } from '../immediate-writes.ts'
 import { fileHeaderBytes } from './file-header.ts'

@@ -4,7 +4,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { crc32 } from 'node:zlib'
-import { assert } from '../../assert.ts'
+import { assert } from '../../runtime/assert.ts'
 import { fileHeaderBytes } from './file-header.ts'
 import { type FrameCipher, type FrameParts, tagBytes } from './frame-cipher.ts'
 import { PlainBytes } from './plain-bytes.ts'

@@ -1,6 +1,6 @@
 // The buffers of one write, consumed piece by piece.
 
-import { assert } from '../../assert.ts'
+import { assert } from '../../runtime/assert.ts'
 
 export class PlainBytes {
   readonly #buffers: readonly Buffer[]

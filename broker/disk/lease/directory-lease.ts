@@ -3,7 +3,7 @@
 // taken it meanwhile, all further writes fail.
 
 import { setTimeout } from '@samsa/proto/timers'
-import { assertNever } from '../../assert.ts'
+import { assertNever } from '../../runtime/assert.ts'
 import { DirectoryLockedError } from '../directory-lock.ts'
 import { isDiskFull } from '../disk-errors.ts'
 import { HolderClock } from './lease-clock.ts'

@@ -4,7 +4,7 @@
 // different processes are never compared: a claimant must see the lease unchanged for longer than
 // it lasts, by its own clock.
 
-import { assert, assertNever } from '../../assert.ts'
+import { assert, assertNever } from '../../runtime/assert.ts'
 
 export interface LeaseTimes {
   /** How long a holder may write, counted from the start of its last renewal. */

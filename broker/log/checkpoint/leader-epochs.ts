@@ -3,7 +3,7 @@
 // format. That file may lack the latest epochs, because recovery adds those that it finds in the
 // batches. It must not have one that was removed, which recovery would keep.
 
-import { assert } from '../../assert.ts'
+import { assert } from '../../runtime/assert.ts'
 import type { EpochEndOffset } from '../partition-log.ts'
 import { formatCheckpoint, parseCheckpoint, parseCheckpointNumber } from './checkpoint-text.ts'
 

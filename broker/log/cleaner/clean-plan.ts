@@ -2,7 +2,7 @@
 // the dirty ratio and the compaction lags. Changes nothing.
 
 import type { LogState } from '../log-state.ts'
-import type { Segment } from '../segment.ts'
+import type { Segment } from '../segment/segment.ts'
 
 export interface CleanPlan {
   /** The log's first segments, up to the first that must not be cleaned. */

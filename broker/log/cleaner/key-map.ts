@@ -4,7 +4,7 @@
 // construct collisions.
 
 import { hash } from 'node:crypto'
-import { assert } from '../../assert.ts'
+import { assert } from '../../runtime/assert.ts'
 
 /** Bytes per slot, as in Kafka: 16 for the key, 8 for the offset. */
 export const slotBytes = 24

@@ -4,12 +4,12 @@
 
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
 import { decompressedBytesMaxDefault } from '@samsa/proto/record/limits'
-import { unpackedMax } from '../batch-check.ts'
+import { unpackedMax } from '../append/batch-check.ts'
 import type { AbortedTxn } from '../index/transaction-index.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
-import type { Segment } from '../segment.ts'
+import type { Segment } from '../segment/segment.ts'
 import type {
   CleanedGroup,
   CleanJob,

@@ -6,8 +6,8 @@ import type { Disk } from '../../disk/disk.ts'
 import { cleanedSuffix } from '../file-names.ts'
 import { IndexPages } from '../index/index-pages.ts'
 import type { AbortedTxn } from '../index/transaction-index.ts'
-import { OpenFiles } from '../open-files.ts'
-import { Segment } from '../segment.ts'
+import { OpenFiles } from '../segment/open-files.ts'
+import { Segment } from '../segment/segment.ts'
 
 export interface OutputOptions {
   readonly directory: string

@@ -3,8 +3,8 @@
 
 import { join } from 'node:path'
 import { cleanedSuffix, fileSuffix, parseOffsetFileName, swapSuffix } from '../file-names.ts'
-import { LogFile, type OpenFiles } from '../open-files.ts'
-import { scanBatches } from '../segment-scan.ts'
+import { LogFile, type OpenFiles } from '../segment/open-files.ts'
+import { scanBatches } from '../segment/segment-scan.ts'
 
 const indexSuffixes = [fileSuffix.offsetIndex, fileSuffix.timeIndex, fileSuffix.transactionIndex]
 

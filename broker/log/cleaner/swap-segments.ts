@@ -2,11 +2,11 @@
 // the old or the new log. The file names are Kafka's: .cleaned files are discarded after a crash;
 // once the log file is named .swap, a restart completes the replacement (swap-recovery.ts).
 
-import { assert } from '../../assert.ts'
+import { assert } from '../../runtime/assert.ts'
 import { cleanedSuffix, deletedSuffix, swapSuffix } from '../file-names.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
-import { Segment } from '../segment.ts'
+import { Segment } from '../segment/segment.ts'
 
 /**
  * `old` is a run of the log's segments; their cleaned files are on the device and have `sizeBytes`

@@ -4,9 +4,9 @@
 // disk.
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
-import { assert } from '../../assert.ts'
+import { assert } from '../../runtime/assert.ts'
 import { indexTailBytesMax } from '../limits.ts'
-import type { LogFile } from '../open-files.ts'
+import type { LogFile } from '../segment/open-files.ts'
 import type { IndexPages } from './index-pages.ts'
 
 const pageBytesMax = 4096

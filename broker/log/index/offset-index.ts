@@ -2,7 +2,7 @@
 // to the segment's base and the batch's position in the file, both 32 bits, both growing.
 
 import { relativeOffsetMax } from '../limits.ts'
-import type { LogFile } from '../open-files.ts'
+import type { LogFile } from '../segment/open-files.ts'
 import { IndexFile, type Slot } from './index-file.ts'
 import type { IndexPages } from './index-pages.ts'
 

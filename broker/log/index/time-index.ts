@@ -4,7 +4,7 @@
 
 import { readTimestamp, writeTimestamp } from '@samsa/proto/record/batch'
 import { addToTimestamp, type Timestamp } from '@samsa/proto/record/timestamp'
-import type { LogFile } from '../open-files.ts'
+import type { LogFile } from '../segment/open-files.ts'
 import { IndexFile, type Slot } from './index-file.ts'
 import type { IndexPages } from './index-pages.ts'
 

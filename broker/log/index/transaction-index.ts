@@ -2,7 +2,7 @@
 // abort markers. Most segments have none, and no file. Entries are kept in memory until written.
 
 import { readInt64, writeInt64 } from '@samsa/proto/record/batch'
-import type { LogFile } from '../open-files.ts'
+import type { LogFile } from '../segment/open-files.ts'
 
 const entryBytes = 34
 const formatVersion = 0

@@ -13,8 +13,8 @@ import {
   partitionMetadataFile,
 } from '../file-names.ts'
 import type { LogState } from '../log-state.ts'
-import { LogFile, type OpenFiles } from '../open-files.ts'
-import type { Segment } from '../segment.ts'
+import { LogFile, type OpenFiles } from '../segment/open-files.ts'
+import type { Segment } from '../segment/segment.ts'
 import { type CopiedSegment, type CopyStep, nextCopyStep, type SourceSegment } from './copy-plan.ts'
 
 /** The target disk failed or is full; the log itself is not affected. */

@@ -2,12 +2,12 @@
 // complete copy. Its users notice nothing. Writing pauses for the last step, so that every
 // acknowledged record is in the copy.
 
-import type { Timers } from '../../clock.ts'
+import type { Timers } from '../../runtime/clock.ts'
+import type { LogWriter } from '../append/log-writer.ts'
 import type { CurrentEnvironment } from '../current-environment.ts'
 import { standstillMsMax } from '../limits.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
-import type { LogWriter } from '../log-writer.ts'
 import { type CopyPace, LogCopy, onTarget } from './log-copy.ts'
 
 /** The parts of LogUpkeep that a move uses. */

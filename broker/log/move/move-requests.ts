@@ -3,12 +3,12 @@
 // reassignment names it before the replica is created.
 
 import { join, resolve } from 'node:path'
-import { BrokerError } from '../../errors.ts'
+import { BrokerError } from '../../runtime/errors.ts'
 import { readPartitionMetadata } from '../checkpoint/partition-metadata.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { futureDirectoryName, parseFutureDirectory, partitionDirectoryName } from '../file-names.ts'
+import type { LogDirectory } from '../lifecycle/log-directory.ts'
 import { directoryNameMax, wishesMax } from '../limits.ts'
-import type { LogDirectory } from '../log-directory.ts'
 import { storageError } from '../log-errors.ts'
 import type { ReplicaMoves } from './replica-moves.ts'
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { isDiskFull, isSystemError } from '../../disk/disk-errors.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { deletedDirectoryName, partitionDirectoryName } from '../file-names.ts'
-import type { LogDirectory } from '../log-directory.ts'
+import type { LogDirectory } from '../lifecycle/log-directory.ts'
 import { type CopyPace, type LogCopy, TargetDiskError } from './log-copy.ts'
 import type { MoveTarget } from './log-moving.ts'
 

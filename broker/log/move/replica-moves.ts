@@ -5,13 +5,13 @@
 import { join } from 'node:path'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
-import type { Clock, Timers } from '../../clock.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
 import { writePartitionMetadata } from '../checkpoint/partition-metadata.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { futureDirectoryName, partitionDirectoryName } from '../file-names.ts'
-import type { LogDirectory } from '../log-directory.ts'
+import type { LogDirectory } from '../lifecycle/log-directory.ts'
 import { storageError } from '../log-errors.ts'
-import { Throttle, type ThrottledWork } from '../throttle.ts'
+import { Throttle, type ThrottledWork } from '../upkeep/throttle.ts'
 import { blameFor, type MovePace, ReplicaMove } from './replica-move.ts'
 
 export interface ReplicaMovesOptions {

@@ -3,7 +3,7 @@
 // twice. New ones are refused instead.
 
 import type { Logger } from '@samsa/proto/logger'
-import { MemoryBudget } from '../../memory-budget.ts'
+import { MemoryBudget } from '../../runtime/memory-budget.ts'
 import { producerBytes, producersCountedForMs, producersHeapShare } from '../limits.ts'
 
 interface ProducersOfLog {

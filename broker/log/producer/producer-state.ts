@@ -18,7 +18,7 @@ import {
   producerId,
 } from '@samsa/proto/record/batch'
 import { decodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
-import { BrokerError } from '../../errors.ts'
+import { BrokerError } from '../../runtime/errors.ts'
 import type { AbortedTxn } from '../index/transaction-index.ts'
 import { producerKeptMsMin } from '../limits.ts'
 import { FirstBatches } from './first-batches.ts'

@@ -3,9 +3,9 @@
 
 import { baseOffset } from '@samsa/proto/record/batch'
 import { NoBatchError } from '../log-errors.ts'
-import type { Segment } from '../segment.ts'
-import { locateBatch } from '../segment-locate.ts'
-import { scanBatches } from '../segment-scan.ts'
+import type { Segment } from '../segment/segment.ts'
+import { locateBatch } from '../segment/segment-locate.ts'
+import { scanBatches } from '../segment/segment-scan.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 import { isExpired, type ProducerState } from './producer-state.ts'
 import type { LoadedSnapshot, SnapshotFiles } from './snapshot-files.ts'

@@ -5,9 +5,9 @@
 import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
 import { crc32c } from '@samsa/proto/record/crc32c'
 import { scanChunkBytes } from '../limits.ts'
-import type { LogFile } from '../open-files.ts'
-import type { Segment, SegmentPrefix } from '../segment.ts'
-import { scanBatches } from '../segment-scan.ts'
+import type { LogFile } from '../segment/open-files.ts'
+import type { Segment, SegmentPrefix } from '../segment/segment.ts'
+import { scanBatches } from '../segment/segment-scan.ts'
 
 /** Null if the files have no such prefix. */
 export async function fingerprintOf(

@@ -8,7 +8,7 @@ import type { LeaderEpochs } from '../checkpoint/leader-epochs.ts'
 import { recoverySnapshotFile } from '../file-names.ts'
 import { decodeSnapshot, SnapshotDamagedError } from '../producer/producer-snapshot.ts'
 import type { LoadedSnapshot } from '../producer/snapshot-files.ts'
-import type { Segment, SegmentPrefix } from '../segment.ts'
+import type { Segment, SegmentPrefix } from '../segment/segment.ts'
 import { fingerprintOf } from './fingerprint.ts'
 import { decodeRecoverySnapshot } from './snapshot-format.ts'
 

@@ -5,7 +5,7 @@
 import { readInt64, writeInt64 } from '@samsa/proto/record/batch'
 import { crc32c } from '@samsa/proto/record/crc32c'
 import { SnapshotDamagedError } from '../producer/producer-snapshot.ts'
-import type { SegmentPrefix } from '../segment.ts'
+import type { SegmentPrefix } from '../segment/segment.ts'
 
 export interface RecoverySnapshot extends SegmentPrefix {
   /** The offset after the prefix's last batch. */

@@ -2,8 +2,8 @@
 // only one thread of the pool.
 
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
+import type { LogDirectory } from '../lifecycle/log-directory.ts'
 import { recoverySnapshotsPerCheckpoint } from '../limits.ts'
-import type { LogDirectory } from '../log-directory.ts'
 import type { RecoverySnapshotConfig, TakenSnapshot } from './take-snapshot.ts'
 
 /** Ends early when `isWanted` returns false. */

@@ -3,9 +3,9 @@
 
 import type { Socket } from 'node:net'
 import { keepaliveMs, keepaliveTimeoutMs } from '@samsa/proto/grpc/options'
-import type { Timers } from '../../clock.ts'
 import { sendBuffers } from '../../network/send-parts.ts'
 import { SocketReader } from '../../network/socket-reader.ts'
+import type { Timers } from '../../runtime/clock.ts'
 import { CallProtocol } from './call-protocol.ts'
 import type { ReceiveLimits } from './receiving.ts'
 

@@ -9,7 +9,7 @@ import {
   Replication,
 } from '@samsa/proto/grpc/gen/replication'
 import { replicationBytesMax } from '@samsa/proto/grpc/options'
-import type { Timers } from '../../clock.ts'
+import type { Timers } from '../../runtime/clock.ts'
 import { openingFrames } from './call-protocol.ts'
 import { CallSocket } from './call-socket.ts'
 import { clientPreface, headersFrame } from './frames.ts'

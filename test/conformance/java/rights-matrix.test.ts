@@ -1,5 +1,5 @@
-// The oracle of test/integration/broker/authorization: checks that Apache Kafka still gives the
-// recorded responses.
+// The oracle of test/integration/broker/access/authorization: checks that Apache Kafka still gives
+// the recorded responses.
 
 import { afterAll, beforeAll } from 'vitest'
 import { conformanceSuite } from '../../support/conformance/suite.ts'

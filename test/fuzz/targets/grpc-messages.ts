@@ -1,8 +1,8 @@
 // Inter-node and storage API messages, through every generated decoder and through our own: those
 // for Raft and for the controller's appends, requests and responses.
 
-import { decodeAppend, decodeStreamAppends } from '@samsa/broker/storage/append-decoding'
-import { batchOfRecords } from '@samsa/broker/storage/records-to-batch'
+import { decodeAppend, decodeStreamAppends } from '@samsa/broker/protocols/grpc/append-decoding'
+import { batchOfRecords } from '@samsa/broker/protocols/grpc/records-to-batch'
 import { methods } from '@samsa/controller/methods'
 import * as controller from '@samsa/proto/grpc/gen/controller'
 import * as health from '@samsa/proto/grpc/gen/health'

@@ -3,7 +3,7 @@
 // keeps running.
 
 import { connect, type Socket } from 'node:net'
-import { handlers } from '@samsa/broker/handlers/registry'
+import { handlers } from '@samsa/broker/protocols/kafka/handlers/registry'
 import { type ApiName, apis } from '@samsa/proto/kafka/apis'
 import {
   requestHeader,

@@ -1,6 +1,9 @@
 // Other untrusted input from the network or disk: log-in tokens, client metrics, producer snapshots
 // and checkpoints.
 
+import { SaslError } from '@samsa/broker/access/security/sasl/mechanism'
+import { PlainExchange } from '@samsa/broker/access/security/sasl/plain'
+import { ScramExchange, scramKeysOf } from '@samsa/broker/access/security/sasl/scram'
 import {
   CheckpointDamagedError,
   parseCheckpoint,
@@ -11,10 +14,7 @@ import {
   encodeSnapshot,
   SnapshotDamagedError,
 } from '@samsa/broker/log/producer/producer-snapshot'
-import { SaslError } from '@samsa/broker/security/sasl/mechanism'
-import { PlainExchange } from '@samsa/broker/security/sasl/plain'
-import { ScramExchange, scramKeysOf } from '@samsa/broker/security/sasl/scram'
-import { OtlpError, readMetrics } from '@samsa/broker/telemetry/otlp'
+import { OtlpError, readMetrics } from '@samsa/broker/protocols/kafka/telemetry/otlp'
 import { crc32c } from '@samsa/proto/record/crc32c'
 import type { Random } from '../../simulation/shared/random.ts'
 import { mutate } from '../engine/mutate.ts'

@@ -1,7 +1,7 @@
 // Produce, Fetch and ListOffsets against a real node, with raw frames: behaviour that clients rely
 // on but do not expose.
 
-import { RecordsWait } from '@samsa/broker/partition-io/wait'
+import { RecordsWait } from '@samsa/broker/partition/io/wait'
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'

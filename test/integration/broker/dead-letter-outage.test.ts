@@ -2,7 +2,7 @@
 // SAMSA_OUTAGE_SECONDS sets the length of the outage.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import { deadLetterRetryMsMax } from '@samsa/broker/share-partition/limits'
+import { deadLetterRetryMsMax } from '@samsa/broker/queues/share-partition/limits'
 import { deadLetterHeaders } from '@samsa/proto/record/dead-letter'
 import { expect, it, onTestFinished } from 'vitest'
 import { samsaOutput } from '../../support/cli/run-cli.ts'

@@ -1,7 +1,7 @@
 // Every version of every advertised API gets a response that decodes. Fields that a version cannot
 // express must be omitted and never close the connection.
 
-import { handlers } from '@samsa/broker/handlers/registry'
+import { handlers } from '@samsa/broker/protocols/kafka/handlers/registry'
 import { apis } from '@samsa/proto/kafka/apis'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { KafkaClient } from '../../support/kafka-client.ts'

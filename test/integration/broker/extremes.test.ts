@@ -3,7 +3,7 @@
 // continue, no unexpected error is logged, and the next start reads back all stored data.
 // SAMSA_EXTREMES=all sends all requests; the default is a sample.
 
-import { handlers } from '@samsa/broker/handlers/registry'
+import { handlers } from '@samsa/broker/protocols/kafka/handlers/registry'
 import { type ApiName, apis } from '@samsa/proto/kafka/apis'
 import { requestHeader, requestHeaderVersion } from '@samsa/proto/kafka/headers'
 import { Writer } from '@samsa/proto/wire/writer'

@@ -8,7 +8,7 @@ import { expect, it } from 'vitest'
 function areTicksSlow(start: string): boolean {
   const program = `
     import { setImmediate as turn } from 'node:timers/promises'
-    import { keepTicksFast } from '@samsa/broker/garbage'
+    import { keepTicksFast } from '@samsa/broker/runtime/garbage'
     async function tick() {
       for (let count = 0; count < 100; count++) process.nextTick(() => {})
       await turn()

@@ -10,7 +10,7 @@ const program = `
   import { execFileSync } from 'node:child_process'
   import { existsSync, readFileSync } from 'node:fs'
   import { getPriority, setPriority } from 'node:os'
-  import { preferShortWaits } from '@samsa/broker/scheduling'
+  import { preferShortWaits } from '@samsa/broker/runtime/scheduling'
   const file = '/proc/self/sched'
   const textOf = (read) => (existsSync(file) ? read() : '')
   const sliceOf = (read) => Number(/se\\.slice\\W+(\\d+)/.exec(textOf(read))?.[1] ?? 0)

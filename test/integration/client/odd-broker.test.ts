@@ -2,7 +2,7 @@
 // waits for exactly the records sent before it.
 
 import { Server, ServerCredentials, status } from '@grpc/grpc-js'
-import { StorageError, statusOf } from '@samsa/broker/storage/failure'
+import { StorageError, statusOf } from '@samsa/broker/protocols/grpc/failure'
 import { connect, type SamsaClient } from '@samsa/client/client'
 import { type AppendStreamRequest, type ReadRequest, Storage } from '@samsa/proto/grpc/gen/storage'
 import { recordCount } from '@samsa/proto/record/batch'

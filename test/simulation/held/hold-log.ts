@@ -1,9 +1,9 @@
 // Model of a replicated hold log, on which the product's code runs. Batches that the leader appends
 // are committed a little later, or lost with the leader.
 
-import { BrokerError } from '@samsa/broker/errors'
 import type { Append, LogRead, ReadOptions } from '@samsa/broker/log/partition-log'
-import type { AdvanceListener, Partition } from '@samsa/broker/replica/partition'
+import type { AdvanceListener, Partition } from '@samsa/broker/partition/replica/partition'
+import { BrokerError } from '@samsa/broker/runtime/errors'
 import {
   lastOffset,
   leaderEpoch,

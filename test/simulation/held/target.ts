@@ -1,7 +1,7 @@
 // Model of the topic that records are delivered to. Appends like append-once.ts, and checks each
 // arriving record: not early, not duplicated, not cancelled, and ordered by due time.
 
-import type { AppendedOnce, AppendOnceRequest } from '@samsa/broker/partition-io/append-once'
+import type { AppendedOnce, AppendOnceRequest } from '@samsa/broker/partition/io/append-once'
 import { producerId } from '@samsa/proto/record/batch'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { Violation } from '../shared/violation.ts'

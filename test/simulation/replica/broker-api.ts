@@ -1,16 +1,16 @@
 // Client requests to a simulated broker: calls the product's Produce, Fetch and ListOffsets
 // handlers without sockets or codecs.
 
-import type { TrafficMetrics } from '@samsa/broker/admin/traffic-metrics'
+import type { ClientQuotas } from '@samsa/broker/access/quota/client-quotas'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
-import { fetch as fetchHandler } from '@samsa/broker/handlers/fetch'
-import type { RequestContext } from '@samsa/broker/handlers/handler'
-import { listOffsets } from '@samsa/broker/handlers/list-offsets'
-import { produce as produceHandler } from '@samsa/broker/handlers/produce'
-import { ClientAppends } from '@samsa/broker/partition-io/client-appends'
-import type { ClientQuotas } from '@samsa/broker/quota/client-quotas'
-import type { Services } from '@samsa/broker/services'
-import { LargeBatches } from '@samsa/broker/unpacking-thread/large-batches'
+import { ClientAppends } from '@samsa/broker/partition/io/client-appends'
+import { LargeBatches } from '@samsa/broker/partition/unpacking-thread/large-batches'
+import { fetch as fetchHandler } from '@samsa/broker/protocols/kafka/handlers/fetch'
+import type { RequestContext } from '@samsa/broker/protocols/kafka/handlers/handler'
+import { listOffsets } from '@samsa/broker/protocols/kafka/handlers/list-offsets'
+import { produce as produceHandler } from '@samsa/broker/protocols/kafka/handlers/produce'
+import type { Services } from '@samsa/broker/protocols/kafka/services'
+import type { TrafficMetrics } from '@samsa/broker/protocols/shared/traffic-metrics'
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { BrokerRun } from './broker-host.ts'
 

@@ -2,9 +2,9 @@
 // registers, sends heartbeats, follows the metadata, can crash at any point, and restarts with the
 // data that its disk kept.
 
-import type { Clock } from '@samsa/broker/clock'
+import { ReplicaManager } from '@samsa/broker/partition/replica/replica-manager'
 import type { ReplicationClient } from '@samsa/broker/peer/replication-client'
-import { ReplicaManager } from '@samsa/broker/replica/replica-manager'
+import type { Clock } from '@samsa/broker/runtime/clock'
 import { supportedFeatures } from '@samsa/controller/features'
 import { grpcListenerName, type MetadataImage } from '@samsa/controller/image'
 import type { AlterPartition } from '@samsa/controller/requests'

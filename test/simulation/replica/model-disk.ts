@@ -2,7 +2,7 @@
 // survives a process kill. Flushed data, and some of the rest, survives a power loss. A truncation
 // is durable once it completes.
 
-import type { PartitionIdentity } from '@samsa/broker/replica/partition'
+import type { PartitionIdentity } from '@samsa/broker/partition/replica/partition'
 import type { Random } from '../shared/random.ts'
 import { indexOf, type LoggedBatch } from './batches.ts'
 

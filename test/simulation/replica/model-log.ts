@@ -3,8 +3,8 @@
 // take time. Epochs and producer state use the product's code. Unwritten appends are lost when the
 // process dies.
 
-import { BrokerError } from '@samsa/broker/errors'
-import { Appended } from '@samsa/broker/log/appended'
+import { Appended } from '@samsa/broker/log/append/appended'
+import { alreadyWritten, PendingWrite } from '@samsa/broker/log/append/pending-write'
 import { LeaderEpochs } from '@samsa/broker/log/checkpoint/leader-epochs'
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type {
@@ -18,9 +18,9 @@ import type {
   ReadOptions,
   TimestampedOffset,
 } from '@samsa/broker/log/partition-log'
-import { alreadyWritten, PendingWrite } from '@samsa/broker/log/pending-write'
 import type { ProducedBatch } from '@samsa/broker/log/producer/producer-entry'
 import { ProducerState } from '@samsa/broker/log/producer/producer-state'
+import { BrokerError } from '@samsa/broker/runtime/errors'
 import { setBaseOffset, setLeaderEpoch } from '@samsa/proto/record/batch'
 import type { Random } from '../shared/random.ts'
 import type { SimulatedProcess } from '../shared/simulated-process.ts'

@@ -2,7 +2,7 @@
 // other. Models the product's gRPC replication with plain messages on the model network.
 
 import type { LogRead } from '@samsa/broker/log/partition-log'
-import type { FollowerFeed, Leading } from '@samsa/broker/replica/leading'
+import type { FollowerFeed, Leading } from '@samsa/broker/partition/replica/leading'
 import type {
   FollowRefusal,
   FollowStart,
@@ -10,8 +10,8 @@ import type {
   LinkSubscriber,
   PeerLink,
   PeerLinks,
-} from '@samsa/broker/replica/peer-link'
-import type { ReplicaManager } from '@samsa/broker/replica/replica-manager'
+} from '@samsa/broker/partition/replica/peer-link'
+import type { ReplicaManager } from '@samsa/broker/partition/replica/replica-manager'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { SimulatedProcess } from '../shared/simulated-process.ts'
 import type { Flaws } from './flaws.ts'

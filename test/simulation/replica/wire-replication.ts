@@ -2,11 +2,11 @@
 // encoded messages. Only gRPC itself is replaced, by streams of the simulated network.
 
 import { EventEmitter } from 'node:events'
+import type { ReplicaManager } from '@samsa/broker/partition/replica/replica-manager'
 import type { LeaderStream } from '@samsa/broker/peer/leader-link'
 import type { JoinedPieces } from '@samsa/broker/peer/outbox'
 import { ReplicationClient } from '@samsa/broker/peer/replication-client'
 import { ReplicationServer } from '@samsa/broker/peer/replication-server'
-import type { ReplicaManager } from '@samsa/broker/replica/replica-manager'
 import type { MetadataImage } from '@samsa/controller/image'
 import {
   FollowerMessage,

@@ -2,9 +2,9 @@
 // a write, and leader changes. No record is lost, has two owners at once, or is redelivered after
 // its acceptance was confirmed.
 
-import { Deliveries } from '@samsa/broker/share-partition/deliveries'
+import { Deliveries } from '@samsa/broker/queues/share-partition/deliveries'
 import * as fc from 'fast-check'
-import { ModelStore } from '../../property/broker/share-partition/model.ts'
+import { ModelStore } from '../../property/broker/queues/share-partition/model.ts'
 import { Violation } from '../shared/violation.ts'
 
 const settings = {

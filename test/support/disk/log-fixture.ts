@@ -1,14 +1,14 @@
 // Helpers for tests of the log layer: a config, a fake clock and timers, recorded events, and
 // batches.
 
-import type { Clock, Timers } from '@samsa/broker/clock'
 import type { Disk } from '@samsa/broker/disk/disk'
 import type { CleanWorker } from '@samsa/broker/log/cleaner/clean-job'
 import { cleanLog } from '@samsa/broker/log/cleaner/clean-log'
+import { openLogManager } from '@samsa/broker/log/lifecycle/open-log-manager'
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { LogManager, LogManagerConfig, LogManagerOptions } from '@samsa/broker/log/log-manager'
-import { openLogManager } from '@samsa/broker/log/open-log-manager'
 import type { LogRead, PartitionLog } from '@samsa/broker/log/partition-log'
+import type { Clock, Timers } from '@samsa/broker/runtime/clock'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { suiteDisk } from './encryption.ts'

@@ -1,12 +1,19 @@
 // A consumer with a fetch session, which calls the Fetch handler of a LoneBroker directly. It has
 // its own session cache, so that two consumers can send the same requests.
 
-import { FetchSessions } from '@samsa/broker/fetch-sessions/fetch-sessions'
-import { fetch } from '@samsa/broker/handlers/fetch'
-import type { RequestContext, RequestOf, ResponseOf } from '@samsa/broker/handlers/handler'
-import { rackAwareSelector } from '@samsa/broker/handlers/shared/nearest-replica'
-import { type WholeFetch, wholeFetch } from '@samsa/broker/handlers/shared/whole-fetch'
-import type { Services } from '@samsa/broker/services'
+import { FetchSessions } from '@samsa/broker/protocols/kafka/fetch-sessions/fetch-sessions'
+import { fetch } from '@samsa/broker/protocols/kafka/handlers/fetch'
+import type {
+  RequestContext,
+  RequestOf,
+  ResponseOf,
+} from '@samsa/broker/protocols/kafka/handlers/handler'
+import { rackAwareSelector } from '@samsa/broker/protocols/kafka/handlers/shared/nearest-replica'
+import {
+  type WholeFetch,
+  wholeFetch,
+} from '@samsa/broker/protocols/kafka/handlers/shared/whole-fetch'
+import type { Services } from '@samsa/broker/protocols/kafka/services'
 import type { LoneBroker } from './lone-broker.ts'
 
 type FetchRequest = RequestOf<'fetch'>

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
-import { type RunningNode, startNode } from '@samsa/broker/node'
+import { type RunningNode, startNode } from '@samsa/broker/wiring/node'
 import { freePort } from '../conformance/ports.ts'
 import { KafkaClient } from '../kafka-client.ts'
 

@@ -1,7 +1,7 @@
 // Sends every API in every version as every principal and collects the responses. Runs against
 // Samsa and against Apache Kafka, whose responses are in test/vectors.
 
-import { handlers } from '@samsa/broker/handlers/registry'
+import { handlers } from '@samsa/broker/protocols/kafka/handlers/registry'
 import { type ApiName, apis } from '@samsa/proto/kafka/apis'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type Told, toldBy } from './answers.ts'

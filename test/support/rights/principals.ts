@@ -11,7 +11,7 @@ import {
   type ResourceType,
   resourceTypes,
   wildcard,
-} from '@samsa/broker/authorization/acl'
+} from '@samsa/broker/access/authorization/acl'
 
 export const password = 'x'
 

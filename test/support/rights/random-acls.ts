@@ -1,15 +1,15 @@
 // Random ACLs for the topics `events` and `users`, and a broker's authorizer and audit log on them,
 // for property tests that compare a fast path with the general one.
 
-import type { AuditEvent } from '@samsa/broker/audit/event'
+import type { AuditEvent } from '@samsa/broker/access/audit/event'
 import {
   clusterResource,
   operations,
   patternTypes,
   permissionTypes,
   resourceTypes,
-} from '@samsa/broker/authorization/acl'
-import { Authorizer, type Watched } from '@samsa/broker/authorization/authorizer'
+} from '@samsa/broker/access/authorization/acl'
+import { Authorizer, type Watched } from '@samsa/broker/access/authorization/authorizer'
 import type { AccessControlEntry } from '@samsa/controller/image'
 import * as fc from 'fast-check'
 

@@ -198,9 +198,9 @@ const cli: readonly Layer[] = [
   {
     path: 'cli/serve',
     values: [
-      'broker/node.ts',
-      'broker/scheduling.ts',
-      'broker/address.ts',
+      'broker/wiring/node.ts',
+      'broker/runtime/scheduling.ts',
+      'broker/runtime/address.ts',
       'broker/config',
       'broker/disk/directory-lock.ts',
       'cli/command/io.ts',
@@ -222,7 +222,11 @@ const cli: readonly Layer[] = [
   },
   {
     path: 'cli/serve/operator-gate.ts',
-    values: ['broker/security/http', 'broker/config/checks.ts', 'broker/system-time.ts'],
+    values: [
+      'broker/access/security/http',
+      'broker/config/checks.ts',
+      'broker/runtime/system-time.ts',
+    ],
     packages: ['node:fs', 'node:fs/promises', 'pino'],
   },
 ]

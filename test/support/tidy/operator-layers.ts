@@ -34,7 +34,7 @@ export const operator: readonly Layer[] = [
   // The broker's code defines the names that a node's certificate must contain.
   {
     path: 'operator/desired/inner-security.ts',
-    values: ['operator/desired', 'broker/security/tls/node-names.ts'],
+    values: ['operator/desired', 'broker/access/security/tls/node-names.ts'],
     types: ['operator/resources'],
   },
   {
@@ -78,7 +78,7 @@ export const operator: readonly Layer[] = [
   // Wires everything together; the HTTP port and metrics use the same code as a node's.
   {
     path: 'operator/run',
-    values: ['operator', 'broker/admin'],
+    values: ['operator', 'broker/protocols/http', 'broker/runtime/prometheus.ts'],
     types: ['kafka-client/security.ts'],
   },
   {

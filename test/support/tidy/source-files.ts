@@ -23,7 +23,7 @@ export const codeFolders = [...productFolders, 'scripts', 'bench', 'test']
 const skippedFolders: ReadonlySet<string> = new Set(['node_modules', 'dist', 'gen', 'vectors'])
 
 export interface Import {
-  /** A repository-relative path for project files ('broker/errors.ts'), else the package name. */
+  /** A repository-relative path for project files ('broker/runtime/errors.ts'), else the package name. */
   readonly target: string
   readonly isOwn: boolean
   readonly isType: boolean

@@ -2,7 +2,7 @@
 // member differ by one at most, and members keep as many of their partitions as this allows.
 // uniform-heterogeneous.ts handles different subscriptions.
 
-import { assert } from '../../../assert.ts'
+import { assert } from '../../../runtime/assert.ts'
 import type { AssignmentMember, AssignmentSpec, Assignor } from './assignor.ts'
 import { inJavaOrder, javaUuidHash } from './java-order.ts'
 import { assignHeterogeneous } from './uniform-heterogeneous.ts'

@@ -1,7 +1,7 @@
 // A classic consumer group: its members, and the counts that decide whether a rebalance can
 // continue. Time, records and responses are handled by join.ts, sync.ts and the other files here.
 
-import { assert } from '../../../assert.ts'
+import { assert } from '../../../runtime/assert.ts'
 import type { JoinGroupResponse } from '../messages.ts'
 import type { Token } from '../token.ts'
 import { type ClassicMember, type MemberProtocol, noDeadline } from './classic-member.ts'

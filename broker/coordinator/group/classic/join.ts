@@ -2,8 +2,8 @@
 // a rebalance. KIP-394 member ids before joining (v4), KIP-345 static members (v5), KIP-800 reasons
 // (v8, not stored).
 
-import { assert, assertNever } from '../../../assert.ts'
-import { noRoomError } from '../../../memory-budget.ts'
+import { assert, assertNever } from '../../../runtime/assert.ts'
+import { noRoomError } from '../../../runtime/memory-budget.ts'
 import type { JoinGroupEvent } from '../events.ts'
 import {
   groupsPerPartitionMax,

@@ -4,7 +4,7 @@
 // then it waits again.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { assert } from '../../../assert.ts'
+import { assert } from '../../../runtime/assert.ts'
 import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
 import { arm } from '../timer.ts'

@@ -3,7 +3,7 @@
 // member keeps its assignment (KIP-814, v9).
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { assert } from '../../../assert.ts'
+import { assert } from '../../../runtime/assert.ts'
 import type { AfterWrite } from '../after-write.ts'
 import type { JoinGroupEvent } from '../events.ts'
 import { groupRecord } from '../records.ts'

@@ -2,7 +2,7 @@
 // these are stored. From v5 on the protocol type and name are checked (KIP-559).
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { noRoomError } from '../../../memory-budget.ts'
+import { noRoomError } from '../../../runtime/memory-budget.ts'
 import type { AfterWrite } from '../after-write.ts'
 import type { SyncGroupEvent } from '../events.ts'
 import { assignmentsBytesMax } from '../limits.ts'

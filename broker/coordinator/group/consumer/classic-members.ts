@@ -3,7 +3,7 @@
 // Their generation is the member epoch; the coordinator assigns partitions, and there is no leader.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import { attempt } from '../attempt.ts'
 import type { Changes } from '../changes.ts'
 import { joinError, syncError, unknownMemberId } from '../classic/answers.ts'

@@ -15,7 +15,7 @@ import {
 } from '@samsa/proto/kafka/group-records'
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
 import type { Message } from '@samsa/proto/wire/message'
-import { assertNever } from '../../../assert.ts'
+import { assertNever } from '../../../runtime/assert.ts'
 import type { KeyValueRecord } from '../../partition-writer.ts'
 import type { ResolvedRegex } from './consumer-group.ts'
 import { type ConsumerMember, memberStates, sortedTopics } from './consumer-member.ts'

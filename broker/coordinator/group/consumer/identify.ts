@@ -1,7 +1,7 @@
 // Finds the member of a request and checks whether it may continue: epochs fence removed members,
 // instance ids fence processes that were replaced (KIP-345, KIP-848).
 
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import { checkEpoch } from '../admission.ts'
 import type { Changes } from '../changes.ts'
 import { deadlinesOf } from '../member-deadlines.ts'

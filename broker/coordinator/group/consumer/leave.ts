@@ -2,7 +2,7 @@
 // classic protocol remain, the group may be converted to a classic one (downgrade.ts).
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import type { Changes } from '../changes.ts'
 import { staticLeaveEpoch } from '../member-epochs.ts'
 import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from '../messages.ts'

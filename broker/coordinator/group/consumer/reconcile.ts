@@ -2,8 +2,8 @@
 // partitions that are not in the target, then moves to the target's epoch and gets partitions that
 // others have given up. Pure; follows Kafka's CurrentAssignmentBuilder.
 
-import { assertNever } from '../../../assert.ts'
-import { BrokerError } from '../../../errors.ts'
+import { assertNever } from '../../../runtime/assert.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import type { ConsumerMember, MemberState } from './consumer-member.ts'
 import type { TopicPartitions } from './partitions.ts'
 import { type AssignedPartitions, noPartitions, type Partitions } from './partitions.ts'

@@ -1,7 +1,7 @@
 // Checks of a ConsumerGroupHeartbeat that do not depend on the group's state.
 
-import { BrokerError } from '../../../errors.ts'
-import type { MatchPattern } from '../../../pattern-thread/patterns.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
+import type { MatchPattern } from '../../../runtime/pattern-thread/patterns.ts'
 import { identifierBytesMax } from '../limits.ts'
 import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../member-epochs.ts'
 import type { ConsumerHeartbeatRequest } from '../messages.ts'

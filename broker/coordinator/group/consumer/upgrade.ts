@@ -1,7 +1,7 @@
 // Converts a classic group to a consumer group when its first member of the consumer protocol joins
 // (KIP-848). The other members keep their assignments and continue with the classic protocol.
 
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import type { Changes } from '../changes.ts'
 import { answerWaiting } from '../classic/answers.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'

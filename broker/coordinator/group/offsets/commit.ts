@@ -2,8 +2,8 @@
 // durable.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { assert } from '../../../assert.ts'
-import { noRoomError } from '../../../memory-budget.ts'
+import { assert } from '../../../runtime/assert.ts'
+import { noRoomError } from '../../../runtime/memory-budget.ts'
 import type { AfterWrite } from '../after-write.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommitOffsetsEvent } from '../events.ts'

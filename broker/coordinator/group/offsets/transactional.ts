@@ -4,7 +4,7 @@
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
-import { noRoomError } from '../../../memory-budget.ts'
+import { noRoomError } from '../../../runtime/memory-budget.ts'
 import type { AfterWrite } from '../after-write.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommitTransactionalEvent, EndTransactionEvent } from '../events.ts'

@@ -1,7 +1,7 @@
 // Carries out a group's requests to the store of share partitions' state, partition by partition.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import type { Persister } from '../../share/persister.ts'
 import type { StateFailures, StateJob } from './state-job.ts'
 

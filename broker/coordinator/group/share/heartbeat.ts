@@ -2,7 +2,7 @@
 // The response has the member's epoch and, after a change, its partitions.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import { admitGroup, checkSize } from '../admission.ts'
 import { attempt } from '../attempt.ts'
 import type { Changes } from '../changes.ts'

@@ -1,7 +1,7 @@
 // Removes members of a share group that leave or time out.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import type { Changes } from '../changes.ts'
 import { leaveEpoch } from '../member-epochs.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../messages.ts'

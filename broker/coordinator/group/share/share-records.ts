@@ -15,7 +15,7 @@ import {
 } from '@samsa/proto/kafka/share-group-records'
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
 import type { Message } from '@samsa/proto/wire/message'
-import { assertNever } from '../../../assert.ts'
+import { assertNever } from '../../../runtime/assert.ts'
 import type { KeyValueRecord } from '../../partition-writer.ts'
 import { type Partitions, toPartitions, toTopicPartitions } from '../consumer/partitions.ts'
 import type { StatePartitions, StateTopic } from './share-group.ts'

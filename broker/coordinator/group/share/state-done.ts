@@ -2,7 +2,7 @@
 // may have been deleted or changed since the request.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { assertNever } from '../../../assert.ts'
+import { assertNever } from '../../../runtime/assert.ts'
 import { Changes } from '../changes.ts'
 import { commitChanges } from '../commit-changes.ts'
 import type { Effect } from '../effect.ts'

@@ -2,7 +2,7 @@
 // here, both while loading and later. Returns a function that undoes the change, in case the write
 // fails.
 
-import { assertNever } from '../../../assert.ts'
+import { assertNever } from '../../../runtime/assert.ts'
 import {
   applyEntry,
   applyFields,

@@ -1,7 +1,7 @@
 // Combines a topology with the existing topics: the number of tasks of each subtopology, and what
 // is missing. Computed again when topics change, and never stored. Pure.
 
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import { tasksPerGroupMax } from '../limits.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'
 import type { TopicsView } from '../topics-view.ts'

@@ -3,7 +3,7 @@
 // member answers queries for which partitions.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import { attempt } from '../attempt.ts'
 import type { Changes } from '../changes.ts'
 import { noDeadline } from '../classic/classic-member.ts'

@@ -1,7 +1,7 @@
 // Finds the group and member of a heartbeat, and checks whether the member may continue: epochs
 // fence removed members.
 
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import { admitGroup, checkEpoch, checkSize } from '../admission.ts'
 import type { Changes } from '../changes.ts'
 import { joinEpoch } from '../member-epochs.ts'

@@ -1,7 +1,7 @@
 // Removes members of a streams group that leave or time out.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import type { Changes } from '../changes.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'
 import type { Step } from '../step.ts'

@@ -3,7 +3,7 @@
 // the same number; changelogs have one for each task. Pure; follows Kafka's RepartitionTopics,
 // CopartitionedTopicsEnforcer and ChangelogTopics.
 
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import type { TopicsView } from '../topics-view.ts'
 import { type Status, statusCodes } from './status.ts'
 import type { Subtopology, Topology } from './topology.ts'

@@ -3,8 +3,8 @@
 // An active task is never in two processes, and no task is twice in one process, in any roles.
 // Pure; follows Kafka's CurrentAssignmentBuilder.
 
-import { assertNever } from '../../../assert.ts'
-import { BrokerError } from '../../../errors.ts'
+import { assertNever } from '../../../runtime/assert.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import type { StreamsMember } from './streams-member.ts'
 import {
   isNone,

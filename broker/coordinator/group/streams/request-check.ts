@@ -1,7 +1,7 @@
 // Checks of a StreamsGroupHeartbeat that do not depend on the group's state.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { BrokerError } from '../../../errors.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
 import { identifierBytesMax, topologySizeMax } from '../limits.ts'
 import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../member-epochs.ts'
 import type { StreamsHeartbeatRequest } from '../messages.ts'

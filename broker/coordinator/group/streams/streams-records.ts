@@ -15,7 +15,7 @@ import {
 } from '@samsa/proto/kafka/streams-group-records'
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
 import type { Message } from '@samsa/proto/wire/message'
-import { assertNever } from '../../../assert.ts'
+import { assertNever } from '../../../runtime/assert.ts'
 import type { KeyValueRecord } from '../../partition-writer.ts'
 import { type StreamsMember, streamsMemberStates } from './streams-member.ts'
 import { type OwnedTasks, type TargetTasks, type TaskIds, toTaskIds, toTasks } from './tasks.ts'

@@ -2,8 +2,8 @@
 // kill-nine.test.ts; the arguments are the data folder and, as JSON, the test's case.
 
 import { nodeDisk } from '@samsa/broker/disk/node-disk'
-import { openLogManager } from '@samsa/broker/log/open-log-manager'
-import { systemClock, systemTimers } from '@samsa/broker/system-time'
+import { openLogManager } from '@samsa/broker/log/lifecycle/open-log-manager'
+import { systemClock, systemTimers } from '@samsa/broker/runtime/system-time'
 import { suiteDisk } from '../../../support/disk/encryption.ts'
 import {
   cleanWorkerOn,

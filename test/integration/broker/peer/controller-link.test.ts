@@ -2,7 +2,7 @@
 // metadata, sending requests, and resuming when the active controller changes.
 
 import { createServer, type Server } from 'node:net'
-import { systemClock } from '@samsa/broker/system-time'
+import { systemClock } from '@samsa/broker/runtime/system-time'
 import { ControllerError } from '@samsa/controller/errors'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { waitFor } from '../../../support/conformance/wait.ts'

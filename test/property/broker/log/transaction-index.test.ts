@@ -1,7 +1,7 @@
 // A search of the aborted transactions finds what a filter finds, wherever the entries are kept.
 
 import { type AbortedTxn, TransactionIndex } from '@samsa/broker/log/index/transaction-index'
-import { LogFile, OpenFiles } from '@samsa/broker/log/open-files'
+import { LogFile, OpenFiles } from '@samsa/broker/log/segment/open-files'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'

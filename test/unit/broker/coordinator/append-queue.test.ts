@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { AppendQueue } from '../../../../broker/coordinator/append-queue.ts'
 import { appendBytesMax } from '../../../../broker/coordinator/limits.ts'
 import type { KeyValueRecord } from '../../../../broker/coordinator/partition-writer.ts'
-import { BrokerError } from '../../../../broker/errors.ts'
+import { BrokerError } from '../../../../broker/runtime/errors.ts'
 import { settle } from '../../../support/memory-partition-writer.ts'
 
 interface HeldAppend {

@@ -2,9 +2,9 @@
 // is full. Acknowledged records stay readable or are there after a restart; a producer that resends
 // as clients do gets each record written once, in order.
 
-import { BrokerError } from '@samsa/broker/errors'
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
+import { BrokerError } from '@samsa/broker/runtime/errors'
 import { describe, expect, it } from 'vitest'
 import {
   FakeTime,

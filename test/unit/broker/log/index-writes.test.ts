@@ -3,7 +3,7 @@
 import { IndexPages } from '@samsa/broker/log/index/index-pages'
 import { OffsetIndex } from '@samsa/broker/log/index/offset-index'
 import { TransactionIndex } from '@samsa/broker/log/index/transaction-index'
-import { LogFile, OpenFiles } from '@samsa/broker/log/open-files'
+import { LogFile, OpenFiles } from '@samsa/broker/log/segment/open-files'
 import { expect, it } from 'vitest'
 import { MemoryDisk } from '../../../support/disk/memory-disk.ts'
 

@@ -1,9 +1,9 @@
 // How a follower reports throttle changes to its leader, and how long it waits for an answer.
 
 import { EventEmitter } from 'node:events'
-import type { Timers } from '@samsa/broker/clock'
+import type { LinkSubscriber } from '@samsa/broker/partition/replica/peer-link'
 import { LeaderLink } from '@samsa/broker/peer/leader-link'
-import type { LinkSubscriber } from '@samsa/broker/replica/peer-link'
+import type { Timers } from '@samsa/broker/runtime/clock'
 import { grpcListenerName } from '@samsa/controller/image'
 import type { FollowerMessageInit } from '@samsa/proto/grpc/gen/replication'
 import { expect, it, onTestFinished, vi } from 'vitest'

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createSecureContext } from 'node:tls'
-import { nodeIdsOf } from '@samsa/broker/security/tls/node-names'
+import { nodeIdsOf } from '@samsa/broker/access/security/tls/node-names'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { runSamsa } from '../../../support/cli/run-cli.ts'
 

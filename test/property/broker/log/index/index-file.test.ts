@@ -3,7 +3,7 @@
 
 import { IndexFile } from '@samsa/broker/log/index/index-file'
 import { IndexPages } from '@samsa/broker/log/index/index-pages'
-import { LogFile, OpenFiles } from '@samsa/broker/log/open-files'
+import { LogFile, OpenFiles } from '@samsa/broker/log/segment/open-files'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../support/disk/memory-disk.ts'

@@ -3,7 +3,7 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { expect, it } from 'vitest'
 import { MemberMemory } from '../../../../../broker/coordinator/group/member-memory.ts'
-import type { Shortage } from '../../../../../broker/memory-budget.ts'
+import type { Shortage } from '../../../../../broker/runtime/memory-budget.ts'
 import { TestMember, topicsNamed } from '../../../../support/consumer-member.ts'
 import { GroupDriver, joinedGroup } from '../../../../support/group-driver.ts'
 import { StreamsTestMember } from '../../../../support/streams-member.ts'

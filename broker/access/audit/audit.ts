@@ -1,0 +1,92 @@
+// The audit log: records log-ins, refusals and changes, as selected by `samsa.audit.events`. A new
+// event is logged at once, its repetitions are counted, so that a flood of refusals neither fills a
+// disk nor slows the node. The output is passed in.
+
+import type { Timers } from '../../runtime/clock.ts'
+import type { Watched } from '../authorization/authorizer.ts'
+import type { AuditEvent, AuditKind, AuditLine } from './event.ts'
+import { distinctMax, failedChangesMax, fieldCharsMax, repeatMs, roughMax } from './limits.ts'
+import { Repeats } from './repeats.ts'
+
+export interface AuditOptions {
+  readonly kinds: ReadonlySet<AuditKind>
+  readonly timers: Timers
+  readonly tell: (line: AuditLine) => void
+  /** Called for an event that exceeds the limits. */
+  readonly onDropped: (kind: AuditKind) => void
+}
+
+export class Audit {
+  readonly #options: AuditOptions
+  readonly #byKind: ReadonlyMap<AuditKind, Repeats>
+  /** Failed changes, separately: a client without rights can attempt thousands. */
+  readonly #failedChanges: Repeats
+  /** Events grouped by principal and host, once there are too many different ones. */
+  readonly #rough: Repeats
+  #flushTimer: { cancel(): void } | null = null
+
+  constructor(options: AuditOptions) {
+    const { kinds, tell } = options
+    this.#options = options
+    this.#byKind = new Map([...kinds].map((kind) => [kind, new Repeats(distinctMax[kind], tell)]))
+    this.#failedChanges = new Repeats(failedChangesMax, tell)
+    this.#rough = new Repeats(roughMax, tell)
+  }
+
+  /** Which decisions of the authorizer are recorded. */
+  get watched(): Watched {
+    if (this.asksFor('allowed')) return 'all'
+    return this.asksFor('denied') ? 'denied' : 'none'
+  }
+
+  asksFor(kind: AuditKind): boolean {
+    return this.#byKind.has(kind)
+  }
+
+  record(event: AuditEvent): void {
+    const ofKind = this.#byKind.get(event.event)
+    if (ofKind === undefined) return
+    const isFailedChange = event.event === 'change' && event.error !== undefined
+    const repeats = isFailedChange ? this.#failedChanges : ofKind
+    this.#flushTimer ??= this.#options.timers.schedule(repeatMs, () => this.#flush())
+    const told = bounded(event)
+    if (!repeats.take(told) && !this.#rough.take(roughly(told))) {
+      this.#options.onDropped(event.event)
+    }
+  }
+
+  #flush(): void {
+    const all = this.#all()
+    for (const repeats of all) repeats.flush()
+    const isOver = all.every(({ isEmpty }) => isEmpty)
+    this.#flushTimer = isOver ? null : this.#options.timers.schedule(repeatMs, () => this.#flush())
+  }
+
+  /** Logs the counts of repeated events. */
+  close(): void {
+    this.#flushTimer?.cancel()
+    this.#flushTimer = null
+    for (const repeats of this.#all()) repeats.flush()
+  }
+
+  #all(): readonly Repeats[] {
+    return [...this.#byKind.values(), this.#failedChanges, this.#rough]
+  }
+}
+
+function bounded(event: AuditEvent): AuditEvent {
+  for (const text of Object.values(event)) if (text.length > fieldCharsMax) return cut(event)
+  return event
+}
+
+function cut(event: AuditEvent): AuditEvent {
+  const short = (text: string) =>
+    text.length > fieldCharsMax ? `${text.slice(0, fieldCharsMax)}...` : text
+  const fields = Object.entries(event).map(([name, text]) => [name, short(text)])
+  return Object.fromEntries(fields) as AuditEvent
+}
+
+/** The claimed user name of a failed log-in is left out: the client can choose any. */
+function roughly({ event, principal, host, listener }: AuditEvent): AuditEvent {
+  return { event, principal: event === 'failed-log-in' ? '(many)' : principal, host, listener }
+}

@@ -1,0 +1,139 @@
+// The log-ins of all connections on SASL listeners: creates a session for each, with credentials
+// from the metadata and the configuration, and applies the limits for clients that are not logged
+// in.
+
+import { randomBytes } from 'node:crypto'
+import type { MetadataImage } from '@samsa/controller/image'
+import { scramKey } from '@samsa/controller/security'
+import type { OauthConfig } from '../../../config/listener-oauth.ts'
+import type { SaslConfig, SaslMechanism } from '../../../config/listener-sasl.ts'
+import type { Connection } from '../../../network/connection.ts'
+import { assert } from '../../../runtime/assert.ts'
+import type { Clock, Timers } from '../../../runtime/clock.ts'
+import type { DelegationTokens } from './delegation-tokens.ts'
+import type { SaslExchange } from './mechanism.ts'
+import { BearerExchange, type TokenVerifier } from './oauth/bearer.ts'
+import { PlainExchange } from './plain.ts'
+import { ScramExchange, scramMechanisms } from './scram.ts'
+import { SaslSession, type StepResult } from './session.ts'
+
+/** Time to log in; a client needs a few round trips. */
+const logInTimeoutMs = 30_000
+const nonceBytes = 24
+
+export interface LogInOptions {
+  /** The current SASL config of a listener; null if it requires no log-in. */
+  readonly config: (listener: string) => SaslConfig | null
+  readonly image: () => MetadataImage
+  /** For listeners with OAUTHBEARER. */
+  readonly tokenVerifier: (listener: string, config: OauthConfig) => TokenVerifier
+  readonly delegationTokens: DelegationTokens
+  readonly frameBytesMax: number
+  /** Delay of the response to a failed log-in, to slow down guessing. */
+  readonly failureDelayMs: () => number
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly onResult: (connection: Connection, result: LogInResult) => void
+}
+
+/** For the broker's log, not for the client. */
+export interface LogInResult {
+  readonly mechanism: string
+  /** Null if the log-in succeeded. */
+  readonly failure: { readonly reason: string; readonly claimed: string | null } | null
+}
+
+export class LogIn {
+  readonly #options: LogInOptions
+  readonly #sessions = new WeakMap<Connection, SaslSession>()
+  readonly #secret = randomBytes(32)
+
+  constructor(options: LogInOptions) {
+    this.#options = options
+  }
+
+  /** Call before the connection's first frame is read. */
+  onOpened(connection: Connection): void {
+    const { config, timers } = this.#options
+    const first = config(connection.listener)
+    if (first === null) return
+    const session = new SaslSession({
+      config: () => config(connection.listener) ?? first,
+      begin: (mechanism, sasl) => this.#begin(connection.listener, mechanism, sasl),
+    })
+    this.#sessions.set(connection, session)
+    connection.limitFrames(Math.min(first.maxReceiveBytes, this.#options.frameBytesMax))
+    const timer = timers.schedule(logInTimeoutMs, () => {
+      if (!session.isKnown) connection.close(null)
+    })
+    connection.signal.addEventListener('abort', () => timer.cancel(), { once: true })
+  }
+
+  /** Undefined on a listener without log-in. */
+  sessionOf(connection: Connection): SaslSession | undefined {
+    return this.#sessions.get(connection)
+  }
+
+  /** Whether the connection may send requests other than those of the log-in. */
+  isOpen(connection: Connection): boolean {
+    return this.#sessions.get(connection)?.isAuthenticated(this.#nowMs()) ?? true
+  }
+
+  /** Processes one token. After a failure the response is delayed, and the connection closes. */
+  async step(connection: Connection, session: SaslSession, token: Buffer): Promise<StepResult> {
+    const result = await session.step(token, () => this.#nowMs())
+    const mechanism = session.mechanism ?? ''
+    if (result.type === 'done') {
+      connection.principal = `User:${result.user}`
+      connection.isByToken = result.isByToken
+      connection.limitFrames(this.#options.frameBytesMax)
+      this.#options.onResult(connection, { mechanism, failure: null })
+    } else if (result.type === 'refused') {
+      const failure = { reason: result.reason, claimed: null }
+      this.#options.onResult(connection, { mechanism, failure })
+      await this.#delay(connection)
+    } else if (result.type === 'failed') {
+      const failure = { reason: result.message, claimed: result.claimed }
+      this.#options.onResult(connection, { mechanism, failure })
+      await this.#delay(connection)
+      connection.drain()
+    }
+    return result
+  }
+
+  #delay({ signal }: Connection): Promise<void> {
+    const delayMs = this.#options.failureDelayMs()
+    return new Promise((resolve) => {
+      const timer = this.#options.timers.schedule(delayMs, resolve)
+      const stop = () => {
+        timer.cancel()
+        resolve()
+      }
+      signal.addEventListener('abort', stop, { once: true })
+    })
+  }
+
+  #begin(listener: string, mechanism: SaslMechanism, sasl: SaslConfig): SaslExchange {
+    const { plainUsers, oauth } = sasl
+    if (mechanism === 'PLAIN') return new PlainExchange((user) => plainUsers.get(user))
+    if (mechanism === 'OAUTHBEARER') {
+      assert(oauth !== null, 'OAUTHBEARER is on offer with its settings only')
+      const verify = this.#options.tokenVerifier(listener, oauth)
+      return new BearerExchange(verify, this.#options.clock.nowMs)
+    }
+    const { number } = scramMechanisms[mechanism]
+    return new ScramExchange({
+      mechanism,
+      keysOf: (name) =>
+        this.#options.image().scramCredentials.get(scramKey({ name, mechanism: number })),
+      tokenOf: (tokenId) => this.#options.delegationTokens.credentialOf(tokenId, mechanism),
+      nowMs: this.#options.clock.nowMs,
+      nonce: randomBytes(nonceBytes).toString('base64url'),
+      secret: this.#secret,
+    })
+  }
+
+  #nowMs(): number {
+    return this.#options.clock.monotonicMs()
+  }
+}

@@ -1,0 +1,62 @@
+// TLS of one listener. Renews the TLS context when the files or settings change, without closing
+// connections. Owns the acceptor.
+
+import type { TLSSocket } from 'node:tls'
+import { clientAcceptor } from '../../../network/native-tls/acceptor.ts'
+import type { Established } from '../../../network/server.ts'
+import type { Acceptor } from '../../../network/tls-acceptor.ts'
+import { distinguishedName } from './distinguished-name.ts'
+import { PrincipalRules } from './principal-rules.ts'
+import { WatchedKeys, type WatchedKeysOptions } from './watched-keys.ts'
+
+const handshakeTimeoutMs = 10_000
+
+export class ListenerTls {
+  readonly acceptor: Acceptor<Established>
+  readonly #keys: WatchedKeys
+  readonly #rules: PrincipalRules
+
+  /** Rejects if the keys are unusable, with the reason. */
+  static async open(options: WatchedKeysOptions, first = options.config()): Promise<ListenerTls> {
+    try {
+      const { clientAuth, principalMappingRules } = first
+      const rules = new PrincipalRules(principalMappingRules)
+      const keys = await WatchedKeys.open(options, first)
+      const context = { material: keys.material, clientAuth }
+      const acceptor = clientAcceptor({ context, handshakeTimeoutMs })
+      keys.watch((material, asked) => acceptor.replace(material, asked))
+      return new ListenerTls(acceptor, keys, rules)
+    } catch (error) {
+      const problem = (error as Error).message
+      throw new Error(`listener ${options.listener} cannot serve TLS: ${problem}`, { cause: error })
+    }
+  }
+
+  private constructor(acceptor: Acceptor<Established>, keys: WatchedKeys, rules: PrincipalRules) {
+    this.acceptor = acceptor
+    this.#keys = keys
+    this.#rules = rules
+  }
+
+  /**
+   * The user named by the connection's certificate; User:ANONYMOUS without one. Throws if no
+   * mapping rule matches.
+   */
+  principalOf(socket: Established): string {
+    return principalOf(socket, this.#rules)
+  }
+
+  close(): void {
+    this.#keys.close()
+  }
+}
+
+/** Throws if no rule matches the certificate's name. */
+export function principalOf(socket: Established, rules: PrincipalRules): string {
+  const certificate =
+    'peerCertificate' in socket
+      ? socket.peerCertificate()
+      : (socket as Partial<TLSSocket>).getPeerX509Certificate?.()?.raw
+  if (certificate === undefined) return 'User:ANONYMOUS'
+  return `User:${rules.userOf(distinguishedName(certificate))}`
+}

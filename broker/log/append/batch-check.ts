@@ -1,0 +1,226 @@
+// Checks a batch before a leader appends it, and applies the topic's configs: limits of size and
+// timestamps, log append time, compression. Changes the batch in place if possible; a recompressed
+// one is new.
+
+import {
+  batchHeaderBytes,
+  batchSize,
+  compressionId,
+  isControl,
+  isHolding,
+  setHolding,
+  setLogAppendTime,
+} from '@samsa/proto/record/batch'
+import {
+  type CompressionType,
+  compressionIds,
+  decompress,
+} from '@samsa/proto/record/compression/codecs'
+import { delayOf, dueMs, isHeldBack } from '@samsa/proto/record/delay'
+import { UnpackLimitError } from '@samsa/proto/record/record-error'
+import { recordCursor } from '@samsa/proto/record/records'
+import { type Packing, repacked } from '@samsa/proto/record/repack'
+import { type ProduceRules, unpackProduced, validateProduced } from '@samsa/proto/record/validate'
+import { assert } from '../../runtime/assert.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { collectYoung } from '../../runtime/garbage.ts'
+import { YoungMemory } from '../../runtime/young-memory.ts'
+import {
+  checkedHereMax,
+  packedHereMax,
+  unpackedBytesMax,
+  unpackedBytesPerCollection,
+  unpackedHereMax,
+  unpackedTimesMax,
+} from '../limits.ts'
+import type { LogConfig } from '../log-config.ts'
+import { throwAsBrokerError } from '../log-errors.ts'
+import type { AppendOrigin } from '../partition-log.ts'
+
+/**
+ * Decompressed records lie outside V8's heap and are released right after the check. One per
+ * thread, because V8 collects each thread's memory separately.
+ */
+const unpackedMemory = new YoungMemory(collectYoung, unpackedBytesPerCollection)
+
+/** Everything the check depends on, as plain data that can be sent to another thread. */
+export interface BatchCheck {
+  readonly origin: AppendOrigin
+  readonly config: LogConfig
+  readonly nowMs: number
+}
+
+/** The check would take too long on this thread. */
+export class LargeBatchError extends Error {
+  override readonly name = 'LargeBatchError'
+  readonly check: BatchCheck
+
+  constructor(check: BatchCheck) {
+    super('the batch has much inside: check it in another thread')
+    this.check = check
+  }
+}
+
+/**
+ * Returns the batch to append, without offset and leader epoch. Throws a BrokerError if it is
+ * invalid.
+ */
+export function checkBatch(batch: Buffer, check: BatchCheck): Buffer {
+  return checkUnpacking(batch, check, unpackedMax(check.config))
+}
+
+/** Like `checkBatch`, but throws a LargeBatchError if it would take long. */
+export function checkSmallBatch(batch: Buffer, check: BatchCheck): Buffer {
+  if (isLarge(batch, check.config)) throw new LargeBatchError(check)
+  try {
+    return checkUnpacking(batch, check, unpackedHereMax)
+  } catch (error) {
+    if (!(error instanceof BrokerError && error.cause instanceof UnpackLimitError)) throw error
+    throw new LargeBatchError(check)
+  }
+}
+
+/** Decided by the header only. A batch that is refused for its size needs no other thread. */
+function isLarge(batch: Buffer, config: LogConfig): boolean {
+  if (batch.length > config.maxMessageBytes || batch.length <= packedHereMax) return false
+  if (compressionId(batch, 0) !== compressionIds.none) return true
+  const isPacked = packingOf(batch, config) !== null
+  return batch.length > (isPacked ? unpackedHereMax : checkedHereMax)
+}
+
+function checkUnpacking(batch: Buffer, check: BatchCheck, unpackedBytes: number): Buffer {
+  const { config, nowMs } = check
+  const stored =
+    check.origin === 'client'
+      ? checkProduced(batch, check, unpackedBytes)
+      : checkOwn(batch, check, unpackedBytes)
+  // Delays count from the append, so the log must store the append time.
+  if (config.messageTimestampType === 'LogAppendTime' || isHolding(stored, 0)) {
+    setLogAppendTime(stored, 0, nowMs)
+  }
+  if (stored.length > config.segmentBytes) {
+    throw new BrokerError(
+      'RECORD_LIST_TOO_LARGE',
+      `a batch of ${stored.length} bytes exceeds segment.bytes, which is ${config.segmentBytes}`,
+    )
+  }
+  return stored
+}
+
+function checkProduced(batch: Buffer, check: BatchCheck, unpackedBytes: number): Buffer {
+  const { config, nowMs } = check
+  requireSize(batch, config.maxMessageBytes)
+  if (isHolding(batch, 0)) throw new BrokerError('INVALID_RECORD', 'the batch has an unknown bit')
+  const packing = packingOf(batch, config)
+  const rules = produceRules(config, nowMs, unpackedBytes)
+  let unpacked: Buffer | null
+  try {
+    unpacked = packing === null ? validateProduced(batch, rules) : unpackProduced(batch, rules)
+  } catch (error) {
+    return throwAsBrokerError(error)
+  }
+  const isPacked = compressionId(batch, 0) !== compressionIds.none
+  if (unpacked !== null && isPacked) unpackedMemory.shortLived(unpacked.length)
+  const isForwarded = config.deliveryTarget !== ''
+  if (isForwarded || config.queue.isEnabled) {
+    const isAnyHeld = checkDelays(batch, check, unpackedBytes)
+    if (isAnyHeld && !isForwarded) return holdingBatch(batch, check, unpackedBytes)
+  }
+  if (unpacked === null || packing === null) return batch
+  const stored = repacked(batch, unpacked, packing)
+  requireSize(stored, config.maxMessageBytes)
+  return stored
+}
+
+/** A batch of the broker itself (origin `coordinator`): not validated, only recompressed. */
+function checkOwn(batch: Buffer, { config }: BatchCheck, unpackedBytes: number): Buffer {
+  assert(batch.length >= batchHeaderBytes && batchSize(batch, 0) === batch.length, 'one batch')
+  const packing = packingOf(batch, config)
+  if (packing === null) return batch
+  const content = batch.subarray(batchHeaderBytes)
+  return repacked(batch, decompress(compressionId(batch, 0), content, unpackedBytes), packing)
+}
+
+/**
+ * Prepares a batch with records that must be hidden from consumers (queue.enable, see
+ * held-records.ts). It is stored uncompressed, so that consumers can be given its other records
+ * without decompression.
+ */
+function holdingBatch(batch: Buffer, { config }: BatchCheck, unpackedBytes: number): Buffer {
+  const codec = compressionId(batch, 0)
+  const content = batch.subarray(batchHeaderBytes)
+  const packing = { compression: 'none', level: undefined } as const
+  const isPacked = codec !== compressionIds.none
+  const stored = isPacked
+    ? repacked(batch, decompress(codec, content, unpackedBytes), packing)
+    : batch
+  requireSize(stored, config.maxMessageBytes)
+  setHolding(stored, 0, true)
+  return stored
+}
+
+/** Validates the delay headers of the records. Returns whether any record is held back. */
+function checkDelays(batch: Buffer, { config, nowMs }: BatchCheck, unpackedBytes: number): boolean {
+  const latestMs = nowMs + config.deliveryDelayMaxMs
+  let isAnyHeld = false
+  try {
+    const cursor = recordCursor(batch, 0, unpackedBytes)
+    while (cursor.next()) {
+      if (cursor.headerCount === 0) continue
+      const delay = delayOf(cursor.headers())
+      isAnyHeld ||= isHeldBack(delay, nowMs)
+      if (dueMs(delay, nowMs) <= latestMs) continue
+      const limit = `delivery.delay.max.ms, which is ${config.deliveryDelayMaxMs}`
+      throw new BrokerError(
+        'INVALID_RECORD',
+        `record ${cursor.count - 1} is delayed beyond ${limit}`,
+      )
+    }
+    return isAnyHeld
+  } catch (error) {
+    return throwAsBrokerError(error)
+  }
+}
+
+function requireSize(batch: Buffer, maxMessageBytes: number): void {
+  if (batch.length <= maxMessageBytes) return
+  throw new BrokerError(
+    'MESSAGE_TOO_LARGE',
+    `a batch of ${batch.length} bytes exceeds max.message.bytes, which is ${maxMessageBytes}`,
+  )
+}
+
+function produceRules(config: LogConfig, nowMs: number, unpackedBytes: number): ProduceRules {
+  const rules: ProduceRules = { decompressedBytesMax: unpackedBytes }
+  if (config.cleanupPolicy.compact) rules.keysRequired = true
+  if (config.messageTimestampType === 'CreateTime') {
+    const { messageTimestampBeforeMaxMs: before, messageTimestampAfterMaxMs: after } = config
+    // The largest value means no limit.
+    if (before < Number.MAX_SAFE_INTEGER) rules.timestampMin = nowMs - before
+    if (after < Number.MAX_SAFE_INTEGER) {
+      rules.timestampMax = nowMs + after
+      // For older timestamps Kafka's 64-bit arithmetic overflows, and finds them too far ahead.
+      rules.timestampMin ??= nowMs - 2 ** 63
+    }
+  }
+  return rules
+}
+
+/** The largest decompressed size allowed for a batch of this topic. */
+export function unpackedMax({ maxMessageBytes }: LogConfig): number {
+  return Math.max(unpackedBytesMax, unpackedTimesMax * maxMessageBytes)
+}
+
+/** The compression that the topic requires; null if the batch needs no change. */
+function packingOf(batch: Buffer, config: LogConfig): Packing | null {
+  if (config.compressionType === 'producer' || isControl(batch, 0)) return null
+  const compression = config.compressionType === 'uncompressed' ? 'none' : config.compressionType
+  if (compressionId(batch, 0) === compressionIds[compression]) return null
+  return { compression, level: levelOf(compression, config) }
+}
+
+function levelOf(compression: CompressionType, config: LogConfig): number | undefined {
+  if (compression === 'gzip') return config.compressionGzipLevel
+  if (compression === 'lz4') return config.compressionLz4Level
+  return compression === 'zstd' ? config.compressionZstdLevel : undefined
+}

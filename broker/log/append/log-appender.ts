@@ -1,0 +1,268 @@
+// Appends batches to a log: checks them, assigns offsets and adds them to the active segment, all
+// synchronously. Then the writer writes them to the file, and they become readable. A failed write
+// undoes everything after the log's end.
+
+import {
+  baseOffset,
+  batchSize,
+  hasLogAppendTime,
+  isControl,
+  lastOffset,
+  lastOffsetDelta,
+  leaderEpoch,
+  maxTimestamp,
+  noProducerId,
+  producerId,
+  recordCount,
+  setBaseOffset,
+  setLeaderEpoch,
+} from '@samsa/proto/record/batch'
+import { batchSizeAt, checkCrc } from '@samsa/proto/record/batches'
+import { latestTimestampWithin } from '@samsa/proto/record/records'
+import type { Timestamp } from '@samsa/proto/record/timestamp'
+import { isDiskFull } from '../../disk/disk-errors.ts'
+import { assert } from '../../runtime/assert.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { relativeOffsetMax, unpackedHereMax } from '../limits.ts'
+import type { LogEnvironment } from '../log-environment.ts'
+import { storageError, throwAsBrokerError } from '../log-errors.ts'
+import type { LogState } from '../log-state.ts'
+import type { Append, AppendOptions, PublishedBatches } from '../partition-log.ts'
+import type { ProducerBatch } from '../producer/producer-entry.ts'
+import type { BatchFacts, Segment } from '../segment/segment.ts'
+import { Appended } from './appended.ts'
+import { type BatchCheck, checkBatch, checkSmallBatch } from './batch-check.ts'
+import { LogWriter, type WriteCycle, type WriteHost } from './log-writer.ts'
+import { alreadyWritten, type PendingWrite } from './pending-write.ts'
+
+/** The file operations that appends trigger. */
+export interface AppendUpkeep {
+  /** Creates the next segment and closes the previous one in the background. */
+  roll(nowMs: number, baseOffset: number): Segment
+  /** Writes what must precede a batch, such as its leader epoch; undefined if there is nothing. */
+  beforeWrite(cycle: WriteCycle): Promise<void> | undefined
+  /** Syncs the segment if flush.messages requires it; undefined if not. */
+  syncAfter(cycle: WriteCycle): Promise<void> | undefined
+  onPublished(cycle: WriteCycle): void
+  /** Undoes what is after the log's end, after a write to a full disk. */
+  rollBack(): Promise<void>
+}
+
+export class LogAppender implements WriteHost {
+  readonly writer: LogWriter
+  onPublished: ((batches: PublishedBatches) => void) | null = null
+  readonly #state: LogState
+  readonly #environment: LogEnvironment
+  readonly #upkeep: AppendUpkeep
+
+  constructor(state: LogState, environment: LogEnvironment, upkeep: AppendUpkeep) {
+    this.#state = state
+    this.#environment = environment
+    this.#upkeep = upkeep
+    this.writer = new LogWriter(this, environment.writeScheduler)
+  }
+
+  append(given: Buffer, options: AppendOptions): Append {
+    this.#requireWritable()
+    const { origin, leaderEpoch: epoch } = options
+    const state = this.#state
+    const nowMs = this.#appendMs()
+    const batch = checked(given, { origin, config: state.config, nowMs }, options.check)
+    // The cluster's own producers are exempt from the memory limit: they are few and must not
+    // stall.
+    if (origin === 'client' && options.isBackground !== true)
+      this.requireRoomFor(producerId(batch, 0))
+    const offset = state.nextOffset
+    const duplicate = state.producers.check(batch, origin, offset, options)
+    if (duplicate !== undefined) return this.#duplicate(duplicate)
+    if (isControl(batch, 0) && state.producers.isRepeatedMarker(batch)) return this.#repeated()
+    setBaseOffset(batch, 0, offset)
+    setLeaderEpoch(batch, 0, epoch)
+    // The check has corrected the timestamp in the header.
+    const write = this.#add(batch, 0, batch.length, { nowMs, latest: maxTimestamp(batch, 0) })
+    if (options.isBackground === true) this.writer.sliceLast()
+    return new Appended(write, {
+      baseOffset: offset,
+      lastOffset: state.nextOffset - 1,
+      // The time of the check, which may have been earlier, in another thread.
+      logAppendTimeMs: hasLogAppendTime(batch, 0) ? Number(maxTimestamp(batch, 0)) : -1,
+      logStartOffset: state.logStartOffset,
+      duplicate: false,
+    })
+  }
+
+  #appendMs(): number {
+    const { clock } = this.#environment
+    // Delays count from the append, and may end on a node with another clock.
+    const { deliveryTarget, queue } = this.#state.config
+    const isDelaying = deliveryTarget !== '' || queue.isEnabled
+    return isDelaying && clock.latestMs !== undefined ? clock.latestMs() : clock.nowMs()
+  }
+
+  #duplicate(batch: ProducerBatch): Append {
+    const { config, logEndOffset, logStartOffset } = this.#state
+    const isWritten = batch.lastOffset < logEndOffset
+    // Writes complete in order, so the last queued one covers the original batch.
+    return new Appended(isWritten ? alreadyWritten : this.#lastWrite(), {
+      baseOffset: batch.lastOffset - batch.offsetDelta,
+      lastOffset: batch.lastOffset,
+      logAppendTimeMs:
+        config.messageTimestampType === 'LogAppendTime' ? Number(batch.timestamp) : -1,
+      logStartOffset,
+      duplicate: true,
+    })
+  }
+
+  /** A repeated marker is committed when everything in the log now is committed. */
+  #repeated(): Append {
+    const { nextOffset, logStartOffset } = this.#state
+    return new Appended(this.#lastWrite(), {
+      baseOffset: nextOffset - 1,
+      lastOffset: nextOffset - 1,
+      logAppendTimeMs: -1,
+      logStartOffset,
+      duplicate: true,
+    })
+  }
+
+  /** The last queued write; a completed one if nothing is queued. */
+  #lastWrite(): PendingWrite {
+    return this.writer.lastWrite ?? alreadyWritten
+  }
+
+  appendAsFollower(records: Buffer): Append {
+    this.#requireWritable()
+    const state = this.#state
+    this.#checkReplicated(records)
+    const nowMs = this.#environment.clock.nowMs()
+    const firstOffset = state.nextOffset
+    let write = alreadyWritten
+    for (let at = 0; at < records.length; at += batchSize(records, at)) {
+      const latest = latestTimestampWithin(records, at, unpackedHereMax)
+      write = this.#add(records, at, batchSize(records, at), { nowMs, latest })
+    }
+    return new Appended(write, {
+      baseOffset: firstOffset,
+      lastOffset: state.nextOffset - 1,
+      logAppendTimeMs: -1,
+      logStartOffset: state.logStartOffset,
+      duplicate: false,
+    })
+  }
+
+  /**
+   * Checks all batches before any is appended: valid, complete, and in order from the log's end on.
+   * Gaps are allowed.
+   */
+  #checkReplicated(records: Buffer): void {
+    let expected = this.#state.nextOffset
+    try {
+      for (let at = 0; at < records.length; ) {
+        const size = batchSizeAt(records, at)
+        const first = size === 0 ? -1 : baseOffset(records, at)
+        if (first < expected || lastOffsetDelta(records, at) < 0) {
+          throw new BrokerError(
+            'CORRUPT_MESSAGE',
+            `a replicated batch at byte ${at} has offset ${first}, ${expected} was expected`,
+          )
+        }
+        checkCrc(records, at)
+        expected = lastOffset(records, at) + 1
+        at += size
+      }
+    } catch (error) {
+      throwAsBrokerError(error)
+    }
+  }
+
+  /** Throws a BrokerError if the producer is new in this log and the node has no memory for it. */
+  requireRoomFor(id: number): void {
+    if (id === noProducerId || this.#state.producers.isCounted(id)) return
+    if (this.#environment.admitProducer()) return
+    // All clients retry this error, and in order.
+    throw new BrokerError(
+      'NOT_ENOUGH_REPLICAS',
+      `the broker has no memory for producer ${id}, which is new in this partition: see its log`,
+    )
+  }
+
+  #requireWritable(): void {
+    const { identity, blocked } = this.#state
+    if (!this.#environment.online)
+      throw storageError(`the log directory of ${identity.directory} is offline`)
+    if (blocked !== null) throw storageError(`${identity.directory}: ${blocked}`)
+    const { fullReason } = this.#environment
+    if (fullReason !== null) throw storageError(fullReason)
+  }
+
+  /**
+   * Adds a batch that has its offset and epoch. `latest` is the largest timestamp of its records,
+   * null if unknown.
+   */
+  #add(
+    buffer: Buffer,
+    at: number,
+    size: number,
+    { nowMs, latest }: { readonly nowMs: number; readonly latest: Timestamp | null },
+  ): PendingWrite {
+    const state = this.#state
+    const last = lastOffset(buffer, at)
+    // Checked before any state changes.
+    assert(last >= state.nextOffset, () => `a batch ends at ${last}, before ${state.nextOffset}`)
+    const facts: BatchFacts = {
+      sizeBytes: size,
+      lastOffset: last,
+      maxTimestamp: maxTimestamp(buffer, at),
+    }
+    const { active } = state.segments
+    const segment = active.mustRoll(facts, nowMs, state.config)
+      ? this.#upkeep.roll(
+          nowMs,
+          Math.max(active.nextBaseOffset(state.nextOffset), last - relativeOffsetMax),
+        )
+      : active
+    const epoch = leaderEpoch(buffer, at)
+    if (epoch > state.epochs.latest) state.epochs.assign(epoch, baseOffset(buffer, at))
+    const position = segment.add(buffer, at, size, state.config.indexIntervalBytes, latest)
+    const aborted = state.producers.apply(buffer, at, nowMs)
+    if (aborted !== null) segment.transactionIndex.append(aborted)
+    state.assigned(last + 1)
+    const bytes = size === buffer.length ? buffer : buffer.subarray(at, at + size)
+    const count = recordCount(buffer, at)
+    return this.writer.add(segment, position, bytes, count, last + 1)
+  }
+
+  beforeWrite(cycle: WriteCycle): Promise<void> | undefined {
+    return this.#upkeep.beforeWrite(cycle)
+  }
+
+  beforePublish(cycle: WriteCycle): Promise<void> | undefined {
+    return this.#upkeep.syncAfter(cycle)
+  }
+
+  publish(cycle: WriteCycle): void {
+    this.#state.published(cycle.endOffset)
+    this.#environment.noteWritten(cycle.bytes)
+    this.#upkeep.onPublished(cycle)
+    const [first] = cycle.buffers
+    if (this.onPublished === null || first === undefined) return
+    const { endOffset, buffers, bytes } = cycle
+    this.onPublished({ baseOffset: baseOffset(first, 0), endOffset, buffers, bytes })
+  }
+
+  async fail(cause: unknown): Promise<never> {
+    const { identity } = this.#state
+    if (isDiskFull(cause) && this.#environment.online) {
+      this.#environment.noteFull(cause)
+      await this.#upkeep.rollBack()
+      throw storageError(`no room on the disk for ${identity.directory}`, cause)
+    }
+    this.#environment.fail(cause)
+    throw storageError(`writing to ${identity.directory} failed`, cause)
+  }
+}
+
+function checked(batch: Buffer, check: BatchCheck, how: AppendOptions['check']): Buffer {
+  if (how === 'done') return batch
+  return how === 'small' ? checkSmallBatch(batch, check) : checkBatch(batch, check)
+}

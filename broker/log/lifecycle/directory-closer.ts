@@ -1,0 +1,66 @@
+// Closes and describes a log directory. The clean shutdown file is written last, and only if
+// everything before succeeded: the next start relies on it.
+
+import { join } from 'node:path'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { replaceFile } from '../../disk/atomic-file.ts'
+import { encodeCleanMark } from '../checkpoint/clean-mark.ts'
+import { cleanShutdownFile } from '../file-names.ts'
+import { closeLogsAtOnce } from '../limits.ts'
+import type { LogDirectoryDescription } from '../log-manager.ts'
+import type { ReplicaMove } from '../move/replica-move.ts'
+import type { LogDirectory } from './log-directory.ts'
+
+export async function closeDirectory(directory: LogDirectory, brokerEpoch: number): Promise<void> {
+  const tasks = new LimitedTasks(closeLogsAtOnce)
+  const closing = [...directory.logs.values()].map((log) => tasks.run(() => log.close()))
+  const outcomes = await Promise.allSettled(closing)
+  const failed = outcomes.find((outcome) => outcome.status === 'rejected')
+  try {
+    if (failed !== undefined) throw failed.reason
+    if (!directory.online) return
+    await directory.checkpointRecoveryPoints()
+    await directory.checkpointLogStartOffsets()
+    await directory.checkpointHighWatermarks()
+    const unrecovered = [...directory.unloaded].flatMap(([name, log]) =>
+      log.needsRecovery ? [name] : [],
+    )
+    const content = encodeCleanMark({ brokerEpoch, unrecovered })
+    await replaceFile(directory.disk, join(directory.path, cleanShutdownFile), content, 'durable')
+  } catch (error) {
+    const fields = { directory: directory.path, error }
+    directory.events.error(
+      fields,
+      'a log directory was not closed cleanly: the next start recovers it',
+    )
+  } finally {
+    await directory.lock.release()
+  }
+}
+
+/** `arriving` are the replicas moving to this directory. */
+export async function describeDirectory(
+  directory: LogDirectory,
+  arriving: readonly ReplicaMove[],
+): Promise<LogDirectoryDescription> {
+  const space = directory.online
+    ? await directory.disk.space(directory.path).catch(() => null)
+    : null
+  return {
+    path: directory.path,
+    directoryId: directory.directoryId,
+    online: directory.online,
+    isCordoned: directory.isCordoned,
+    totalBytes: space?.totalBytes ?? -1,
+    usableBytes: space?.usableBytes ?? -1,
+    logs: [
+      ...Array.from(directory.logs.values(), ({ topic, partition, sizeBytes }) => {
+        return { topic, partition, sizeBytes, future: null }
+      }),
+      ...arriving.map(({ log, copiedBytes, offsetLag }) => {
+        const { topic, partition } = log
+        return { topic, partition, sizeBytes: copiedBytes, future: { offsetLag } }
+      }),
+    ],
+  }
+}

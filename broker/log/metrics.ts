@@ -1,0 +1,14 @@
+// Metrics of all logs of a node together, read when they are scraped.
+
+import { gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
+import { registerCleanerMetrics } from './cleaner/metrics.ts'
+import type { LogManager } from './log-manager.ts'
+
+export function registerLogMetrics(registry: MetricsRegistry, logs: LogManager): void {
+  const gauge = gaugesIn(registry)
+  gauge('samsa_log_pending_bytes', 'Appended bytes not yet written.', () => logs.pendingBytes)
+  gauge('samsa_log_directory_full', '1 while appends are refused for lack of disk space.', () =>
+    logs.full ? 1 : 0,
+  )
+  if (logs.cleaner !== null) registerCleanerMetrics(registry, logs.cleaner)
+}

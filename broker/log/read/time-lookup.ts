@@ -1,0 +1,103 @@
+// Finds offsets by timestamp (ListOffsets): the first record with at least a timestamp, and the one
+// with the largest. Large batches are decompressed by `unpack` in another thread, and searched in
+// steps that yield to the event loop.
+
+import { baseOffset, batchSize, compressionId, lastOffset } from '@samsa/proto/record/batch'
+import { compressionIds } from '@samsa/proto/record/compression/codecs'
+import type { RecordCursor } from '@samsa/proto/record/record-cursor'
+import { UnpackLimitError } from '@samsa/proto/record/record-error'
+import { latestTimestampWithin, recordCursor, recordTimestamp } from '@samsa/proto/record/records'
+import type { Timestamp } from '@samsa/proto/record/timestamp'
+import { inTimeSlices } from '../../runtime/time-slices.ts'
+import { packedHereMax, recordsPerStep, unpackedHereMax } from '../limits.ts'
+import type { UnpackBatch } from '../partition-log.ts'
+import type { Segment } from '../segment/segment.ts'
+import { locateBatch } from '../segment/segment-locate.ts'
+import { scanBatches } from '../segment/segment-scan.ts'
+
+export interface FoundRecord {
+  readonly offset: number
+  readonly timestamp: Timestamp
+}
+
+/** The search: the first record at or after an offset with at least this timestamp. */
+export interface SoughtRecord {
+  readonly timestamp: Timestamp
+  readonly fromOffset: number
+  readonly unpack: UnpackBatch | undefined
+}
+
+export async function firstRecordSince(
+  segment: Segment,
+  sought: SoughtRecord,
+): Promise<FoundRecord | null> {
+  const before = await segment.timeIndex.lastBefore(sought.timestamp)
+  const indexed = before === null ? segment.baseOffset : before.offset
+  let position = await locateBatch(segment, Math.max(indexed, sought.fromOffset))
+  for (;;) {
+    const batch = await nextCandidate(segment, position, sought)
+    if (batch === null) return null
+    const found = await firstInBatch(batch.bytes, sought)
+    if (found !== null) return found
+    position = batch.position + batch.bytes.length
+  }
+}
+
+/** The first batch from that position that may contain such a record. */
+async function nextCandidate(
+  segment: Segment,
+  from: number,
+  { timestamp, fromOffset }: SoughtRecord,
+): Promise<{ readonly bytes: Buffer; readonly position: number } | null> {
+  let candidate: { bytes: Buffer; position: number } | null = null
+  await scanBatches({
+    file: segment.file,
+    from,
+    to: segment.writtenBytes,
+    nextOffset: segment.baseOffset,
+    checkCrc: false,
+    onBatch: (buffer, at, position, size) => {
+      if (lastOffset(buffer, at) < fromOffset) return true
+      const latest = latestTimestampWithin(buffer, at, unpackedHereMax)
+      if (latest !== null && latest < timestamp) return true
+      // The scan ends here and does not reuse its buffer.
+      candidate = { bytes: buffer.subarray(at, at + size), position }
+      return false
+    },
+  })
+  return candidate
+}
+
+async function firstInBatch(batch: Buffer, sought: SoughtRecord): Promise<FoundRecord | null> {
+  const here = cursorHere(batch, sought.unpack !== undefined)
+  if (here !== null) return inTimeSlices(firstOf(here, batch, sought))
+  const unpacked = (await sought.unpack?.(batch)) ?? batch
+  return inTimeSlices(firstOf(recordCursor(unpacked), batch, sought))
+}
+
+/** Null if decompressing here would block the event loop and another thread can do it. */
+function cursorHere(batch: Buffer, canLeave: boolean): RecordCursor | null {
+  if (!canLeave || compressionId(batch, 0) === compressionIds.none) return recordCursor(batch)
+  if (batchSize(batch, 0) > packedHereMax) return null
+  try {
+    return recordCursor(batch, 0, unpackedHereMax)
+  } catch (error) {
+    if (error instanceof UnpackLimitError) return null
+    throw error
+  }
+}
+
+function* firstOf(
+  cursor: RecordCursor,
+  batch: Buffer,
+  { timestamp: target, fromOffset }: SoughtRecord,
+): Generator<void, FoundRecord | null, void> {
+  const base = baseOffset(batch, 0)
+  while (cursor.next()) {
+    const timestamp = recordTimestamp(cursor, batch)
+    const offset = base + cursor.offsetDelta
+    if (timestamp >= target && offset >= fromOffset) return { offset, timestamp }
+    if (cursor.count % recordsPerStep === 0) yield
+  }
+  return null
+}

@@ -1,0 +1,18 @@
+// Metrics of client connections and their memory, read when they are scraped.
+
+import { gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
+import type { NetworkServer } from './server.ts'
+
+export function registerNetworkMetrics(registry: MetricsRegistry, server: NetworkServer): void {
+  const gauge = gaugesIn(registry)
+  gauge('samsa_connections', 'Open client connections.', () => server.connectionCount)
+  gauge('samsa_network_chunk_used_bytes', 'Pooled network memory in use.', () => {
+    return server.pool.usedBytes
+  })
+  gauge('samsa_network_chunk_free_bytes', 'Pooled network memory kept for reuse.', () => {
+    return server.pool.freeBytes
+  })
+  gauge('samsa_request_bytes_in_flight', 'Bytes of requests being worked on.', () => {
+    return server.budget.usedBytes
+  })
+}

@@ -1,0 +1,111 @@
+// Appends batches of clients, for Kafka's requests and the storage API. A leader that may have been
+// replaced refuses them, and those that are large when decompressed are checked in another thread.
+// A partition's batches are appended in call order, however long their checks take.
+
+import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
+import { type BatchCheck, LargeBatchError } from '../../log/append/batch-check.ts'
+import type { Append, AppendOptions } from '../../log/partition-log.ts'
+import { BrokerError, isRetriable } from '../../runtime/errors.ts'
+import type { Leading } from '../replica/leading.ts'
+import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
+import { type AppendRequest, appendTo } from './append.ts'
+import { type BatchPlace, RefusedBatches } from './refused-batches.ts'
+
+export interface ClientAppendsOptions {
+  readonly largeBatches: Pick<LargeBatches, 'check'>
+  /** False if another node may have become the leader. */
+  readonly mayWrite: (leading: Leading) => boolean
+  readonly onProduced: (topic: string, bytes: number, records: number) => void
+}
+
+export interface ClientAppend extends Pick<AppendRequest, 'batch' | 'acks'> {
+  readonly checks?: Pick<AppendOptions, 'guard' | 'isBackground'>
+}
+
+const outOfOrder = 'OUT_OF_ORDER_SEQUENCE_NUMBER'
+
+export class ClientAppends {
+  readonly #options: ClientAppendsOptions
+  /** Partitions with a batch in the unpacking thread; later batches wait for it. */
+  readonly #waiting = new WeakMap<Leading, Promise<unknown>>()
+  readonly #refused = new RefusedBatches()
+
+  constructor(options: ClientAppendsOptions) {
+    this.#options = options
+  }
+
+  /**
+   * Appends synchronously if possible, otherwise after the pending checks. Throws or rejects with a
+   * BrokerError if the batch is refused.
+   */
+  append(leading: Leading, request: ClientAppend): Append | Promise<Append> {
+    const before = this.#waiting.get(leading)
+    if (before !== undefined) return before.then(() => this.append(leading, request))
+    try {
+      return this.#append(leading, request, request.batch, 'small')
+    } catch (error) {
+      if (error instanceof LargeBatchError) return this.#appendLarge(leading, request, error.check)
+      throw this.#refusal(leading, request.batch, error)
+    }
+  }
+
+  /**
+   * Remembers a batch that was refused with a retriable error (refused-batches.ts). Call it for
+   * batches that are refused before they get to `append`, as when this node does not lead.
+   */
+  onRefused(place: BatchPlace, batch: Buffer | null, error: unknown): void {
+    if (batch === null || batch.length < batchHeaderBytes) return
+    if (isRetriable(error)) this.#refused.add(place, batch)
+  }
+
+  /** The error for the client. */
+  #refusal({ log }: Leading, batch: Buffer, error: unknown): unknown {
+    const isGap = error instanceof BrokerError && error.kafkaError === outOfOrder
+    if (isGap && this.#refused.excuses(log, batch)) {
+      // Clients retry this error in order, and without looking for another leader.
+      return new BrokerError(
+        'NOT_ENOUGH_REPLICAS',
+        `${error.message}: an earlier batch was refused`,
+      )
+    }
+    this.onRefused(log, batch, error)
+    return error
+  }
+
+  /** `sound` is the batch to append: the result of the check if that is done, else the original. */
+  #append(
+    leading: Leading,
+    { batch, acks, checks }: ClientAppend,
+    sound: Buffer,
+    check: 'small' | 'done',
+  ): Append {
+    // Checked here even if the caller did: the batch may have waited for its check or transaction.
+    if (!this.#options.mayWrite(leading)) {
+      throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'this broker has lost the controllers')
+    }
+    const append = appendTo(leading, {
+      batch: sound,
+      origin: 'client',
+      acks,
+      checks: { ...checks, check },
+    })
+    if (!append.duplicate) {
+      const recordCount = batch.readInt32BE(batchField.recordCount)
+      this.#options.onProduced(leading.log.topic, batch.length, recordCount)
+    }
+    return append
+  }
+
+  #appendLarge(leading: Leading, request: ClientAppend, check: BatchCheck): Promise<Append> {
+    const appended = this.#options.largeBatches
+      .check(request.batch, check)
+      .then((batch) => this.#append(leading, request, batch, 'done'))
+      .catch((error: unknown) => {
+        throw this.#refusal(leading, request.batch, error)
+      })
+    const settled = appended.catch(() => undefined)
+    this.#waiting.set(leading, settled)
+    void settled.then(() => this.#waiting.delete(leading))
+    return appended
+  }
+}

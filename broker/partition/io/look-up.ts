@@ -1,0 +1,78 @@
+// Looks up offsets of a led partition: the start or end of the log, or by timestamp. Used by
+// ListOffsets and the storage API.
+
+import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { decompressedBytesMaxDefault } from '@samsa/proto/record/limits'
+import type { Timestamp } from '@samsa/proto/record/timestamp'
+import { unpackedTimesMax } from '../../log/limits.ts'
+import type { PartitionLog, TimestampedOffset, UnpackBatch } from '../../log/partition-log.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import type { Partition } from '../replica/partition.ts'
+import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
+import { visibleEnd } from './read.ts'
+
+/**
+ * A timestamp selects the first record at or after that time. `tiered` stands for the offsets of
+ * tiered storage, which is not supported.
+ */
+export type Sought = 'earliest' | 'latest' | 'largest-timestamp' | 'tiered' | Timestamp
+
+/** Overrides of the topic's config with which `LargeBatches.check` only decompresses a batch. */
+const unpacking = {
+  compressionType: 'uncompressed',
+  messageTimestampType: 'CreateTime',
+  segmentBytes: Number.MAX_SAFE_INTEGER,
+  maxMessageBytes: decompressedBytesMaxDefault / unpackedTimesMax,
+} as const
+
+export class LookUps {
+  readonly #largeBatches: Pick<LargeBatches, 'check'>
+  /** One batch at a time, because the same thread checks the batches of producers. */
+  readonly #unpacked = new SerialTasks()
+
+  constructor(largeBatches: Pick<LargeBatches, 'check'>) {
+    this.#largeBatches = largeBatches
+  }
+
+  /**
+   * Null if no record visible to the reader matches. Throws OFFSET_NOT_AVAILABLE if the result
+   * depends on the high watermark and a new leader has not caught up yet (KIP-207): it would report
+   * an end before records that readers have already seen.
+   */
+  async find(
+    partition: Pick<Partition, 'lead'>,
+    sought: Sought,
+    committed: boolean,
+  ): Promise<TimestampedOffset | null> {
+    const { log, isCaughtUp } = await partition.lead()
+    if (sought === 'tiered') return null
+    if (sought === 'earliest') {
+      const offset = log.logStartOffset
+      return { offset, timestamp: -1, leaderEpoch: log.epochForOffset(offset) }
+    }
+    const end = visibleEnd(log, committed)
+    const found = sought === 'latest' ? null : await this.#recordAt(log, sought)
+    if (found !== null && found.offset < end) return found
+    if (!isCaughtUp) {
+      throw new BrokerError('OFFSET_NOT_AVAILABLE', 'the high watermark is not known yet')
+    }
+    return sought === 'latest' ? { offset: end, timestamp: -1, leaderEpoch: log.latestEpoch } : null
+  }
+
+  /** Decompresses batches of the log in another thread. */
+  unpackerOf({ config: own }: Pick<PartitionLog, 'config'>): UnpackBatch {
+    const config = { ...own, ...unpacking }
+    const check = { origin: 'coordinator', config, nowMs: 0 } as const
+    return (batch) => this.#unpacked.run(() => this.#largeBatches.check(batch, check))
+  }
+
+  #recordAt(
+    log: PartitionLog,
+    sought: 'largest-timestamp' | Timestamp,
+  ): Promise<TimestampedOffset | null> {
+    const unpack = this.unpackerOf(log)
+    return sought === 'largest-timestamp'
+      ? log.offsetOfMaxTimestamp(unpack)
+      : log.offsetForTimestamp(sought, unpack)
+  }
+}

@@ -1,0 +1,79 @@
+// Sends ISR changes to the controller. Changes that arrive while a request is in progress go with
+// the next one, many partitions together. The changes are proposed by the leaders' states.
+
+import { isInterrupted } from '@samsa/controller/errors'
+import type { BrokerId } from '@samsa/controller/image'
+import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { Logger } from '@samsa/proto/logger'
+import type { TopicId } from '../../log/partition-log.ts'
+import type { IsrProposal } from './isr-state.ts'
+
+/** Most partitions in a request: a few hundred KiB. */
+const partitionsPerRequestMax = 1000
+
+export interface IsrChangesOptions {
+  readonly nodeId: BrokerId
+  /** The current epoch of this broker's registration. */
+  readonly brokerEpoch: () => number
+  readonly alterPartition: (request: AlterPartition) => Promise<AlterPartitionResult[]>
+  readonly events: Logger
+}
+
+export interface IsrChange {
+  readonly topicId: TopicId
+  readonly partitionIndex: number
+  readonly proposal: IsrProposal
+  readonly onAnswer: (error: KafkaErrorName) => void
+}
+
+export class IsrChanges {
+  readonly #options: IsrChangesOptions
+  #queue: IsrChange[] = []
+  #isUnderWay = false
+
+  constructor(options: IsrChangesOptions) {
+    this.#options = options
+  }
+
+  ask(change: IsrChange): void {
+    this.#queue.push(change)
+    if (this.#isUnderWay) return
+    this.#isUnderWay = true
+    void this.#run()
+  }
+
+  async #run(): Promise<void> {
+    // Collects the changes that are proposed synchronously.
+    await Promise.resolve()
+    while (this.#queue.length > 0) await this.#send(this.#queue.splice(0, partitionsPerRequestMax))
+    this.#isUnderWay = false
+  }
+
+  async #send(changes: readonly IsrChange[]): Promise<void> {
+    const { nodeId, brokerEpoch, alterPartition, events } = this.#options
+    const answers = new Map<string, KafkaErrorName>()
+    try {
+      const results = await alterPartition({
+        brokerId: nodeId,
+        brokerEpoch: brokerEpoch(),
+        partitions: changes.map(({ topicId, partitionIndex, proposal }) => ({
+          topicId,
+          partitionIndex,
+          ...proposal,
+          recovering: false,
+        })),
+      })
+      for (const { topicId, partitionIndex, error } of results) {
+        answers.set(`${topicId}-${partitionIndex}`, error)
+      }
+    } catch (error) {
+      const severity = isInterrupted(error) ? 'info' : 'warn'
+      events[severity]({ partitions: changes.length, error }, 'ISR changes could not be asked for')
+    }
+    for (const { topicId, partitionIndex, onAnswer } of changes) {
+      // Without an answer it is unknown whether the change was made.
+      onAnswer(answers.get(`${topicId}-${partitionIndex}`) ?? 'UNKNOWN_SERVER_ERROR')
+    }
+  }
+}

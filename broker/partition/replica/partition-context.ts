@@ -1,0 +1,40 @@
+// What all partitions of a node share: its id, clock, metadata view and callbacks. Created by the
+// replica manager.
+
+import type { BrokerId } from '@samsa/controller/image'
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { Logger } from '@samsa/proto/logger'
+import type { TopicId } from '../../log/partition-log.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import type { CommitTimeouts } from './commit-waits.ts'
+import type { IsrProposal } from './isr-state.ts'
+import type { BrokersView } from './leader-state.ts'
+import type { PeerLinks } from './peer-link.ts'
+import type { ReplicaMetrics } from './replica-metrics.ts'
+
+/** The leader of a partition, which gets the controller's answer. */
+interface IsrAsker {
+  readonly topicId: TopicId
+  readonly index: number
+  answered(proposal: IsrProposal, error: KafkaErrorName): void
+}
+
+export interface PartitionContext {
+  readonly nodeId: BrokerId
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly events: Logger
+  readonly brokers: BrokersView
+  readonly timeouts: CommitTimeouts
+  readonly links: PeerLinks
+  readonly metrics: ReplicaMetrics
+  /**
+   * Whether the metadata contains this process's registration. Before that, its leaderships are
+   * those of the process before the restart.
+   */
+  isRegistered(): boolean
+  lagTimeMaxMs(): number
+  minInsyncReplicas(topic: string): number
+  /** Sends an ISR change to the controller; the answer goes to the leader. */
+  askForIsr(leader: IsrAsker, proposal: IsrProposal): void
+}

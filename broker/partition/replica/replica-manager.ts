@@ -1,0 +1,425 @@
+// The partition replicas on this node. Owns their table and keeps it equal to the metadata image:
+// opens logs, deletes removed replicas, and passes each partition its role. Decides neither
+// placement nor leadership, and leaves damaged logs to repairs.ts.
+
+import {
+  type BrokerId,
+  isReservedDirectory,
+  type MetadataDelta,
+  type MetadataImage,
+  type PartitionImage,
+  type TopicId,
+  type TopicImage,
+} from '@samsa/controller/image'
+import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/requests'
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { Logger } from '@samsa/proto/logger'
+import type { LogConfig } from '../../log/log-config.ts'
+import type { LogManager } from '../../log/log-manager.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { CommitTimeouts } from './commit-waits.ts'
+import { IsrChanges } from './isr-changes.ts'
+import { Partition } from './partition.ts'
+import type { PartitionContext } from './partition-context.ts'
+import type { PeerLinks } from './peer-link.ts'
+import { Repairs } from './repairs.ts'
+import { ReplicaMetrics } from './replica-metrics.ts'
+
+export interface LeadershipListener {
+  /** The partition's log is open, and its leadership has started. */
+  onElected(partition: Partition): void
+  onResigned(partition: Partition): void
+}
+
+export interface ReplicaManagerOptions {
+  readonly nodeId: BrokerId
+  readonly logs: LogManager
+  readonly topicConfig: (topic: string) => LogConfig & { readonly minInsyncReplicas: number }
+  /** replica.lag.time.max.ms */
+  readonly lagTimeMaxMs: () => number
+  readonly image: () => MetadataImage
+  /** Epoch of this process's registration; -1 before it. */
+  readonly brokerEpoch: () => number
+  /**
+   * Whether the metadata contains this process's registration. Earlier metadata describes the
+   * process before the restart, whose log may have been longer, so roles start only afterwards.
+   */
+  readonly isRegistered: () => boolean
+  readonly alterPartition: (request: AlterPartition) => Promise<AlterPartitionResult[]>
+  readonly links: PeerLinks
+  readonly leadership: LeadershipListener
+  /**
+   * Whether the controller still counts this broker as alive, as far as it can know. If not, its
+   * partitions may have new leaders.
+   */
+  readonly inContact: () => boolean
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly events: Logger
+}
+
+/** Whether this replica is in the ISR, eligible to lead, or last known to have been. */
+function isCountedOn({ isr, elr, lastKnownElr }: PartitionImage, nodeId: BrokerId): boolean {
+  return isr.includes(nodeId) || elr.includes(nodeId) || lastKnownElr.includes(nodeId)
+}
+
+/**
+ * How long a follower may take to acknowledge and still count as following: the default
+ * broker.session.timeout.ms of a cluster.
+ */
+const followerPatienceMs = 1000
+
+/** How often ISRs are checked for lagging members, and refused changes are repeated. */
+const isrTickMs = 500
+
+export class ReplicaManager {
+  readonly logs: LogManager
+  readonly metrics = new ReplicaMetrics()
+  readonly #options: ReplicaManagerOptions
+  readonly #context: PartitionContext
+  readonly #timeouts: CommitTimeouts
+  readonly #repairs: Repairs
+  /** By topic id, then by partition index; undefined for partitions without a replica here. */
+  readonly #partitions = new Map<TopicId, (Partition | undefined)[]>()
+  /** Replicas in a log directory that is offline. */
+  readonly #inOfflineDirectory = new Set<Partition>()
+  /** Replicas removed by metadata older than this process's registration: see #deferDeletion. */
+  readonly #deferredDeletions = new Set<Partition>()
+  /** Replicas that wait for this process's registration to open their log: see #mayReplaceLog. */
+  readonly #deferredOpenings = new Set<Partition>()
+  /** Replicas whose log could not be created, as on a full disk; tried again with each tick. */
+  readonly #notCreated = new Set<Partition>()
+  #tick: { cancel(): void } | null = null
+  #isClosed = false
+  /**
+   * Whether the metadata contains this process's registration. Before that, only replicas of
+   * deleted topics are deleted.
+   */
+  #mayBegin = false
+  #logChangeCount = 0
+
+  constructor(options: ReplicaManagerOptions) {
+    const { clock, timers, logs } = options
+    this.#options = options
+    this.logs = logs
+    this.#timeouts = new CommitTimeouts(clock, timers)
+    this.#context = this.#makeContext()
+    this.#repairs = new Repairs(this.#context, logs, (partition) => this.#open(partition))
+    logs.onDirectoryFailure(() => {
+      for (const partition of this.all()) if (partition.log?.online === false) partition.fail()
+    })
+  }
+
+  #makeContext(): PartitionContext {
+    const { nodeId, clock, timers, events, links, lagTimeMaxMs, topicConfig } = this.#options
+    const { image, brokerEpoch, alterPartition } = this.#options
+    const epochOf = (brokerId: BrokerId) => image().brokers.get(brokerId)?.epoch ?? -1
+    const isr = new IsrChanges({ nodeId, brokerEpoch, alterPartition, events })
+    return {
+      nodeId,
+      clock,
+      timers,
+      events,
+      links,
+      lagTimeMaxMs,
+      isRegistered: this.#options.isRegistered,
+      timeouts: this.#timeouts,
+      metrics: this.metrics,
+      minInsyncReplicas: (topic) => topicConfig(topic).minInsyncReplicas,
+      brokers: {
+        epochOf,
+        isActive: (brokerId) => {
+          const broker = image().brokers.get(brokerId)
+          return broker !== undefined && !broker.fenced && !broker.inControlledShutdown
+        },
+      },
+      askForIsr: (leading, proposal) => {
+        const { topicId, index: partitionIndex } = leading
+        const onAnswer = (error: KafkaErrorName) => leading.answered(proposal, error)
+        isr.ask({ topicId, partitionIndex, proposal, onAnswer })
+      },
+    }
+  }
+
+  /** The partition if this node leads it, else the Kafka error for the client. */
+  leader(topic: TopicImage | undefined, index: number): Partition | KafkaErrorName {
+    const partition = this.replica(topic, index)
+    if (typeof partition === 'string') return partition
+    return partition.isLeader ? partition : 'NOT_LEADER_OR_FOLLOWER'
+  }
+
+  /** The partition if this node has a replica, else the Kafka error for the client. */
+  replica(topic: TopicImage | undefined, index: number): Partition | KafkaErrorName {
+    if (topic === undefined || index < 0 || index >= topic.partitions.length) {
+      return 'UNKNOWN_TOPIC_OR_PARTITION'
+    }
+    return this.#partitions.get(topic.id)?.[index] ?? 'NOT_LEADER_OR_FOLLOWER'
+  }
+
+  find(topicId: TopicId, index: number): Partition | undefined {
+    return this.#partitions.get(topicId)?.[index]
+  }
+
+  /** False if the partitions that this broker leads may have new leaders. */
+  get inContact(): boolean {
+    return this.#options.inContact()
+  }
+
+  /**
+   * Whether a leader may append records. Without contact to the controller it may as long as all
+   * other replicas follow it: so a cluster stays writable while all controllers are down.
+   */
+  mayWrite({ leading }: Pick<Partition, 'leading'>): boolean {
+    return this.inContact || leading?.isFollowedByAll(followerPatienceMs) === true
+  }
+
+  /** The partition if this node leads it and may append, else the Kafka error for the client. */
+  writable(topic: TopicImage | undefined, index: number): Partition | KafkaErrorName {
+    const found = this.leader(topic, index)
+    return typeof found === 'string' || this.mayWrite(found) ? found : 'NOT_LEADER_OR_FOLLOWER'
+  }
+
+  /** Whether this node refuses writes to some partition it leads, for lack of a controller. */
+  get isCutOff(): boolean {
+    if (this.inContact) return false
+    for (const partition of this.all()) {
+      if (partition.isLeader && !this.mayWrite(partition)) return true
+    }
+    return false
+  }
+
+  /**
+   * Rises when a log was opened or found damaged, with each tick while one is damaged, and when a
+   * repair ends.
+   */
+  get logChangeCount(): number {
+    return this.#logChangeCount
+  }
+
+  *all(): Generator<Partition> {
+    for (const partitions of this.#partitions.values()) {
+      for (const partition of partitions) if (partition !== undefined) yield partition
+    }
+  }
+
+  /**
+   * Opens the logs of the first image. Resolves once each is open or has failed to open. The roles
+   * start when the metadata contains this process's registration.
+   */
+  async start(image: MetadataImage): Promise<void> {
+    this.#mayBegin = this.#options.isRegistered()
+    for (const topic of image.topicsById.values()) this.#applyTopic(topic)
+    await Promise.all([...this.all()].map(({ ready }) => ready))
+    if (this.#isClosed) return
+    this.#reportStrays(image)
+    this.#scheduleTick()
+  }
+
+  #scheduleTick(): void {
+    this.#tick = this.#options.timers.schedule(isrTickMs, () => {
+      for (const partition of this.all()) partition.leading?.tick()
+      for (const partition of this.#repairs.damaged()) this.#recover(partition)
+      if (this.#repairs.forgetKnownReplacements()) this.#logChangeCount++
+      for (const partition of this.#notCreated) {
+        if (partition.openError !== null) this.#open(partition)
+      }
+      this.#scheduleTick()
+    })
+  }
+
+  /** Ends all roles; the logs stay open. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#tick?.cancel()
+    this.#timeouts.close()
+    for (const partition of this.all()) partition.drop()
+    this.#partitions.clear()
+  }
+
+  apply(image: MetadataImage, delta: MetadataDelta): void {
+    for (const topic of delta.deletedTopics) this.#dropTopic(topic)
+    for (const topicId of delta.changedTopics) {
+      const topic = image.topicsById.get(topicId)
+      if (topic !== undefined) this.#applyTopic(topic)
+    }
+    if (this.#mayBegin || !this.#options.isRegistered()) return
+    this.#mayBegin = true
+    for (const partition of this.#deferredDeletions)
+      if (this.#isAbsent(partition)) this.#delete(partition)
+    this.#deferredDeletions.clear()
+    for (const partition of this.#deferredOpenings) this.#open(partition)
+    this.#deferredOpenings.clear()
+    for (const partition of this.all()) {
+      partition.begin()
+      if (partition.openError !== null) this.#recover(partition)
+    }
+  }
+
+  #applyTopic(topic: TopicImage): void {
+    const { nodeId } = this.#options
+    const held = this.#partitions.get(topic.id) ?? []
+    this.#partitions.set(topic.id, held)
+    for (const image of topic.partitions) {
+      const known = held[image.index]
+      const isHere = image.replicas.includes(nodeId)
+      if (known === undefined) {
+        if (isHere) held[image.index] = this.#add(topic, image)
+      } else if (isHere) {
+        known.update(image)
+        if (known.openError !== null || this.#repairs.isDamaged(known)) this.#recover(known)
+      } else {
+        held[image.index] = undefined
+        if (this.#mayBegin) this.#drop(known)
+        else this.#deferDeletion(known)
+      }
+    }
+  }
+
+  #add(topic: TopicImage, image: PartitionImage): Partition {
+    const identity = { topic: topic.name, topicId: topic.id, index: image.index }
+    const partition = new Partition(identity, image, this.#context, this.#options.leadership)
+    if (this.#mayReplaceLog(partition)) this.#open(partition)
+    else this.#deferredOpenings.add(partition)
+    return partition
+  }
+
+  /**
+   * Opening or deleting a replica removes any other log of its name. With metadata older than this
+   * process's registration, that may be the log of a later topic.
+   */
+  #mayReplaceLog({ topic, topicId, index }: Partition): boolean {
+    if (this.#mayBegin) return true
+    return (this.#stored(topic, index)?.topicId ?? topicId) === topicId
+  }
+
+  /** The log of that name, even if it is unusable. */
+  #stored(topic: string, index: number): { readonly topicId: TopicId | null } | undefined {
+    const { logs } = this
+    return (
+      logs.get(topic, index) ??
+      logs.damaged.find((log) => log.topic === topic && log.partition === index)
+    )
+  }
+
+  #open(partition: Partition): void {
+    const { logs, topicConfig } = this.#options
+    const { topic, topicId, index } = partition
+    if (this.#isInOfflineDirectory(partition)) {
+      this.#inOfflineDirectory.add(partition)
+      partition.open(Promise.reject(new BrokerError('KAFKA_STORAGE_ERROR', 'its disk is offline')))
+    } else {
+      partition.open(logs.getOrCreate(topic, topicId, index, topicConfig(topic)))
+    }
+    void partition.opened.then(() => {
+      this.#logChangeCount++
+      const isReported = this.#notCreated.delete(partition)
+      if (partition.openError === null || partition.isGone) return
+      if (!isReported) this.#reportUnusable(partition)
+      const isMissing = this.#stored(topic, index) === undefined
+      if (isMissing && !this.#inOfflineDirectory.has(partition)) this.#notCreated.add(partition)
+      this.#recover(partition)
+    })
+  }
+
+  /**
+   * Whether the replica is in an offline log directory and may be needed from there. If it were
+   * started anew in another directory, its empty log could be elected.
+   */
+  #isInOfflineDirectory({ topic, index, image }: Partition): boolean {
+    const { nodeId, logs } = this.#options
+    const home = image.directories[image.replicas.indexOf(nodeId)]
+    if (home === undefined || isReservedDirectory(home)) return false
+    if (logs.onlineDirectoryIds.includes(home) || logs.get(topic, index) !== undefined) return false
+    return !this.#mayBegin || isCountedOn(image, nodeId)
+  }
+
+  /** Tries to give the replica a usable log: out of an offline directory, or by a repair. */
+  #recover(partition: Partition): void {
+    this.#logChangeCount++
+    if (this.#inOfflineDirectory.has(partition) && !this.#isInOfflineDirectory(partition)) {
+      this.#inOfflineDirectory.delete(partition)
+      this.#open(partition)
+    } else if (this.#mayBegin) {
+      this.#repairs.repair(partition)
+    }
+  }
+
+  /** Whether the controller should count this replica as lost, because its log is damaged. */
+  givesUp(partition: Partition): boolean {
+    return this.#repairs.givesUp(partition)
+  }
+
+  /** Damage was found in stored records. */
+  onDamage(partition: Partition, error: Error, { blocksFollowers = false } = {}): void {
+    if (this.#repairs.noteDamage(partition, error, { blocksFollowers })) this.#recover(partition)
+  }
+
+  #dropTopic(topic: TopicImage): void {
+    for (const partition of this.#partitions.get(topic.id) ?? []) {
+      if (partition !== undefined) this.#drop(partition)
+    }
+    this.#partitions.delete(topic.id)
+    // Topic ids are never reused, so the deferred deletions can proceed.
+    for (const partition of this.#deferredDeletions) {
+      if (partition.topicId !== topic.id) continue
+      this.#deferredDeletions.delete(partition)
+      if (this.#isAbsent(partition)) this.#delete(partition)
+    }
+  }
+
+  /** Deletes the replica: its topic was deleted, or the replica was moved. */
+  #drop(partition: Partition): void {
+    this.#forget(partition)
+    this.#delete(partition)
+  }
+
+  #forget(partition: Partition): void {
+    this.#inOfflineDirectory.delete(partition)
+    this.#deferredOpenings.delete(partition)
+    this.#notCreated.delete(partition)
+    this.#repairs.forget(partition)
+    partition.drop()
+  }
+
+  /**
+   * Defers deleting a replica that was removed by metadata older than this process's registration:
+   * it may have been added again since, and be needed for its data.
+   */
+  #deferDeletion(partition: Partition): void {
+    this.#forget(partition)
+    this.#deferredDeletions.add(partition)
+  }
+
+  #isAbsent({ topicId, index }: Partition): boolean {
+    return this.find(topicId, index) === undefined
+  }
+
+  #delete(partition: Partition): void {
+    if (!this.#mayReplaceLog(partition)) return
+    const { topic, index } = partition
+    // Started synchronously: if the replica is added again right away, its log must be created
+    // after this deletion.
+    this.logs.delete(topic, index).catch((error: unknown) => {
+      const fields = { topic, partition: index, error }
+      this.#options.events.error(fields, 'a deleted partition could not be removed')
+    })
+  }
+
+  #reportUnusable({ topic, index, openError }: Partition): void {
+    this.#options.events.error(
+      { topic, partition: index, error: openError },
+      'partition is offline: its log is unusable',
+    )
+  }
+
+  /** Logs that belong to no topic are kept, never deleted on a guess. */
+  #reportStrays(image: MetadataImage): void {
+    for (const log of this.logs.all()) {
+      const held = this.find(log.topicId, log.partition)
+      if (held !== undefined && image.topicsById.has(log.topicId)) continue
+      const { topic, partition, directory } = log
+      this.#options.events.warn({ topic, partition, directory }, 'a log belongs to no topic')
+    }
+  }
+}

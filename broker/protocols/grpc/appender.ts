@@ -1,0 +1,113 @@
+// Appends the records of a request to its partition. Appends keep the order of the calls: offsets
+// are assigned before `append` first awaits, unless the leadership has yet to start or a large
+// batch is being checked (partition/io/client-appends.ts keeps the order then).
+
+import { isInternalTopic } from '@samsa/controller/topic-names'
+import { Acks, type AppendResponseInit, type CancelRequest } from '@samsa/proto/grpc/gen/storage'
+import { batchHeaderBytes, isTransactional } from '@samsa/proto/record/batch'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import { delayHeaders } from '@samsa/proto/record/delay'
+import { acked } from '../../partition/io/append.ts'
+import type { Partition } from '../../partition/replica/partition.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import type { AppendMessage } from './append-decoding.ts'
+import { StorageError } from './failure.ts'
+import { appendBytesMax, appendTimeoutMsDefault, appendTimeoutMsMax } from './limits.ts'
+import { ledPartition } from './partitions.ts'
+import { batchOfRecords } from './records-to-batch.ts'
+import type { Services } from './services.ts'
+
+const notWaitedFor: AppendResponseInit = { baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1 }
+
+export class Appender {
+  readonly #services: Services
+
+  constructor(services: Services) {
+    this.#services = services
+  }
+
+  async append(message: AppendMessage): Promise<AppendResponseInit> {
+    const partition = ledPartition(this.#services, message)
+    if (!this.#services.replicas.mayWrite(partition)) {
+      const text = 'this broker has lost the controller: another may lead by now'
+      throw new StorageError('NOT_LEADER_OR_FOLLOWER', text)
+    }
+    check(message)
+    if (isInternalTopic(partition.topic)) {
+      throw new StorageError('INVALID_TOPIC_EXCEPTION', 'only the system writes to this topic')
+    }
+    const batch = this.#batchOf(message, partition)
+    const found = partition.lead()
+    const leading = found instanceof Promise ? await found : found
+    const acks = message.acks === Acks.ACKS_ALL ? 'all' : 'leader'
+    const begun = this.#services.appends.append(leading, { batch, acks })
+    const append = begun instanceof Promise ? await begun : begun
+    if (message.acks === Acks.ACKS_NONE) {
+      // The answer lets the caller send more, so it waits while the disks are far behind. With
+      // acks 0 the result is not reported.
+      const isBehind = this.#services.replicas.logs.pendingBytes > appendBytesMax
+      if (isBehind) await append.write.promise.catch(() => undefined)
+      return notWaitedFor
+    }
+    const timeoutMs = message.timeoutMs === 0 ? appendTimeoutMsDefault : message.timeoutMs
+    await acked(leading, append, { acks, timeoutMs })
+    const { baseOffset, logAppendTimeMs, logStartOffset } = append
+    return { baseOffset, logAppendTimeMs, logStartOffset }
+  }
+
+  /** Appends the record that cancels a delayed one by its delay id (docs/DELAYS.md). */
+  async cancel(request: CancelRequest): Promise<void> {
+    const { topicId, partition, delayId, timeoutMs } = request
+    const { topic } = ledPartition(this.#services, request)
+    if (delayId === '') throw new StorageError('INVALID_REQUEST', 'delay_id is empty')
+    const { deliveryTarget, queue } = this.#services.topicConfig(topic)
+    // On such a topic, consumers would get the cancel record as an ordinary one.
+    if (deliveryTarget === '' && !queue.isEnabled) {
+      const text = `${topic} has neither delivery.target nor queue.enable=true`
+      throw new StorageError('INVALID_REQUEST', text)
+    }
+    const headers = [
+      { key: delayHeaders.id, value: Buffer.from(delayId) },
+      { key: delayHeaders.cancel, value: Buffer.from('1') },
+    ]
+    const timestampMs = this.#services.clock.nowMs()
+    const batch = encodeBatch([{ key: null, value: null, headers, timestampMs }])
+    const place = { topic, topicId, partition }
+    await this.append({ ...place, acks: Acks.ACKS_ALL, timeoutMs, batch, records: null })
+  }
+
+  #batchOf({ batch, records }: AppendMessage, partition: Partition): Buffer {
+    if (batch !== null) return checkedBatch(batch)
+    if (records === null) throw new StorageError('INVALID_REQUEST', 'there is nothing to append')
+    const { maxMessageBytes: batchBytesMax } = this.#services.topicConfig(partition.topic)
+    const rules = { batchBytesMax, nowMs: this.#services.clock.nowMs() }
+    try {
+      return batchOfRecords(records, rules)
+    } catch (error) {
+      if (error instanceof BrokerError) throw error
+      throw new StorageError('INVALID_REQUEST', 'the records cannot be read', { cause: error })
+    }
+  }
+}
+
+function check({ acks, timeoutMs }: AppendMessage): void {
+  if (acks !== Acks.ACKS_ALL && acks !== Acks.ACKS_LEADER && acks !== Acks.ACKS_NONE) {
+    throw new StorageError('INVALID_REQUIRED_ACKS', `acks ${acks} has no meaning`)
+  }
+  if (timeoutMs < 0 || timeoutMs > appendTimeoutMsMax) {
+    const text = `timeout_ms is ${timeoutMs}, not between 0 and ${appendTimeoutMsMax}`
+    throw new StorageError('INVALID_REQUEST', text)
+  }
+}
+
+/** The log checks everything else. */
+function checkedBatch(batch: Buffer): Buffer {
+  if (batch.length < batchHeaderBytes) {
+    throw new StorageError('INVALID_RECORD', 'an append must hold exactly one record batch')
+  }
+  // There are no transactions here: the API hands out no transactional ids.
+  if (isTransactional(batch, 0)) {
+    throw new StorageError('INVALID_TXN_STATE', 'the batch belongs to no open transaction')
+  }
+  return batch
+}

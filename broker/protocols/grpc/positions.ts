@@ -1,0 +1,30 @@
+// Converts positions and timestamps of requests to those of offset look-ups.
+
+import { Isolation, Position } from '@samsa/proto/grpc/gen/storage'
+import type { Sought } from '../../partition/io/look-up.ts'
+import { StorageError } from './failure.ts'
+
+export function soughtByPosition(position: number): Sought {
+  switch (position) {
+    case Position.POSITION_EARLIEST:
+      return 'earliest'
+    case Position.POSITION_LATEST:
+      return 'latest'
+    case Position.POSITION_MAX_TIMESTAMP:
+      return 'largest-timestamp'
+    default:
+      throw new StorageError('INVALID_REQUEST', `position ${position} has no meaning`)
+  }
+}
+
+export function soughtByTime(timestampMs: number): Sought {
+  if (timestampMs >= 0) return timestampMs
+  throw new StorageError('INVALID_REQUEST', `timestamp ${timestampMs} is before 1970`)
+}
+
+/** Whether only committed records are requested. */
+export function isCommitted(isolation: number): boolean {
+  const known: readonly number[] = Object.values(Isolation)
+  if (known.includes(isolation)) return isolation === Isolation.ISOLATION_READ_COMMITTED
+  throw new StorageError('INVALID_REQUEST', `isolation ${isolation} has no meaning`)
+}

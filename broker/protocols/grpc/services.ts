@@ -1,0 +1,22 @@
+// The services of the broker that the storage API uses.
+
+import type { BrokerServices } from '../shared/services.ts'
+
+export type Services = Pick<
+  BrokerServices,
+  | 'nodeId'
+  | 'config'
+  | 'topicConfig'
+  | 'metadata'
+  | 'controller'
+  | 'replicas'
+  | 'appends'
+  | 'lookUps'
+  | 'groups'
+  | 'producerIds'
+  | 'authorizer'
+  | 'sharePartitions'
+  | 'clock'
+  | 'timers'
+  | 'metrics'
+>

@@ -1,0 +1,120 @@
+// A JoinShareGroup call: keeps the caller in a share group while the call is open. Sends heartbeats
+// for it, streams its assignments, and leaves the group when the caller disconnects.
+
+import { offsetsTopic } from '@samsa/controller/topic-names'
+import type { JoinShareGroupRequest, ShareAssignmentInit } from '@samsa/proto/grpc/gen/storage'
+import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
+import type { ShareHeartbeatResponse } from '../../coordinator/group/messages.ts'
+import { autoCreateTopics } from '../shared/auto-create.ts'
+import { servesShareGroups } from '../shared/group-features.ts'
+import { StorageError } from './failure.ts'
+import { itemsMax } from './limits.ts'
+import { leaderOf } from './partitions.ts'
+import type { Services } from './services.ts'
+
+export interface ShareMembershipOptions {
+  readonly services: Services
+  readonly request: JoinShareGroupRequest
+  readonly clientHost: string
+  /** Aborts when the caller disconnects. */
+  readonly signal: AbortSignal
+  readonly send: (assignment: ShareAssignmentInit) => Promise<void>
+}
+
+const [joinEpoch, leaveEpoch] = [0, -1]
+const apiVersion = 1
+const forGood = new AbortController().signal
+/** Errors that require rejoining: the coordinator moved, or fenced a silent member. */
+const joinAgain: ReadonlySet<number> = new Set([
+  errorCodes.UNKNOWN_MEMBER_ID,
+  errorCodes.FENCED_MEMBER_EPOCH,
+])
+const joinAgainAfterMs = 500
+
+export class ShareMembership {
+  readonly #options: ShareMembershipOptions
+  #epoch = joinEpoch
+
+  constructor(options: ShareMembershipOptions) {
+    this.#options = options
+    const { groupId, topics } = options.request
+    if (!servesShareGroups(options.services)) {
+      throw new StorageError('UNSUPPORTED_VERSION', 'the cluster has no share groups')
+    }
+    if (groupId === '') throw new StorageError('INVALID_GROUP_ID', 'no group is named')
+    if (topics.length > itemsMax) {
+      throw new StorageError('INVALID_REQUEST', `more than ${itemsMax} topics in a request`)
+    }
+  }
+
+  /** Resolves when the caller disconnects; rejects if the group refuses the member or has moved. */
+  async run(): Promise<void> {
+    const { signal, services } = this.#options
+    if (!services.metadata().topicsByName.has(offsetsTopic)) {
+      await autoCreateTopics(services, [offsetsTopic])
+    }
+    try {
+      while (!signal.aborted) await this.#pause(await this.#heartbeat())
+    } finally {
+      if (this.#epoch !== joinEpoch) await this.#ask(leaveEpoch)
+    }
+  }
+
+  /** Returns the delay until the next heartbeat, in milliseconds. */
+  async #heartbeat(): Promise<number> {
+    const answer = await this.#ask(this.#epoch)
+    const { errorCode, errorMessage, assignment } = answer
+    if (this.#epoch !== joinEpoch && joinAgain.has(errorCode)) {
+      this.#epoch = joinEpoch
+      return joinAgainAfterMs
+    }
+    if (errorCode !== errorCodes.NONE) throw this.#refused(errorCode, errorMessage ?? null)
+    this.#epoch = answer.memberEpoch
+    if (assignment !== null && assignment !== undefined) await this.#tell(assignment)
+    return answer.heartbeatIntervalMs
+  }
+
+  #ask(memberEpoch: number): Promise<ShareHeartbeatResponse> {
+    const { services, request, clientHost } = this.#options
+    const { groupId, memberId, topics } = request
+    const subscribedTopicNames = memberEpoch === joinEpoch ? topics : null
+    return services.groups.shareHeartbeat(
+      { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames },
+      // Never aborted: the leave request is sent after the caller has disconnected.
+      { apiVersion, clientId: null, clientHost, principal: 'User:ANONYMOUS', signal: forGood },
+    )
+  }
+
+  #refused(errorCode: number, message: string | null): StorageError {
+    const { name, text } = errorByCode(errorCode)
+    const { services, request } = this.#options
+    const image = services.metadata()
+    const index = services.groups.led.partitionFor(request.groupId)
+    const keeper = image.topicsByName.get(offsetsTopic)?.partitions[index]
+    const context = name === 'NOT_COORDINATOR' ? { leader: leaderOf(image, keeper) } : {}
+    return new StorageError(name, message ?? text, { context })
+  }
+
+  #tell({ topicPartitions }: NonNullable<ShareHeartbeatResponse['assignment']>): Promise<void> {
+    const { topicsById } = this.#options.services.metadata()
+    const partitions = topicPartitions.flatMap(({ topicId, partitions: indexes }) => {
+      const topic = topicsById.get(topicId)?.name ?? ''
+      return indexes.map((partition) => ({ topic, topicId, partition }))
+    })
+    return this.#options.send({ partitions })
+  }
+
+  #pause(durationMs: number): Promise<void> {
+    const { services, signal } = this.#options
+    return new Promise((resolve) => {
+      const end = () => {
+        timer.cancel()
+        signal.removeEventListener('abort', end)
+        resolve()
+      }
+      const timer = services.timers.schedule(durationMs, end)
+      signal.addEventListener('abort', end, { once: true })
+      if (signal.aborted) end()
+    })
+  }
+}

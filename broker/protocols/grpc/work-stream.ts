@@ -1,0 +1,311 @@
+// A Work call: sends a share group member as many records as it has requested, and stores its
+// acknowledgements. The share session lasts as long as the stream; when that ends, the member's
+// unacknowledged records are released to other members.
+
+import type { ServerDuplexStream } from '@grpc/grpc-js'
+import type {
+  Acknowledgement,
+  AcknowledgementResultInit,
+  SharedPartition,
+  SharedRecordInit,
+  WorkRequest,
+  WorkResponseInit,
+} from '@samsa/proto/grpc/gen/storage'
+import { errorByName, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { ackTypes } from '../../queues/share-partition/acknowledgements.ts'
+import { fetchRecords } from '../../queues/share-partition/fetch-records.ts'
+import type { SharePartition, Taken } from '../../queues/share-partition/share-partition.ts'
+import type { ShareSession } from '../../queues/share-partition/share-sessions.ts'
+import { assert } from '../../runtime/assert.ts'
+import { acknowledge, memberOf } from '../shared/share-requests.ts'
+import { acquiredRecords } from './acquired-records.ts'
+import { failureOf, StorageError } from './failure.ts'
+import { acknowledgementsMax, itemsMax, wantedRecordsMax } from './limits.ts'
+import { leaderOf } from './partitions.ts'
+import { type Malformed, wellFormed } from './request-decoding.ts'
+import type { Services } from './services.ts'
+
+export type WorkCall = ServerDuplexStream<WorkRequest | Malformed, WorkResponseInit>
+
+export interface WorkStreamOptions {
+  readonly services: Services
+  /** Aborts when the caller disconnects; the stream also aborts it when it ends the call. */
+  readonly left: AbortController
+  /** Largest response size for the current number of workers. */
+  readonly shareBytes: () => number
+  /** Converts a thrown value to the error that ends the call. */
+  readonly failed: (error: unknown) => Error
+}
+
+/** In the order of the API's enum. */
+const typeNumbers = (['accept', 'release', 'reject', 'renew'] as const).map((type) =>
+  ackTypes.indexOf(type),
+)
+/** How often an idle stream looks up its partitions again. */
+const idleMs = 5_000
+
+export class WorkStream {
+  readonly #call: WorkCall
+  readonly #options: WorkStreamOptions
+  #session: ShareSession | null = null
+  #partitions: readonly SharedPartition[] = []
+  #wanted = 0
+  /** Ends the wait for records. */
+  #waiting = new AbortController()
+  #isDelivering = false
+  /** Acknowledgements whose results have not been sent yet. */
+  #acknowledging = 0
+  #results: AcknowledgementResultInit[] = []
+  #hasEnded = false
+
+  constructor(call: WorkCall, options: WorkStreamOptions) {
+    this.#call = call
+    this.#options = options
+    options.left.signal.addEventListener('abort', () => this.#waiting.abort(), { once: true })
+    call.on('data', (request: WorkRequest | Malformed) => this.#receive(request))
+    call.on('end', () => {
+      this.#hasEnded = true
+      this.#waiting.abort()
+      this.#finishIfDone()
+    })
+    call.on('error', () => options.left.abort())
+  }
+
+  /** Ends the stream and releases the member's records to other members. */
+  abort(error: unknown): void {
+    const { left, failed } = this.#options
+    if (left.signal.aborted) return
+    left.abort()
+    this.#call.emit('error', failed(error))
+  }
+
+  get #isOpen(): boolean {
+    return !this.#hasEnded && !this.#options.left.signal.aborted
+  }
+
+  #receive(message: WorkRequest | Malformed): void {
+    if (!this.#isOpen) return
+    try {
+      const request = wellFormed(message)
+      this.#session ??= this.#open(request)
+      if (request.partitions !== null) this.#work(this.#session, request.partitions.partitions)
+      if (request.moreRecords < 0) throw invalid('more_records is below 0')
+      this.#wanted = Math.min(wantedRecordsMax, this.#wanted + request.moreRecords)
+      for (const one of request.acknowledgements) void this.#acknowledge(this.#session, one)
+    } catch (error) {
+      return this.abort(error)
+    }
+    if (this.#acknowledging >= acknowledgementsMax) this.#call.pause()
+    void this.#deliver(this.#session)
+  }
+
+  #open(request: WorkRequest): ShareSession {
+    const { services, left } = this.#options
+    const member = memberOf(request, services)
+    if (typeof member === 'string') throw new StorageError(member, errorByName(member).text)
+    const { groupId, memberId } = member
+    const session = services.sharePartitions.openSession(groupId, memberId, left)
+    if (session !== null) return session
+    throw new StorageError('SHARE_SESSION_LIMIT_REACHED', 'too many work here already')
+  }
+
+  #work(session: ShareSession, partitions: readonly SharedPartition[]): void {
+    if (partitions.length > itemsMax) throw invalid(`more than ${itemsMax} partitions`)
+    const { sessions } = this.#options.services.sharePartitions
+    for (const { topicId, partition } of this.#partitions) {
+      sessions.removePartition(session, topicId, partition)
+    }
+    this.#partitions = partitions
+    for (const { topicId, partition } of partitions) {
+      if (sessions.addPartition(session, topicId, partition)) continue
+      throw new StorageError('SHARE_SESSION_LIMIT_REACHED', 'too many partitions are worked on')
+    }
+    this.#waiting.abort()
+  }
+
+  async #acknowledge(session: ShareSession, request: Acknowledgement): Promise<void> {
+    this.#acknowledging++
+    const error = this.#checkDelay(request) ?? (await this.#store(session, request))
+    this.#results.push({ id: request.id, error: error === null ? null : failureOf(error) })
+    // Results of one event-loop iteration are sent in one message.
+    if (this.#results.length === 1) setImmediate(() => void this.#sendResults())
+  }
+
+  #checkDelay({ type, delayMs }: Acknowledgement): StorageError | null {
+    if (delayMs === 0) return null
+    if (typeNumbers[type] !== ackTypes.indexOf('release'))
+      return invalid('only a release has a delay')
+    const maxMs = this.#options.services.config().shareGroups.releaseBackoffMaxMs
+    if (delayMs > 0 && delayMs <= maxMs) return null
+    return invalid(`the delay must be 0 to ${maxMs} ms (group.share.max.release.backoff.ms)`)
+  }
+
+  async #store(session: ShareSession, request: Acknowledgement): Promise<StorageError | null> {
+    const { services } = this.#options
+    const { topicId, partition: partitionIndex, firstOffset, lastOffset, type, delayMs } = request
+    const acknowledgeTypes = [typeNumbers[type] ?? -1]
+    const acknowledgementBatches = [{ firstOffset, lastOffset, acknowledgeTypes, delayMs }]
+    const topics = [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches }] }]
+    const [answer] = await acknowledge(topics, session, { services, mayRenew: true })
+    const error = answer?.error ?? null
+    return error === null ? null : this.#refusal(request, error)
+  }
+
+  async #sendResults(): Promise<void> {
+    const results = this.#results
+    this.#results = []
+    await this.#send({ results })
+    const wasFull = this.#acknowledging >= acknowledgementsMax
+    this.#acknowledging -= results.length
+    if (wasFull && this.#acknowledging < acknowledgementsMax) this.#call.resume()
+    this.#finishIfDone()
+  }
+
+  /** Sends records while the member has requested more. */
+  async #deliver(session: ShareSession): Promise<void> {
+    if (this.#isDelivering) return
+    this.#isDelivering = true
+    const { sessions } = this.#options.services.sharePartitions
+    try {
+      while (this.#isOpen && this.#wanted > 0 && this.#partitions.length > 0) {
+        // A closed session neither gets records nor waits for them, so the loop would spin.
+        if (!sessions.isOpen(session)) {
+          const text = 'the share session has ended, as when its member opens another stream'
+          throw new StorageError('SHARE_SESSION_NOT_FOUND', text)
+        }
+        await this.#deliverNext(session)
+      }
+    } catch (error) {
+      this.abort(error)
+    }
+    this.#isDelivering = false
+    this.#finishIfDone()
+  }
+
+  async #deliverNext(session: ShareSession): Promise<void> {
+    const { services, shareBytes } = this.#options
+    this.#waiting = new AbortController()
+    const { signal } = this.#waiting
+    const found = await this.#found(session)
+    if (found.length === 0) return
+    const maxBytes = shareBytes()
+    const taken = await fetchRecords(
+      {
+        owner: session.owner,
+        memberId: session.memberId,
+        partitions: found,
+        rotation: session.rotation,
+        recordsMax: this.#wanted,
+        batchSize: this.#wanted,
+        isRecordLimited: true,
+        minBytes: 1,
+        maxBytes,
+        waitMaxMs: idleMs,
+        allocate: (sizeBytes) => Buffer.allocUnsafeSlow(sizeBytes),
+        sendsFiles: false,
+        allocatableBytes: () => maxBytes,
+        release: () => undefined,
+        isWanted: () => this.#isOpen && services.sharePartitions.sessions.isOpen(session),
+        signal,
+      },
+      services,
+    )
+    for (const [partition, records] of taken) await this.#give(session, partition, records)
+    const failed = found.filter(({ error }) => error !== null)
+    for (const { key, error } of failed) if (error !== null) await this.#refuse(key, error)
+  }
+
+  async #found({ groupId }: ShareSession): Promise<SharePartition[]> {
+    const { services } = this.#options
+    const found: SharePartition[] = []
+    for (const { topicId, partition } of this.#partitions) {
+      const topic = services.metadata().topicsById.get(topicId)
+      const one = services.sharePartitions.find(groupId, topic, partition)
+      if (typeof one === 'string') await this.#refuse({ topicId, partition }, one)
+      else found.push(one)
+    }
+    return found
+  }
+
+  /** Drops the partition and tells the member, which may request it again later. */
+  async #refuse(
+    place: { readonly topicId: string; readonly partition: number },
+    reason: KafkaErrorName,
+  ): Promise<void> {
+    const { topicId, partition } = place
+    this.#partitions = this.#partitions.filter(
+      (one) => one.topicId !== topicId || one.partition !== partition,
+    )
+    const { sessions } = this.#options.services.sharePartitions
+    if (this.#session !== null) sessions.removePartition(this.#session, topicId, partition)
+    const error = failureOf(this.#refusal(place, reason))
+    await this.#send({ refused: [{ topicId, partition, error }] })
+  }
+
+  #refusal(
+    { topicId, partition }: { readonly topicId: string; readonly partition: number },
+    error: KafkaErrorName,
+  ): StorageError {
+    const image = this.#options.services.metadata()
+    const leader = leaderOf(image, image.topicsById.get(topicId)?.partitions[partition])
+    return new StorageError(error, errorByName(error).text, { context: { leader } })
+  }
+
+  async #give(session: ShareSession, from: SharePartition, taken: Taken): Promise<void> {
+    const { services, shareBytes } = this.#options
+    const { topicId, partition } = from.key
+    services.metrics.onFetched(from.topic, taken.batches.length, taken.records)
+    const gaps: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = []
+    assert(Buffer.isBuffer(taken.batches), 'no range of a file was asked for')
+    const records = acquiredRecords(taken.batches, taken.ranges, ({ first, last }) => {
+      const acknowledgeTypes = [ackTypes.indexOf('gap')]
+      gaps.push({ firstOffset: first, lastOffset: last, acknowledgeTypes })
+    })
+    const lockDurationMs = services.sharePartitions.settingsOf(session.groupId).recordLockDurationMs
+    let part: SharedRecordInit[] = []
+    let partBytes = 0
+    for (const { record, deliveryCount } of records) {
+      const { offset, timestampMs, key, value, headers } = record
+      const shown = { offset, timestampMs: Number(timestampMs), key, value, headers }
+      part.push({ topicId, partition, deliveryCount, record: shown })
+      this.#wanted = Math.max(0, this.#wanted - 1)
+      partBytes += (key?.length ?? 0) + (value?.length ?? 0)
+      if (partBytes < shareBytes()) continue
+      await this.#send({ records: part, lockDurationMs })
+      part = []
+      partBytes = 0
+    }
+    if (part.length > 0) await this.#send({ records: part, lockDurationMs })
+    // The member gets no records for gaps, so they are acknowledged here.
+    if (gaps.length > 0) await from.acknowledge(session.owner, gaps)
+  }
+
+  /** Resolves when the transport has accepted the response, which waits for a slow caller. */
+  #send(response: WorkResponseInit): Promise<void> {
+    const { signal } = this.#options.left
+    return new Promise((resolve) => {
+      const done = () => {
+        signal.removeEventListener('abort', done)
+        resolve()
+      }
+      // The callback of a cancelled call is never called.
+      signal.addEventListener('abort', done, { once: true })
+      if (signal.aborted) return done()
+      this.#call.write(response, done)
+    })
+  }
+
+  /** Ends the call once the caller has closed its side and all acknowledgements are stored. */
+  #finishIfDone(): void {
+    if (!this.#hasEnded || this.#acknowledging > 0 || this.#isDelivering) return
+    const { left, services } = this.#options
+    if (left.signal.aborted) return
+    if (this.#session !== null) services.sharePartitions.closeSession(this.#session)
+    this.#call.end()
+    left.abort()
+  }
+}
+
+function invalid(message: string): StorageError {
+  return new StorageError('INVALID_REQUEST', message)
+}

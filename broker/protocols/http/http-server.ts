@@ -1,0 +1,170 @@
+// The HTTP port: /healthz (the process responds) and /readyz (it serves its partitions) for
+// everyone, /metrics (Prometheus text) for authorized callers. Read-only, and requests may have no
+// body.
+
+import type { IncomingMessage, Server, ServerResponse } from 'node:http'
+import type { AddressInfo, Socket } from 'node:net'
+import type { SecureContextOptions, TLSSocket } from 'node:tls'
+import type { Access, HttpCaller } from '../../access/security/http/gate.ts'
+import { callerHost, listeningHost } from '../../runtime/address.ts'
+import type { MetricsRegistry } from '../../runtime/prometheus.ts'
+
+/** Scrapers and probes are few, so more connections are a mistake or an attack. */
+const connectionsMax = 64
+const requestTimeoutMs = 10_000
+/** How often timeouts are checked; Node's default of 30 s would triple them. */
+const timeoutCheckMs = 5_000
+const headerBytesMax = 8_192
+
+/** The responses are not for browsers and must not be cached. */
+const securityHeaders = {
+  'Cache-Control': 'no-store',
+  'Content-Security-Policy': "default-src 'none'; frame-ancestors 'none'",
+  'X-Content-Type-Options': 'nosniff',
+  'X-Frame-Options': 'DENY',
+}
+
+export interface HttpTls {
+  readonly material: SecureContextOptions
+  readonly clientAuth: 'none' | 'requested' | 'required'
+  /** The principal of a client certificate. */
+  readonly principalOf: (socket: TLSSocket) => string
+  readonly watch: (use: (material: SecureContextOptions) => void) => void
+}
+
+export interface HttpOptions {
+  readonly host: string
+  readonly port: number
+  /** Plaintext if absent. */
+  readonly tls?: HttpTls | undefined
+  /** Without it, access is open to everyone. */
+  readonly gate?: {
+    readonly challenge: string
+    /** The configuration that would allow access from other machines. */
+    readonly openedBy: string
+    admits(caller: HttpCaller): Promise<Access>
+  }
+  readonly registry: MetricsRegistry
+  /** Further metrics as Prometheus text. */
+  readonly moreMetrics?: () => string
+  /** The reason why the node is not ready; null if it is. */
+  readonly notReady: () => string | null
+}
+
+export interface HttpServer {
+  readonly port: number
+  close(): Promise<void>
+}
+
+export async function startHttpServer(options: HttpOptions): Promise<HttpServer> {
+  const answering = new WeakSet<Socket>()
+  const serve = (request: IncomingMessage, response: ServerResponse) => {
+    const { socket } = request
+    // Closes connections that send a request before the previous response.
+    if (answering.has(socket)) {
+      socket.destroy()
+      return
+    }
+    answering.add(socket)
+    response.once('close', () => answering.delete(socket))
+    answer(request, response, options).catch(() => response.destroy())
+  }
+  const server = makeServer(options.tls)
+  server.on('request', serve)
+  // Answers requests with `Expect: 100-continue` without reading a body.
+  server.on('checkContinue', serve)
+  boundConnections(server)
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', reject)
+    server.listen({ port: options.port, host: listeningHost(options.host) }, () => {
+      server.removeListener('error', reject)
+      resolve()
+    })
+  })
+  const { port } = server.address() as AddressInfo
+  return { port, close: () => closeServer(server) }
+}
+
+function makeServer(tls: HttpTls | undefined): Server {
+  const limits = {
+    maxHeaderSize: headerBytesMax,
+    requestTimeout: requestTimeoutMs,
+    headersTimeout: requestTimeoutMs,
+    connectionsCheckingInterval: timeoutCheckMs,
+  }
+  // Avoids `import`, for which Node evaluates every export of the module. That loads its HTTP
+  // client for WebSocket, and takes 5 MB of memory and 30 ms of the start (Node 24.21).
+  if (tls === undefined) return process.getBuiltinModule('node:http').createServer(limits)
+  const server = process.getBuiltinModule('node:https').createServer({
+    ...limits,
+    ...tls.material,
+    handshakeTimeout: requestTimeoutMs,
+    requestCert: tls.clientAuth !== 'none',
+    rejectUnauthorized: tls.clientAuth === 'required',
+  })
+  tls.watch((material) => server.setSecureContext(material))
+  return server
+}
+
+/** At the limit, a new connection closes the oldest, so that idle ones cannot block probes. */
+function boundConnections(server: Server): void {
+  const sockets = new Set<Socket>()
+  server.on('connection', (socket) => {
+    const [oldest] = sockets
+    if (sockets.size >= connectionsMax) oldest?.destroy()
+    sockets.add(socket)
+    socket.once('close', () => sockets.delete(socket))
+  })
+}
+
+async function answer(request: IncomingMessage, response: ServerResponse, options: HttpOptions) {
+  for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value)
+  const { headers, method, url = '/' } = request
+  if (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0) {
+    response.setHeader('Connection', 'close')
+    return end(response, 413, 'no request has a body here\n')
+  }
+  if (method !== 'GET' && method !== 'HEAD') {
+    response.setHeader('Allow', 'GET, HEAD')
+    return end(response, 405, 'only GET is served\n')
+  }
+  const [path] = url.split('?', 1)
+  if (path === '/healthz') return end(response, 200, 'ok\n')
+  if (path === '/readyz') {
+    const reason = options.notReady()
+    return end(response, reason === null ? 200 : 503, `${reason ?? 'ok'}\n`)
+  }
+  const { gate, tls } = options
+  const access = (await gate?.admits(callerOf(request, tls))) ?? 'granted'
+  if (access === 'closed') {
+    const fix = gate?.openedBy ?? ''
+    return end(response, 403, `this is open to no other machine yet: ${fix}\n`)
+  }
+  if (access === 'refused') {
+    response.setHeader('WWW-Authenticate', gate?.challenge ?? '')
+    return end(response, 401, 'authentication required\n')
+  }
+  if (path !== '/metrics') return end(response, 404, 'served here: /healthz /readyz /metrics\n')
+  const text = await options.registry.metrics()
+  const more = options.moreMetrics?.() ?? ''
+  end(response, 200, `${text}${more}`, options.registry.contentType)
+}
+
+function callerOf({ socket, headers }: IncomingMessage, tls: HttpTls | undefined): HttpCaller {
+  const host = callerHost(socket)
+  const isTrusted = (socket as Partial<TLSSocket>).authorized === true
+  const principal = isTrusted ? (tls?.principalOf(socket as TLSSocket) ?? null) : null
+  return { host, authorization: headers.authorization, principal }
+}
+
+function end(response: ServerResponse, status: number, body: string, type = 'text/plain') {
+  response.writeHead(status, { 'Content-Type': type })
+  response.end(body)
+}
+
+function closeServer(server: Server): Promise<void> {
+  return new Promise((resolve) => {
+    server.close(() => resolve())
+    server.closeAllConnections()
+  })
+}

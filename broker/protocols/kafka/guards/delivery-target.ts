@@ -1,0 +1,34 @@
+// Two topic configs make the brokers write to another topic: delivery.target and
+// delivery.questions.topic (docs/DELAYS.md). Setting one to a new value requires WRITE on the topic
+// that it names.
+
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import type { Rights } from '../../../access/authorization/authorizer.ts'
+import type { GuardContext } from './guard.ts'
+
+const configNames = ['delivery.target', 'delivery.questions.topic']
+
+interface GivenConfig {
+  readonly name: string
+  readonly value: string | null
+}
+
+/** Whether the caller may set these configs of the topic, as far as its target is concerned. */
+export function mayDeliver(
+  topic: string,
+  configs: readonly GivenConfig[],
+  rights: Rights,
+  { image }: Pick<GuardContext, 'image'>,
+): boolean {
+  const before = image.configs.get(`topic:${topic}`)
+  return configs.every(({ name, value }) => {
+    if (!configNames.includes(name) || value === null || value === '') return true
+    if (value === before?.get(name)) return true
+    return rights.can('WRITE', 'TOPIC', value)
+  })
+}
+
+export const targetDenied = {
+  errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+  errorMessage: `${configNames.join(' and ')} need WRITE on the topic that they name`,
+}

@@ -1,0 +1,125 @@
+// Guards of Produce, Fetch, and the APIs for offsets of partitions.
+
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { batchHeaderBytes, isTransactional } from '@samsa/proto/record/batch'
+import type { RequestOf } from '../handlers/handler.ts'
+import { type Guard, split, topicNameOf, UnansweredRefusal } from './guard.ts'
+
+type Produced = RequestOf<'produce'>['topicData'][number]
+
+/** Decided by the records, not by the request's fields (CVE-2018-17196). */
+function hasTransactional({ partitionData }: Produced): boolean {
+  return partitionData.some(
+    ({ records }) =>
+      records !== null && records.length >= batchHeaderBytes && isTransactional(records, 0),
+  )
+}
+
+export const produce: Guard<'produce'> = (request, rights, context) => {
+  const { transactionalId, topicData } = request
+  const mayTransact =
+    !topicData.some(hasTransactional) ||
+    (transactionalId !== null && rights.can('WRITE', 'TRANSACTIONAL_ID', transactionalId))
+  const [allowed, denied] = split(topicData, (topic) => {
+    const name = topicNameOf(topic, context)
+    return mayTransact && (name === null || rights.can('WRITE', 'TOPIC', name))
+  })
+  if (denied.length === 0) return { request }
+  if (request.acks === 0) throw new UnansweredRefusal('a record was produced without the right to')
+  const errorCode = mayTransact
+    ? errorCodes.TOPIC_AUTHORIZATION_FAILED
+    : errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+  const refused = denied.map(({ name, topicId, partitionData }) => ({
+    name,
+    topicId,
+    partitionResponses: partitionData.map(({ index }) => ({ index, errorCode, baseOffset: -1 })),
+  }))
+  if (allowed.length === 0) return { response: { responses: refused } }
+  return {
+    request: { ...request, topicData: allowed },
+    complete: (response) => ({ ...response, responses: [...response.responses, ...refused] }),
+  }
+}
+
+/** Checks all topics that the client fetches, including those of its fetch session (KIP-227). */
+export const fetch: Guard<'fetch'> = (request, rights, context) => {
+  // Fetching as a replica requires CLUSTER_ACTION (CVE-2018-1288).
+  const isReplica = request.replicaId >= 0 || request.replicaState.replicaId >= 0
+  const mayReplicate = isReplica && rights.canOnCluster('CLUSTER_ACTION')
+  const [, refusedTopics] = split(request.topics, (topic) => {
+    if (isReplica) return mayReplicate
+    const name = topicNameOf({ name: topic.topic, topicId: topic.topicId }, context)
+    return name === null || rights.can('READ', 'TOPIC', name)
+  })
+  // The topics stay in the client's fetch session, with an error in each response.
+  const judged = { ...request, refusedTopics }
+  return { request: judged }
+}
+
+export const listOffsets: Guard<'listOffsets'> = (request, rights) => {
+  const [topics, denied] = split(request.topics, ({ name }) =>
+    rights.can('DESCRIBE', 'TOPIC', name),
+  )
+  const refused = denied.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({
+      partitionIndex,
+      errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+    })),
+  }))
+  return {
+    request: { ...request, topics },
+    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
+  }
+}
+
+export const offsetForLeaderEpoch: Guard<'offsetForLeaderEpoch'> = (request, rights) => {
+  const mayReplicate = rights.quietly.canOnCluster('CLUSTER_ACTION')
+  const [topics, denied] = split(
+    request.topics,
+    ({ topic }) => mayReplicate || rights.can('DESCRIBE', 'TOPIC', topic),
+  )
+  const refused = denied.map(({ topic, partitions }) => ({
+    topic,
+    partitions: partitions.map(({ partition }) => ({
+      partition,
+      errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+    })),
+  }))
+  return {
+    request: { ...request, topics },
+    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
+  }
+}
+
+export const deleteRecords: Guard<'deleteRecords'> = (request, rights) => {
+  const [topics, denied] = split(request.topics, ({ name }) => rights.can('DELETE', 'TOPIC', name))
+  const refused = denied.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({
+      partitionIndex,
+      lowWatermark: -1,
+      errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+    })),
+  }))
+  return {
+    request: { ...request, topics },
+    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
+  }
+}
+
+export const describeProducers: Guard<'describeProducers'> = (request, rights) => {
+  const [topics, denied] = split(request.topics, ({ name }) => rights.can('READ', 'TOPIC', name))
+  const refused = denied.map(({ name, partitionIndexes }) => ({
+    name,
+    partitions: partitionIndexes.map((partitionIndex) => ({
+      partitionIndex,
+      errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+      activeProducers: [],
+    })),
+  }))
+  return {
+    request: { ...request, topics },
+    complete: (response) => ({ ...response, topics: [...response.topics, ...refused] }),
+  }
+}

@@ -1,0 +1,193 @@
+// Guards of share groups (KIP-932): membership, fetches, acknowledgements and start offsets.
+
+import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
+import { operationsNotAsked } from '../../../access/authorization/acl.ts'
+import type { ResponseOf } from '../handlers/handler.ts'
+import { type Guard, split, topicNameOf, withRefusedTopics } from './guard.ts'
+
+const groupDenied = { errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED }
+const topicDenied = {
+  errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+  errorMessage: errorByName('TOPIC_AUTHORIZATION_FAILED').text,
+}
+
+/** Whether the whole response or group has an error; no errors of topics are added then. */
+function isRefused({ errorCode }: { readonly errorCode?: number }): boolean {
+  return (errorCode ?? errorCodes.NONE) !== errorCodes.NONE
+}
+
+export const shareGroupHeartbeat: Guard<'shareGroupHeartbeat'> = (request, rights) => {
+  const refuse = (error: 'GROUP_AUTHORIZATION_FAILED' | 'TOPIC_AUTHORIZATION_FAILED') => ({
+    response: { errorCode: errorCodes[error], memberEpoch: 0, heartbeatIntervalMs: 0 },
+  })
+  if (!rights.can('READ', 'GROUP', request.groupId)) return refuse('GROUP_AUTHORIZATION_FAILED')
+  const topics = request.subscribedTopicNames ?? []
+  return topics.every((name) => rights.can('DESCRIBE', 'TOPIC', name))
+    ? { request }
+    : refuse('TOPIC_AUTHORIZATION_FAILED')
+}
+
+type ShareGroup = ResponseOf<'shareGroupDescribe'>['groups'][number]
+
+const nothingOfGroup = {
+  groupState: '',
+  groupEpoch: 0,
+  assignmentEpoch: 0,
+  assignorName: '',
+  members: [],
+}
+
+/** A group is hidden from callers who may not describe all topics that its members read. */
+export const shareGroupDescribe: Guard<'shareGroupDescribe'> = (request, rights) => {
+  const [groupIds, hidden] = split(request.groupIds, (groupId) =>
+    rights.can('DESCRIBE', 'GROUP', groupId),
+  )
+  const refused = hidden.map((groupId) => ({ ...nothingOfGroup, ...groupDenied, groupId }))
+  const shown = (group: ShareGroup): ShareGroup => {
+    const { groupId, members, authorizedOperations: wanted } = group
+    const topics = members.flatMap(({ assignment }) => assignment.topicPartitions)
+    if (!topics.every(({ topicName }) => rights.can('DESCRIBE', 'TOPIC', topicName))) {
+      return { ...nothingOfGroup, ...topicDenied, groupId }
+    }
+    if (wanted === undefined || wanted === operationsNotAsked) return group
+    return { ...group, authorizedOperations: rights.bits(wanted, 'GROUP', groupId) }
+  }
+  return {
+    request: { ...request, groupIds },
+    complete: (response) => ({
+      ...response,
+      groups: [...refused, ...response.groups.map(shown)],
+    }),
+  }
+}
+
+/** Unauthorized topics stay in the member's session, with an error in each response. */
+export const shareFetch: Guard<'shareFetch'> = (request, rights, context) => {
+  const { groupId } = request
+  if (groupId !== null && !rights.can('READ', 'GROUP', groupId)) {
+    const nothing = { acquisitionLockTimeoutMs: 0, responses: [], nodeEndpoints: [] }
+    return { response: { ...groupDenied, ...nothing } }
+  }
+  const refusedTopics = request.topics
+    .map(({ topicId }) => topicId)
+    .filter((topicId) => {
+      const name = topicNameOf({ name: null, topicId }, context)
+      return name !== null && !rights.can('READ', 'TOPIC', name)
+    })
+  const judged = { ...request, refusedTopics }
+  return { request: judged }
+}
+
+export const shareAcknowledge: Guard<'shareAcknowledge'> = (request, rights, context) => {
+  const { groupId } = request
+  if (groupId !== null && !rights.can('READ', 'GROUP', groupId)) {
+    return { response: { ...groupDenied, responses: [], nodeEndpoints: [] } }
+  }
+  const [topics, hidden] = split(request.topics, ({ topicId }) => {
+    const name = topicNameOf({ name: null, topicId }, context)
+    return name === null || rights.can('READ', 'TOPIC', name)
+  })
+  const refused = hidden.map(({ topicId, partitions }) => ({
+    topicId,
+    partitions: partitions.map(({ partitionIndex }) => ({
+      partitionIndex,
+      ...topicDenied,
+      currentLeader: { leaderId: 0, leaderEpoch: 0 },
+    })),
+  }))
+  return {
+    request: { ...request, topics },
+    complete: (response) =>
+      isRefused(response)
+        ? response
+        : { ...response, responses: [...response.responses, ...refused] },
+  }
+}
+
+export const describeShareGroupOffsets: Guard<'describeShareGroupOffsets'> = (request, rights) => {
+  const mayDescribe = ({ topicName }: { readonly topicName: string }) =>
+    rights.can('DESCRIBE', 'TOPIC', topicName)
+  const [visible, hidden] = split(request.groups, ({ groupId }) =>
+    rights.can('DESCRIBE', 'GROUP', groupId),
+  )
+  const refusedTopics = visible.map(({ groupId, topics }) => ({
+    groupId,
+    topics: (topics ?? []).filter((one) => !mayDescribe(one)).map(withoutOffsets),
+  }))
+  const groups = visible.map((group) => ({
+    ...group,
+    topics: group.topics?.filter(mayDescribe) ?? null,
+  }))
+  const refused = hidden.map(({ groupId }) => ({ groupId, topics: [], ...groupDenied }))
+  return {
+    request: { ...request, groups },
+    complete: (response) => {
+      // If all offsets of a group were requested, only those of visible topics are returned.
+      const shown = response.groups.map((group) => ({
+        ...group,
+        topics: group.topics.filter(mayDescribe),
+      }))
+      return { ...response, groups: [...withRefusedTopics(shown, refusedTopics), ...refused] }
+    },
+  }
+}
+
+function withoutOffsets(topic: {
+  readonly topicName: string
+  readonly partitions: readonly number[]
+}) {
+  return {
+    topicName: topic.topicName,
+    topicId: noTopicId,
+    partitions: topic.partitions.map((partitionIndex) => ({
+      partitionIndex,
+      startOffset: -1,
+      leaderEpoch: 0,
+      ...topicDenied,
+    })),
+  }
+}
+
+const noTopicId = 'AAAAAAAAAAAAAAAAAAAAAA'
+
+export const alterShareGroupOffsets: Guard<'alterShareGroupOffsets'> = (
+  request,
+  rights,
+  { image },
+) => {
+  if (!rights.can('READ', 'GROUP', request.groupId)) {
+    return { response: { ...groupDenied, responses: [] } }
+  }
+  const [topics, hidden] = split(request.topics, ({ topicName }) =>
+    rights.can('READ', 'TOPIC', topicName),
+  )
+  const refused = hidden.map(({ topicName, partitions }) => ({
+    topicName,
+    topicId: image.topicsByName.get(topicName)?.id ?? noTopicId,
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...topicDenied })),
+  }))
+  return {
+    request: { ...request, topics },
+    complete: (response) =>
+      isRefused(response)
+        ? response
+        : { ...response, responses: [...refused, ...response.responses] },
+  }
+}
+
+export const deleteShareGroupOffsets: Guard<'deleteShareGroupOffsets'> = (request, rights) => {
+  if (!rights.can('DELETE', 'GROUP', request.groupId)) {
+    return { response: { ...groupDenied, responses: [] } }
+  }
+  const [topics, hidden] = split(request.topics, ({ topicName }) =>
+    rights.can('READ', 'TOPIC', topicName),
+  )
+  const refused = hidden.map(({ topicName }) => ({ topicName, topicId: noTopicId, ...topicDenied }))
+  return {
+    request: { ...request, topics },
+    complete: (response) =>
+      isRefused(response)
+        ? response
+        : { ...response, responses: [...refused, ...response.responses] },
+  }
+}

@@ -1,0 +1,162 @@
+// DescribeConfigs (key 32), versions 1-4: all configs of a resource, or the requested ones, with
+// the source of each value (KIP-226), type and documentation (KIP-569). Resources: topics, this
+// broker, the cluster-wide broker configs (name ''), groups, client metrics subscriptions.
+// Differs from Kafka: loggers are refused with INVALID_REQUEST; an unknown resource type is an
+// error of that resource only, where Kafka refuses the whole request.
+
+import { resourceTypeOf } from '@samsa/controller/configs'
+import {
+  type ConfigOverrides,
+  type ConfigResourceType,
+  configOverrides,
+} from '@samsa/controller/image'
+import { topicNameProblem } from '@samsa/controller/topic-names'
+import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import {
+  type ConfigRow,
+  describeBroker,
+  describeBrokerDefaults,
+  describeClientMetrics,
+  describeGroup,
+  describeTopic,
+} from '../../../config/describe.ts'
+import { assertNever } from '../../../runtime/assert.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
+import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
+import type { Services } from '../services.ts'
+import type { Handler, RequestOf, ResponseOf } from './handler.ts'
+import { describedConfigsMax } from './limits.ts'
+import { unknownType } from './shared/config-resources.ts'
+import { distinct } from './shared/distinct.ts'
+
+type Request = RequestOf<'describeConfigs'>
+type Resource = Request['resources'][number]
+type Result = ResponseOf<'describeConfigs'>['results'][number]
+type Config = Result['configs'][number]
+
+export const describeConfigs: Handler<'describeConfigs'> = async (request, services) => {
+  const descriptions = new Descriptions(request, services)
+  let count = 0
+  const results = await mapInTimeSlices(await distinct(request.resources, nameOf), (resource) => {
+    const result =
+      count < describedConfigsMax ? describe(resource, descriptions) : tooMuch(resource)
+    count += result.configs.length
+    return result
+  })
+  return { results }
+}
+
+function nameOf({ resourceType, resourceName }: Resource): string {
+  return `${resourceType} ${resourceName}`
+}
+
+/**
+ * Returned instead of thrown: the stack traces of a hundred thousand errors would take a second.
+ */
+function tooMuch({ resourceType, resourceName }: Resource): Result {
+  const errorMessage = 'Too many configs: ask in several requests'
+  const errorCode = errorCodes.INVALID_REQUEST
+  return { errorCode, errorMessage, resourceType, resourceName, configs: [] }
+}
+
+function describe(resource: Resource, descriptions: Descriptions): Result {
+  const { resourceType, resourceName, configurationKeys } = resource
+  try {
+    const all = descriptions.of(resource)
+    const keys = new Set(configurationKeys)
+    const configs = keys.size === 0 ? all : all.filter(({ name }) => keys.has(name))
+    return { errorCode: errorCodes.NONE, errorMessage: '', resourceType, resourceName, configs }
+  } catch (error) {
+    if (!(error instanceof BrokerError)) throw error
+    const { kafkaError, message: errorMessage } = error
+    const errorCode = errorCodes[kafkaError]
+    return { errorCode, errorMessage, resourceType, resourceName, configs: [] }
+  }
+}
+
+/** The configs for all resources of a request. */
+class Descriptions {
+  readonly #request: Request
+  readonly #services: Services
+  /** Cached by type, because most topics and groups have no configs of their own and are alike. */
+  readonly #inherited = new Map<ConfigResourceType, readonly Config[]>()
+
+  constructor(request: Request, services: Services) {
+    this.#request = request
+    this.#services = services
+  }
+
+  of({ resourceType, resourceName: name }: Resource): readonly Config[] {
+    const type = resourceTypeOf(resourceType)
+    const config = this.#services.config()
+    switch (type) {
+      case 'topic': {
+        const problem = topicNameProblem(name)
+        if (problem !== null) refuse('INVALID_TOPIC_EXCEPTION', problem)
+        const isThere = this.#services.metadata().topicsByName.has(name)
+        if (!isThere) refuse('UNKNOWN_TOPIC_OR_PARTITION', '')
+        return this.#overridden(type, name, (overrides) => describeTopic(config, overrides))
+      }
+      case 'broker':
+        if (name === '') return this.#shown(describeBrokerDefaults(config))
+        checkBrokerName(name, this.#services.nodeId)
+        return this.#shown(describeBroker(config))
+      case 'group':
+        if (name === '') refuse('INVALID_REQUEST', 'Group name must not be empty')
+        return this.#overridden(type, name, (overrides) => describeGroup(config, overrides))
+      case 'client-metrics':
+        if (name === '') {
+          refuse('INVALID_REQUEST', 'Client metrics subscription name must not be empty')
+        }
+        return this.#overridden(type, name, describeClientMetrics)
+      case 'broker-logger':
+        return refuse('INVALID_REQUEST', 'There are no single loggers here: use samsa.log.level')
+      case undefined:
+        return refuse('INVALID_REQUEST', unknownType(resourceType).message ?? '')
+      default:
+        return assertNever(type)
+    }
+  }
+
+  #overridden(
+    type: ConfigResourceType,
+    name: string,
+    rowsOf: (overrides: ConfigOverrides) => ConfigRow[],
+  ): readonly Config[] {
+    const overrides = configOverrides(this.#services.metadata(), type, name)
+    if (overrides.size > 0) return this.#shown(rowsOf(overrides))
+    const inherited = this.#inherited.get(type) ?? this.#shown(rowsOf(overrides))
+    this.#inherited.set(type, inherited)
+    return inherited
+  }
+
+  #shown(rows: readonly ConfigRow[]): Config[] {
+    const { includeSynonyms, includeDocumentation } = this.#request
+    return rows.map((row) => ({
+      name: row.name,
+      value: row.value,
+      readOnly: row.readOnly,
+      configSource: row.source,
+      isSensitive: row.isSensitive,
+      synonyms: includeSynonyms ? row.synonyms : [],
+      configType: row.configType,
+      documentation: includeDocumentation ? row.documentation : null,
+    }))
+  }
+}
+
+function refuse(error: KafkaErrorName, message: string): never {
+  throw new BrokerError(error, message)
+}
+
+function checkBrokerName(name: string, nodeId: number): void {
+  if (!/^[+-]?\d{1,10}$/.test(name)) {
+    refuse('INVALID_REQUEST', `Broker id must be an integer, but it is: ${name}`)
+  }
+  if (Number(name) !== nodeId) {
+    refuse(
+      'INVALID_REQUEST',
+      `Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`,
+    )
+  }
+}

@@ -1,0 +1,37 @@
+// ExpireDelegationToken (key 40), versions 1-2: sets the expiry of a token, or deletes it at once
+// for a negative time; allowed for its owner and its renewers (KIP-48). Existing sessions keep the
+// expiry they had at log-in.
+// Differs from Kafka: nothing known.
+
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { askController } from '../../shared/ask-controller.ts'
+import type { Handler } from './handler.ts'
+import { noTime, tokenRequestError } from './shared/token-requests.ts'
+
+const timeoutMs = 60_000
+
+export const expireDelegationToken: Handler<'expireDelegationToken'> = async (
+  { hmac, expiryTimePeriodMs },
+  services,
+  context,
+) => {
+  const failed = (errorCode: number) => ({ errorCode, expiryTimestampMs: noTime })
+  const error = tokenRequestError(services, context)
+  if (error !== errorCodes.NONE) return failed(error)
+  const tokenId = services.delegationTokens.idOf(hmac)
+  if (tokenId === undefined) return failed(errorCodes.DELEGATION_TOKEN_NOT_FOUND)
+  const asked = await askController(services, timeoutMs, () =>
+    services.controller.expireDelegationToken({
+      tokenId,
+      requester: context.principal,
+      expiryPeriodMs: expiryTimePeriodMs,
+    }),
+  )
+  if (asked.type === 'refused') return failed(errorCodes[asked.outcome.error])
+  const { error: outcome, token } = asked.answer
+  if (token === null) return failed(errorCodes[outcome])
+  return {
+    errorCode: errorCodes.NONE,
+    expiryTimestampMs: expiryTimePeriodMs < 0 ? expiryTimePeriodMs : token.expiryTimestampMs,
+  }
+}

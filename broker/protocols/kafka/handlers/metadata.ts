@@ -1,0 +1,175 @@
+// Metadata (key 3), versions 0-13: the brokers, topics and partition leaders. An empty list of
+// topics means all in version 0; from v1 on that is null, and an empty list means none. KIP-516
+// topics by id (v12), KIP-430 authorized operations. A missing topic is created if the request and
+// auto.create.topics.enable allow it.
+// Differs from Kafka: the response contains topics that it created, where Kafka's clients must ask
+// again; controllerId is the active controller if that is a broker, too, where Kafka returns any
+// broker. The response always has at least one broker, if necessary this one (with none, librdkafka
+// 2.10 to 2.16 never reconnects).
+
+import type { TopicImage } from '@samsa/controller/image'
+import { topicNameProblem } from '@samsa/controller/topic-names'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { zeroUuid } from '@samsa/proto/wire/types'
+import { operationsNotAsked } from '../../../access/authorization/acl.ts'
+import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
+import { autoCreateTopics } from '../../shared/auto-create.ts'
+import type { Services } from '../services.ts'
+import type { Handler, RequestOf, ResponseOf } from './handler.ts'
+import { allClusterOperations, allTopicOperations } from './shared/authorized-operations.ts'
+import { ListenerView, missingTopicFields, topicFields } from './shared/topic-view.ts'
+
+type Request = RequestOf<'metadata'>
+type Topic = ResponseOf<'metadata'>['topics'][number]
+type Partition = Topic['partitions'][number]
+
+/** First version with topic ids in requests. */
+const topicIdsSince = 12
+
+export const metadata: Handler<'metadata'> = async (
+  request,
+  services,
+  { apiVersion, listener },
+) => {
+  const { topics } = request
+  let image = services.metadata()
+  let view = new ListenerView(image, listener, services.nodeId)
+  const wantsAll = topics === null || (apiVersion === 0 && topics.length === 0)
+  if (wantsAll) {
+    const asTopic = topicBuilder(view, request, apiVersion)
+    return response(view, request, await mapInTimeSlices([...image.topicsByName.values()], asTopic))
+  }
+  const { ids, names } = await asked(topics)
+  if (apiVersion < topicIdsSince && names.has(null)) {
+    return response(
+      view,
+      request,
+      topics.map(() => withoutName(errorCodes.INVALID_REQUEST)),
+    )
+  }
+  // If an id is given, names are ignored.
+  if (ids.size > 0 && apiVersion >= topicIdsSince) {
+    const asTopic = topicBuilder(view, request, apiVersion)
+    const found = await mapInTimeSlices([...ids], (id) => {
+      const topic = image.topicsById.get(id)
+      return topic === undefined ? withoutName(errorCodes.UNKNOWN_TOPIC_ID, id) : asTopic(topic)
+    })
+    return response(view, request, found)
+  }
+  if (await createMissing(services, request, names)) {
+    image = services.metadata()
+    view = new ListenerView(image, listener, services.nodeId)
+  }
+  const asTopic = topicBuilder(view, request, apiVersion)
+  const found = await mapInTimeSlices([...names], (name) => {
+    if (name === null) return withoutName(errorCodes.INVALID_REQUEST)
+    const topic = image.topicsByName.get(name)
+    return topic === undefined ? missing(name, request) : asTopic(topic)
+  })
+  return response(view, request, found)
+}
+
+/** The distinct ids and names. */
+async function asked(topics: NonNullable<Request['topics']>) {
+  const [ids, names] = [new Set<string>(), new Set<string | null>()]
+  await mapInTimeSlices(topics, ({ name, topicId }) => {
+    if (topicId !== zeroUuid) ids.add(topicId)
+    names.add(name)
+  })
+  return { ids, names }
+}
+
+function response(view: ListenerView, request: Request, topics: Topic[]): ResponseOf<'metadata'> {
+  return {
+    brokers: view.aliveBrokers().map(({ broker, endpoint }) => ({
+      nodeId: broker.id,
+      host: endpoint.host,
+      port: endpoint.port,
+      rack: broker.rack,
+    })),
+    clusterId: view.image.clusterId,
+    controllerId: view.controllerId(),
+    topics,
+    clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
+      ? allClusterOperations
+      : operationsNotAsked,
+  }
+}
+
+function topicBuilder(
+  view: ListenerView,
+  request: Request,
+  apiVersion: number,
+): (topic: TopicImage) => Topic {
+  const topicAuthorizedOperations = topicOperations(request)
+  const partition =
+    apiVersion === 0 ? firstVersionPartition(view) : partitionBuilder(view, apiVersion)
+  return (topic) => ({
+    ...topicFields(topic),
+    partitions: topic.partitions.map(partition),
+    topicAuthorizedOperations,
+  })
+}
+
+/** Before version 6, a leader without this listener is reported as missing (KIP-302). */
+function partitionBuilder(view: ListenerView, apiVersion: number) {
+  return (image: TopicImage['partitions'][number]): Partition => {
+    const partition = view.partition(image)
+    return apiVersion < 6 && partition.errorCode === errorCodes.LISTENER_NOT_FOUND
+      ? { ...partition, errorCode: errorCodes.LEADER_NOT_AVAILABLE }
+      : partition
+  }
+}
+
+/** Version 0 lists only live brokers, with an error if some are left out. */
+function firstVersionPartition(view: ListenerView) {
+  const build = partitionBuilder(view, 0)
+  return (image: TopicImage['partitions'][number]): Partition => {
+    const partition = build(image)
+    const replicaNodes = view.alive(image.replicas)
+    const isrNodes = view.alive(image.isr)
+    const incomplete =
+      replicaNodes.length < image.replicas.length || isrNodes.length < image.isr.length
+    const errorCode =
+      partition.errorCode === errorCodes.NONE && incomplete
+        ? errorCodes.REPLICA_NOT_AVAILABLE
+        : partition.errorCode
+    return { ...partition, errorCode, replicaNodes, isrNodes }
+  }
+}
+
+function topicOperations(request: Request): number {
+  return request.includeTopicAuthorizedOperations ? allTopicOperations : operationsNotAsked
+}
+
+function missing(name: string, request: Request): Topic {
+  return {
+    ...missingTopicFields(name),
+    partitions: [],
+    topicAuthorizedOperations: topicOperations(request),
+  }
+}
+
+/** Only versions with topic ids in requests may leave out the name; others use an empty one. */
+function withoutName(errorCode: number, topicId = zeroUuid): Topic {
+  const name = topicId === zeroUuid ? '' : null
+  return { errorCode, name, topicId, isInternal: false, partitions: [] }
+}
+
+/** Creates missing topics; true if there were any. They exist now, or could not be created. */
+async function createMissing(
+  services: Services,
+  request: Request,
+  names: ReadonlySet<string | null>,
+): Promise<boolean> {
+  if (!request.allowAutoTopicCreation || !services.config().autoCreateTopicsEnable) return false
+  const { topicsByName } = services.metadata()
+  const creatable = [...names].filter(
+    (name): name is string =>
+      name !== null && !topicsByName.has(name) && topicNameProblem(name) === null,
+  )
+  if (creatable.length === 0) return false
+  // If that fails, the client's next request tries again.
+  await autoCreateTopics(services, creatable)
+  return true
+}

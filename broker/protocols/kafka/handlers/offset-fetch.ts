@@ -1,0 +1,122 @@
+// OffsetFetch (key 9), versions 1-10: the committed offsets of groups. All topics if none are given
+// (v2), KIP-320 leader epochs (v5), KIP-447 require_stable (v7), several groups (KIP-709, v8),
+// KIP-848 member epochs (v9, not checked for classic groups), topic ids instead of names (v10). A
+// partition without an offset has -1 and no error.
+// Differs from Kafka: a leader epoch that the partition has not reached yet is returned as -1.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { zeroUuid } from '@samsa/proto/wire/types'
+import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
+import type { Services } from '../services.ts'
+import type { Handler, RequestContext, RequestOf, ResponseOf } from './handler.ts'
+import { distinct } from './shared/distinct.ts'
+
+type AskedGroup = RequestOf<'offsetFetch'>['groups'][number]
+type AskedTopic = NonNullable<AskedGroup['topics']>[number]
+type AnsweredGroup = NonNullable<ResponseOf<'offsetFetch'>['groups']>[number]
+type AnsweredTopic = AnsweredGroup['topics'][number]
+
+const severalGroupsSince = 8
+const topLevelErrorSince = 2
+const topicIdsSince = 10
+
+export const offsetFetch: Handler<'offsetFetch'> = async (request, services, context) => {
+  const { requireStable } = request
+  if (context.apiVersion < severalGroupsSince) return fetchOldForm(request, services, context)
+  // As in Kafka, a request may name a group several times with different topics.
+  const asked = await distinct(request.groups, (group) => JSON.stringify(group))
+  const groups = await mapInTimeSlices(asked, (group) =>
+    fetchGroup(group, requireStable, services, context),
+  )
+  return { groups }
+}
+
+async function fetchGroup(
+  asked: AskedGroup,
+  requireStable: boolean,
+  services: Services,
+  context: RequestContext,
+): Promise<AnsweredGroup> {
+  if (context.apiVersion < topicIdsSince) {
+    const answer = await services.groups.fetchOffsets(asked, { requireStable }, context)
+    return { ...answer, topics: withReachedEpochs(answer.topics, services.metadata()) }
+  }
+  const image = services.metadata()
+  const known = asked.topics?.flatMap((topic) => withName(topic, image)) ?? null
+  const unknown = asked.topics?.filter(({ topicId }) => !image.topicsById.has(topicId)) ?? []
+  const group = { ...asked, topics: known }
+  const answer = await services.groups.fetchOffsets(group, { requireStable }, context)
+  if (answer.errorCode !== errorCodes.NONE) return answer
+  const topics = withReachedEpochs(answer.topics, image).flatMap((topic) => withId(topic, image))
+  return { ...answer, topics: [...topics, ...unknown.map(unknownTopic)] }
+}
+
+/**
+ * If a topic was deleted and recreated, a consumer may commit the old offset for the new topic.
+ * With the old leader epoch its fetches would wait forever. Without it, the offset is out of range,
+ * and the consumer resets it by auto.offset.reset.
+ */
+function withReachedEpochs(
+  topics: readonly AnsweredTopic[],
+  image: MetadataImage,
+): AnsweredTopic[] {
+  return topics.map((topic) => {
+    const known = image.topicsByName.get(topic.name ?? '')?.partitions
+    if (known === undefined) return topic
+    const partitions = topic.partitions.map((partition) => {
+      const leaderEpoch = known[partition.partitionIndex]?.leaderEpoch ?? -1
+      const isReached = (partition.committedLeaderEpoch ?? -1) <= leaderEpoch
+      return isReached ? partition : { ...partition, committedLeaderEpoch: -1 }
+    })
+    return { ...topic, partitions }
+  })
+}
+
+function withName(topic: AskedTopic, image: MetadataImage): AskedTopic[] {
+  const name = image.topicsById.get(topic.topicId)?.name
+  return name === undefined ? [] : [{ ...topic, name }]
+}
+
+/** A deleted topic has no id, so it is left out. */
+function withId(topic: AnsweredTopic, image: MetadataImage): AnsweredTopic[] {
+  const topicId = image.topicsByName.get(topic.name ?? '')?.id
+  return topicId === undefined ? [] : [{ ...topic, topicId }]
+}
+
+function unknownTopic({ topicId, partitionIndexes }: AskedTopic): AnsweredTopic {
+  return { topicId, partitions: failed(partitionIndexes, errorCodes.UNKNOWN_TOPIC_ID) }
+}
+
+function failed(partitionIndexes: readonly number[], errorCode: number) {
+  return partitionIndexes.map((partitionIndex) => ({
+    partitionIndex,
+    committedOffset: -1,
+    committedLeaderEpoch: -1,
+    metadata: '',
+    errorCode,
+  }))
+}
+
+/** A single group: its error is repeated for each partition in v1, and given once from v2 on. */
+async function fetchOldForm(
+  request: RequestOf<'offsetFetch'>,
+  services: Services,
+  context: RequestContext,
+): Promise<ResponseOf<'offsetFetch'>> {
+  const asked = request.topics?.map((topic) => ({ ...topic, topicId: zeroUuid })) ?? null
+  const group = { groupId: request.groupId, memberId: null, memberEpoch: -1, topics: asked }
+  const { requireStable } = request
+  const answer = await services.groups.fetchOffsets(group, { requireStable }, context)
+  const errorCode = answer.errorCode ?? errorCodes.NONE
+  if (errorCode !== errorCodes.NONE && context.apiVersion < topLevelErrorSince) {
+    const topics = (request.topics ?? []).map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: failed(partitionIndexes, errorCode),
+    }))
+    return { topics }
+  }
+  const reached = withReachedEpochs(answer.topics, services.metadata())
+  const topics = reached.map(({ name = '', partitions }) => ({ name, partitions }))
+  return { errorCode, topics }
+}

@@ -1,0 +1,105 @@
+// Shared by the two APIs that change configs: validates the resources, sends the valid ones to the
+// controller and returns the results in request order. Dynamic configs of a broker are validated by
+// that broker, because only it knows its config file.
+
+import { resourceTypeOf } from '@samsa/controller/configs'
+import type { ConfigOutcome } from '@samsa/controller/decision'
+import { type ConfigOverrides, type ConfigResource, configOverrides } from '@samsa/controller/image'
+import type { AlterConfigsResult, Outcome } from '@samsa/controller/requests'
+import type { BrokerConfig } from '../../../../config/broker-config.ts'
+import { type Asked, errorFields, refusable } from '../../../shared/ask-controller.ts'
+import type { Services } from '../../services.ts'
+
+interface AskedResource {
+  readonly resourceType: number
+  readonly resourceName: string
+}
+
+const duplicate: Outcome = {
+  error: 'INVALID_REQUEST',
+  message: 'Each resource must appear at most once.',
+}
+
+function keyOf({ resourceType, resourceName }: AskedResource): string {
+  return `${resourceType}:${resourceName}`
+}
+
+export function unknownType(resourceType: number): Outcome {
+  return { error: 'INVALID_REQUEST', message: `Unknown resource type ${resourceType}` }
+}
+
+export interface AlterSteps<R extends AskedResource, C extends ConfigResource> {
+  readonly check: (resource: R) => Outcome | null
+  readonly resourceOf: (resource: R, type: ConfigResource['type']) => C
+  /** Computes the new overrides of the resource. */
+  readonly apply: (config: BrokerConfig, resource: C, before: ConfigOverrides) => ConfigOutcome
+  readonly alter: (resources: C[]) => Promise<AlterConfigsResult[]>
+}
+
+/**
+ * Changes configs: `check` returns the error of resources that need not be sent to the controller,
+ * `resourceOf` converts the others.
+ */
+export async function alterResources<R extends AskedResource, C extends ConfigResource>(
+  services: Services,
+  resources: readonly R[],
+  steps: AlterSteps<R, C>,
+) {
+  const counts = new Map<string, number>()
+  for (const resource of resources) {
+    counts.set(keyOf(resource), (counts.get(keyOf(resource)) ?? 0) + 1)
+  }
+  const outcomes: (Outcome | null)[] = []
+  const forwarded: C[] = []
+  for (const resource of resources) {
+    const type = resourceTypeOf(resource.resourceType)
+    const repeated = (counts.get(keyOf(resource)) ?? 0) > 1
+    const outcome = (repeated ? duplicate : null) ?? steps.check(resource)
+    if (outcome !== null) {
+      outcomes.push(outcome)
+    } else if (type === undefined) {
+      outcomes.push(unknownType(resource.resourceType))
+    } else {
+      const alteration = steps.resourceOf(resource, type)
+      const refusal = refusedHere(services, alteration, steps)
+      outcomes.push(refusal)
+      if (refusal === null) forwarded.push(alteration)
+    }
+  }
+  const asked = await refusable(
+    forwarded.length === 0 ? Promise.resolve([]) : steps.alter(forwarded),
+  )
+  const rest = outcomesOf(asked, forwarded.length)
+  return {
+    responses: resources.map(({ resourceType, resourceName }, index) => ({
+      ...errorFields(outcomes[index] ?? rest.shift() ?? duplicate),
+      resourceType,
+      resourceName,
+    })),
+  }
+}
+
+function refusedHere<R extends AskedResource, C extends ConfigResource>(
+  services: Services,
+  resource: C,
+  { apply }: AlterSteps<R, C>,
+): Outcome | null {
+  const { type, name } = resource
+  if (type !== 'broker') return null
+  const outcome = apply(
+    services.config(),
+    resource,
+    configOverrides(services.metadata(), type, name),
+  )
+  if (outcome.type === 'refused') return outcome
+  if (name === '' || Number(name) === services.nodeId) return null
+  return {
+    error: 'INVALID_REQUEST',
+    message: `Unexpected broker id, expected ${services.nodeId}, but received ${name}`,
+  }
+}
+
+function outcomesOf(asked: Asked<AlterConfigsResult[]>, count: number): Outcome[] {
+  if (asked.type === 'answered') return [...asked.answer]
+  return Array.from({ length: count }, () => asked.outcome)
+}

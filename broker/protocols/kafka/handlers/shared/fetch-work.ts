@@ -1,0 +1,264 @@
+// The steps of a Fetch request, each for all partitions: checking, reading and building the
+// response. handlers/fetch.ts runs them in time slices and waits between them; the fast path in
+// request/plain-fetch/ runs them at once.
+
+import type { TopicImage } from '@samsa/controller/image'
+import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { visibleEnd } from '../../../../partition/io/read.ts'
+import type { Partition } from '../../../../partition/replica/partition.ts'
+import { TimeSlices } from '../../../../runtime/time-slices.ts'
+import type {
+  FetchedPartition,
+  FetchedTopic,
+  PartitionRow,
+} from '../../fetch-sessions/fetch-session.ts'
+import { noSession } from '../../fetch-sessions/fetch-sessions.ts'
+import { partitionsPerStep } from '../../fetch-sessions/limits.ts'
+import type { Services } from '../../services.ts'
+import type { RequestContext, ResponseOf } from '../handler.ts'
+import { type CurrentLeader, LeaderHints } from './leader-hints.ts'
+import { rackAwareSelector } from './nearest-replica.ts'
+import { type FetchTerms, PartitionRead } from './partition-read.ts'
+import { topicIdsSince, type WholeFetch } from './whole-fetch.ts'
+
+const readCommitted = 1
+/** From this version on, consumers may read from followers. */
+const followersSince = 11
+const hintsSince = 16
+/** A read of a few bytes holds one of the pool's smallest chunks, which the pool does not limit. */
+const heldBytesMin = 4 * 1024
+/**
+ * Reads of one round, which others wait for on the event loop and in the thread pool. The defaults
+ * of Java's consumer allow 50 of large logs, but any number of small ones.
+ */
+const roundReadsMax = 64
+
+/** A Fetch request in progress. */
+export interface FetchWork {
+  readonly request: WholeFetch
+  readonly terms: FetchTerms
+  readonly services: Services
+  readonly context: RequestContext
+}
+
+export function fetchWork(
+  request: WholeFetch,
+  services: Services,
+  context: RequestContext,
+): FetchWork {
+  const terms = {
+    committed: request.isolationLevel === readCommitted,
+    fromFollower: context.apiVersion >= followersSince,
+    // Empty if no replica is to be selected by rack.
+    rack: services.config().replicaSelectorClass === rackAwareSelector ? request.rackId : '',
+  }
+  return { request, terms, services, context }
+}
+
+/** The result of checking all partitions of a fetch. */
+export interface Look {
+  /** The partitions that the response may have to contain. */
+  readonly reads: PartitionRead[]
+  /** Called for each partition that the fetch may wait on, before the partition is checked. */
+  readonly onServed: (partition: Partition) => void
+}
+
+/** Finds the partitions with something to report; the others are only waited for. */
+export function* lookAtAll(
+  work: FetchWork,
+  { reads, onServed }: Look,
+): Generator<void, void, void> {
+  const { request, terms, services } = work
+  const { session, kept } = request.fetched
+  const refused = new Set(request.refusedTopics)
+  let topic: FetchedTopic | null = null
+  let image: TopicImage | undefined
+  let count = 0
+  for (const asked of session.partitions) {
+    if (++count % partitionsPerStep === 0) yield
+    if (asked.topic !== topic) {
+      topic = asked.topic
+      image = findTopic(topic, work)
+    }
+    const isRefused = refused.size > 0 && refused.has(topic.asked)
+    const found = isRefused ? 'TOPIC_AUTHORIZATION_FAILED' : find(image, asked.index, work)
+    if (typeof found !== 'string') {
+      onServed(found)
+      if (kept !== null && isQuiet(found, asked, terms)) continue
+    }
+    const read = new PartitionRead(asked, image?.id, found, terms)
+    read.check(services)
+    reads.push(read)
+  }
+}
+
+export function findTopic(
+  { asked }: FetchedTopic,
+  { services, context }: FetchWork,
+): TopicImage | undefined {
+  const { topicsById, topicsByName } = services.metadata()
+  return context.apiVersion >= topicIdsSince
+    ? topicsById.get(asked.topicId)
+    : topicsByName.get(asked.topic)
+}
+
+export function find(
+  topic: TopicImage | undefined,
+  index: number,
+  work: FetchWork,
+): Partition | KafkaErrorName {
+  const { request, terms, services, context } = work
+  // Replication uses gRPC; no client may fetch as a replica (CVE-2018-1288).
+  if (isAsReplica(request)) return 'NOT_LEADER_OR_FOLLOWER'
+  if (topic === undefined && context.apiVersion >= topicIdsSince) return 'UNKNOWN_TOPIC_ID'
+  const { replicas } = services
+  return terms.fromFollower ? replicas.replica(topic, index) : replicas.leader(topic, index)
+}
+
+export function isAsReplica({ replicaId, replicaState }: WholeFetch): boolean {
+  return replicaId >= 0 || replicaState.replicaId >= 0
+}
+
+/**
+ * Whether nothing has changed since the client's last response about the partition. Whatever can
+ * make this false must reach the partition's listeners, or be in the scope of look-at-changed.ts.
+ */
+export function isQuiet(partition: Partition, asked: FetchedPartition, terms: FetchTerms): boolean {
+  const { log } = partition
+  return (
+    log !== null &&
+    asked.highWatermark === log.highWatermark &&
+    asked.logStartOffset === log.logStartOffset &&
+    asked.fetchOffset >= visibleEnd(log, terms.committed) &&
+    asked.fetchOffset <= log.logEndOffset &&
+    asked.lastFetchedEpoch < 0 &&
+    terms.rack === '' &&
+    partition.isLeader &&
+    partition.epochError(asked.currentLeaderEpoch) === null &&
+    log.online
+  )
+}
+
+/** The size limit of the response; small for clients with a quota, to keep their delay short. */
+export function bytesMax({ request, services, context }: FetchWork): number {
+  const { quotas, clock } = services
+  const most = Math.min(request.maxBytes, services.config().fetchMaxBytes)
+  if (!quotas.enforced) return most
+  return Math.min(most, quotas.fetchBytesMax(context, clock.monotonicMs()))
+}
+
+/**
+ * Reads all partitions, many at a time, within the limits of the request. Null if there is nothing
+ * to read.
+ */
+export function readRecords(
+  reads: readonly PartitionRead[],
+  work: FetchWork,
+): Promise<unknown> | null {
+  const { context } = work
+  const allocatable = context.allocatableBytes()
+  const bytes = Math.min(bytesMax(work), allocatable ?? 0)
+  // Without at least one batch a client could not continue; but none if memory is used up.
+  const round = beginRound(reads, context, { from: 0, bytes, minOneBatch: allocatable !== null })
+  if (round.running === null || round.to === reads.length) return round.running
+  return readRest(reads, context, { round, bytes })
+}
+
+/** Reads that run together. */
+interface Round {
+  readonly running: Promise<unknown> | null
+  readonly from: number
+  /** The index of the first partition that is left for a later round. */
+  readonly to: number
+}
+
+/** Each read is given its share of `bytes` before it is known how much it finds. */
+function beginRound(
+  reads: readonly PartitionRead[],
+  context: RequestContext,
+  { from, bytes, minOneBatch }: { from: number; bytes: number; minOneBatch: boolean },
+): Round {
+  let bytesLeft = bytes
+  let running: Promise<void> | null = null
+  let others: Promise<void>[] | null = null
+  let to = from
+  for (; to < reads.length && (bytesLeft > 0 || minOneBatch); to++) {
+    if (others?.length === roundReadsMax) break
+    const read = reads[to] as PartitionRead
+    const { readableBytes, asked } = read
+    if (readableBytes === 0) continue
+    const maxBytes = Math.max(0, Math.min(asked.partitionMaxBytes, bytesLeft, readableBytes))
+    bytesLeft -= maxBytes
+    const reading = read.read({ maxBytes, minOneBatch }, context)
+    if (running === null) running = reading
+    else if (others === null) others = [running, reading]
+    else others.push(reading)
+    minOneBatch = false
+  }
+  return { running: others === null ? running : Promise.all(others), from, to }
+}
+
+/**
+ * Gives the bytes that a round has not used to the partitions after it. A partition that has more
+ * records than fit has used all its share, so a client that is far behind needs no second round.
+ */
+async function readRest(
+  reads: readonly PartitionRead[],
+  context: RequestContext,
+  first: { readonly round: Round; readonly bytes: number },
+): Promise<void> {
+  const slices = new TimeSlices()
+  let { round, bytes: bytesLeft } = first
+  while (round.running !== null) {
+    await round.running
+    for (const { countedBytes, readableBytes, asked } of reads.slice(round.from, round.to)) {
+      // No more than its share, so that all partitions whose shares fit are read.
+      const heldBytes = Math.min(heldBytesMin, readableBytes, asked.partitionMaxBytes)
+      if (countedBytes > 0) bytesLeft -= Math.max(countedBytes, heldBytes)
+    }
+    if (bytesLeft <= 0 || round.to === reads.length) return
+    if (slices.isOver) await slices.next()
+    const bytes = Math.min(bytesLeft, context.allocatableBytes() ?? 0)
+    round = beginRound(reads, context, { from: round.to, bytes, minOneBatch: false })
+  }
+}
+
+/**
+ * The minimum size to wait for; small if memory is short, because waiting clients would hold it.
+ */
+export function bytesWanted(work: FetchWork): number {
+  const wanted = Math.min(work.request.minBytes, bytesMax(work))
+  return Math.min(wanted, Math.max(1, work.context.allocatableBytes() ?? wanted))
+}
+
+/** The partitions to return: all of them if the client has no fetch session yet. */
+export function* answerOf(
+  reads: readonly PartitionRead[],
+  { request, services, context }: FetchWork,
+): Generator<void, ResponseOf<'fetch'>, void> {
+  const { session, kept, isOvertaken, begun } = request.fetched
+  if (isOvertaken()) return { errorCode: errorCodes.INVALID_FETCH_SESSION_EPOCH, responses: [] }
+  let hints: LeaderHints | null = null
+  const topics = new Map<FetchedTopic, PartitionRow[]>()
+  let count = 0
+  for (const read of reads) {
+    const { asked } = read
+    const row = read.row(services)
+    if (session.tell(asked, row) || kept === null) {
+      let currentLeader: CurrentLeader | undefined
+      if (row.errorCode !== errorCodes.NONE && context.apiVersion >= hintsSince) {
+        hints ??= new LeaderHints(services, context.listener)
+        currentLeader = hints.currentLeader(read.topicId, asked.index, row.errorCode)
+      }
+      const rows = topics.get(asked.topic) ?? []
+      if (rows.length === 0) topics.set(asked.topic, rows)
+      rows.push(currentLeader === undefined ? row : { ...row, currentLeader })
+    }
+    if (++count % partitionsPerStep === 0) yield
+  }
+  const responses = Array.from(topics, ([{ asked }, partitions]) => ({ ...asked, partitions }))
+  const { fetchSessions, clock } = services
+  const newId = begun && fetchSessions.keep(begun.session, begun.owner, clock.monotonicMs())
+  const sessionId = kept?.id ?? newId ?? noSession
+  return { sessionId, responses, nodeEndpoints: hints?.nodeEndpoints() }
+}

@@ -1,0 +1,88 @@
+// The first step of a fetch in a wide session: checks only the partitions that the session's watch
+// has marked. It must find what `lookAtAll` finds, in the same order; a property test checks that.
+
+import type { TopicImage } from '@samsa/controller/image'
+import type { RecordsWait } from '../../../../partition/io/wait.ts'
+import type { FetchedPartition, FetchedTopic } from '../../fetch-sessions/fetch-session.ts'
+import { partitionsPerStep } from '../../fetch-sessions/limits.ts'
+import type { Scope, SessionWatch } from '../../fetch-sessions/session-watch.ts'
+import { type FetchWork, find, findTopic, isAsReplica, isQuiet, lookAtAll } from './fetch-work.ts'
+import { PartitionRead } from './partition-read.ts'
+
+/**
+ * Adds the partitions with something to report to `reads`, and makes `wait` count the bytes that
+ * arrive in any partition of the fetch.
+ */
+export function* lookAtChanged(
+  work: FetchWork,
+  reads: PartitionRead[],
+  wait: RecordsWait,
+): Generator<void, void, void> {
+  const watch = work.request.fetched.kept?.session.watch() ?? null
+  if (watch === null) {
+    yield* lookAtAll(work, { reads, onServed: (partition) => wait.watch(partition) })
+    return
+  }
+  wait.watch(watch)
+  const isComplete = yield* lookAtMarked(work, reads, watch)
+  // With nothing to wait on, the fetch is answered at once.
+  if (!isComplete || watch.listensToNone) wait.end()
+}
+
+/**
+ * False if a later fetch has overtaken this one, which then gets an error. It must leave the marks
+ * alone, because its rights and its isolation level may differ.
+ */
+function* lookAtMarked(
+  work: FetchWork,
+  reads: PartitionRead[],
+  watch: SessionWatch<FetchedPartition>,
+): Generator<void, boolean, void> {
+  const { request, terms, services } = work
+  const { session, isOvertaken } = request.fetched
+  if (isOvertaken()) return false
+  const scope = scopeOf(work)
+  const nowMs = services.clock.monotonicMs()
+  const marked = watch.beginLook(scope, nowMs)
+  const refused = new Set(request.refusedTopics)
+  let topic: FetchedTopic | null = null
+  let image: TopicImage | undefined
+  let count = 0
+  for (const asked of marked ?? session.partitions) {
+    if (++count % partitionsPerStep === 0) {
+      yield
+      if (isOvertaken()) return false
+    }
+    if (asked.topic !== topic) {
+      topic = asked.topic
+      image = findTopic(topic, work)
+    }
+    const isRefused = refused.size > 0 && refused.has(topic.asked)
+    const found = isRefused ? 'TOPIC_AUTHORIZATION_FAILED' : find(image, asked.index, work)
+    const replica = typeof found === 'string' ? null : found
+    const hasNothing = replica !== null && isQuiet(replica, asked, terms)
+    watch.looked(asked, replica, hasNothing)
+    if (hasNothing) continue
+    const read = new PartitionRead(asked, image?.id, found, terms)
+    read.check(services)
+    reads.push(read)
+  }
+  if (marked === null) watch.lookedAtAll(scope, nowMs)
+  return true
+}
+
+/**
+ * ACLs are part of the metadata, but the request may have been authorized by an older image: so the
+ * refused topics are compared themselves.
+ */
+function scopeOf({ request, terms, services }: FetchWork): Scope {
+  return [
+    services.metadata().offset,
+    services.replicas.inContact,
+    terms.committed,
+    terms.fromFollower,
+    terms.rack,
+    isAsReplica(request),
+    ...(request.refusedTopics ?? []),
+  ]
+}

@@ -1,0 +1,33 @@
+// Waits, for a bounded time, for coordinator partitions that this node is about to serve.
+
+import type { CoordinatorPartitions } from '../../../../coordinator/led-partitions.ts'
+import type { Services } from '../../services.ts'
+
+const servedWithinMs = 3_000
+const lookAgainMsMin = 10
+
+/**
+ * Spares the client an error and a retry while this node is becoming the coordinator, as it is
+ * after a cluster's first request for one.
+ */
+export async function untilServed(
+  name: string,
+  led: CoordinatorPartitions,
+  keys: readonly string[],
+  services: Services,
+): Promise<void> {
+  const { nodeId, clock, timers } = services
+  const isAwaited = (key: string) => {
+    const index = led.partitionFor(key)
+    const leader = services.metadata().topicsByName.get(name)?.partitions[index]?.leader
+    // Another broker may know of a new topic before this one does.
+    return (leader === undefined || leader === nodeId) && !led.isServing(index)
+  }
+  const endMs = clock.monotonicMs() + servedWithinMs
+  // Exponential back-off: all clients of a starting node wait here while it loads its state.
+  for (let waitMs = lookAgainMsMin; keys.some(isAwaited); waitMs *= 2) {
+    const leftMs = endMs - clock.monotonicMs()
+    if (leftMs <= 0) return
+    await new Promise<void>((resolve) => timers.schedule(Math.min(waitMs, leftMs), resolve))
+  }
+}

@@ -1,0 +1,13 @@
+// UnregisterBroker (key 64), version 0: removes the registration of a broker that will not return
+// (KIP-631). It remains a replica of its partitions until they are reassigned.
+// Differs from Kafka: nothing known.
+
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { errorFields, refusable } from '../../shared/ask-controller.ts'
+import type { Handler } from './handler.ts'
+
+export const unregisterBroker: Handler<'unregisterBroker'> = async ({ brokerId }, services) => {
+  const asked = await refusable(services.controller.unregisterBroker(brokerId))
+  if (asked.type === 'refused') return errorFields(asked.outcome)
+  return { errorCode: errorCodes.NONE, errorMessage: null }
+}

@@ -1,0 +1,74 @@
+// The served APIs by key: used by the dispatcher, and for the answer of ApiVersions.
+
+import { type ApiName, advertisedVersions, apis } from '@samsa/proto/kafka/apis'
+import type { Message } from '@samsa/proto/wire/message'
+import type { Rights } from '../../../access/authorization/authorizer.ts'
+import { type Change, changes } from '../audit/changes.ts'
+import type { GuardContext } from '../guards/guard.ts'
+import { guards } from '../guards/table.ts'
+import type { Completion, Handler } from '../handlers/handler.ts'
+import type { AdvertisedApi } from '../services.ts'
+
+/** One line of the handlers' registry. */
+export interface Registration<N extends ApiName = ApiName> {
+  readonly api: N
+  readonly handle: Handler<N>
+  readonly complete?: Completion<N> | undefined
+}
+
+/** A served API as the dispatcher uses it, with the types of its messages erased. */
+export interface ServedApi {
+  readonly key: number
+  readonly name: string
+  readonly request: Message<unknown, never>
+  readonly response: Message<unknown, never>
+  readonly handle: (request: unknown, ...rest: HandlerRest) => unknown
+  /**
+   * Fills in what a request leaves out, such as the partitions of a fetch session; null if nothing.
+   */
+  readonly complete: ((request: unknown, ...rest: HandlerRest) => Promise<unknown>) | null
+  /** Null for an API without a guard: refused when an authorizer is configured. */
+  readonly guard: AnyGuard | null
+  /** Lists the changes of a request for the audit log; null for an API that changes nothing. */
+  readonly changes: ((request: unknown, response: unknown) => readonly Change[]) | null
+}
+
+type AnyGuard = (
+  request: unknown,
+  rights: Rights,
+  context: GuardContext,
+) =>
+  | { readonly response: unknown }
+  | { readonly request: unknown; readonly complete?: (response: unknown) => unknown }
+
+type HandlerRest = Parameters<Handler<ApiName>> extends [unknown, ...infer Rest] ? Rest : never
+
+export function register<N extends ApiName>(
+  api: N,
+  handle: Handler<N>,
+  complete?: Completion<N>,
+): Registration {
+  return { api, handle, complete }
+}
+
+export function apiTable(registrations: readonly Registration[]): ReadonlyMap<number, ServedApi> {
+  const table = new Map<number, ServedApi>()
+  for (const { api, handle, complete = null } of registrations) {
+    const { key, name, request, response } = apis[api]
+    const guard = guards[api] ?? null
+    const made = changes[api] ?? null
+    const served = { key, name, request, response, handle, complete, guard, changes: made }
+    table.set(key, served as unknown as ServedApi)
+  }
+  return table
+}
+
+/** The answer of ApiVersions: served APIs by key, with the ranges of proto/kafka/apis.ts. */
+export function advertised(registrations: readonly Registration[]): AdvertisedApi[] {
+  return registrations
+    .map(({ api }) => {
+      const { min, max } = advertisedVersions(api)
+      return { apiKey: apis[api].key, minVersion: min, maxVersion: max }
+    })
+    .sort((a, b) => a.apiKey - b.apiKey)
+}

@@ -1,0 +1,321 @@
+// From a frame to a response: reads the header, finds the handler, decodes, calls it, encodes. Owns
+// only the table of APIs. A frame that breaks the protocol closes its connection, as in Kafka; only
+// ApiVersions answers unknown versions (KIP-511), so that a newer client can find a common one.
+
+import { apis } from '@samsa/proto/kafka/apis'
+import { requestHeader, requestHeaderVersion } from '@samsa/proto/kafka/headers'
+import { messageElementsMax, textBytesMax } from '@samsa/proto/wire/limits'
+import { Reader } from '@samsa/proto/wire/reader'
+import {
+  type Authorizer,
+  CallerRights,
+  rightsOf,
+} from '../../../access/authorization/authorizer.ts'
+import type { SaslSession } from '../../../access/security/sasl/session.ts'
+import type { ChunkPool } from '../../../network/chunk-pool.ts'
+import type {
+  Connection,
+  ConnectionService,
+  IncomingRequest,
+  OutgoingResponse,
+} from '../../../network/connection.ts'
+import { BusyTime, counted } from '../../../runtime/busy-time.ts'
+import type { ResponsePart } from '../../../runtime/file-range.ts'
+import { inTimeSlices } from '../../../runtime/time-slices.ts'
+import { recordChanges, recordDecisions } from '../audit/requests.ts'
+import type { RequestContext } from '../handlers/handler.ts'
+import type { Services } from '../services.ts'
+import type { ServedApi } from './api-table.ts'
+import {
+  type AnsweredRequest,
+  bytesOf,
+  encodeResponse,
+  frameSizeBytes,
+  unsupportedApiVersions,
+} from './encode-response.ts'
+import { untilTopicsKnown } from './new-topics.ts'
+import { type PlainOptions, servePlainProduce } from './plain-produce/plain-produce.ts'
+import { ConnectionRequestContext } from './request-context.ts'
+
+/** The requests allowed before the log-in, on a listener that requires one. */
+const logInApis: ReadonlySet<number> = new Set([
+  apis.apiVersions.key,
+  apis.saslHandshake.key,
+  apis.saslAuthenticate.key,
+])
+
+/** Sent by other nodes. Not throttled if the sender has the rights of a node. */
+const exemptApi = apis.writeTxnMarkers.key
+/** The APIs that count against the quota of fetched bytes. */
+const fetchApis: ReadonlySet<number> = new Set([apis.fetch.key, apis.shareFetch.key])
+/** The throttle time has 32 bits on the wire. */
+const throttleTimeMaxMs = 2 ** 31 - 1
+
+/**
+ * Requests of at least this size, except Produce, are decoded in steps that yield to the event
+ * loop.
+ */
+const largeRequestBytes = 64 * 1024
+/**
+ * Most topics and partitions in a Produce request: it is processed without yielding, so that its
+ * batches keep their order with those of the next request.
+ */
+const producedElementsMax = 10_000
+const fixedHeaderBytes = 8
+
+/** A request that cannot be answered; its connection is closed. */
+export class InvalidRequestError extends Error {
+  override readonly name: string = 'InvalidRequestError'
+}
+
+/** A valid request for an API or version that is not served; logged with a hint for the user. */
+export class UnservedRequestError extends InvalidRequestError {
+  override readonly name = 'UnservedRequestError'
+  readonly clientId: string | null
+  /** What the user can do about it. */
+  readonly hint: string
+
+  constructor(message: string, clientId: string | null, hint: string) {
+    super(message)
+    this.clientId = clientId
+    this.hint = hint
+  }
+}
+
+/** A request with its header decoded. */
+interface DecodedRequest extends AnsweredRequest {
+  readonly api: ServedApi
+  readonly clientId: string | null
+  /** Positioned after the header. */
+  readonly reader: Reader
+  readonly startedAtMs: number
+}
+
+export interface RequestObserver {
+  /** Times are milliseconds on the monotonic clock. */
+  onServed(apiName: string, receivedAtMs: number, startedAtMs: number, responseBytes: number): void
+}
+
+export interface DispatcherOptions {
+  readonly apis: ReadonlyMap<number, ServedApi>
+  readonly services: Services
+  readonly pool: ChunkPool
+  readonly observer: RequestObserver
+}
+
+export class Dispatcher implements ConnectionService {
+  readonly #options: DispatcherOptions
+  readonly #plain: PlainOptions
+
+  constructor(options: DispatcherOptions) {
+    const { services, observer } = options
+    this.#options = options
+    this.#plain = {
+      services,
+      onServed: ({ receivedAtMs }, startedAtMs, chunks) =>
+        observer.onServed(apis.produce.name, receivedAtMs, startedAtMs, bytesOf(chunks)),
+    }
+  }
+
+  overlaps(frame: Buffer): boolean {
+    return frame.length >= fixedHeaderBytes && frame.readInt16BE(0) === apis.produce.key
+  }
+
+  /** While its quota is overdrawn, a connection's first Produce or Fetch request is held back. */
+  heldBackMs(frame: Buffer, connection: Connection): number {
+    const { quotas, logIn, clock } = this.#options.services
+    if (!quotas.enforced || frame.length < fixedHeaderBytes || !logIn.isOpen(connection)) return 0
+    const apiKey = frame.readInt16BE(0)
+    if (apiKey !== apis.produce.key && !fetchApis.has(apiKey)) return 0
+    const client = { connection, principal: connection.principal, clientId: clientIdOf(frame) }
+    const nowMs = clock.monotonicMs()
+    if (fetchApis.has(apiKey)) return quotas.enterFetch(client, nowMs)
+    return quotas.enterProduce(client, frame.length, nowMs)
+  }
+
+  serve(incoming: IncomingRequest): Promise<OutgoingResponse> {
+    return servePlainProduce(incoming, this.#plain) ?? this.#serveAny(incoming)
+  }
+
+  async #serveAny(incoming: IncomingRequest): Promise<OutgoingResponse> {
+    const { frame, connection } = incoming
+    const { logIn } = this.#options.services
+    const session = logIn.sessionOf(connection)
+    if (session?.takesRawTokens === true) return this.#rawToken(incoming, session)
+    if (frame.length < fixedHeaderBytes) throw new InvalidRequestError('a frame without a header')
+    const apiKey = frame.readInt16BE(0)
+    const apiVersion = frame.readInt16BE(2)
+    const correlationId = frame.readInt32BE(4)
+    const api = this.#options.apis.get(apiKey)
+    if (api === undefined) throw unservedApi(frame, apiKey)
+    if (!logInApis.has(apiKey) && !logIn.isOpen(connection)) {
+      throw new InvalidRequestError(`${api.name} was asked before the log-in`)
+    }
+    if (apiVersion < api.request.versions.min || apiVersion > api.request.versions.max) {
+      if (apiKey === apis.apiVersions.key) return { chunks: unsupportedApiVersions(correlationId) }
+      throw unservedVersion(frame, api, apiVersion)
+    }
+    const { quotas, clock } = this.#options.services
+    const startedAtMs = clock.monotonicMs()
+    const elementsMax = apiKey === apis.produce.key ? producedElementsMax : messageElementsMax
+    const reader = new Reader(frame, 0, frame.length, elementsMax, textBytesMax)
+    const { clientId } = requestHeader.decode(reader, requestHeaderVersion(api.request, apiVersion))
+    const asked = { api, apiVersion, correlationId, clientId, reader, startedAtMs }
+    if (!quotas.enforced) return this.#answer(incoming, asked, null)
+    const busyTime = new BusyTime()
+    return busyTime.ofAll(() => this.#answer(incoming, asked, busyTime))
+  }
+
+  async #answer(
+    incoming: IncomingRequest,
+    asked: DecodedRequest,
+    busyTime: BusyTime | null,
+  ): Promise<OutgoingResponse> {
+    const { frame, connection, receivedAtMs } = incoming
+    const { api, apiVersion, clientId, reader, startedAtMs } = asked
+    const { pool, services, observer } = this.#options
+    const isLarge = frame.length >= largeRequestBytes && api.key !== apis.produce.key
+    const request: unknown = isLarge
+      ? await inTimeSlices(api.request.decodeInSteps(reader, apiVersion))
+      : api.request.decode(reader, apiVersion)
+    const context = new ConnectionRequestContext({ apiVersion, clientId, connection, pool })
+    let chunks: ResponsePart[] | null
+    let muteMs = 0
+    try {
+      const handled = counted(() => this.#handle(api, request, context))
+      const response = (await handled) as object | null
+      if (api.changes !== null && services.audit.asksFor('change')) {
+        recordChanges(services.audit, api.name, context, api.changes(request, response))
+      }
+      const encode = (answer: object) => counted(() => encodeResponse(asked, answer))
+      chunks = response === null ? null : await encode(response)
+      if (busyTime !== null) {
+        muteMs = this.#charge(incoming, context, { api, response, chunks, busyMs: busyTime.ms })
+        // The throttle time is part of the response, so it is encoded again.
+        if (muteMs > 0 && response !== null) {
+          chunks = await encode({ ...response, throttleTimeMs: muteMs })
+        }
+      }
+    } catch (error) {
+      context.release?.()
+      throw error
+    }
+    observer.onServed(api.name, receivedAtMs, startedAtMs, bytesOf(chunks))
+    return { chunks, release: context.release, muteMs }
+  }
+
+  /** Charges the quotas for a request. Returns how long to mute the connection (KIP-219). */
+  #charge(
+    { frame, connection }: IncomingRequest,
+    context: RequestContext,
+    work: {
+      readonly api: ServedApi
+      readonly response: unknown
+      readonly chunks: readonly ResponsePart[] | null
+      readonly busyMs: number
+    },
+  ): number {
+    const { quotas, logIn, clock } = this.#options.services
+    const { api, response, chunks, busyMs } = work
+    if (!logIn.isOpen(connection)) return 0
+    if (api.key === exemptApi && this.#isNode(context)) return 0
+    const cost = {
+      produceBytes: api.key === apis.produce.key ? frame.length : 0,
+      fetchBytes: fetchApis.has(api.key) ? bytesOf(chunks) : 0,
+      busyMs,
+    }
+    // A handler may throttle its client, too; its response says for how long.
+    const asked = (response as { readonly throttleTimeMs?: number } | null)?.throttleTimeMs ?? 0
+    const owed = quotas.spend(context, cost, clock.monotonicMs())
+    return Math.min(throttleTimeMaxMs, Math.max(asked, owed))
+  }
+
+  #isNode({ principal, clientHost: host }: RequestContext): boolean {
+    const authorizer = this.#options.services.authorizer()
+    return (
+      authorizer === null ||
+      rightsOf(authorizer, { principal, host }).canOnCluster('CLUSTER_ACTION')
+    )
+  }
+
+  /** Runs the guard of the API first where an authorizer is configured. */
+  async #handle(api: ServedApi, request: unknown, context: RequestContext): Promise<unknown> {
+    const { services } = this.#options
+    const untilIdsKnown = untilTopicsKnown(api.key, request, { by: 'id', services })
+    if (untilIdsKnown !== null) await untilIdsKnown
+    const authorizer = services.authorizer()
+    if (authorizer === null) return this.#handleAllowed(api, request, context)
+    if (api.complete === null) return this.#handleGuarded(api, request, context, authorizer)
+    const whole = await api.complete(request, services, context)
+    return counted(() => this.#handleGuarded(api, whole, context, authorizer))
+  }
+
+  async #handleGuarded(
+    api: ServedApi,
+    request: unknown,
+    context: RequestContext,
+    authorizer: Authorizer,
+  ): Promise<unknown> {
+    const { services } = this.#options
+    const { apiVersion, principal, clientHost: host } = context
+    if (api.guard === null) throw new InvalidRequestError(`${api.name} is guarded by nothing`)
+    const { audit } = services
+    const rights = new CallerRights(authorizer, { principal, host }, audit.watched)
+    let guarded: ReturnType<typeof api.guard>
+    try {
+      const { autoCreateTopicsEnable } = services.config()
+      const image = services.metadata()
+      guarded = api.guard(request, rights, { apiVersion, image, autoCreateTopicsEnable })
+    } finally {
+      const decisions = rights.takeDecisions()
+      if (decisions !== null) recordDecisions(audit, api.name, context, decisions)
+    }
+    if ('response' in guarded) return guarded.response
+    const response = await this.#handleAllowed(api, guarded.request, context)
+    if (response === null || guarded.complete === undefined) return response
+    return guarded.complete(response)
+  }
+
+  #handleAllowed(api: ServedApi, request: unknown, context: RequestContext): unknown {
+    const { services } = this.#options
+    const untilNamesKnown = untilTopicsKnown(api.key, request, { by: 'name', services })
+    if (untilNamesKnown === null) return api.handle(request, services, context)
+    return untilNamesKnown.then(() => counted(() => api.handle(request, services, context)))
+  }
+
+  /** After SaslHandshake version 0, a frame is a bare SASL token, and so is the response. */
+  async #rawToken(
+    { frame, connection }: IncomingRequest,
+    session: SaslSession,
+  ): Promise<OutgoingResponse> {
+    const result = await this.#options.services.logIn.step(connection, session, frame)
+    if (result.type === 'illegal-state' || result.type === 'failed') {
+      throw new InvalidRequestError('the log-in failed')
+    }
+    const size = Buffer.alloc(frameSizeBytes)
+    size.writeInt32BE(result.reply.length)
+    return { chunks: [size, result.reply] }
+  }
+}
+
+/** The client id has the same position in all versions of the header. */
+function clientIdOf(frame: Buffer): string | null {
+  const start = fixedHeaderBytes + 2
+  const length = frame.length < start ? -1 : frame.readInt16BE(fixedHeaderBytes)
+  return length < 0 ? null : frame.toString('utf8', start, start + length)
+}
+
+function unservedApi(frame: Buffer, apiKey: number): UnservedRequestError {
+  const hint = 'Disable the client feature that needs it: ApiVersions lists the supported requests.'
+  return new UnservedRequestError(`request ${apiKey} is not served`, clientIdOf(frame), hint)
+}
+
+function unservedVersion(frame: Buffer, { name, request }: ServedApi, version: number) {
+  const { min, max } = request.versions
+  const hint =
+    version < min
+      ? 'The client speaks a protocol older than Kafka 2.1: update it, or set its broker version.'
+      : 'The client did not ask which versions are served: set its broker version to 4.3 or less.'
+  const message = `${name} version ${version} is not served, ${min} to ${max} are`
+  return new UnservedRequestError(message, clientIdOf(frame), hint)
+}

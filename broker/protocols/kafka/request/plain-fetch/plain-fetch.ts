@@ -1,0 +1,294 @@
+// The fast path for common Fetch requests: few partitions, all of which the client may read
+// (plain-rights.ts), fetch.min.bytes of 1, and no quotas. Takes the same steps as handlers/fetch.ts
+// without a promise for each. Anything unusual that turns up on the way is left to the general
+// path.
+
+import type { TopicImage } from '@samsa/controller/image'
+import { apis } from '@samsa/proto/kafka/apis'
+import { requestHeader, requestHeaderVersion } from '@samsa/proto/kafka/headers'
+import { DecodeError } from '@samsa/proto/wire/errors'
+import { Reader } from '@samsa/proto/wire/reader'
+import type { ChunkPool } from '../../../../network/chunk-pool.ts'
+import type {
+  Connection,
+  IncomingRequest,
+  OutgoingResponse,
+} from '../../../../network/connection.ts'
+import { RecordsWait } from '../../../../partition/io/wait.ts'
+import type { Partition } from '../../../../partition/replica/partition.ts'
+import type { ResponsePart } from '../../../../runtime/file-range.ts'
+import { atOnce } from '../../../../runtime/time-slices.ts'
+import { fetched } from '../../handlers/fetch.ts'
+import type { RequestOf, ResponseOf } from '../../handlers/handler.ts'
+import {
+  answerOf,
+  type FetchWork,
+  fetchWork,
+  lookAtAll,
+  readRecords,
+} from '../../handlers/shared/fetch-work.ts'
+import type { PartitionRead } from '../../handlers/shared/partition-read.ts'
+import { topicIdsSince, wholeFetchSteps } from '../../handlers/shared/whole-fetch.ts'
+import type { Services } from '../../services.ts'
+import type { RequestObserver } from '../dispatcher.ts'
+import { type AnsweredRequest, bytesOf, encodeResponse } from '../encode-response.ts'
+import { isPlainlyAllowed } from '../plain-rights.ts'
+import { ConnectionRequestContext } from '../request-context.ts'
+
+/** Partitions of the request and its session: some 20 microseconds of work. */
+const partitionsMax = 16
+/**
+ * Enough for that many partitions. Kept small, because the general path decodes the frame again.
+ */
+const frameBytesMax = 2048
+const fixedHeaderBytes = 8
+
+export interface PlainFetchOptions {
+  readonly services: Services
+  readonly pool: ChunkPool
+  readonly observer: RequestObserver
+}
+
+type AskedTopic = RequestOf<'fetch'>['topics'][number]
+
+/** A decoded request. */
+interface Asked {
+  readonly request: RequestOf<'fetch'>
+  readonly apiVersion: number
+  readonly correlationId: number
+  readonly clientId: string | null
+}
+
+/** State of a connection: its waiting fetch, at most one. */
+interface Client {
+  waiting: PlainFetch | null
+}
+
+export class PlainFetches {
+  readonly #options: PlainFetchOptions
+  readonly #clients = new WeakMap<Connection, Client>()
+
+  constructor(options: PlainFetchOptions) {
+    this.#options = options
+  }
+
+  /** Returns null, without side effects, if the request needs the general path. */
+  serve(incoming: IncomingRequest): Promise<OutgoingResponse> | null {
+    const asked = plainRequest(incoming, this.#options.services)
+    if (asked === null) return null
+    const client = this.#clientOf(incoming.connection)
+    return new Promise((resolve, reject) => {
+      new PlainFetch(this.#options, incoming, asked, { client, resolve, reject }).begin()
+    })
+  }
+
+  /** One abort listener per connection; one per fetch would take a tenth of the fetch's time. */
+  #clientOf(connection: Connection): Client {
+    const known = this.#clients.get(connection)
+    if (known !== undefined) return known
+    const client: Client = { waiting: null }
+    this.#clients.set(connection, client)
+    connection.signal.addEventListener('abort', () => client.waiting?.leave(), { once: true })
+    return client
+  }
+}
+
+/** Decides whether a request takes the fast path; null if not. */
+function plainRequest({ frame, connection }: IncomingRequest, services: Services): Asked | null {
+  const { length } = frame
+  if (length < fixedHeaderBytes || length > frameBytesMax) return null
+  if (frame.readInt16BE(0) !== apis.fetch.key) return null
+  if (services.quotas.enforced) return null
+  const { logIn } = services
+  const isLogIn = logIn.sessionOf(connection)?.takesRawTokens === true
+  if (isLogIn || !logIn.isOpen(connection)) return null
+  const asked = decoded(frame)
+  if (asked === null || !isPlain(asked, services)) return null
+  return services.authorizer() === null || mayReadAll(asked, connection, services) ? asked : null
+}
+
+/** Null for an invalid request, too: the general path reports the error. */
+function decoded(frame: Buffer): Asked | null {
+  const { request: message } = apis.fetch
+  const apiVersion = frame.readInt16BE(2)
+  if (apiVersion < message.versions.min || apiVersion > message.versions.max) return null
+  try {
+    const reader = new Reader(frame)
+    const headerVersion = requestHeaderVersion(message, apiVersion)
+    const { correlationId, clientId } = requestHeader.decode(reader, headerVersion)
+    return { request: message.decode(reader, apiVersion), apiVersion, correlationId, clientId }
+  } catch (error) {
+    if (error instanceof DecodeError) return null
+    throw error
+  }
+}
+
+function isPlain({ request, apiVersion }: Asked, services: Services): boolean {
+  const { topics, forgottenTopicsData, minBytes, maxBytes, sessionId } = request
+  let count = services.fetchSessions.sizeOf(sessionId) + forgottenTopicsData.length
+  for (const topic of topics) {
+    count += topic.partitions.length
+    // An unknown topic may be new, and is waited for on the general path.
+    if (imageOf(topic, apiVersion, services) === undefined) return false
+  }
+  return minBytes === 1 && maxBytes >= 1 && count <= partitionsMax
+}
+
+/**
+ * Checks the topics of the request and of its session, before the request changes the session. As
+ * on the general path, the decision holds while the fetch waits.
+ */
+function mayReadAll(
+  { request, apiVersion }: Asked,
+  connection: Connection,
+  services: Services,
+): boolean {
+  // A fetch as a replica needs another right.
+  if (request.replicaId >= 0 || request.replicaState.replicaId >= 0) return false
+  const mayRead = (topic: AskedTopic) => {
+    const image = imageOf(topic, apiVersion, services)
+    return image !== undefined && isPlainlyAllowed(services, connection, 'READ', image.name)
+  }
+  for (const { asked } of services.fetchSessions.topicsOf(request.sessionId)) {
+    if (!mayRead(asked)) return false
+  }
+  return request.topics.every(mayRead)
+}
+
+function imageOf(
+  { topic, topicId }: AskedTopic,
+  apiVersion: number,
+  services: Services,
+): TopicImage | undefined {
+  const { topicsById, topicsByName } = services.metadata()
+  return apiVersion >= topicIdsSince ? topicsById.get(topicId) : topicsByName.get(topic)
+}
+
+interface Caller {
+  readonly client: Client
+  readonly resolve: (response: OutgoingResponse) => void
+  readonly reject: (error: unknown) => void
+}
+
+class PlainFetch {
+  readonly #options: PlainFetchOptions
+  readonly #answered: AnsweredRequest
+  readonly #caller: Caller
+  readonly #work: FetchWork
+  readonly #receivedAtMs: number
+  readonly #startedAtMs: number
+  #wait: RecordsWait | null = null
+
+  constructor(
+    options: PlainFetchOptions,
+    { connection, receivedAtMs }: IncomingRequest,
+    asked: Asked,
+    caller: Caller,
+  ) {
+    const { services, pool } = options
+    const { apiVersion, correlationId, clientId } = asked
+    this.#options = options
+    this.#answered = { api: apis.fetch, apiVersion, correlationId }
+    this.#caller = caller
+    this.#receivedAtMs = receivedAtMs
+    this.#startedAtMs = services.clock.monotonicMs()
+    const context = new ConnectionRequestContext({ apiVersion, clientId, connection, pool })
+    const whole = atOnce(wholeFetchSteps(asked.request, services, context))
+    this.#work = fetchWork(whole, services, context)
+  }
+
+  begin(): void {
+    const { fetched, maxWaitMs } = this.#work.request
+    if (fetched.error === null) this.#orFail(() => this.#read(maxWaitMs <= 0))
+    else this.#goGeneralWay()
+  }
+
+  #orFail(step: () => void): void {
+    try {
+      step()
+    } catch (error) {
+      this.#fail(error)
+    }
+  }
+
+  /** `isDue`: the time to wait is over, so answer in any case. */
+  #read(isDue: boolean): void {
+    const reads: PartitionRead[] = []
+    const served: Partition[] = []
+    atOnce(lookAtAll(this.#work, { reads, onServed: (partition) => served.push(partition) }))
+    if (reads.some(({ needsLog }) => needsLog)) return this.#goGeneralWay()
+    const isReadable = reads.some(({ readableBytes }) => readableBytes > 0)
+    const isUrgent = reads.some((read) => read.isUrgent)
+    if (!isReadable) {
+      if (isDue || isUrgent || served.length === 0) return this.#answer(reads)
+      return this.#waitFor(served, () => this.#answer(reads))
+    }
+    const reading = readRecords(reads, this.#work)
+    // There is no memory for the read now.
+    if (reading === null) return this.#goGeneralWay()
+    reading
+      .then(() => {
+        const isNews = reads.some((read) => read.newBytes > 0 || read.isUrgent)
+        if (isNews || isDue) this.#answer(reads)
+        else this.#goGeneralWay()
+      })
+      .catch((error: unknown) => this.#fail(error))
+  }
+
+  /** `answer` is called if no records arrive in time. */
+  #waitFor(partitions: readonly Partition[], answer: () => void): void {
+    const { services, context } = this.#work
+    if (context.signal.aborted) return this.leave()
+    const wait = new RecordsWait()
+    for (const partition of partitions) wait.watch(partition)
+    this.#wait = wait
+    this.#caller.client.waiting = this
+    const waitMaxMs = this.#msLeft()
+    wait.begin({ bytesMin: 1, waitMaxMs, timers: services.timers }, () => {
+      // The client may have disconnected meanwhile.
+      if (context.signal.aborted) return
+      this.#caller.client.waiting = null
+      this.#orFail(wait.hasHeard ? () => this.#read(this.#msLeft() <= 0) : answer)
+    })
+  }
+
+  #msLeft(): number {
+    const { request, services } = this.#work
+    return Math.max(0, this.#startedAtMs + request.maxWaitMs - services.clock.monotonicMs())
+  }
+
+  /** The client disconnected. */
+  leave(): void {
+    this.#wait?.end()
+    this.#caller.resolve({ chunks: null })
+  }
+
+  /** Continues on the general path, with the remaining wait time. */
+  #goGeneralWay(): void {
+    this.#work.context.release?.()
+    fetched(this.#work, this.#msLeft())
+      .then((response) => this.#send(response))
+      .catch((error: unknown) => this.#fail(error))
+  }
+
+  #answer(reads: readonly PartitionRead[]): void {
+    this.#send(atOnce(answerOf(reads, this.#work)))
+  }
+
+  #send(response: ResponseOf<'fetch'>): void {
+    const chunks = encodeResponse(this.#answered, response)
+    if (Array.isArray(chunks)) return this.#sendFrame(chunks)
+    chunks.then((made) => this.#sendFrame(made)).catch((error: unknown) => this.#fail(error))
+  }
+
+  #sendFrame(chunks: ResponsePart[]): void {
+    const bytes = bytesOf(chunks)
+    this.#options.observer.onServed(apis.fetch.name, this.#receivedAtMs, this.#startedAtMs, bytes)
+    this.#caller.resolve({ chunks, release: this.#work.context.release })
+  }
+
+  #fail(error: unknown): void {
+    this.#work.context.release?.()
+    this.#caller.reject(error)
+  }
+}

@@ -1,0 +1,161 @@
+// The fast path for plain Produce requests, as defined in plain-request.ts: from the frame to the
+// encoded response without a schema, and with a single promise. Appends through the same
+// `ClientAppends` as handlers/produce.ts, and encodes errors with the same code. Owns nothing.
+
+import { apis } from '@samsa/proto/kafka/apis'
+import type { Append } from '../../../../log/partition-log.ts'
+import type { IncomingRequest, OutgoingResponse } from '../../../../network/connection.ts'
+import { type AckTerms, type AckWaiter, whenAcked } from '../../../../partition/io/append.ts'
+import type { ClientAppends } from '../../../../partition/io/client-appends.ts'
+import type { ResponsePart } from '../../../../runtime/file-range.ts'
+import { emptyResult, ProduceAnswer } from '../../handlers/shared/produce-answer.ts'
+import type { Services } from '../../services.ts'
+import { encodeResponse } from '../encode-response.ts'
+import { encodePlain } from './plain-answer.ts'
+import { type PlainBatch, type PlainProduce, readPlain } from './plain-request.ts'
+
+export interface PlainOptions {
+  readonly services: Services
+  readonly onServed: (
+    incoming: IncomingRequest,
+    startedAtMs: number,
+    chunks: ResponsePart[],
+  ) => void
+}
+
+/** Null: the request is not plain, and nothing was done. */
+export function servePlainProduce(
+  incoming: IncomingRequest,
+  options: PlainOptions,
+): Promise<OutgoingResponse> | null {
+  let request: PlainProduce | null
+  try {
+    request = readPlain(incoming, options.services)
+  } catch (error) {
+    return Promise.reject(error)
+  }
+  if (request === null) return null
+  const { promise, resolve, reject } = Promise.withResolvers<OutgoingResponse>()
+  new PlainWork(incoming, request, options, { resolve, reject }).start()
+  return promise
+}
+
+interface Settle {
+  readonly resolve: (response: OutgoingResponse | Promise<OutgoingResponse>) => void
+  readonly reject: (error: unknown) => void
+}
+
+class PlainWork {
+  readonly #incoming: IncomingRequest
+  readonly #request: PlainProduce
+  readonly #options: PlainOptions
+  readonly #settle: Settle
+  readonly #startedAtMs: number
+  readonly #batches: BatchAppend[] = []
+  #left = 0
+  #hasFailed = false
+
+  constructor(
+    incoming: IncomingRequest,
+    request: PlainProduce,
+    options: PlainOptions,
+    settle: Settle,
+  ) {
+    this.#incoming = incoming
+    this.#request = request
+    this.#options = options
+    this.#settle = settle
+    this.#startedAtMs = options.services.clock.monotonicMs()
+  }
+
+  start(): void {
+    for (const { batches } of this.#request.topics) {
+      for (const batch of batches) this.#batches.push(new BatchAppend(this, batch))
+    }
+    this.#left = this.#batches.length
+    const { appends } = this.#options.services
+    for (const batch of this.#batches) batch.start(appends, this.#request)
+  }
+
+  /** Called when a batch is acknowledged or has failed. */
+  onEnd(failure: unknown): void {
+    if (failure !== null) this.#hasFailed = true
+    if (--this.#left > 0) return
+    try {
+      this.#settle.resolve(this.#hasFailed ? this.#refusal() : this.#answer())
+    } catch (error) {
+      this.#settle.reject(error)
+    }
+  }
+
+  #answer(): OutgoingResponse {
+    const appends = this.#batches.map(({ append }) => append as Append)
+    return this.#served(encodePlain(this.#request, appends))
+  }
+
+  /** The response when a batch was refused, or not committed in time. */
+  async #refusal(): Promise<OutgoingResponse> {
+    const { services } = this.#options
+    const { apiVersion, correlationId, topics } = this.#request
+    const answer = new ProduceAnswer()
+    let next = 0
+    for (const { topic, batches } of topics) {
+      const partitionResponses = batches.map(({ index }) => {
+        const result = emptyResult(index)
+        const { append, failure } = this.#batches[next++] as BatchAppend
+        if (failure === null) answer.appended(result, append as Append)
+        else answer.fail(result, failure)
+        return result
+      })
+      answer.topics.push({ name: topic.name, topicId: topic.id, partitionResponses })
+    }
+    const { listener } = this.#incoming.connection
+    const response = answer.response(services, { apiVersion, listener })
+    return this.#served(
+      await encodeResponse({ api: apis.produce, apiVersion, correlationId }, response),
+    )
+  }
+
+  #served(chunks: ResponsePart[]): OutgoingResponse {
+    this.#options.onServed(this.#incoming, this.#startedAtMs, chunks)
+    return { chunks }
+  }
+}
+
+/** The append of one batch. */
+class BatchAppend implements AckWaiter {
+  readonly #work: PlainWork
+  readonly #batch: PlainBatch
+  append: Append | null = null
+  failure: unknown = null
+
+  constructor(work: PlainWork, batch: PlainBatch) {
+    this.#work = work
+    this.#batch = batch
+  }
+
+  start(appends: ClientAppends, terms: AckTerms): void {
+    const { leading, bytes: batch } = this.#batch
+    let append: Append | Promise<Append>
+    try {
+      append = appends.append(leading, { batch, acks: terms.acks })
+    } catch (error) {
+      return this.onAck(error)
+    }
+    if (!(append instanceof Promise)) return this.#begin(append, terms)
+    append.then(
+      (begun) => this.#begin(begun, terms),
+      (error: unknown) => this.onAck(error),
+    )
+  }
+
+  #begin(append: Append, terms: AckTerms): void {
+    this.append = append
+    whenAcked(this.#batch.leading, append, terms, this)
+  }
+
+  onAck(failure: unknown): void {
+    this.failure = failure
+    this.#work.onEnd(failure)
+  }
+}

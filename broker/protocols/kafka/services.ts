@@ -1,0 +1,26 @@
+// The services of Kafka's request handlers: those of the broker, and this protocol's own state.
+
+import type { BrokerServices } from '../shared/services.ts'
+import type { FetchSessions } from './fetch-sessions/fetch-sessions.ts'
+import type { ClientTelemetry } from './telemetry/client-telemetry.ts'
+
+export interface AdvertisedApi {
+  readonly apiKey: number
+  readonly minVersion: number
+  readonly maxVersion: number
+}
+
+export interface SupportedFeature {
+  readonly name: string
+  readonly minVersion: number
+  readonly maxVersion: number
+}
+
+export interface Services extends BrokerServices {
+  /** Incremental fetch sessions of consumers (KIP-227). */
+  readonly fetchSessions: FetchSessions
+  /** Metrics pushed by clients. */
+  readonly telemetry: ClientTelemetry
+  readonly advertisedApis: readonly AdvertisedApi[]
+  readonly supportedFeatures: readonly SupportedFeature[]
+}

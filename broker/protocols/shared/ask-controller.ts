@@ -1,0 +1,58 @@
+// Sends a request to the controller with a timeout. An error for the whole request is returned as a
+// value, because each API reports it in its own way, usually once per item.
+
+import { ControllerError } from '@samsa/controller/errors'
+import type { Outcome } from '@samsa/controller/requests'
+import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
+import type { BrokerServices } from './services.ts'
+
+export type Asked<T> =
+  | { readonly type: 'answered'; readonly answer: T }
+  | { readonly type: 'refused'; readonly outcome: Outcome }
+
+const timedOut: Outcome = {
+  error: 'REQUEST_TIMED_OUT',
+  message: 'The controller did not finish within the time that the request gave.',
+}
+
+/** After a timeout the change may still be made, as in Kafka. */
+export async function askController<T>(
+  services: Pick<BrokerServices, 'timers'>,
+  timeoutMs: number,
+  ask: () => Promise<T>,
+): Promise<Asked<T>> {
+  let timer: { cancel(): void } | undefined
+  const expired = new Promise<Asked<T>>((resolve) => {
+    const expire = () => resolve({ type: 'refused', outcome: timedOut })
+    timer = services.timers.schedule(Math.max(0, timeoutMs), expire)
+  })
+  try {
+    return await Promise.race([refusable(ask()), expired])
+  } finally {
+    timer?.cancel()
+  }
+}
+
+/** Like `askController`, without a timeout. */
+export async function refusable<T>(asked: Promise<T>): Promise<Asked<T>> {
+  try {
+    return { type: 'answered', answer: await asked }
+  } catch (error) {
+    if (!(error instanceof ControllerError)) throw error
+    return { type: 'refused', outcome: { error: error.kafkaError, message: error.message } }
+  }
+}
+
+/** An outcome in the fields used by most responses. */
+export function errorFields({ error, message }: Outcome): {
+  errorCode: number
+  errorMessage: string | null
+} {
+  const errorCode = errorCodes[error]
+  return { errorCode, errorMessage: error === 'NONE' ? null : message }
+}
+
+/** The message, or the text of the error if there is none, as in Kafka. */
+export function errorText({ error, message }: Outcome): string {
+  return message ?? errorByName(error).text
+}

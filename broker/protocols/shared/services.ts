@@ -1,0 +1,74 @@
+// What the rooms below offer to all protocols; each protocol picks what it needs. Created in
+// wiring/broker-role.ts.
+
+import type { Controller } from '@samsa/controller/controller'
+import type { MetadataImage } from '@samsa/controller/image'
+import type { Audit } from '../../access/audit/audit.ts'
+import type { Authorizer } from '../../access/authorization/authorizer.ts'
+import type { ClientQuotas } from '../../access/quota/client-quotas.ts'
+import type { DelegationTokens } from '../../access/security/sasl/delegation-tokens.ts'
+import type { LogIn } from '../../access/security/sasl/log-in.ts'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import type { TopicConfig } from '../../config/topic-configs.ts'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import type { ProducerIds } from '../../coordinator/producer-ids.ts'
+import type { Persister } from '../../coordinator/share/persister.ts'
+import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts'
+import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
+import type { TransactionJoins } from '../../coordinator/transaction/transaction-joins.ts'
+import type { ClientAppends } from '../../partition/io/client-appends.ts'
+import type { LookUps } from '../../partition/io/look-up.ts'
+import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import type { EndOffsets } from '../../peer/end-offsets.ts'
+import type { SettleShares } from '../../peer/share-leader-peers.ts'
+import type { HeldTopics } from '../../queues/held/held-topics.ts'
+import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
+import type { TrafficMetrics } from './traffic-metrics.ts'
+
+export interface BrokerServices {
+  readonly nodeId: number
+  /** This node's current configuration, with dynamic changes. */
+  config(): BrokerConfig
+  /**
+   * A topic's current configs: its overrides over this node's defaults. Defaults for an unknown
+   * topic.
+   */
+  topicConfig(topic: string): TopicConfig
+  metadata(): MetadataImage
+  readonly controller: Controller
+  readonly replicas: ReplicaManager
+  /** Appends records of clients to the partitions that this node leads. */
+  readonly appends: ClientAppends
+  /** Finds offsets by timestamp and log position. */
+  readonly lookUps: LookUps
+  /** Gets the end offsets of a topic's partitions from their leaders. */
+  readonly endOffsets: EndOffsets
+  /** Processes expired records of a queue topic before a group's lag is reported. */
+  readonly settleShares: SettleShares
+  readonly matchPattern: MatchPattern
+  readonly groups: GroupCoordinator
+  readonly transactions: TransactionCoordinator
+  readonly transactionJoins: TransactionJoins
+  readonly shareCoordinator: ShareCoordinator
+  /** Where the state of share partitions is kept. */
+  readonly sharePersister: Persister
+  readonly producerIds: ProducerIds
+  /** Null: no authorizer, everything is allowed. */
+  authorizer(): Authorizer | null
+  /** Records log-ins, refusals and changes. */
+  readonly audit: Audit
+  readonly delegationTokens: DelegationTokens
+  /** The log-ins of connections on SASL listeners. */
+  readonly logIn: LogIn
+  /** The share partitions led by this broker. */
+  readonly sharePartitions: SharePartitions
+  /** Delayed records that wait for delivery; null until the replicas exist. */
+  held(): Pick<HeldTopics, 'find'> | null
+  /** Enforces client quotas. */
+  readonly quotas: ClientQuotas
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly metrics: TrafficMetrics
+}

@@ -1,0 +1,35 @@
+// Keeps the SQLite indexes of undelivered records (held/hold-index.ts) in a worker thread, which
+// runs from the first request until close.
+
+import type { Timers } from '../../runtime/clock.ts'
+import { OnDemandThread } from '../../runtime/on-demand-thread.ts'
+import { threadEntry } from '../../runtime/thread-entry.ts'
+import type { IndexAnswer, IndexRequest } from '../held/hold-indexes.ts'
+import { bytesOf, type FromHeldThread, movable, packed } from './messages.ts'
+
+const entry = threadEntry(import.meta.url, 'held-thread')
+
+export class HeldThread {
+  readonly #thread: OnDemandThread<IndexRequest, FromHeldThread>
+
+  constructor(timers: Timers) {
+    // node:sqlite is experimental, and Node would print a warning about that.
+    const execArgv = ['--disable-warning=ExperimentalWarning']
+    const idleMsMax = Number.POSITIVE_INFINITY
+    const moved = (request: IndexRequest) => movable(bytesOf(request))
+    this.#thread = new OnDemandThread({ entry, name: 'held', timers, execArgv, idleMsMax, moved })
+  }
+
+  /** Rejects if the request fails or the thread has ended; the index must then be reopened. */
+  async ask<Type extends IndexRequest['type']>(
+    request: IndexRequest & { readonly type: Type },
+  ): Promise<IndexAnswer<Type>> {
+    const answer = await this.#thread.ask(() => packed(request))
+    if (answer.type === 'failed') throw new Error(answer.message)
+    return answer.answer as IndexAnswer<Type>
+  }
+
+  close(): Promise<void> {
+    return this.#thread.close()
+  }
+}

@@ -1,0 +1,136 @@
+// The hold logs of a node. A hold log is a partition in which records wait until they are due, and
+// are then appended to a target: the topic named by delivery.target or, with queue.enable, the same
+// partition (docs/DELAYS.md). Follows the metadata, and owns a HoldReplica for each local replica.
+
+import {
+  configKey,
+  configOverrides,
+  type MetadataDelta,
+  type MetadataImage,
+  type TopicImage,
+} from '@samsa/controller/image'
+import type { TopicConfig } from '../../config/topic-configs.ts'
+import type { Partition } from '../../partition/replica/partition.ts'
+import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import type { TraceEvent } from '../trace/event.ts'
+import type { Destination } from './hold-leader.ts'
+import { HoldReplica, type HoldReplicaOptions } from './hold-replica.ts'
+
+export interface HeldTopicsOptions
+  extends Omit<
+    HoldReplicaOptions,
+    'partition' | 'isOwn' | 'destinations' | 'questions' | 'closed' | 'tracing'
+  > {
+  readonly image: () => MetadataImage
+  readonly replicas: Pick<ReplicaManager, 'find'>
+  readonly topicConfig: (topic: string) => TopicConfig
+  readonly tellTrace: (event: TraceEvent) => void
+}
+
+const targetConfig = 'delivery.target'
+/** Counts even if set to false: records that are already waiting must still be delivered. */
+const ownConfig = 'queue.enable'
+
+export class HeldTopics {
+  readonly #options: HeldTopicsOptions
+  /** By topic id. */
+  readonly #topics = new Map<string, Map<number, HoldReplica>>()
+
+  constructor(options: HeldTopicsOptions) {
+    this.#options = options
+  }
+
+  *all(): Generator<HoldReplica, void> {
+    for (const replicas of this.#topics.values()) yield* replicas.values()
+  }
+
+  find(topicId: string, index: number): HoldReplica | undefined {
+    return this.#topics.get(topicId)?.get(index)
+  }
+
+  start(image: MetadataImage): void {
+    for (const [key, overrides] of image.configs) {
+      if (!overrides.has(targetConfig) && !overrides.has(ownConfig)) continue
+      const topic = image.topicsByName.get(key.slice(configKey('topic', '').length))
+      if (topic !== undefined) this.#apply(image, topic)
+    }
+  }
+
+  /** Call this after the replica manager has applied the same change. */
+  onMetadata(image: MetadataImage, delta: MetadataDelta): void {
+    for (const { id } of delta.deletedTopics) this.#closeTopic(id)
+    const changed = new Set(delta.changedTopics)
+    for (const key of delta.changedConfigs) {
+      const prefix = configKey('topic', '')
+      const topic = key.startsWith(prefix) && image.topicsByName.get(key.slice(prefix.length))
+      if (topic) changed.add(topic.id)
+    }
+    for (const id of changed) {
+      const topic = image.topicsById.get(id)
+      if (topic !== undefined) this.#apply(image, topic)
+    }
+    // A missing target topic may have been created.
+    if (changed.size > 0) for (const replica of this.all()) replica.wake()
+  }
+
+  #apply(image: MetadataImage, topic: TopicImage): void {
+    const overrides = configOverrides(image, 'topic', topic.name)
+    const isOwn = (overrides.get(targetConfig) ?? '') === ''
+    if (isOwn && !overrides.has(ownConfig)) return this.#closeTopic(topic.id)
+    const held = this.#topics.get(topic.id) ?? new Map<number, HoldReplica>()
+    this.#topics.set(topic.id, held)
+    for (const { index } of topic.partitions) {
+      const partition = this.#options.replicas.find(topic.id, index)
+      const known = held.get(index)
+      if (known?.partition === partition && known?.isOwn === isOwn) continue
+      const closed = known?.close() ?? Promise.resolve()
+      held.delete(index)
+      if (partition !== undefined) held.set(index, this.#replicaOf(partition, isOwn, closed))
+    }
+  }
+
+  #replicaOf(partition: Partition, isOwn: boolean, closed: Promise<void>): HoldReplica {
+    const { image, topicConfig, tellTrace } = this.#options
+    const destination = (name: string, isQuestion: boolean): Destination[] => {
+      const topic = image().topicsByName.get(name)
+      const only = isOwn && !isQuestion ? partition.index : null
+      const batchBytesMax = topicConfig(name).maxMessageBytes
+      return topic === undefined ? [] : [{ isQuestion, topic, batchBytesMax, only }]
+    }
+    const destinations = () => {
+      const { deliveryTarget, deliveryQuestions } = topicConfig(partition.topic)
+      return [
+        ...destination(isOwn ? partition.topic : deliveryTarget, false),
+        ...destination(deliveryQuestions.topic, true),
+      ]
+    }
+    const questions = () => {
+      const { firstMs, intervalMs, max } = topicConfig(partition.topic).deliveryQuestions
+      return { firstMs, intervalMs, max }
+    }
+    const traced = () => {
+      const { topic, index, leading } = partition
+      const share = topicConfig(topic).queue.traceShare
+      return share > 0 && leading !== null ? { topic, partition: index, share } : null
+    }
+    return new HoldReplica({
+      ...this.#options,
+      partition,
+      isOwn,
+      destinations,
+      questions,
+      closed,
+      tracing: { traced, tell: tellTrace },
+    })
+  }
+
+  #closeTopic(topicId: string): void {
+    for (const replica of this.#topics.get(topicId)?.values() ?? []) void replica.close()
+    this.#topics.delete(topicId)
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.all()].map((replica) => replica.close()))
+    this.#topics.clear()
+  }
+}

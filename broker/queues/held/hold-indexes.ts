@@ -1,0 +1,268 @@
+// Answers requests to a node's indexes of undelivered records (hold-index.ts), one for each hold
+// log (held-topics.ts), and builds the batches that deliver them. Runs in a worker thread, because
+// SQLite, decompression and checksums would block the event loop. Owns the open indexes.
+
+import { rmSync } from 'node:fs'
+import { assertNever } from '../../runtime/assert.ts'
+import type { TraceEvent } from '../trace/event.ts'
+import type { DueQuery } from './due-search.ts'
+import { type FoldOptions, fold, nameDigest } from './fold.ts'
+import { giveWay, setGivingWay } from './give-way.ts'
+import { HoldIndex } from './hold-index.ts'
+import { HoldTrace, type Traced } from './hold-trace.ts'
+import type { HoldPosition, ListedRecord, SentPart } from './index-entries.ts'
+import { type Location, planReads, type Read } from './locations.ts'
+import { Outgoing } from './outgoing.ts'
+import { isFull, type PlannedPart, planParts, type Room } from './plan-parts.ts'
+
+export interface IndexStatus {
+  readonly position: HoldPosition
+  readonly pending: number
+  readonly cancelled: number
+  /** Earliest due time of the delayed records not known to be delivered; null if there are none. */
+  readonly firstDueMs: number | null
+  /** The log must keep this record and all that follow; null if it need not keep any. */
+  readonly firstOffset: number | null
+}
+
+export interface ListQuery {
+  /** Lists only records with this x-delay-id; null lists all. */
+  readonly name: string | null
+  readonly limit: number
+}
+
+type BatchPlace = { readonly path: string } & Pick<SentPart, 'topicId' | 'partition'>
+
+interface Answers {
+  open: IndexStatus
+  fold: IndexStatus & { readonly events: readonly TraceEvent[] }
+  plan: { readonly parts: readonly PlannedPart[]; readonly nextDueMs: number | null }
+  parts: readonly SentPart[]
+  begin: readonly Read[]
+  /** How many records are still missing. */
+  take: number
+  build: Uint8Array | null
+  drop: null
+  list: readonly ListedRecord[]
+  close: null
+}
+
+export type IndexRequest =
+  /** `path` is the index's file, and identifies it. `isNew` replaces the file with an empty one. */
+  | { readonly type: 'open'; readonly path: string; readonly isNew: boolean }
+  /** Applies the next batches of the log, and the current log start offset. */
+  | ({
+      readonly type: 'fold'
+      readonly path: string
+      readonly batches: Uint8Array | null
+      /** A position to skip to: no batch before it changes the index. */
+      readonly passed: HoldPosition | null
+      readonly logStartOffset: number
+      /** Asks for the trace events of these batches. */
+      readonly traced?: Traced | null
+    } & FoldOptions)
+  | ({ readonly type: 'plan'; readonly path: string } & Pick<DueQuery, 'nowMs' | 'isQuestion'> &
+      Room)
+  | { readonly type: 'parts'; readonly path: string }
+  /** `begin`, `take` and `build` make the batch of a part: see read-part.ts. */
+  | (BatchPlace & {
+      readonly type: 'begin'
+      readonly part: SentPart
+      /** The partition that the records wait in. */
+      readonly index: number
+      readonly nowMs: number
+    })
+  | (BatchPlace & {
+      readonly type: 'take'
+      readonly pieces: readonly { readonly bytes: Uint8Array; readonly isExcerpt: boolean }[]
+    })
+  | (BatchPlace & { readonly type: 'build' })
+  /** Drops the batches that were begun and not built. */
+  | { readonly type: 'drop'; readonly path: string }
+  | ({ readonly type: 'list'; readonly path: string } & ListQuery)
+  | { readonly type: 'close'; readonly path: string }
+
+export type IndexAnswer<Type extends IndexRequest['type']> = Answers[Type]
+
+/** Records in one plan: a few milliseconds of work. */
+const plannedMax = 2_000
+/** More than the journal entry of any plan; a larger fold indexes new records in bulk. */
+const shortFoldBytesMax = 32 * 1024
+
+export class HoldIndexes {
+  readonly #open = new Map<string, HoldIndex>()
+  readonly #boot: string
+  /** Batches under construction, by index path and target partition. */
+  readonly #outgoing = new Map<string, Map<string, Outgoing>>()
+  /** Paths of the indexes whose last plan could not take all due records. */
+  readonly #bursting = new Set<string>()
+
+  /** `boot` is the machine's boot id. */
+  constructor(boot: string) {
+    this.#boot = boot
+  }
+
+  answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
+    const isBulk = request.type === 'fold' && (request.batches?.length ?? 0) > shortFoldBytesMax
+    setGivingWay(isBulk || this.#bursting.has(request.path))
+    // Waking this thread may have preempted the thread that sent the request.
+    giveWay()
+    try {
+      return this.#answer(request)
+    } catch (error) {
+      if (isDamage(error)) this.#discard(request.path)
+      throw error
+    }
+  }
+
+  #answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
+    switch (request.type) {
+      case 'open':
+        return statusOf(this.#reopen(request))
+      case 'fold': {
+        const index = this.#of(request.path)
+        const { batches, passed, traced = null } = request
+        const trace = traced === null ? null : new HoldTrace(traced)
+        index.watcher = trace
+        if (passed !== null) index.change(passed, () => {})
+        if (batches !== null) fold(index, bufferOf(batches), request)
+        index.forgetBefore(request.logStartOffset)
+        return { ...statusOf(index), events: trace?.events ?? [] }
+      }
+      case 'plan':
+        return this.#plan(request)
+      case 'parts':
+        return this.#of(request.path).parts()
+      case 'begin':
+        return this.#begin(request)
+      case 'take':
+        return this.#take(request)
+      case 'build': {
+        const outgoing = this.#begun(request)
+        this.#outgoing.get(request.path)?.delete(keyOf(request))
+        return outgoing.build()
+      }
+      case 'drop':
+        this.#outgoing.delete(request.path)
+        return null
+      case 'list': {
+        const { path, name, limit } = request
+        return this.#of(path).list(name === null ? null : nameDigest(name), limit)
+      }
+      case 'close':
+        this.#close(request.path)
+        return null
+      default:
+        return assertNever(request)
+    }
+  }
+
+  #plan(request: IndexRequest & { type: 'plan' }): Answers['plan'] {
+    const { path, nowMs, isQuestion, partitionCount, only } = request
+    const index = this.#of(path)
+    const busy = only === null ? request.busy : []
+    const bytesMax = request.bytesMax * (only === null ? partitionCount - busy.length : 1)
+    const due = isFull(request) ? [] : index.due({ ...request, busy, limit: plannedMax, bytesMax })
+    const parts = planParts(due, request)
+    const planned = parts.reduce((sum, { offsets }) => sum + offsets.length, 0)
+    if (planned < due.length || due.length === plannedMax) this.#bursting.add(path)
+    // A plan for the free partitions, or of questions, says nothing about the other records.
+    else if (request.busy.length === 0 && !isQuestion) this.#bursting.delete(path)
+    return { parts, nextDueMs: index.nextDueMs(nowMs, isQuestion) }
+  }
+
+  #begin(request: IndexRequest & { type: 'begin' }): Read[] {
+    const { path, part } = request
+    const located = this.#open.get(path)?.locate(part.offsets) ?? new Map<number, Location>()
+    const begun = this.#outgoing.get(path) ?? new Map<string, Outgoing>()
+    this.#outgoing.set(path, begun.set(keyOf(request), new Outgoing(part, request, located)))
+    return planReads(part.offsets, located)
+  }
+
+  #take(request: IndexRequest & { type: 'take' }): number {
+    const outgoing = this.#begun(request)
+    for (const { bytes, isExcerpt } of request.pieces) {
+      if (isExcerpt) outgoing.takeExcerpt(bufferOf(bytes))
+      else outgoing.takeBatches(bufferOf(bytes))
+    }
+    return outgoing.missingCount
+  }
+
+  #begun(place: BatchPlace): Outgoing {
+    const outgoing = this.#outgoing.get(place.path)?.get(keyOf(place))
+    if (outgoing !== undefined) return outgoing
+    throw new Error('the batch was dropped, or begun by a thread that has ended')
+  }
+
+  #of(path: string): HoldIndex {
+    const index = this.#open.get(path)
+    if (index === undefined) throw new Error(`the index ${path} is not open`)
+    return index
+  }
+
+  #close(path: string): void {
+    const index = this.#open.get(path)
+    this.#open.delete(path)
+    this.#outgoing.delete(path)
+    this.#bursting.delete(path)
+    index?.close()
+  }
+
+  /** Closes and deletes a damaged index; the next `open` creates a new one. */
+  #discard(path: string): void {
+    try {
+      this.#close(path)
+    } catch {
+      // The file is deleted anyway.
+    }
+    removeIndex(path)
+  }
+
+  #reopen({ path, isNew }: IndexRequest & { type: 'open' }): HoldIndex {
+    const known = this.#open.get(path)
+    if (known !== undefined && !isNew) return known
+    this.#close(path)
+    const opened = isNew ? newIndex(path, this.#boot) : openedIndex(path, this.#boot)
+    this.#open.set(path, opened)
+    return opened
+  }
+}
+
+/** An unreadable or untrusted index is replaced with an empty one, and rebuilt from the log. */
+function openedIndex(path: string, boot: string): HoldIndex {
+  try {
+    return new HoldIndex(path, boot)
+  } catch {
+    return newIndex(path, boot)
+  }
+}
+
+function newIndex(path: string, boot: string): HoldIndex {
+  removeIndex(path)
+  return new HoldIndex(path, boot)
+}
+
+function removeIndex(path: string): void {
+  for (const end of ['', '-wal', '-shm', '-journal']) rmSync(path + end, { force: true })
+}
+
+/** SQLITE_CORRUPT and SQLITE_NOTADB. Extended result codes add detail in the upper bits. */
+const damageCodes = [11, 26]
+
+function isDamage(error: unknown): boolean {
+  const code = error instanceof Error && 'errcode' in error ? Number(error.errcode) : 0
+  return damageCodes.includes(code & 0xff)
+}
+
+function keyOf({ topicId, partition }: BatchPlace): string {
+  return `${topicId}/${partition}`
+}
+
+function statusOf(index: HoldIndex): IndexStatus {
+  const { position, pending, cancelled, firstDueMs, firstOffset } = index
+  return { position, pending, cancelled, firstDueMs, firstOffset }
+}
+
+function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+}

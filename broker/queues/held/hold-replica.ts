@@ -1,0 +1,152 @@
+// One replica of a hold log: a partition of a topic with delivery.target or queue.enable. Keeps its
+// index of undelivered records (hold-index.ts) up to date in any role, and delivers them while this
+// node leads. Owns the IndexFeed and the HoldLeader.
+
+import type { AdvanceListener, Partition } from '../../partition/replica/partition.ts'
+import type { ListQuery } from './hold-indexes.ts'
+import { HoldLeader, type HoldLeaderOptions } from './hold-leader.ts'
+import type { QuestionTimes } from './index-entries.ts'
+import { type Indexes, IndexFeed } from './index-feed.ts'
+import { type ShownRecord, shownRecords } from './shown-records.ts'
+
+export interface HoldReplicaOptions
+  extends Omit<HoldLeaderOptions, 'leading' | 'feed' | 'onFault' | 'onRefused'> {
+  readonly partition: Partition
+  readonly indexes: Indexes
+  /** Whether the topic delivers to itself (queue.enable); most records are then not delayed. */
+  readonly isOwn: boolean
+  readonly questions: () => QuestionTimes
+  /** Resolves once the previous replica of this partition has closed. */
+  readonly closed: Promise<void>
+  readonly onFault: (partition: Partition, error: unknown) => void
+  readonly onRefused: (partition: Partition, error: string) => void
+}
+
+export interface HeldState {
+  readonly count: number
+  /** The current time on the clock that deliveries use. */
+  readonly nowMs: number
+  /** Names and keys are included only if the topic delivers to itself (see shown-records.ts). */
+  readonly records: readonly ShownRecord[]
+}
+
+/** A follower updates its index after this delay, so that it reads more at once. */
+const followEveryMs = 500
+/** Wake-up delay on a topic that delivers to itself; shorter delays can be late by this much. */
+const ownWakeMs = 20
+
+export class HoldReplica implements AdvanceListener {
+  readonly partition: Partition
+  readonly isOwn: boolean
+  readonly feed: IndexFeed
+  readonly #options: HoldReplicaOptions
+  #leader: HoldLeader | null = null
+  #following: { cancel(): void } | null = null
+  #waking: { cancel(): void } | null = null
+  #isClosed = false
+
+  constructor(options: HoldReplicaOptions) {
+    const { partition, isOwn } = options
+    this.partition = partition
+    this.isOwn = isOwn
+    this.#options = options
+    this.feed = new IndexFeed(options)
+    partition.listen(this)
+    // The partition may already be a leader or follower.
+    this.#followLater()
+  }
+
+  onAdvance(): void {
+    if (this.isOwn) this.#wakeSoon()
+    // Deferred: a new leadership calls this before `partition.leading` is set.
+    else queueMicrotask(() => this.wake())
+  }
+
+  onUnavailable(): void {
+    this.#endLeadership()
+    this.#followLater()
+  }
+
+  /** Few incoming records are delayed, so several appends share one wake-up. */
+  #wakeSoon(): void {
+    this.#waking ??= this.#options.timers.schedule(ownWakeMs, () => {
+      this.#waking = null
+      this.wake()
+    })
+  }
+
+  /** Records were committed, or the metadata has changed. */
+  wake(): void {
+    if (this.#isClosed) return
+    const { leading } = this.partition
+    if (leading === null) {
+      this.#endLeadership()
+      return this.#followLater()
+    }
+    if (this.#leader?.leading === leading) return this.#leader.wake()
+    this.#endLeadership()
+    const { partition } = this
+    const { onFault, onRefused } = this.#options
+    this.#leader = new HoldLeader({
+      ...this.#options,
+      leading,
+      feed: this.feed,
+      onFault: (error) => onFault(partition, error),
+      onRefused: (error) => onRefused(partition, error),
+    })
+  }
+
+  /** How overdue the earliest delayed record is that is not known to be delivered. */
+  get lateMs(): number {
+    const firstDueMs = this.feed.status?.firstDueMs ?? Number.POSITIVE_INFINITY
+    return Math.max(this.#options.reachedMs() - firstDueMs, 0)
+  }
+
+  /** Lists undelivered records, after the index has caught up with the high watermark. */
+  async describe(query: ListQuery): Promise<HeldState> {
+    const { feed } = this
+    await feed.catchUp()
+    const listed = await feed.ask({ type: 'list', path: feed.path, ...query })
+    const { log } = this.partition
+    const records =
+      this.isOwn && log !== null
+        ? await shownRecords(log, listed)
+        : listed.map((one) => ({ ...one, name: null, key: null }))
+    return { count: feed.status?.pending ?? 0, nowMs: this.#options.reachedMs(), records }
+  }
+
+  #endLeadership(): void {
+    if (this.#leader === null) return
+    this.#leader.end()
+    this.#leader = null
+    // This fails only if the index thread has ended, which has freed the batches anyway.
+    this.feed.dropBatches().catch(() => undefined)
+  }
+
+  #followLater(): void {
+    if (this.#isClosed || this.#following !== null) return
+    this.#following = this.#options.timers.schedule(followEveryMs, () => void this.#follow())
+  }
+
+  async #follow(): Promise<void> {
+    this.#following = null
+    if (this.partition.leading !== null) return this.wake()
+    if (this.partition.log?.online !== true) return
+    try {
+      await this.feed.catchUp()
+    } catch (error) {
+      if (this.#isClosed) return
+      this.#options.onFault(this.partition, error)
+      this.#followLater()
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.partition.unlisten(this)
+    this.#endLeadership()
+    this.#following?.cancel()
+    this.#waking?.cancel()
+    await this.feed.close().catch(() => undefined)
+  }
+}

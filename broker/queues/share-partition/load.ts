@@ -1,0 +1,84 @@
+// Loads the stored state of a share partition for a new leader, and checks it against the log.
+
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { ShareGroupSettings } from '../../config/share-groups.ts'
+import type {
+  Persister,
+  SharePartitionKey,
+  SharePartitionState,
+} from '../../coordinator/share/persister.ts'
+import type { LookUps } from '../../partition/io/look-up.ts'
+import type { Leading } from '../../partition/replica/leading.ts'
+import type { Partition } from '../../partition/replica/partition.ts'
+import type { Clock } from '../../runtime/clock.ts'
+import { Deliveries } from './deliveries.ts'
+
+export interface LoadOptions {
+  readonly key: SharePartitionKey
+  readonly partition: Pick<Partition, 'lead'>
+  readonly leading: Leading
+  readonly persister: Persister
+  readonly lookUps: Pick<LookUps, 'find'>
+  readonly settings: () => ShareGroupSettings
+  readonly clock: Clock
+}
+
+export interface LoadedDeliveries {
+  readonly deliveries: Deliveries
+  readonly stateEpoch: number
+  /** The stored start offset; the window may begin later. */
+  readonly startOffset: number
+}
+
+export async function loadDeliveries(
+  options: LoadOptions,
+): Promise<LoadedDeliveries | KafkaErrorName> {
+  const { key, leading, persister } = options
+  // The high watermark, and so the end of the log for consumers, is only known after this.
+  const ended = await leading.whenCaughtUp()
+  if (ended !== null) return ended
+  const state = await persister.read(key, leading.leaderEpoch)
+  if (typeof state === 'string') return state
+  const { stateEpoch } = state
+  const error = await begin(state, options)
+  if (typeof error === 'string') return error
+  const stored = error ?? state
+  return { deliveries: Deliveries.load(stored), stateEpoch, startOffset: stored.startOffset }
+}
+
+/**
+ * Stores and returns a new state if the loaded one has no start offset or exceeds the log. Returns
+ * null if the loaded state can be used.
+ */
+async function begin(
+  state: SharePartitionState,
+  options: LoadOptions,
+): Promise<SharePartitionState | KafkaErrorName | null> {
+  const { key, leading, persister } = options
+  const { leaderEpoch, log } = leading
+  const { stateEpoch, startOffset, batches } = state
+  if (startOffset < 0) {
+    // Store the start offset now. Otherwise `latest` could mean another offset to the next leader,
+    // and the group would miss the records in between.
+    const start = { startOffset: await resetOffset(options), deliveryCompleteCount: 0, batches: [] }
+    const error = await persister.write(key, { ...start, stateEpoch, leaderEpoch })
+    return error ?? { ...start, stateEpoch }
+  }
+  const knownEnd = Math.max(startOffset, (batches.at(-1)?.lastOffset ?? -1) + 1)
+  if (knownEnd <= log.logEndOffset) return null
+  // An unclean election has truncated the log: other records will get these offsets.
+  const start = Math.min(startOffset, log.logEndOffset)
+  const error = await persister.initialize(key, { stateEpoch, startOffset: start })
+  return error ?? { stateEpoch, startOffset: start, deliveryCompleteCount: 0, batches: [] }
+}
+
+async function resetOffset(options: LoadOptions): Promise<number> {
+  const { partition, leading, lookUps, settings, clock } = options
+  const { offsetReset } = settings()
+  const { logStartOffset, highWatermark } = leading.log
+  if (offsetReset.type !== 'duration') {
+    return offsetReset.type === 'earliest' ? logStartOffset : highWatermark
+  }
+  const found = await lookUps.find(partition, clock.nowMs() - offsetReset.agoMs, false)
+  return found?.offset ?? leading.log.highWatermark
+}

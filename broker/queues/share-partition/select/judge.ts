@@ -1,0 +1,115 @@
+// Decides for each record of a topic with queue.enable whether the group gets it, or gives it up
+// because it has expired or the group's filter rejects it. Pure; works in steps, so that a large
+// batch does not block the event loop.
+
+import { baseOffset, maxTimestamp, recordCount } from '@samsa/proto/record/batch'
+import { RecordCursor } from '@samsa/proto/record/record-cursor'
+import { latestTimestampWithin, recordTimestamp } from '@samsa/proto/record/records'
+import type { Filter } from '../../filter/compile.ts'
+import { filteredBytesMax } from '../limits.ts'
+import type { FoundBatch, FoundRange, GiveUpReason } from '../terms.ts'
+import { isExpired, ttlHeader, ttlOf } from './expiry.ts'
+import type { BatchReader } from './read-batches.ts'
+import { RecordHeaders, stepHeaderBytes, stepRecords } from './record-headers.ts'
+
+export interface SelectionRules {
+  /** Wall-clock time, comparable with record timestamps. */
+  readonly nowMs: number
+  /** message.ttl.ms; infinite if there is none. */
+  readonly ttlMs: number
+  /** The group's share.filter. */
+  readonly filter: Filter | null
+}
+
+const ttlHeaderBytes = Buffer.from(ttlHeader)
+
+export class Judge implements BatchReader {
+  readonly ranges: FoundRange[] = []
+  readonly #records: Buffer
+  readonly #rules: SelectionRules
+  readonly #headers: RecordHeaders
+  readonly #filterText = (header: number) => this.#headers.text(header + 1, filteredBytesMax)
+
+  /** Length of `ranges` before the current batch. */
+  #countBefore = 0
+
+  constructor(records: Buffer, rules: SelectionRules) {
+    this.#records = records
+    this.#rules = rules
+    this.#headers = new RecordHeaders([ttlHeader, ...(rules.filter?.headers ?? [])])
+  }
+
+  /**
+   * Returns true, and adds the batch as expired, if its timestamps show that all records are, it
+   * has no offset gaps, and the group has no filter.
+   */
+  isKnown(batch: FoundBatch): boolean {
+    const { ttlMs, nowMs, filter } = this.#rules
+    const { at } = batch
+    this.#countBefore = this.ranges.length
+    if (recordCount(this.#records, at) !== batch.last - batch.first + 1) return false
+    // With a filter each record is checked: those that it rejects must not count as expired.
+    if (filter !== null || !isExpired(maxTimestamp(this.#records, at), ttlMs, nowMs)) return false
+    const latest = latestTimestampWithin(this.#records, at, 0)
+    if (latest === null || !isExpired(latest, ttlMs, nowMs)) return false
+    this.#add({ first: batch.first, last: batch.last, fate: 'expired' })
+    return true
+  }
+
+  *read(batch: FoundBatch, payload: Buffer): Generator<void, void, void> {
+    if (!this.#hasRulesFor(payload)) {
+      this.#add(batch)
+      return
+    }
+    const base = baseOffset(this.#records, batch.at)
+    const cursor = new RecordCursor(payload)
+    let { first } = batch
+    let fate: GiveUpReason | undefined
+    // Expired ranges leave out offsets without a record, which must not get dead letters.
+    let previous = first - 1
+    let headerBytes = 0
+    while (cursor.next()) {
+      const next = this.#fateOf(cursor, batch.at)
+      const offset = base + cursor.offsetDelta
+      if (next !== fate || (fate === 'expired' && offset > previous + 1)) {
+        this.#add({ first, last: fate === 'expired' ? previous : offset - 1, fate })
+        first = offset
+        fate = next
+      }
+      previous = offset
+      headerBytes += cursor.recordEnd - cursor.headersStart
+      const isShort = this.#rules.filter === null && cursor.count % stepRecords !== 0
+      if (isShort && headerBytes < stepHeaderBytes) continue
+      headerBytes = 0
+      yield
+    }
+    this.#add({ first, last: fate === 'expired' ? previous : batch.last, fate })
+  }
+
+  leave(batch: FoundBatch): void {
+    this.ranges.length = this.#countBefore
+    this.#add(batch)
+  }
+
+  /** Fast check without decoding records: no rule applies to most batches. */
+  #hasRulesFor(payload: Buffer): boolean {
+    const { ttlMs, filter } = this.#rules
+    return filter !== null || Number.isFinite(ttlMs) || payload.includes(ttlHeaderBytes)
+  }
+
+  #fateOf(cursor: RecordCursor, at: number): GiveUpReason | undefined {
+    const { nowMs, ttlMs, filter } = this.#rules
+    const headers = this.#headers
+    headers.read(cursor)
+    if (filter?.accepts(this.#filterText) === false) return 'unfiltered'
+    const lifeMs = Math.min(ttlMs, ttlOf(headers.text(0)))
+    return isExpired(recordTimestamp(cursor, this.#records, at), lifeMs, nowMs)
+      ? 'expired'
+      : undefined
+  }
+
+  #add({ first, last, fate }: FoundRange): void {
+    if (last >= first)
+      this.ranges.push(fate === undefined ? { first, last } : { first, last, fate })
+  }
+}

@@ -1,0 +1,267 @@
+// The share partitions that this broker leads, and the share sessions that fetch from them. A share
+// partition exists from its group's first fetch or `settle` until the leadership ends, or until the
+// group has no session here and no dead letters to write. Owns both tables; what a share partition
+// does is in share-partition.ts.
+
+import type { TopicImage } from '@samsa/controller/image'
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { ShareGroupSettings } from '../../config/share-groups.ts'
+import type { QueueConfig } from '../../config/topic-configs.ts'
+import type { Persister, SharePartitionKey } from '../../coordinator/share/persister.ts'
+import type { LookUps } from '../../partition/io/look-up.ts'
+import type { Partition } from '../../partition/replica/partition.ts'
+import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import type { DeadLetterTopics } from './dead-letters/letter-writer.ts'
+import type { TellTrace } from './delivery-trace.ts'
+import { refusalsToldEveryMs, sessionPartitionsMax, sharePartitionsMax } from './limits.ts'
+import { PartitionMap } from './partition-map.ts'
+import { BacklogScans } from './select/backlog-scans.ts'
+import { ShareMetrics } from './share-metrics.ts'
+import { SharePartition } from './share-partition.ts'
+import { type ShareSession, ShareSessions } from './share-sessions.ts'
+
+export interface SharePartitionsOptions {
+  readonly persister: Persister
+  readonly replicas: Pick<ReplicaManager, 'writable' | 'find'>
+  readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
+  readonly settings: (groupId: string) => ShareGroupSettings
+  /** Returns the queue config of a topic, by name. */
+  readonly queue: (topic: string) => QueueConfig
+  readonly deadLetters: DeadLetterTopics
+  /** group.share.max.share.sessions */
+  readonly sessionsMax: () => number
+  readonly clock: Clock
+  readonly timers: Timers
+  /** Reports a share partition that cannot be served. Rate-limited: members keep fetching. */
+  readonly onRefused: (key: SharePartitionKey, error: KafkaErrorName) => void
+}
+
+/** A client's connection; the signal aborts when it closes. */
+export interface ClientConnection {
+  readonly signal: AbortSignal
+}
+
+export class SharePartitions {
+  readonly #options: SharePartitionsOptions
+  #tellTrace: TellTrace | null = null
+  readonly metrics = new ShareMetrics()
+  readonly scans = new BacklogScans()
+  readonly sessions: ShareSessions
+  readonly #groups = new Map<string, PartitionMap<SharePartition>>()
+  /** Writes in progress of ended share partitions; a successor waits for them before it loads. */
+  readonly #settling = new Map<string, Promise<void>>()
+  readonly #connections = new WeakMap<object, Set<ShareSession>>()
+  /** Number of `settle` calls in progress by group; they keep a group without sessions in use. */
+  readonly #settledGroups = new Map<string, number>()
+  #count = 0
+  #refusalToldMs = Number.NEGATIVE_INFINITY
+
+  constructor(options: SharePartitionsOptions) {
+    this.#options = options
+    const { sessionsMax } = options
+    this.sessions = new ShareSessions({ sessionsMax, partitionsMax: sessionPartitionsMax })
+  }
+
+  /** Sets the receiver of trace events. */
+  tellTraces(tell: TellTrace): void {
+    this.#tellTrace = tell
+  }
+
+  get count(): number {
+    return this.#count
+  }
+
+  *all(): Generator<SharePartition, void> {
+    for (const partitions of this.#groups.values()) yield* partitions.values()
+  }
+
+  settingsOf(groupId: string): ShareGroupSettings {
+    return this.#options.settings(groupId)
+  }
+
+  existing(groupId: string, topicId: string, index: number): SharePartition | undefined {
+    return this.#groups.get(groupId)?.get(topicId, index)
+  }
+
+  /** Returns the share partition, created if necessary, or the error for the client. */
+  find(
+    groupId: string,
+    topic: TopicImage | undefined,
+    index: number,
+  ): SharePartition | KafkaErrorName {
+    // A leader that may not write may have a successor that delivers the same records.
+    const partition = this.#options.replicas.writable(topic, index)
+    if (typeof partition === 'string') return partition
+    const known = this.existing(groupId, partition.topicId, index)
+    if (known !== undefined) return known
+    return this.#count < sharePartitionsMax
+      ? this.#create(groupId, partition)
+      : 'UNKNOWN_SERVER_ERROR'
+  }
+
+  #create(groupId: string, partition: Partition): SharePartition {
+    const { topicId, index } = partition
+    const key = { groupId, topicId, partition: index }
+    const made = new SharePartition({
+      ...this.#options,
+      key,
+      partition,
+      settings: () => this.#options.settings(groupId),
+      queue: () => this.#options.queue(partition.topic),
+      tellTrace: () => this.#tellTrace,
+      metrics: this.metrics,
+      scans: this.scans,
+      after: this.#settling.get(textOf(key)) ?? Promise.resolve(),
+      onEnd: (ended) => this.#onEnd(ended),
+      onRefused: (refused, error) => this.#onRefused(refused, error),
+    })
+    const partitions = this.#groups.get(groupId) ?? new PartitionMap<SharePartition>()
+    if (partitions.size === 0) this.#groups.set(groupId, partitions)
+    partitions.set(topicId, index, made)
+    this.#count++
+    return made
+  }
+
+  #onRefused(key: SharePartitionKey, error: KafkaErrorName): void {
+    const nowMs = this.#options.clock.monotonicMs()
+    if (nowMs - this.#refusalToldMs < refusalsToldEveryMs) return
+    this.#refusalToldMs = nowMs
+    this.#options.onRefused(key, error)
+  }
+
+  #onEnd(ended: SharePartition): void {
+    const { groupId, topicId, partition: index } = ended.key
+    const partitions = this.#groups.get(groupId)
+    if (partitions?.get(topicId, index) !== ended) return
+    partitions.delete(topicId, index)
+    if (partitions.size === 0) this.#groups.delete(groupId)
+    this.#count--
+    const text = textOf(ended.key)
+    const settled = ended.settled.then(() => {
+      if (this.#settling.get(text) === settled) this.#settling.delete(text)
+    })
+    this.#settling.set(text, settled)
+  }
+
+  /**
+   * Opens a session that replaces the member's old one. Returns null at the session limit, or if
+   * the connection has already closed: nothing would end the session.
+   */
+  openSession(
+    groupId: string,
+    memberId: string,
+    connection: ClientConnection,
+  ): ShareSession | null {
+    if (connection.signal.aborted) return null
+    this.#refresh(groupId)
+    const old = this.sessions.find(groupId, memberId)
+    // A client that restarts its session on the same connection keeps its acquired records.
+    const owner = old?.connection === connection ? old.owner : null
+    if (old !== undefined) {
+      this.sessions.close(old)
+      if (owner === null) this.#release(old)
+    }
+    const key = { groupId, memberId }
+    const session =
+      this.sessions.open(key, connection, owner) ??
+      (this.#makeRoom() ? this.sessions.open(key, connection, owner) : null)
+    if (session !== null) this.#watch(connection, session)
+    else if (owner !== null && old !== undefined) this.#release(old)
+    return session
+  }
+
+  /**
+   * While a group has no members, its offsets can be reset and it can be deleted. So its unused
+   * share partitions end, and their state is loaded again: at once if dead letters may be
+   * pending, as the new member may never fetch from them.
+   */
+  #refresh(groupId: string): void {
+    for (const known of this.#groups.get(groupId)?.values() ?? []) {
+      if (!known.isLeft) {
+        known.checkStore()
+        continue
+      }
+      const { mayHaveLetters } = known
+      known.end('NOT_LEADER_OR_FOLLOWER')
+      const partition = this.#options.replicas.find(known.key.topicId, known.key.partition)
+      if (mayHaveLetters && partition?.isLeader === true) this.#create(groupId, partition)
+    }
+  }
+
+  /** Closes the sessions that have no partition led here; returns whether there were any. */
+  #makeRoom(): boolean {
+    const replicas = this.#options.replicas
+    const idle = [...this.sessions.all()].filter(({ partitions }) =>
+      partitions.values().every(({ topicId, index }) => {
+        return replicas.find(topicId, index)?.isLeader !== true
+      }),
+    )
+    for (const session of idle) this.closeSession(session)
+    return idle.length > 0
+  }
+
+  #watch(connection: ClientConnection, session: ShareSession): void {
+    let sessions = this.#connections.get(connection)
+    if (sessions === undefined) {
+      const opened = new Set<ShareSession>()
+      sessions = opened
+      this.#connections.set(connection, opened)
+      const onClose = () => {
+        for (const one of opened) if (this.closeSession(one)) this.metrics.evictedSessions++
+      }
+      connection.signal.addEventListener('abort', onClose, { once: true })
+    }
+    for (const one of sessions) if (!this.sessions.isOpen(one)) sessions.delete(one)
+    sessions.add(session)
+  }
+
+  /** Releases the session's records at once. Returns false if it was already closed. */
+  closeSession(session: ShareSession): boolean {
+    if (!this.sessions.close(session)) return false
+    this.#release(session)
+    if (!this.#isUsed(session.groupId)) void this.#endGroup(session.groupId)
+    return true
+  }
+
+  #release({ groupId, owner }: ShareSession): void {
+    for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.release(owner)
+  }
+
+  /** Finishes expired records at the start offsets, even if the group has no members. */
+  async settle(groupId: string, topic: TopicImage, partitions: readonly number[]): Promise<void> {
+    this.#settledGroups.set(groupId, (this.#settledGroups.get(groupId) ?? 0) + 1)
+    try {
+      const found = partitions.map((index) => this.find(groupId, topic, index))
+      const served = found.filter((one) => typeof one !== 'string')
+      await Promise.all(served.map((one) => one.settle()))
+    } finally {
+      const others = (this.#settledGroups.get(groupId) ?? 1) - 1
+      if (others > 0) this.#settledGroups.set(groupId, others)
+      else this.#settledGroups.delete(groupId)
+    }
+    if (!this.#isUsed(groupId)) await this.#endGroup(groupId)
+  }
+
+  #isUsed(groupId: string): boolean {
+    return this.sessions.has(groupId) || this.#settledGroups.has(groupId)
+  }
+
+  /** Ends the share partitions of a group without sessions here, after storing pending changes. */
+  async #endGroup(groupId: string): Promise<void> {
+    const partitions = this.#groups.get(groupId)?.values() ?? []
+    await Promise.all(partitions.map((partition) => partition.flushed()))
+    if (this.#isUsed(groupId)) return
+    for (const partition of partitions) partition.leave()
+  }
+
+  /** share.version was switched off, or the broker stops. */
+  close(): void {
+    for (const session of this.sessions.all()) this.sessions.close(session)
+    for (const partition of this.all()) partition.end('NOT_LEADER_OR_FOLLOWER')
+  }
+}
+
+function textOf(key: SharePartition['key']): string {
+  return `${key.groupId}:${key.topicId}:${key.partition}`
+}

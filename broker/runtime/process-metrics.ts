@@ -1,0 +1,30 @@
+// Metrics of the process, read when they are scraped. Owns the event-loop monitor.
+
+import { EventLoopDelay } from './event-loop-delay.ts'
+import { Gauge, gaugesIn, type MetricsRegistry } from './prometheus.ts'
+
+export function registerProcessMetrics(registry: MetricsRegistry): void {
+  const gauge = gaugesIn(registry)
+  gauge('process_resident_memory_bytes', 'Resident memory.', () => process.memoryUsage.rss())
+  gauge('process_heap_bytes', 'Used heap of the main thread.', () => process.memoryUsage().heapUsed)
+  gauge('process_cpu_seconds_total', 'User and system CPU time.', () => {
+    const { user, system } = process.cpuUsage()
+    return (user + system) / 1e6
+  })
+  gauge('process_start_time_seconds', 'When the process started, since 1970.', () => {
+    return Date.now() / 1000 - process.uptime()
+  })
+  const delay = new EventLoopDelay()
+  const loopDelay = new Gauge({
+    name: 'samsa_event_loop_delay_seconds',
+    help: 'How late the event loop was, since the last scrape.',
+    labelNames: ['quantile'],
+    registers: [registry],
+    collect() {
+      const { median, p99, max } = delay.take()
+      loopDelay.set({ quantile: '0.5' }, median / 1000)
+      loopDelay.set({ quantile: '0.99' }, p99 / 1000)
+      loopDelay.set({ quantile: '1' }, max / 1000)
+    },
+  })
+}

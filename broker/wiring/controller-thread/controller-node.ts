@@ -1,0 +1,367 @@
+// The controller of a node: its metadata log, its decisions, and the gRPC server for brokers and
+// other controllers. Runs in its own thread, independent of the broker.
+
+import type { MessagePort } from 'node:worker_threads'
+import { ActiveRounds } from '@samsa/controller/active-rounds'
+import { CopiesRounds } from '@samsa/controller/copies-rounds'
+import type { QuorumLeader } from '@samsa/controller/metadata-log'
+import type { RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
+import { QuorumController } from '@samsa/controller/quorum-controller'
+import { hasAllCopies, hasLostCopies } from '@samsa/controller/replication/internal-copies'
+import { BrokerSessions } from '@samsa/controller/service/broker-sessions'
+import {
+  ControllerService,
+  controllerServiceMethods,
+} from '@samsa/controller/service/controller-service'
+import { MetadataFeed } from '@samsa/controller/service/metadata-feed'
+import { TappedLog } from '@samsa/controller/service/tapped-log'
+import { defaultSessionOptions } from '@samsa/controller/sessions/events'
+import type { Address } from '@samsa/proto/address'
+import { Raft } from '@samsa/proto/grpc/gen/raft'
+import type { Logger } from '@samsa/proto/logger'
+import { probe } from '@samsa/raft/grpc/probe'
+import { applyChanges, replaceOverrides } from '../../config/alter.ts'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import { internalTopicCopies } from '../../config/internal-topics.ts'
+import type { DirectoryLock } from '../../disk/disk.ts'
+import type { DirectoryLease } from '../../disk/lease/directory-lease.ts'
+import { lockAndLease, waitingForLease } from '../../disk/lease/leased-disk.ts'
+import { nodeDisk } from '../../disk/node-disk.ts'
+import { ControllerAddresses } from '../../peer/controller-addresses.ts'
+import type { ControllerCaller } from '../../peer/controller-caller.ts'
+import { GrpcServer } from '../../peer/grpc-server.ts'
+import { isAlone, staticVoters } from '../../peer/quorum-addresses.ts'
+import { EventLoopDelay } from '../../runtime/event-loop-delay.ts'
+import { collectAll } from '../../runtime/garbage.ts'
+import { systemClock, systemTimers } from '../../runtime/system-time.ts'
+import { randomUuid } from '../../runtime/uuid.ts'
+import { controllerEndpoints } from '../endpoints.ts'
+import { firstCredentials } from '../first-credentials.ts'
+import type { OpenedKeys } from '../node-keys.ts'
+import type { ControllerStatus } from './messages.ts'
+import { OwnBroker } from './own-broker.ts'
+import { makeQuorumLog, metadataLogPath } from './quorum-log.ts'
+import { Registrar } from './registrar.ts'
+import { checkVoterMark } from './voter-mark.ts'
+
+export interface ControllerNodeOptions {
+  readonly config: BrokerConfig
+  readonly clusterId: string | null
+  readonly directoryId: string
+  readonly incarnationId: string
+  /** The port for calls of the broker in this process, if there is one. */
+  readonly calls: MessagePort | null
+  readonly keys: OpenedKeys
+  readonly events: Logger
+  readonly onFault: (error: Error) => void
+}
+
+/** If only this node's broker uses the controller, it listens on loopback. */
+const ownListener = { host: '127.0.0.1', port: 0 }
+/** A probe without an answer by then is inconclusive. */
+const probeTimeoutMs = 250
+/** How long to wait for another voter to take over at shutdown. */
+const handOverMs = 1_000
+/** Time for calls in progress to finish; then streams are ended. */
+const closeGraceMs = 200
+/** Interval of heartbeats to the brokers that follow the metadata. */
+const feedTickMs = 250
+/**
+ * A standalone node (no other can join it) has no failover to be quick about, and each wake-up
+ * costs 0.15 ms of CPU.
+ */
+const standaloneFeedTickMs = 500
+const standaloneTicks = { restMs: 1_000, stallMs: 1_250 }
+/** Delay before the garbage of the start is collected. */
+const settledMs = 10_000
+/** Interval of checks whether internal topics can have more replicas. */
+const copiesCheckMs = 1_000
+
+function later(delayMs: number, call: () => void): () => void {
+  const timer = systemTimers.schedule(delayMs, call)
+  return () => timer.cancel()
+}
+
+export class ControllerNode {
+  readonly #options: ControllerNodeOptions
+  readonly #log: RaftMetadataLog
+  readonly #controller: QuorumController
+  readonly #feed: MetadataFeed
+  readonly #sessions: BrokerSessions
+  readonly #server = new GrpcServer()
+  readonly #ownBroker: OwnBroker | null
+  /** Addresses of the other controllers. */
+  readonly #addresses: ControllerAddresses
+  readonly #rebalancer: ActiveRounds | null
+  readonly #sweeper: ActiveRounds
+  readonly #grower: ActiveRounds
+  readonly #delay = new EventLoopDelay()
+  #registrar: Registrar | null = null
+  #leader: QuorumLeader = { leaderId: -1, epoch: -1 }
+  #port = 0
+  #damageCount = 0
+  #stopTicks = () => {}
+  #cancelCollection = () => {}
+  #lock: DirectoryLock | null = null
+  #lease: DirectoryLease | null = null
+
+  constructor(options: ControllerNodeOptions) {
+    const { config, directoryId, events } = options
+    this.#options = options
+    const image = () => this.#controller.image()
+    const ownAddress = () => this.#ownAddress()
+    const onDamage = () => {
+      this.#damageCount++
+    }
+    const credentials = options.keys.toControllers
+    const isNode: GrpcServer['isNode'] = (call, nodeId) => this.#server.isNode(call, nodeId)
+    const lease = () => this.#lease
+    const shared = { config, directoryId, image, ownAddress, onDamage, events, lease }
+    this.#log = makeQuorumLog({ ...shared, credentials, isNode })
+    this.#controller = this.#makeController()
+    this.#addresses = new ControllerAddresses({
+      own: null,
+      voters: staticVoters(config),
+      bootstrap: [],
+      credentials,
+      clock: systemClock,
+    })
+    const leader = () => this.#leaderAndAddress()
+    this.#feed = new MetadataFeed({ image, leader })
+    const controller = this.#controller
+    this.#sessions = new BrokerSessions({
+      nodeId: config.nodeId,
+      controller,
+      session: {
+        ...defaultSessionOptions,
+        ...(config.isStandalone && standaloneTicks),
+        sessionTimeoutMs: config.brokerSessionTimeoutMs,
+      },
+      clock: {
+        nowMs: systemClock.monotonicMs,
+        wallMs: systemClock.nowMs,
+        after: later,
+      },
+      isRefused: async (address) => (await probe(address, probeTimeoutMs)) === 'refused',
+      leader,
+      events,
+    })
+    this.#rebalancer = config.autoLeaderRebalanceEnable ? this.#makeRebalancer() : null
+    this.#sweeper = this.#makeSweeper()
+    this.#grower = this.#makeGrower()
+    const [feed, sessions] = [this.#feed, this.#sessions]
+    const service = new ControllerService({ controller, feed, sessions, leader, events, isNode })
+    this.#server.add(controllerServiceMethods, service.handlers())
+    this.#server.add(Raft, this.#log.service)
+    const { calls } = options
+    this.#ownBroker = calls === null ? null : new OwnBroker(calls, service)
+  }
+
+  /** Resolves with the port once the controller accepts requests; its quorum forms afterwards. */
+  async listen(): Promise<number> {
+    const path = metadataLogPath(this.#options.config)
+    await nodeDisk.makeDirectory(path)
+    // Two processes on one log would be one voter with two votes.
+    const { events, onFault } = this.#options
+    const { lock, lease } = await lockAndLease(nodeDisk, path, {
+      onWait: (directory, holder) => events.warn({ directory, holder }, waitingForLease),
+    })
+    this.#lock = lock
+    this.#lease = lease
+    void lock.lost.then(onFault)
+    await checkVoterMark(nodeDisk, { folder: path, directoryId: this.#options.directoryId })
+    const [listener = ownListener] = this.#options.config.controllerListeners
+    this.#port = await this.#server.start(listener, this.#options.keys.ofControllers)
+    if (!isAlone(this.#options.config)) this.#server.prepare()
+    return this.#port
+  }
+
+  /** Resolves once the local metadata is read and the controller takes part in the quorum. */
+  async start(): Promise<void> {
+    const { config, directoryId, incarnationId, events } = this.#options
+    const { nodeId } = config
+    this.#registrar = new Registrar({
+      controller: this.#controller,
+      registration: {
+        nodeId,
+        directoryId,
+        incarnationId,
+        endpoints: controllerEndpoints(config, this.#port),
+      },
+      leader: () => this.#leaderCaller(),
+      timers: systemTimers,
+      events,
+    })
+    this.#scheduleTick()
+    // A full collection pauses the thread for 50 to 80 ms: other nodes might think it has failed.
+    if (isAlone(config)) this.#cancelCollection = later(settledMs, collectAll)
+    await this.#controller.start()
+    this.#lock?.settled()
+    this.#registrar.check()
+  }
+
+  #scheduleTick(): void {
+    const tickMs = this.#options.config.isStandalone ? standaloneFeedTickMs : feedTickMs
+    const timer = systemTimers.schedule(tickMs, () => {
+      this.#feed.tick()
+      this.#scheduleTick()
+    })
+    this.#stopTicks = () => timer.cancel()
+  }
+
+  status(): ControllerStatus {
+    const { leaderId, epoch, highWatermark, voters } = this.#log.status()
+    const { max: eventLoopDelayMaxMs } = this.#delay.take()
+    return {
+      isActive: this.#isActive,
+      leaderId,
+      epoch,
+      highWatermark,
+      voterCount: voters.length,
+      connectedBrokers: this.#sessions.counts().connected,
+      followers: this.#feed.followerCount,
+      damageCount: this.#damageCount,
+      eventLoopDelayMaxMs,
+    }
+  }
+
+  /** Limited in time. Hands over the leadership before closing. */
+  async close(): Promise<void> {
+    await this.#handOver()
+    this.#registrar?.close()
+    this.#rebalancer?.close()
+    this.#sweeper.close()
+    this.#grower.close()
+    this.#stopTicks()
+    this.#cancelCollection()
+    this.#sessions.close()
+    this.#ownBroker?.close()
+    await this.#server.close(closeGraceMs)
+    await this.#controller.close()
+    this.#addresses.close()
+    this.#options.keys.close()
+    this.#delay.close()
+    await this.#lock?.release()
+  }
+
+  #makeRebalancer(): ActiveRounds {
+    const { config, events } = this.#options
+    return new ActiveRounds({
+      round: async () => {
+        const { elections: count, more } = await this.#controller.rebalanceLeaders()
+        return { count, more }
+      },
+      intervalMs: config.leaderImbalanceCheckIntervalMs,
+      after: later,
+      onChanged: (partitions) =>
+        events.info({ partitions }, 'leadership went back to preferred replicas'),
+      onError: (error) => events.warn({ error }, 'leadership could not go back'),
+    })
+  }
+
+  #makeSweeper(): ActiveRounds {
+    const { config, events } = this.#options
+    return new ActiveRounds({
+      round: async () => {
+        const count = await this.#controller.removeExpiredTokens()
+        return { count, more: count > 0 }
+      },
+      intervalMs: config.delegationTokens.checkIntervalMs,
+      after: later,
+      onChanged: (tokens) =>
+        events.info({ tokens }, 'delegation tokens that had ended are removed'),
+      onError: (error) => events.warn({ error }, 'ended delegation tokens could not be removed'),
+    })
+  }
+
+  #makeGrower(): ActiveRounds {
+    const { config, events } = this.#options
+    const wanted = internalTopicCopies(config)
+    const rounds = new CopiesRounds({
+      image: () => this.#controller.image(),
+      hasAllCopies: (image) => hasAllCopies(image, wanted),
+      hasLostCopies: (before, after) => hasLostCopies(before, after, wanted),
+      grow: () => this.#controller.growInternalTopics(wanted),
+    })
+    return new ActiveRounds({
+      round: () => rounds.round(),
+      intervalMs: copiesCheckMs,
+      after: later,
+      onChanged: (partitions) =>
+        events.info({ partitions }, 'partitions of internal topics get more copies'),
+      onError: (error) => events.warn({ error }, 'internal topics could not get more copies'),
+    })
+  }
+
+  get #isActive(): boolean {
+    return this.#leader.leaderId === this.#options.config.nodeId
+  }
+
+  async #handOver(): Promise<void> {
+    if (!this.#isActive || this.#log.status().voters.length < 2) return
+    const timeout = new Promise<void>((resolve) => void systemTimers.schedule(handOverMs, resolve))
+    const handedOver = this.#log.transferLeadership(null).catch((error: unknown) => {
+      this.#options.events.info({ error }, 'the leadership of the quorum was not handed over')
+    })
+    await Promise.race([handedOver, timeout])
+  }
+
+  #leaderChanged(leader: QuorumLeader): void {
+    this.#leader = leader
+    const { leaderId, epoch } = leader
+    this.#options.events.info({ leaderId, epoch }, 'the quorum has another leader, or epoch')
+    this.#feed.leaderChanged()
+    this.#sessions.leaderChanged(leader)
+    this.#registrar?.check()
+  }
+
+  #ownAddress(): Address {
+    const [{ host, port } = ownListener] = controllerEndpoints(this.#options.config, this.#port)
+    return { host, port }
+  }
+
+  #leaderAddress(): Address | null {
+    const { leaderId } = this.#leader
+    if (this.#isActive) return this.#ownAddress()
+    return this.#addresses.of(leaderId, this.#controller.image())
+  }
+
+  #leaderAndAddress() {
+    const { leaderId, epoch } = this.#leader
+    const address = this.#leaderAddress()
+    return { leaderId, epoch, host: address?.host ?? '', port: address?.port ?? 0 }
+  }
+
+  #leaderCaller(): ControllerCaller | null {
+    const address = this.#leaderAddress()
+    return address === null ? null : this.#addresses.caller(address)
+  }
+
+  #makeController(): QuorumController {
+    const { config, clusterId, events, onFault } = this.#options
+    return new QuorumController({
+      nodeId: config.nodeId,
+      clusterId,
+      log: new TappedLog(this.#log, {
+        onReplaced: () => this.#feed.replaced(),
+        onCommitted: (batch) => this.#feed.committed(batch),
+        onLeader: (leader) => this.#leaderChanged(leader),
+      }),
+      firstUsers: () => firstCredentials(config.firstUsers),
+      newUuid: randomUuid,
+      nowMs: systemClock.nowMs,
+      configRules: {
+        change: (...change) => applyChanges(config, ...change),
+        replace: (...replacement) => replaceOverrides(config, ...replacement),
+      },
+      numPartitionsDefault: config.numPartitions,
+      replicationFactorDefault: config.defaultReplicationFactor,
+      topicDefaults: {
+        minInsyncReplicas: config.minInsyncReplicas,
+        uncleanLeaderElection: config.uncleanLeaderElectionEnable,
+      },
+      onFault,
+      onSnapshotError: (error) => events.error({ error }, 'no metadata snapshot was written'),
+    })
+  }
+}

@@ -1,0 +1,100 @@
+// Creates the node's metadata log, a member of the Raft quorum, with the node's configuration,
+// disk, clocks and logger.
+
+import { join } from 'node:path'
+import type { MetadataImage } from '@samsa/controller/image'
+import { type QuorumEvents, RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
+import type { Address } from '@samsa/proto/address'
+import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
+import type { Logger } from '@samsa/proto/logger'
+import { defaultRaftOptions } from '@samsa/raft/core/options'
+import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'
+import { systemClock as raftClock } from '@samsa/raft/driver/system-clock'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import { metadataLogFolder } from '../../log/file-names.ts'
+import type { GrpcServer } from '../../peer/grpc-server.ts'
+import { bootstrapServers, staticVoters } from '../../peer/quorum-addresses.ts'
+import { systemClock } from '../../runtime/system-time.ts'
+import { LeasedRaftDirectory, type WriteLease } from './leased-raft-directory.ts'
+
+export interface QuorumLogOptions {
+  readonly config: BrokerConfig
+  readonly directoryId: string
+  readonly image: () => MetadataImage
+  /** The address at which other controllers reach this one. */
+  readonly ownAddress: () => Address
+  /** Called when damaged files were found; they are restored from the other voters. */
+  readonly onDamage: () => void
+  readonly events: Logger
+  readonly credentials: NodeCredentials
+  readonly isNode: GrpcServer['isNode']
+  /** The lease on the log's directory; null until that is locked, and without lease support. */
+  readonly lease: () => WriteLease | null
+}
+
+export function metadataLogPath({ metadataLogDir }: BrokerConfig): string {
+  return join(metadataLogDir, metadataLogFolder)
+}
+
+export function makeQuorumLog(options: QuorumLogOptions): RaftMetadataLog {
+  const { config, directoryId, image, ownAddress } = options
+  const { nodeId } = config
+  const voters = [...staticVoters(config)].map(([id, address]) => ({ nodeId: id, ...address }))
+  const servers = bootstrapServers(config)
+  // Without any other controller configured, it forms a quorum alone.
+  const isAlone = voters.length === 0 && servers.length === 0
+  return new RaftMetadataLog({
+    nodeId,
+    directoryId,
+    directory: new LeasedRaftDirectory(
+      new NodeRaftDirectory(metadataLogPath(config)),
+      options.lease,
+    ),
+    voters: isAlone ? [{ nodeId, host: '127.0.0.1', port: 0 }] : voters,
+    bootstrapServers: servers,
+    autoJoin: config.controllerQuorumAutoJoinEnable,
+    ownAddress,
+    clusterId: () => image().clusterId,
+    registeredAddress: (id) => image().controllers.get(id)?.endpoints[0] ?? null,
+    credentials: options.credentials,
+    isNode: options.isNode,
+    clock: raftClock,
+    nowMs: systemClock.nowMs,
+    random: Math.random,
+    events: quorumEvents(options),
+    timing: timing(config),
+  })
+}
+
+/** Several heartbeats per election timeout, so that a single late one causes no election. */
+function timing({ electionTimeoutMinMs, electionTimeoutSpreadMs }: BrokerConfig) {
+  const { heartbeatMs } = defaultRaftOptions
+  return {
+    heartbeatMs: Math.max(1, Math.min(heartbeatMs, Math.floor(electionTimeoutMinMs / 5))),
+    electionTimeoutMinMs,
+    electionTimeoutMaxMs: electionTimeoutMinMs + Math.max(1, electionTimeoutSpreadMs),
+  }
+}
+
+function quorumEvents({ events, onDamage }: QuorumLogOptions): QuorumEvents {
+  return {
+    forming: () => events.info({}, 'waiting for the other controllers, to form a quorum'),
+    founding: () => events.info({}, 'founding the controller quorum'),
+    waiting: (asks) =>
+      events.info(
+        { asks },
+        'this controller has no part in a quorum yet, and waits to be added; ' +
+          'the first of a new cluster is named in controller.quorum.voters',
+      ),
+    refused: (peer, reason) => events.warn({ peer, reason }, 'a controller refuses this one'),
+    damaged: (what) => {
+      onDamage()
+      events.error({ what }, 'the metadata log is damaged: its content comes from the others')
+    },
+    diskFull: (isFull) =>
+      isFull
+        ? events.error({}, 'the disk of the metadata log is full: its writes wait for room')
+        : events.info({}, 'the disk of the metadata log has room again'),
+    quorumChanged: (voters) => events.info({ voters }, 'the controller quorum has changed'),
+  }
+}

@@ -1,0 +1,228 @@
+// A node: starts its controller's thread, its connections to the cluster and its broker, according
+// to its roles, and closes them in reverse order.
+
+import type { Logger } from '@samsa/proto/logger'
+import type { BrokerConfig } from '../config/broker-config.ts'
+import { registerClusterMetrics } from '../peer/cluster-metrics.ts'
+import type { HttpServer } from '../protocols/http/http-server.ts'
+import { keepTicksFast } from '../runtime/garbage.ts'
+import { Registry } from '../runtime/prometheus.ts'
+import { randomUuid } from '../runtime/uuid.ts'
+import type { BrokerRole } from './broker-role.ts'
+import type { ClusterLink, ClusterLinkOptions, ReachedController } from './cluster-link.ts'
+import { startControllerThread } from './controller.ts'
+import type { ControllerThread } from './controller-thread/controller-thread.ts'
+import { heapBytesMax } from './heap-limit.ts'
+import { openHttp } from './http.ts'
+import { type NodeIdentity, readIdentity } from './identity.ts'
+import { type OpenedKeys, openKeys } from './node-keys.ts'
+
+export interface NodeOptions {
+  readonly config: BrokerConfig
+  readonly events: Logger
+  /** The audit log; `events` by default. */
+  readonly auditEvents?: Logger
+  /** Called when samsa.log.level changes at run time. */
+  readonly onLogLevel?: (level: string) => void
+  /** Aborts the start, even while it waits for other nodes. */
+  readonly signal?: AbortSignal
+  /** The process's NODE_OPTIONS, which may limit the heap. */
+  readonly nodeOptions?: string
+}
+
+export interface RunningNode {
+  /** The port of each client listener, by its name. */
+  readonly ports: ReadonlyMap<string, number>
+  readonly httpPort: number | null
+  /** Port of the gRPC server for other nodes; null if there is none. */
+  readonly grpcPort: number | null
+  /** Port of this node's controller; null if it has none. */
+  readonly controllerPort: number | null
+  readonly clusterId: string
+  /** Resolves with the reason when the node cannot continue and should be stopped. */
+  readonly failed: Promise<Error>
+  close(): Promise<void>
+}
+
+/**
+ * Starts a node; resolves once it serves. If that fails, closes everything and rejects with the
+ * reason.
+ */
+export async function startNode(options: NodeOptions): Promise<RunningNode> {
+  keepTicksFast()
+  const { signal } = options
+  signal?.throwIfAborted()
+  // Checked first: a node with invalid keys must not write to its disk.
+  const keys = await openKeys(options.config, options.events)
+  const identity = await readIdentity(options.config).catch((error: unknown) => {
+    keys.close()
+    throw error
+  })
+  const node = new Node(options, identity, keys)
+  const abort = () => void node.close()
+  signal?.addEventListener('abort', abort, { once: true })
+  try {
+    return await node.start()
+  } catch (error) {
+    await node.close()
+    signal?.throwIfAborted()
+    throw node.startFault ?? error
+  } finally {
+    signal?.removeEventListener('abort', abort)
+  }
+}
+
+class Node {
+  readonly #options: NodeOptions
+  readonly #file: BrokerConfig
+  readonly #link: ClusterLinkOptions
+  readonly #keys: OpenedKeys
+  readonly #registry = new Registry()
+  /** Functions that close what was opened, in the order of opening. */
+  readonly #opened: (() => Promise<void>)[] = []
+  #closing: Promise<void> | null = null
+  #fail: (error: Error) => void = () => {}
+  readonly #failed = new Promise<Error>((resolve) => {
+    this.#fail = resolve
+  })
+  #isStarting = true
+  /** The fault that has ended the start; the start itself only notices that it was closed. */
+  startFault: Error | null = null
+  #thread: ControllerThread | null = null
+  #cluster: ClusterLink | null = null
+  #broker: BrokerRole | null = null
+
+  constructor(options: NodeOptions, identity: NodeIdentity, keys: OpenedKeys) {
+    this.#options = options
+    this.#keys = keys
+    this.#opened.push(async () => keys.close())
+    this.#file = options.config
+    this.#link = {
+      config: options.config,
+      identity,
+      incarnationId: randomUuid(),
+      events: options.events,
+      onFault: (error) => this.#onFault(error),
+    }
+  }
+
+  /**
+   * A fault during the start closes the node: `failed` is not awaited yet, and the start could wait
+   * forever for the failed part.
+   */
+  #onFault(error: Error): void {
+    this.#fail(error)
+    if (!this.#isStarting || this.#closing !== null) return
+    this.startFault = error
+    void this.close()
+  }
+
+  async start(): Promise<RunningNode> {
+    const starting = this.#file.isController ? this.#startController() : null
+    // The error is reported where the port is awaited.
+    starting?.catch(() => {})
+    // Loaded while the controller's thread starts, on another core.
+    const [{ makeClusterLink }, { BrokerRole: Broker }] = await Promise.all([
+      import('./cluster-link.ts'),
+      import('./broker-role.ts'),
+    ])
+    const own = await starting
+    const cluster = makeClusterLink({ ...this.#link, keys: this.#keys, own })
+    this.#cluster = cluster
+    await this.#own(() => cluster.client.close())
+    const http = await this.#openHttp(cluster)
+    await cluster.client.start()
+    const broker = this.#file.isBroker ? await this.#makeBroker(Broker, cluster) : null
+    const opened = await broker?.start()
+    if (this.#closing !== null) throw new Error('the node was closed while it started')
+    this.#isStarting = false
+    return {
+      ports: opened?.ports ?? new Map<string, number>(),
+      httpPort: http?.port ?? null,
+      grpcPort: opened?.grpcPort ?? null,
+      controllerPort: own?.port ?? null,
+      clusterId: cluster.client.image().clusterId,
+      failed: this.#failed,
+      close: () => this.close(),
+    }
+  }
+
+  async #startController(): Promise<ReachedController> {
+    const { thread, port } = await startControllerThread(this.#link)
+    this.#thread = thread
+    await this.#own(() => thread.close())
+    return { port, calls: thread.calls }
+  }
+
+  async #makeBroker(Broker: typeof BrokerRole, cluster: ClusterLink): Promise<BrokerRole> {
+    const { identity, incarnationId, events, onFault } = this.#link
+    const broker = new Broker({
+      heapBytesMax: heapBytesMax(this.#options.nodeOptions ?? ''),
+      file: this.#file,
+      identity,
+      incarnationId,
+      cluster,
+      keys: this.#keys,
+      registry: this.#registry,
+      events,
+      auditEvents: this.#options.auditEvents ?? events,
+      onLogLevel: (level) => this.#options.onLogLevel?.(level),
+      onFault,
+    })
+    this.#broker = broker
+    await this.#own(() => broker.close())
+    return broker
+  }
+
+  async #openHttp({ client }: ClusterLink): Promise<HttpServer | null> {
+    const { nodeId } = this.#file
+    if (this.#file.http === null) return null
+    registerClusterMetrics(this.#registry, { nodeId, client, controller: this.#thread })
+    const http = await openHttp({
+      file: this.#file,
+      http: this.#file.http,
+      image: () => client.image(),
+      events: this.#options.events,
+      tell: (event) => this.#broker?.audit.record(event),
+      registry: this.#registry,
+      moreMetrics: () => this.#broker?.telemetryText() ?? '',
+      notReady: () => this.#notReady(),
+    })
+    await this.#own(() => http.close())
+    return http
+  }
+
+  /** Registers a close function; calls it at once if the node was closed meanwhile. */
+  async #own(close: () => Promise<void>): Promise<void> {
+    if (this.#closing === null) {
+      this.#opened.push(close)
+      return
+    }
+    await close()
+    throw new Error('the node was closed while it started')
+  }
+
+  #notReady(): string | null {
+    if (this.#closing !== null) return 'the node is stopping'
+    const notCaughtUp = this.#cluster?.client.follower.notCaughtUp() ?? null
+    // A running broker serves by the metadata it has, until its session is fenced.
+    if (this.#broker === null) return notCaughtUp ?? (this.#file.isBroker ? 'starting' : null)
+    return this.#broker.notReady()
+  }
+
+  /** Idempotent, and limited in time. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  async #close(): Promise<void> {
+    for (const close of this.#opened.splice(0).toReversed()) {
+      try {
+        await close()
+      } catch (error) {
+        this.#options.events.error({ error }, 'a part of the node did not close cleanly')
+      }
+    }
+  }
+}

@@ -1,0 +1,54 @@
+// Consumer lag of groups, computed from committed offsets and partition end offsets.
+
+import { groupLags } from '@samsa/broker/coordinator/group/group-lag'
+import { expect, it } from 'vitest'
+
+const committed = (groupId: string, topic: string, offsets: readonly (number | bigint)[]) => ({
+  groupId,
+  topic,
+  partitions: new Map(offsets.map((offset, index) => [index, { offset }])),
+})
+const topics = ['orders', 'mails'].map((name): [string, { name: string }] => [name, { name }])
+
+async function lags(groups: readonly ReturnType<typeof committed>[], end = 100) {
+  const asked: string[] = []
+  const found = await groupLags({
+    committed: () => groups,
+    image: () => ({ topicsByName: new Map(topics) }),
+    endOffsets: async ({ name }: { name: string }, partitions: readonly number[]) => {
+      asked.push(`${name}:${partitions.join()}`)
+      return new Map(partitions.map((index) => [index, index === 2 ? 'LEADER_NOT_AVAILABLE' : end]))
+    },
+  } as unknown as Parameters<typeof groupLags>[0])
+  return { asked, found }
+}
+
+it('sums the lag per group and topic, and requests each topic’s end offsets once', async () => {
+  const { asked, found } = await lags([
+    committed('billing', 'orders', [90, 70n]),
+    committed('reports', 'orders', [0, 0, 0]),
+    committed('billing', 'mails', [100]),
+  ])
+  expect(asked).toEqual(['orders:0,1,2', 'mails:0'])
+  expect(found).toEqual([
+    // The end offset of the third partition is unknown.
+    { group: 'reports', topic: 'orders', records: 200 },
+    { group: 'billing', topic: 'orders', records: 40 },
+    { group: 'billing', topic: 'mails', records: 0 },
+  ])
+})
+
+it('omits deleted topics and never reports a negative lag', async () => {
+  const { found } = await lags([committed('a', 'gone', [1]), committed('a', 'orders', [2n ** 62n])])
+  expect(found).toEqual([{ group: 'a', topic: 'orders', records: 0 }])
+})
+
+it('reports only the 1,000 largest lags, largest first', async () => {
+  // Each offset below 1,200 once, out of order.
+  const offsets = Array.from({ length: 1_200 }, (_, index) => (index * 7) % 1_200)
+  const many = offsets.map((offset) => committed(`g${offset}`, 'orders', [offset]))
+  const { found } = await lags(many, 1_200)
+  expect(found.map(({ group, records }) => [group, records])).toEqual(
+    Array.from({ length: 1_000 }, (_, offset) => [`g${offset}`, 1_200 - offset]),
+  )
+})

@@ -1,0 +1,38 @@
+// When an append with ACKS_NONE is answered: the answer frees its share of the streams' memory.
+
+import { PendingWrite } from '@samsa/broker/log/append/pending-write'
+import { Appender } from '@samsa/broker/protocols/grpc/appender'
+import { appendBytesMax } from '@samsa/broker/protocols/grpc/limits'
+import type { Services } from '@samsa/broker/protocols/grpc/services'
+import { Acks } from '@samsa/proto/grpc/gen/storage'
+import { expect, it } from 'vitest'
+import { batchOf } from '../../../../support/disk/log-fixture.ts'
+
+function appendBehind(pendingBytes: number) {
+  const write = new PendingWrite()
+  const partition = { topic: 'events', lead: () => ({}) }
+  const services = {
+    metadata: () => ({ topicsByName: new Map([['events', { name: 'events' }]]) }),
+    replicas: { leader: () => partition, mayWrite: () => true, logs: { pendingBytes } },
+    appends: { append: () => ({ write }) },
+  } as unknown as Services
+  const place = { topic: 'events', topicId: '', partition: 0 }
+  const content = { batch: batchOf(['one']), records: null }
+  const message = { ...place, ...content, acks: Acks.ACKS_NONE, timeoutMs: 0 }
+  return { write, answer: new Appender(services).append(message) }
+}
+
+it('answers ACKS_NONE before the write while the disks keep up', async () => {
+  expect(await appendBehind(appendBytesMax).answer).toMatchObject({ baseOffset: -1 })
+})
+
+it.each([null, new Error('the disk failed')])(
+  'answers ACKS_NONE after the write while the disks are far behind; failure: %s',
+  async (failure) => {
+    const { write, answer } = appendBehind(appendBytesMax + 1)
+    const waiting = new Promise((resolve) => setImmediate(resolve, 'waiting'))
+    expect(await Promise.race([answer, waiting])).toBe('waiting')
+    write.end(failure)
+    expect(await answer).toMatchObject({ baseOffset: -1 })
+  },
+)

@@ -1,0 +1,155 @@
+// Metadata beyond the recorded responses: auto-creation and unavailable brokers.
+
+import type { Services } from '@samsa/broker/protocols/kafka/services'
+import type { BrokerImage, MetadataImage } from '@samsa/controller/image'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { type LocalNode, startLocalNode } from '../../../../../support/admin/local-node.ts'
+import { FakeTime } from '../../../../../support/fake-time.ts'
+
+let node: LocalNode
+afterEach(() => node.close())
+
+interface Answer {
+  brokers: { nodeId: number }[]
+  topics: {
+    name: string | null
+    errorCode: number
+    partitions: { errorCode: number; replicaNodes: number[] }[]
+  }[]
+}
+
+function ask(version: number, topics: unknown, autoCreate = false): Promise<Answer> {
+  const allowAutoTopicCreation = version < 4 || autoCreate
+  return node.ask('metadata', version, { topics, allowAutoTopicCreation }) as Promise<Answer>
+}
+
+async function createTopic(name: string): Promise<void> {
+  const topics = [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
+  await node.controller.createTopics({ topics, validateOnly: false })
+}
+
+/**
+ * The node's image with one more broker that is a replica of everything, fenced or without the
+ * listener.
+ */
+function withSecondBroker(changes: Partial<BrokerImage>, leader = 2) {
+  return (): MetadataImage => {
+    const image = node.controller.image()
+    const first = image.brokers.get(1)
+    if (first === undefined) throw new Error('no broker')
+    const brokers = new Map([
+      [1, first],
+      [2, { ...first, id: 2, ...changes }],
+    ])
+    const topicsByName = new Map(
+      [...image.topicsByName].map(([name, topic]) => [
+        name,
+        {
+          ...topic,
+          partitions: topic.partitions.map((partition) => ({
+            ...partition,
+            replicas: [2, 1],
+            isr: [2, 1],
+            leader,
+          })),
+        },
+      ]),
+    )
+    return { ...image, brokers, topicsByName }
+  }
+}
+
+describe('Metadata', () => {
+  it('creates a topic only if the request and the broker allow it', async () => {
+    node = await startLocalNode()
+    await ask(12, [{ name: 'not-allowed' }], false)
+    expect(node.controller.image().topicsByName.size).toBe(0)
+    const made = await ask(12, [{ name: 'allowed' }], true)
+    // The first response has the topic: some clients give up if they have to ask again.
+    expect(made.topics).toMatchObject([{ errorCode: 0, partitions: [{ leaderId: 1 }] }])
+    expect([...node.controller.image().topicsByName.keys()]).toEqual(['allowed'])
+    await node.close()
+
+    node = await startLocalNode({ overrides: ['auto.create.topics.enable=false'] })
+    const { topics } = await ask(12, [{ name: 'refused' }], true)
+    expect(topics[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    expect(node.controller.image().topicsByName.size).toBe(0)
+  })
+
+  it('auto-creates internal topics with their own settings', async () => {
+    node = await startLocalNode({ overrides: ['offsets.topic.num.partitions=7'] })
+    await ask(12, [{ name: '__consumer_offsets' }], true)
+    const image = node.controller.image()
+    expect(image.topicsByName.get('__consumer_offsets')?.partitions).toHaveLength(7)
+    expect(image.configs.get('topic:__consumer_offsets')?.get('cleanup.policy')).toBe('compact')
+  })
+
+  it('creates one topic for concurrent requests for the same missing topic', async () => {
+    node = await startLocalNode()
+    const asked = Array.from({ length: 20 }, () => ask(12, [{ name: 'wanted' }], true))
+    await Promise.all(asked)
+    expect([...node.controller.image().topicsByName.keys()]).toEqual(['wanted'])
+  })
+
+  it('returns the existing topics when auto-creation of another times out', async () => {
+    const time = new FakeTime()
+    const createTopics = vi.fn(() => new Promise<never>(() => {}))
+    const controller = { createTopics } as unknown as Services['controller']
+    node = await startLocalNode({ services: { controller, timers: time } })
+    await createTopic('old')
+    const answer = ask(12, [{ name: 'old' }, { name: 'new' }], true)
+    await vi.waitFor(() => expect(createTopics).toHaveBeenCalled(), 20_000)
+    time.advance(5_000)
+    expect((await answer).topics).toMatchObject([
+      { name: 'old', errorCode: errorCodes.NONE },
+      { name: 'new', errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION },
+    ])
+  })
+
+  it('omits fenced replicas and reports REPLICA_NOT_AVAILABLE, only in version 0', async () => {
+    node = await startLocalNode({
+      services: { metadata: () => withSecondBroker({ fenced: true }, 1)() },
+    })
+    await createTopic('t')
+    const first = await ask(0, [{ name: 't' }])
+    expect(first.topics[0]?.partitions).toMatchObject([
+      { errorCode: errorCodes.REPLICA_NOT_AVAILABLE, replicaNodes: [1], isrNodes: [1] },
+    ])
+    const later = await ask(1, [{ name: 't' }])
+    expect(later.topics[0]?.partitions).toMatchObject([
+      { errorCode: errorCodes.NONE, replicaNodes: [2, 1], isrNodes: [2, 1] },
+    ])
+    expect(later.brokers).toMatchObject([{ nodeId: 1 }])
+  })
+
+  it('reports a fenced leader in version 0 as LEADER_NOT_AVAILABLE', async () => {
+    node = await startLocalNode({
+      services: { metadata: () => withSecondBroker({ fenced: true })() },
+    })
+    await createTopic('t')
+    expect((await ask(0, [{ name: 't' }])).topics[0]?.partitions).toMatchObject([
+      { errorCode: errorCodes.LEADER_NOT_AVAILABLE, replicaNodes: [1] },
+    ])
+  })
+
+  it('reports a leader without the listener as unavailable before version 6', async () => {
+    node = await startLocalNode({
+      services: { metadata: () => withSecondBroker({ endpoints: [] })() },
+    })
+    await createTopic('t')
+    const errorOf = async (version: number) =>
+      (await ask(version, [{ name: 't' }])).topics[0]?.partitions[0]?.errorCode
+    expect(await errorOf(5)).toBe(errorCodes.LEADER_NOT_AVAILABLE)
+    expect(await errorOf(6)).toBe(errorCodes.LISTENER_NOT_FOUND)
+  })
+
+  it('refuses a topic that is named by neither name nor id', async () => {
+    node = await startLocalNode()
+    const { topics } = await ask(12, [{ name: null }])
+    expect(topics).toMatchObject([{ name: '', errorCode: errorCodes.INVALID_REQUEST }])
+    expect((await ask(11, [{ name: null }])).topics).toMatchObject([
+      { errorCode: errorCodes.INVALID_REQUEST },
+    ])
+  })
+})

@@ -1,0 +1,28 @@
+// Reporting of clients that send unsupported requests, and its limits.
+
+import type { Connection } from '@samsa/broker/network/connection'
+import { UnservedRequestError } from '@samsa/broker/protocols/kafka/request/dispatcher'
+import { UnservedClients } from '@samsa/broker/protocols/kafka/request/unserved-clients'
+import { expect, it } from 'vitest'
+
+it('logs each client once at info level, and at most 1,000 clients', () => {
+  const told: object[] = []
+  const repeated: object[] = []
+  const clients = new UnservedClients({
+    info: (fields) => told.push(fields),
+    debug: (fields) => repeated.push(fields),
+    warn() {},
+    error() {},
+  })
+  const connection = { remoteHost: '10.0.0.7', client: null } as Connection
+  const tell = (clientId: string) =>
+    clients.tell(connection, new UnservedRequestError('Fetch version 2', clientId, 'Update it.'))
+  tell('old')
+  tell('old')
+  const hint = 'Update it.'
+  const request = 'Fetch version 2'
+  expect(told).toEqual([{ remoteHost: '10.0.0.7', clientId: 'old', client: null, request, hint }])
+  expect(repeated).toEqual(told)
+  for (let index = 0; index < 5_000; index++) tell(`made-up-${index}`)
+  expect(told).toHaveLength(1_000)
+})

@@ -1,0 +1,59 @@
+// Records that a group gives up: those that are too old or filtered out.
+
+import { Deliveries } from '@samsa/broker/queues/share-partition/deliveries'
+import { describe, expect, it } from 'vitest'
+
+const settings = {
+  recordLockDurationMs: 100,
+  deliveryCountLimit: 5,
+  recordLocksMax: 20,
+  mayRenew: true,
+}
+
+/** Owner 1 has the first ten records. */
+function acquired(): Deliveries {
+  const deliveries = new Deliveries(0)
+  const found = { from: 0, end: 10, batches: [{ first: 0, last: 9 }] }
+  const request = { owner: 1, nowMs: 0, recordsMax: 10, batchSize: 10, isRecordLimited: false }
+  deliveries.acquire(found, request, settings)
+  return deliveries
+}
+
+const statesOf = ({ runs }: Deliveries) =>
+  runs.map(({ first, last, state }) => `${first}-${last} ${state}`)
+
+describe('records that are given up', () => {
+  it('are archived, whether acquired or never delivered', () => {
+    const deliveries = acquired()
+    expect(deliveries.giveUp({ first: 5, last: 14 }, 'unfiltered', settings)).toBe(10)
+    expect(statesOf(deliveries)).toEqual(['0-4 acquired', '5-14 archived'])
+    expect(deliveries.beginWrite()?.batches).toEqual([
+      { firstOffset: 5, lastOffset: 14, deliveryState: 4, deliveryCount: 1 },
+    ])
+  })
+
+  it('exclude those whose acknowledgement is being stored', () => {
+    const deliveries = acquired()
+    const accepted = { firstOffset: 0, lastOffset: 3, acknowledgeTypes: [1] }
+    deliveries.acknowledge(1, [accepted], 0, settings)
+    expect(deliveries.giveUp({ first: 0, last: 5 }, 'unfiltered', settings)).toBe(2)
+    deliveries.beginWrite()
+    deliveries.endWrite(true, 0, settings)
+    expect(statesOf(deliveries)).toEqual(['6-9 acquired'])
+  })
+})
+
+describe('a record that is deleted while its rejection is being stored', () => {
+  it('is finished if the write fails, so that the group reads on', () => {
+    const deadLetters = { topic: 'dlq.t', copiesRecords: false, takesExpired: false }
+    const withLetters = { ...settings, deadLetters: { ...deadLetters, mayBeLost: false } }
+    const deliveries = acquired()
+    const rejected = { firstOffset: 0, lastOffset: 0, acknowledgeTypes: [3] }
+    deliveries.acknowledge(1, [rejected], 0, withLetters)
+    deliveries.beginWrite()
+    deliveries.logStartsAt(10)
+    deliveries.endWrite(false, 200, withLetters)
+    expect(deliveries.fetchOffset(withLetters)).toBe(10)
+    expect(deliveries.beginWrite()?.startOffset).toBe(10)
+  })
+})
