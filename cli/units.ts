@@ -1,5 +1,6 @@
 // Parses and formats durations and sizes.
 
+import { sizeBytesOf } from '@samsa/kafka-client/size'
 import { durationMsOf } from '@samsa/kafka-client/time'
 import { UsageError } from './errors.ts'
 
@@ -10,23 +11,14 @@ export function parseDurationMs(text: string): number {
   throw new UsageError(`'${text}' is not a duration: write 500ms, 10s, 5m, 2h or 7d`)
 }
 
-/** Limits the value to the largest safe integer, which exceeds any real time, size or offset. */
-function bounded(value: number): number {
-  return Math.min(Number.MAX_SAFE_INTEGER, Math.round(value))
+/** Parses '500kB', '50MB', '1.5GB' or '64MiB'; a number without a unit is bytes. */
+export function parseSizeBytes(text: string): number {
+  const sizeBytes = sizeBytesOf(text)
+  if (sizeBytes !== undefined) return sizeBytes
+  throw new UsageError(`'${text}' is not a size: write 500kB, 50MB or 1.5GB`)
 }
 
 const sizeUnits = ['B', 'kB', 'MB', 'GB', 'TB']
-
-/** Parses '500kB', '50MB' or '1.5GB'; a number without a unit is bytes. */
-export function parseSizeBytes(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)\s*([a-z]+)?$/i.exec(text)
-  const unit = match?.[2] ?? 'B'
-  const power = sizeUnits.findIndex((known) => known.toLowerCase() === unit.toLowerCase())
-  if (match === null || power < 0) {
-    throw new UsageError(`'${text}' is not a size: write 500kB, 50MB or 1.5GB`)
-  }
-  return bounded(Number(match[1]) * 1000 ** power)
-}
 
 export function formatSize(sizeBytes: number): string {
   let value = sizeBytes

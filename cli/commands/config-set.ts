@@ -1,10 +1,13 @@
 // `samsa config set`: sets configs or resets them to their defaults, all of them or none.
 
+import { plainChanges } from '@samsa/kafka-client/config-units'
 import { type ConfigChange, changeConfigs, describe } from '@samsa/kafka-client/configs'
+import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { readProperties } from '../command/client-config.ts'
 import { resourceOf, resourceOptions } from '../command/config-resource.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { flag, repeated, text } from '../command/options.ts'
 import { isSecretConfig } from '../command/secret.ts'
@@ -18,13 +21,16 @@ export const configSet = defineClientCommand({
     file: text('FILE', 'More of them, a line each: for secrets, which are no arguments.'),
     delete: repeated('NAME', 'A config to put back to its default.'),
     validateOnly: flag('Only check that the change could be made.'),
+    yes: yesOption,
   },
-  notes: `Example:
-  samsa config set --topic orders retention.ms=3600000 --delete max.message.bytes`,
+  notes: `Times and sizes take units: 500ms, 10s, 5m, 2h, 7d; 500kB, 50MB, 1.5GB, 64MiB.
+
+Example:
+  samsa config set --topic orders retention.ms=7d --delete max.message.bytes`,
   async run({ options, positionals, cluster, io, json }) {
     const resource = resourceOf(options)
     const inFile = options.file === undefined ? [] : readProperties(options.file, '--file')
-    const changes: ConfigChange[] = [
+    const given: ConfigChange[] = [
       ...positionals.map((pair) => {
         const [name, value] = parsePair('argument', pair)
         if (!isSecretConfig(name)) return { name, value }
@@ -33,7 +39,10 @@ export const configSet = defineClientCommand({
       ...inFile.map(({ key: name, value }) => ({ name, value })),
       ...options.delete.map((name) => ({ name, value: null })),
     ]
+    const changes = plainChanges(given)
     if (changes.length === 0) throw new UsageError('nothing to change: give name=value or --delete')
+    const warnings = await retentionWarnings(cluster, resource, given, Date.now())
+    await confirm(io, warnings, { asks: !options.yes && !options.validateOnly })
     await changeConfigs(cluster, resource, changes, options.validateOnly)
     if (json) return await printJson(io, { ...resource, changes })
     const done = options.validateOnly ? 'could be changed' : 'changed'

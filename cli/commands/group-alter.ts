@@ -1,5 +1,6 @@
 // `samsa group alter`: changes the configs of a group, which need not exist yet.
 
+import { plainValue } from '@samsa/kafka-client/config-units'
 import { type ConfigChange, changeConfigs } from '@samsa/kafka-client/configs'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
@@ -20,13 +21,13 @@ export const groupAlter = defineClientCommand({
 --all' shows all configs of a group.
 
 Example:
-  samsa group alter billing --config consumer.session.timeout.ms=50000`,
+  samsa group alter billing --config consumer.session.timeout.ms=50s`,
   async run({ options, positionals, cluster, io, json }) {
     const [groupId = ''] = positionals
     const changes: ConfigChange[] = [
       ...options.config.map((pair) => {
         const [name, value] = parsePair('--config', pair)
-        return { name, value }
+        return { name, value: plainValue(name, value) }
       }),
       ...options.deleteConfig.map((name) => ({ name, value: null })),
     ]

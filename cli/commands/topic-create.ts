@@ -1,10 +1,13 @@
 // `samsa topic create`: creates topics and waits until each partition has a leader, so that the
 // next command can use them.
 
+import { plainValue } from '@samsa/kafka-client/config-units'
+import { missingUnitWarnings } from '@samsa/kafka-client/retention'
 import type { NewTopic, TopicOutcome } from '@samsa/kafka-client/topics'
 import { createTopics, waitForLeaders } from '@samsa/kafka-client/topics'
 import { parseAssignment, parsePair, throwFirst } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { flag, integer, repeated, text, withShort } from '../command/options.ts'
 import { printJson } from '../format/print.ts'
@@ -32,19 +35,22 @@ export const topicCreate = defineClientCommand({
       'LIST',
       'Brokers of each partition in place of the two above: 1:2,2:3 is two partitions of two.',
     ),
-    config: withShort('c', repeated('NAME=VALUE', 'A topic config, as retention.ms=3600000.')),
+    config: withShort('c', repeated('NAME=VALUE', 'A topic config, as retention.ms=7d.')),
     ifNotExists: flag('Do nothing, successfully, for a topic that exists.'),
     validateOnly: flag('Only check that the topics could be created.'),
   },
   notes: `Example:
-  samsa topic create orders --partitions 12 --config retention.ms=604800000`,
+  samsa topic create orders --partitions 12 --config retention.ms=7d`,
   async run({ options, positionals, cluster, io, json }) {
+    const given = options.config.map((pair) => parsePair('--config', pair))
+    const warnings = missingUnitWarnings(given.map(([name, value]) => ({ name, value })))
+    await confirm(io, warnings, { asks: false })
     const topics: NewTopic[] = positionals.map((name) => ({
       name,
       partitions: options.partitions ?? -1,
       replicationFactor: options.replicationFactor ?? -1,
       assignments: parseAssignment(options.replicaAssignment),
-      configs: options.config.map((pair) => parsePair('--config', pair)),
+      configs: given.map(([key, value]) => [key, plainValue(key, value)]),
     }))
     const outcomes = await createTopics(cluster, topics, options.validateOnly)
     const accepted = ({ error }: TopicOutcome) =>

@@ -34,6 +34,50 @@ const samsa = async (args: readonly string[], options: CliOptions = {}) =>
   succeeded(await runSamsa(args, { env: { SAMSA_BOOTSTRAP_SERVER: server }, ...options })).stdout
 const consume = (...args: string[]) => samsa(['consume', '--quiet', ...args])
 
+describe('retention', () => {
+  const run = (args: readonly string[], options: CliOptions = {}) =>
+    runSamsa(args, { env: { SAMSA_BOOTSTRAP_SERVER: server }, ...options })
+  const retentionOf = async (topic: string) =>
+    /retention\.ms\s+(\d+)/.exec(await samsa(['config', 'get', '--topic', topic]))?.[1]
+
+  it('takes units, and warns and asks before most of a topic is deleted', async () => {
+    await samsa(['topic', 'create', 'kept', '-p', '1', '-c', 'retention.ms=30d'])
+    expect(await retentionOf('kept')).toBe('2592000000')
+    const old = { value: 'old', timestamp: Date.now() - 2 * 86_400_000 }
+    const input = JSON.stringify([old, old, { value: 'new' }])
+    await samsa(['produce', '-t', 'kept', '--format', 'json'], { input })
+    const alter = (value: string, options?: CliOptions) =>
+      run(['topic', 'alter', 'kept', '--config', `retention.ms=${value}`], options)
+
+    expect(await alter('7d')).toMatchObject({ code: 0, stderr: '' })
+    const refused = await alter('7', { isTerminal: true, input: '\n' })
+    expect(refused.code).toBe(1)
+    expect(refused.stderr).toContain('retention.ms=7 means 7 milliseconds; for days, write 7d')
+    expect(await retentionOf('kept')).toBe('604800000')
+
+    const bySize = await run([
+      'config',
+      'set',
+      '--topic=kept',
+      'retention.bytes=0',
+      '--validate-only',
+    ])
+    expect(bySize.stderr).toContain('0 bytes a partition deletes up to 3 of the 3 records')
+    expect((await alter('36h', { isTerminal: true, input: 'y\n' })).code).toBe(0)
+    const inScript = await alter('1d')
+    expect(inScript.stderr).toContain('1 day deletes up to 2 of the 3 records of topic kept')
+    expect(await retentionOf('kept')).toBe('86400000')
+  })
+
+  it("warns of topics that follow the brokers' default", async () => {
+    await samsa(['topic', 'create', 'by-default', '-p', '1'])
+    const input = JSON.stringify({ value: 'old', timestamp: Date.now() - 86_400_000 })
+    await samsa(['produce', '-t', 'by-default', '--format', 'json'], { input })
+    const args = ['config', 'set', '--all-brokers', 'log.retention.ms=12h', '--validate-only']
+    expect((await run(args)).stderr).toContain('1 of the 1 record of topic by-default')
+  })
+})
+
 describe('samsa consume', () => {
   it('accepts topic patterns, time ranges and an output template', async () => {
     const timestamp = Date.now() - 2 * 3_600_000

@@ -14,6 +14,8 @@ export interface CliResult {
 
 export interface CliOptions {
   readonly input?: Buffer | string
+  /** The input is typed on a terminal. */
+  readonly isTerminal?: boolean
   readonly signal?: AbortSignal
   readonly env?: Readonly<Record<string, string>>
   /** Each write to stdout fails with this code, such as EPIPE. */
@@ -26,13 +28,15 @@ export async function runSamsa(
 ): Promise<CliResult> {
   const stdout = new PassThrough({ highWaterMark: outputBytesMax })
   const stderr = new PassThrough({ highWaterMark: outputBytesMax })
+  const { input, isTerminal = false } = options
+  const stdin = Readable.from(input === undefined ? [] : [Buffer.from(input)])
   const code = await runCli(args, {
-    stdin: Readable.from(options.input === undefined ? [] : [Buffer.from(options.input)]),
+    stdin: Object.assign(stdin, { isTTY: isTerminal }),
     stdout: options.outputError === undefined ? stdout : failing(options.outputError),
     stderr,
     env: options.env ?? {},
     signal: options.signal ?? new AbortController().signal,
-    stderrIsTerminal: false,
+    stderrIsTerminal: isTerminal,
   })
   const bytes = (stdout.read() as Buffer | null) ?? Buffer.alloc(0)
   const errors = (stderr.read() as Buffer | null) ?? Buffer.alloc(0)

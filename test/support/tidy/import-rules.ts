@@ -112,6 +112,7 @@ const cli: readonly Layer[] = [
     values: [
       'cli/command',
       'kafka-client/client-error.ts',
+      'kafka-client/size.ts',
       'kafka-client/time.ts',
       'kafka-client/version.ts',
     ],
@@ -125,7 +126,7 @@ const cli: readonly Layer[] = [
   {
     path: 'cli/command',
     values: ['kafka-client', 'cli/commands', 'cli/kube', 'cli/errors.ts', 'cli/units.ts'],
-    packages: ['node:net', 'node:util', 'node:stream'],
+    packages: ['node:net', 'node:readline', 'node:util', 'node:stream'],
   },
   // Runs another program for system information that Node cannot get.
   { path: 'cli/command/watch-output.ts', packages: ['node:child_process', 'node:fs'] },

@@ -1,0 +1,113 @@
+// Warns before a change of configs by which retention would delete most of a topic. Only reads;
+// what cannot be read becomes a warning, too, and never stops the change.
+
+import { ClientError } from './client-error.ts'
+import type { Cluster } from './cluster.ts'
+import { plainChanges } from './config-units.ts'
+import { type ConfigChange, type ConfigResource, resourceTypes } from './configs.ts'
+import { KafkaError, throwIfError } from './errors.ts'
+import { configResourcesMax } from './limits.ts'
+import { replicaSizes } from './log-dirs.ts'
+import { earliestTimestamp, latestTimestamp, listOffsets } from './offsets.ts'
+import {
+  concernsRetention,
+  lossWarning,
+  missingUnitWarnings,
+  type PartitionContent,
+  type Retention,
+  type RetentionSettings,
+  retentionAfter,
+  retentionConfigs,
+} from './retention.ts'
+
+/** Each topic costs some requests; after so many warnings the user knows enough. */
+const warningsMax = 10
+
+/** One sentence for each danger of these changes, which may have units; mostly none. */
+export async function retentionWarnings(
+  cluster: Cluster,
+  resource: ConfigResource,
+  given: readonly ConfigChange[],
+  nowMs: number,
+): Promise<string[]> {
+  const changes = plainChanges(given).filter((change) => concernsRetention(resource, change))
+  if (changes.length === 0) return []
+  const warnings = missingUnitWarnings(given)
+  try {
+    const topics =
+      resource.type === 'topic'
+        ? [resource.name]
+        : (await cluster.retrying(() => cluster.refresh(null))).map(({ name }) => name)
+    for (const [topic, settings] of await settingsOf(cluster, topics)) {
+      const before = retentionAfter(settings, resource, [])
+      const after = retentionAfter(settings, resource, changes)
+      if (after.ms >= before.ms && after.bytes >= before.bytes) continue
+      if (warnings.length >= warningsMax) return [...warnings, 'more topics may lose records']
+      const warning = lossWarning(topic, after, await contentOf(cluster, topic, after, nowMs))
+      if (warning !== undefined) warnings.push(warning)
+    }
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error
+    // The change itself reports a topic that is missing.
+    if (error instanceof KafkaError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return []
+    warnings.push(`it is not known how much the retention deletes: ${error.message}`)
+  }
+  return warnings
+}
+
+async function settingsOf(
+  cluster: Cluster,
+  topics: readonly string[],
+): Promise<Map<string, RetentionSettings>> {
+  const settings = new Map<string, RetentionSettings>()
+  for (let from = 0; from < topics.length; from += configResourcesMax) {
+    const resources = topics.slice(from, from + configResourcesMax).map((resourceName) => ({
+      resourceType: resourceTypes.topic,
+      resourceName,
+      configurationKeys: retentionConfigs,
+    }))
+    const body = { resources, includeSynonyms: true, includeDocumentation: false }
+    const { response } = await cluster.retrying(() => cluster.toAny('describeConfigs', body))
+    for (const { resourceName, errorCode, errorMessage, configs } of response.results) {
+      throwIfError(errorCode, `topic ${resourceName}`, errorMessage)
+      settings.set(resourceName, new Map(configs.map(({ name, synonyms }) => [name, synonyms])))
+    }
+  }
+  return settings
+}
+
+async function contentOf(
+  cluster: Cluster,
+  topic: string,
+  retention: Retention,
+  nowMs: number,
+): Promise<PartitionContent[]> {
+  const { partitions } = await cluster.topic(topic)
+  const leaderless = partitions.find(({ leader }) => leader < 0)
+  if (leaderless !== undefined) {
+    throw new ClientError(`partition ${topic}-${leaderless.index} has no leader`)
+  }
+  const at = async (timestamp: number) => {
+    const queries = partitions.map(({ index }) => ({ topic, partition: index, timestamp }))
+    return (await listOffsets(cluster, queries)).map(({ offset }) => offset)
+  }
+  const starts = await at(earliestTimestamp)
+  const ends = await at(latestTimestamp)
+  const firstKept = retention.ms < nowMs ? await at(nowMs - retention.ms) : starts
+  const leaders = Number.isFinite(retention.bytes) ? partitions.map(({ leader }) => leader) : []
+  const sizes = await replicaSizes(
+    cluster,
+    [...new Set(leaders)],
+    [{ topic, partitions: partitions.map(({ index }) => index) }],
+  )
+  return partitions.map(({ index, leader }, position) => {
+    const start = starts[position] ?? 0
+    const end = ends[position] ?? 0
+    const kept = firstKept[position] ?? start
+    return {
+      records: end - start,
+      expiredRecords: (kept < 0 ? end : Math.min(kept, end)) - start,
+      sizeBytes: sizes.get(leader)?.sizes.get(`${topic}-${index}`) ?? 0,
+    }
+  })
+}
