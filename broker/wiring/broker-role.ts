@@ -1,88 +1,38 @@
-// The broker of a node. Opens its logs, replicas, coordinators, sockets and controller session in
-// the order in which they depend on each other, and passes metadata changes on to them.
+// The broker of a node: opens its parts in the order in which they depend on each other, keeps its
+// session with the controller, and closes them in reverse.
 
 import { endpointFields } from '@samsa/controller/endpoints'
 import { supportedFeatures } from '@samsa/controller/features'
-import {
-  type Endpoint,
-  type MetadataDelta,
-  type MetadataImage,
-  registeredDirectories,
-} from '@samsa/controller/image'
+import { type Endpoint, registeredDirectories } from '@samsa/controller/image'
 import type { RegisterInit } from '@samsa/proto/grpc/gen/controller'
-import type { Logger } from '@samsa/proto/logger'
 import type { Audit } from '../access/audit/audit.ts'
-import type { Authorizer } from '../access/authorization/authorizer.ts'
-import { ClientQuotas } from '../access/quota/client-quotas.ts'
-import { registerQuotaMetrics } from '../access/quota/metrics.ts'
-import type { BrokerConfig } from '../config/broker-config.ts'
-import { CurrentConfig } from '../config/current-config.ts'
-import { registerGroupLag } from '../coordinator/group/group-lag.ts'
-import { registerGroupMetrics } from '../coordinator/group/metrics.ts'
-import { ProducerIds } from '../coordinator/producer-ids.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
 import type { LogManager } from '../log/log-manager.ts'
-import { registerLogMetrics } from '../log/metrics.ts'
-import { registerNetworkMetrics } from '../network/metrics.ts'
 import type { NetworkServer } from '../network/server.ts'
-import { LookUps } from '../partition/io/look-up.ts'
-import { registerPartitionMetrics } from '../partition/metrics.ts'
-import { registerReplicaMetrics } from '../partition/replica/metrics.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
-import { LargeBatches } from '../partition/unpacking-thread/large-batches.ts'
-import { BrokerClients } from '../peer/broker-clients.ts'
 import { BrokerSession } from '../peer/broker-session.ts'
-import { ClusterTime } from '../peer/cluster-time.ts'
-import type { ControllerClient } from '../peer/controller-client.ts'
-import { GrpcServer } from '../peer/grpc-server.ts'
 import { isAlone } from '../peer/quorum-addresses.ts'
 import { PublicServices } from '../protocols/grpc/public-services.ts'
-import { FetchSessions } from '../protocols/kafka/fetch-sessions/fetch-sessions.ts'
-import { registerFetchSessionMetrics } from '../protocols/kafka/fetch-sessions/metrics.ts'
-import { handlers } from '../protocols/kafka/handlers/registry.ts'
-import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
-import { ClientTelemetry } from '../protocols/kafka/telemetry/client-telemetry.ts'
-import { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
 import type { HeldTopics } from '../queues/held/held-topics.ts'
-import {
-  registerShareCoordinatorMetrics,
-  registerShareGroupMetrics,
-} from '../queues/share-partition/metrics.ts'
 import { collectAll } from '../runtime/garbage.ts'
-import { registerMemoryMetrics } from '../runtime/memory-metrics.ts'
-import { Patterns } from '../runtime/pattern-thread/patterns.ts'
-import { registerProcessMetrics } from '../runtime/process-metrics.ts'
-import type { MetricsRegistry } from '../runtime/prometheus.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import { NodeAudit } from './audit.ts'
 import { makeClientServer } from './client-server.ts'
-import type { ClusterLink } from './cluster-link.ts'
-import { Coordinators } from './coordinators.ts'
-import { makeDeadLetterTopics } from './dead-letter-topics.ts'
 import { descriptorShares } from './descriptor-shares.ts'
-import { makeEndOffsets, serveEndOffsets } from './end-offsets.ts'
+import { serveEndOffsets } from './end-offsets.ts'
 import { brokerEndpoints } from './endpoints.ts'
 import { holdRecords } from './held.ts'
 import type { NodeIdentity } from './identity.ts'
 import { openNodeLogs } from './logs.ts'
-import type { OpenedKeys } from './node-keys.ts'
-import { makeAppends, type OwnAppends } from './own-appends.ts'
+import { MetadataChanges } from './metadata-changes.ts'
+import { registerBrokerMetrics } from './metrics.ts'
+import { Opened } from './opened.ts'
+import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
 import { Replication } from './replication.ts'
-import {
-  makeAuthorizer,
-  makeDelegationTokens,
-  makeLogIn,
-  openListenerTls,
-  type SecurityOptions,
-} from './security.ts'
-import {
-  followShareVersion,
-  makeSettleShares,
-  makeSharePartitions,
-  serveShareLeaders,
-} from './share-partitions.ts'
-import { type Traces, writeTraces } from './traces.ts'
+import { openListenerTls } from './security.ts'
+import { makeServices, type NodeServices } from './services.ts'
+import { followShareVersion, serveShareLeaders } from './share-partitions.ts'
+import { writeTraces } from './traces.ts'
 
 /** Time for requests in progress to be answered when the node stops. */
 const drainGraceMs = 2_000
@@ -95,21 +45,12 @@ const grpcGraceMs = 100
 /** Delay before the start's garbage is collected, which is skipped if a client is connected. */
 const settledMs = 10_000
 
-export interface BrokerRoleOptions {
-  readonly file: BrokerConfig
+export interface BrokerRoleOptions extends PartsOptions {
   readonly identity: NodeIdentity
   readonly incarnationId: string
-  readonly cluster: ClusterLink
-  readonly keys: OpenedKeys
-  readonly registry: MetricsRegistry
-  readonly heapBytesMax: number
-  readonly events: Logger
-  readonly auditEvents: Logger
   readonly onLogLevel: (level: string) => void
   readonly onFault: (error: Error) => void
 }
-
-type NodeServices = Services & { readonly ownAppends: OwnAppends }
 
 export interface OpenedPorts {
   /** The port of each client listener, by its name. */
@@ -119,95 +60,32 @@ export interface OpenedPorts {
 
 export class BrokerRole {
   readonly #options: BrokerRoleOptions
-  readonly #file: BrokerConfig
-  readonly #events: Logger
-  readonly #client: ControllerClient
-  readonly #config: CurrentConfig
-  readonly #metrics: TrafficMetrics
-  readonly #authorizer: Authorizer | null
-  readonly #producerIds: ProducerIds
-  readonly #brokers: BrokerClients
-  readonly #coordinators: Coordinators
-  readonly #audit: NodeAudit
-  readonly #telemetry: ClientTelemetry
-  readonly #quotas: ClientQuotas
-  readonly #fetchSessions: FetchSessions
-  readonly #largeBatches = new LargeBatches(systemTimers)
-  readonly #patterns = new Patterns(systemTimers)
-  readonly #time = new ClusterTime(systemClock)
+  readonly #parts: BrokerParts
+  readonly #changes: MetadataChanges
   readonly #session: BrokerSession
-  readonly #grpc = new GrpcServer()
-  /** Functions that close what was opened, in the order of opening. */
-  readonly #opened: (() => Promise<void>)[] = []
+  readonly #opened: Opened
   #logs: LogManager | null = null
   #replication: Replication | null = null
   #held: HeldTopics | null = null
   #server: NetworkServer | null = null
   #endpoints: readonly Endpoint[] = []
-  #closed = false
   /** Description of the current phase of the start or shutdown; null while the broker serves. */
   #phase: string | null = 'the logs are being opened'
 
   constructor(options: BrokerRoleOptions) {
-    const { file, events, cluster, registry } = options
+    const { file, events, cluster } = options
     this.#options = options
-    this.#file = file
-    this.#events = events
-    this.#client = cluster.client
-    this.#config = new CurrentConfig(file, () => this.#client.image())
-    this.#metrics = new TrafficMetrics(registry, systemClock.monotonicMs)
-    this.#authorizer = makeAuthorizer({ file, image: () => cluster.client.image() })
-    this.#producerIds = new ProducerIds(file.nodeId, this.#client)
-    this.#brokers = new BrokerClients(() => this.#client.image(), options.keys.toBrokers)
-    this.#coordinators = new Coordinators({
-      nodeId: file.nodeId,
-      config: this.#config,
-      image: () => this.#client.image(),
-      replicas: () => this.#replicas(),
-      authorizer: this.#authorizer,
-      patterns: this.#patterns,
-      producerIds: this.#producerIds,
-      brokers: this.#brokers,
-      heapBytesMax: options.heapBytesMax,
-      events,
-    })
-    this.#audit = new NodeAudit({
-      file,
-      client: this.#client,
-      brokers: this.#brokers,
-      replicas: () => this.#replicas(),
-      registry,
-      events,
-      auditEvents: options.auditEvents,
-    })
-    this.#telemetry = new ClientTelemetry({
-      image: () => this.#client.image(),
-      monotonicMs: systemClock.monotonicMs,
-      bytesMax: () => this.#config.broker.telemetryMaxBytes,
-    })
-    this.#quotas = new ClientQuotas({
-      clientWindows: file.quotaWindows,
-      controllerWindows: file.controllerQuotaWindows,
-    })
-    this.#fetchSessions = new FetchSessions({
-      slots: () => this.#config.broker.fetchSessionsMax,
-      random: Math.random,
-    })
-    registerFetchSessionMetrics(registry, this.#fetchSessions)
-    registerGroupMetrics(registry, this.#coordinators.groups)
-    registerShareCoordinatorMetrics(registry, {
-      groups: this.#coordinators.groups.led,
-      states: this.#coordinators.shareState.coordinator.led,
-    })
-    registerQuotaMetrics(registry, this.#quotas, systemClock.monotonicMs)
+    this.#parts = makeParts(options, () => this.#replicas())
+    this.#changes = new MetadataChanges(this.#parts, options.onLogLevel)
+    this.#opened = new Opened('broker', events)
     this.#session = new BrokerSession({
       addresses: cluster.addresses,
-      follower: this.#client.follower,
+      follower: this.#parts.client.follower,
       registration: () => this.#registration(),
       heartbeatMs: file.brokerHeartbeatIntervalMs,
       sessionTimeoutMs: file.brokerSessionTimeoutMs,
       clock: systemClock,
-      time: this.#time,
+      time: this.#parts.time,
       timers: systemTimers,
       events,
     })
@@ -219,48 +97,40 @@ export class BrokerRole {
    * and current leaders.
    */
   async start(): Promise<OpenedPorts> {
-    this.#refreshConfig()
+    const [parts, opened] = [this.#parts, this.#opened]
+    const { file, events } = parts
+    this.#changes.refreshConfig()
     const descriptors = await descriptorShares(nodeDisk)
     const logs = await this.#openLogs(descriptors.logFiles)
     this.#phase = 'the partitions are being opened'
-    const replication = this.#makeReplication(logs)
-    const { replicas } = replication
-    await this.#startReplicas(replication)
-    await this.#own(() => this.#patterns.close())
-    await this.#own(async () => this.#coordinators.close())
-    await this.#own(async () => this.#brokers.close())
-    await this.#own(() => this.#audit.close())
-    await this.#own(() => this.#largeBatches.close())
-    const services = this.#services(replicas)
-    await this.#own(followShareVersion(this.#client, services.sharePartitions))
-    const traces = this.#writeTraces(services)
-    await this.#own(traces.close)
-    await this.#own(this.#holdRecords(services, traces))
-    const tls = await openListenerTls(this.#security())
-    await this.#own(async () => {
+    const replication = await this.#startReplication(logs)
+    const { patterns, coordinators, brokers, audit, largeBatches } = parts
+    for (const part of [patterns, coordinators, brokers, audit, largeBatches]) {
+      await opened.add(() => part.close())
+    }
+    const services = makeServices(parts, replication.replicas, () => this.#held)
+    await this.#startQueues(services)
+    const tls = await openListenerTls(parts.security)
+    await opened.add(() => {
       for (const listener of tls.values()) listener.close()
     })
-    this.#coordinators.serve(services, this.#grpc)
-    this.#audit.serve(this.#grpc)
-    serveShareLeaders(services, this.#grpc)
-    serveEndOffsets(services, this.#grpc)
     const grpcPort = await this.#openGrpc(services)
-    await this.#own(async () => replication.closeService())
-    await this.#own(() => this.#leave())
+    await opened.add(() => replication.closeService())
+    await opened.add(() => this.#leave())
     const server = makeClientServer({
-      config: this.#file,
+      config: file,
       tls,
       services,
-      metrics: this.#metrics,
-      events: this.#events,
+      metrics: parts.traffic,
+      events,
       descriptors,
       logFiles: logs.openFiles,
     })
     this.#server = server
-    await this.#own(() => server.close(drainGraceMs))
-    this.#registerMetrics(services, server)
+    await opened.add(() => server.close(drainGraceMs))
+    registerBrokerMetrics(parts, services, server)
     const ports = await server.ports()
-    this.#endpoints = brokerEndpoints(this.#file, ports, grpcPort)
+    this.#endpoints = brokerEndpoints(file, ports, grpcPort)
     this.#phase = null
     this.#session.start()
     await this.#session.unfenced()
@@ -269,34 +139,12 @@ export class BrokerRole {
     return { ports, grpcPort }
   }
 
-  #registerMetrics(services: Services, server: NetworkServer): void {
-    const { registry } = this.#options
-    const { replicas, groups, transactions } = services
-    registerNetworkMetrics(registry, server)
-    registerLogMetrics(registry, replicas.logs)
-    registerPartitionMetrics(registry, replicas)
-    registerReplicaMetrics(registry, replicas)
-    registerProcessMetrics(registry)
-    registerMemoryMetrics(registry, {
-      ...groups.memory,
-      transactional_ids: transactions.memory,
-      producers: replicas.logs.producerMemory,
-    })
-    registerShareGroupMetrics(registry, services.sharePartitions, systemClock.monotonicMs)
-    registerGroupLag(registry, {
-      committed: () => groups.committed(),
-      image: () => this.#client.image(),
-      endOffsets: services.endOffsets,
-      timers: systemTimers,
-    })
-  }
-
   /** Collects the garbage of the start, which V8 would keep while the node is idle. */
   async #tidyUpAfterStart(server: NetworkServer): Promise<void> {
     const timer = systemTimers.schedule(settledMs, () => {
       if (server.connectionCount === 0) collectAll()
     })
-    await this.#own(async () => timer.cancel())
+    await this.#opened.add(() => timer.cancel())
   }
 
   /** The reason why the broker is not ready to serve all its partitions; null if it is. */
@@ -314,21 +162,21 @@ export class BrokerRole {
   }
 
   get audit(): Audit {
-    return this.#audit.audit
+    return this.#parts.audit.audit
   }
 
   /** Metrics pushed by clients, as Prometheus text. */
   telemetryText(): string {
-    return this.#telemetry.text()
+    return this.#parts.telemetry.text()
   }
 
   async #openLogs(openFilesMax: number): Promise<LogManager> {
-    const { clusterId } = this.#client.image()
-    const [file, current, events] = [this.#file, this.#config, this.#events]
-    const clock = { ...systemClock, latestMs: () => this.#time.latestMs() }
+    const { clusterId } = this.#parts.image()
+    const { file, config: current, events } = this.#parts
+    const clock = { ...systemClock, latestMs: () => this.#parts.time.latestMs() }
     const limits = { heapBytesMax: this.#options.heapBytesMax, openFilesMax }
     const logs = await openNodeLogs({ file, current, clusterId, clock, ...limits, events })
-    await this.#own(() => logs.close({ brokerEpoch: this.#session.epoch }))
+    await this.#opened.add(() => logs.close({ brokerEpoch: this.#session.epoch }))
     this.#logs = logs
     logs.onDirectoryFailure((directoryId, error) => {
       events.error({ directoryId, error }, 'a log directory failed and is offline')
@@ -338,46 +186,39 @@ export class BrokerRole {
     return logs
   }
 
-  #makeReplication(logs: LogManager): Replication {
+  async #startReplication(logs: LogManager): Promise<Replication> {
+    const { nodeId, config, image, client, coordinators, grpc, events } = this.#parts
     const replication = new Replication({
-      nodeId: this.#file.nodeId,
+      nodeId,
       logs,
-      config: this.#config,
-      image: () => this.#client.image(),
+      config,
+      image,
       brokerEpoch: () => this.#session.epoch,
       isRegistered: () => {
-        const registered = this.#client.image().brokers.get(this.#file.nodeId)
+        const registered = image().brokers.get(nodeId)
         return registered?.incarnationId === this.#options.incarnationId
       },
-      alterPartition: (request) => this.#client.alterPartition(request),
-      assignDirectories: (request) => this.#client.assignDirectories(request),
+      alterPartition: (request) => client.alterPartition(request),
+      assignDirectories: (request) => client.assignDirectories(request),
       inContact: () => this.#inContact(),
-      leadership: this.#coordinators,
-      grpc: this.#grpc,
+      leadership: coordinators,
+      grpc,
       secure: this.#options.keys.secureToBroker,
-      events: this.#events,
+      events,
     })
     this.#replication = replication
+    const { started, stop } = this.#changes.follow(replication)
+    await this.#opened.add(() => {
+      stop()
+      return replication.close()
+    })
+    await started
     return replication
   }
 
   /** Whether the controller counts this broker as alive. Always true for a cluster's only broker. */
   #inContact(): boolean {
-    return this.#client.image().brokers.size <= 1 || !this.#session.isFencedFromCluster()
-  }
-
-  /** Subscribes before it waits for the replicas, so that no change of the metadata is missed. */
-  async #startReplicas(replication: Replication): Promise<void> {
-    this.#refreshConfig()
-    this.#coordinators.start(this.#client.image())
-    this.#quotas.update(this.#client.image().clientQuotas, systemClock.monotonicMs())
-    const started = replication.replicas.start(this.#client.image())
-    const unsubscribe = this.#client.subscribe((image, delta) => this.#onMetadata(image, delta))
-    await this.#own(async () => {
-      unsubscribe()
-      await replication.close()
-    })
-    await started
+    return this.#parts.image().brokers.size <= 1 || !this.#session.isFencedFromCluster()
   }
 
   #replicas(): ReplicaManager {
@@ -385,162 +226,48 @@ export class BrokerRole {
     return this.#replication.replicas
   }
 
-  #onMetadata(image: MetadataImage, delta: MetadataDelta): void {
-    this.#refreshConfig()
-    this.#coordinators.onMetadata(image, delta)
-    if (delta.quotasChanged) this.#quotas.update(image.clientQuotas, systemClock.monotonicMs())
-    this.#replication?.onMetadata(image, delta)
-    const changed = [...delta.changedConfigs].flatMap((key) => {
-      const [type, name] = [key.slice(0, key.indexOf(':')), key.slice(key.indexOf(':') + 1)]
-      return type === 'topic' && image.topicsByName.has(name) ? [name] : []
-    })
-    if (changed.length > 0) this.#configureLogs(changed)
-    if (delta.deletedTopics.length === 0) return
-    for (const { name } of delta.deletedTopics) {
-      this.#config.forget(name)
-      this.#metrics.onTopicDeleted(name)
-    }
-    this.#coordinators.onTopicsDeleted(delta)
-  }
-
-  /** Applies changed broker configs, also to the logs of all topics. */
-  #refreshConfig(): void {
-    const { changed, warnings } = this.#config.refresh()
-    for (const warning of warnings) this.#events.warn({ warning }, 'a dynamic config was ignored')
-    if (!changed) return
-    this.#options.onLogLevel(this.#config.broker.logLevel)
-    this.#configureLogs([...this.#client.image().topicsByName.keys()])
-  }
-
-  #configureLogs(topics: readonly string[]): void {
-    this.#logs?.updateConfigs(new Map(topics.map((name) => [name, this.#config.topic(name)])))
-  }
-
-  #services(replicas: ReplicaManager): NodeServices {
-    const { nodeId } = this.#file
-    const delegationTokens = makeDelegationTokens(this.#security())
-    const { audit } = this.#audit
-    const { groups, transactions, shareState } = this.#coordinators
-    const { persister } = shareState
-    const image = () => this.#client.image()
-    const lookUps = new LookUps(this.#largeBatches)
-    const appends = makeAppends({
-      nodeId,
-      image,
-      replicas,
-      brokers: this.#brokers,
-      grpc: this.#grpc,
-      largeBatches: this.#largeBatches,
-      metrics: this.#metrics,
-    })
-    const sharePartitions = makeSharePartitions(this.#config, {
-      image,
-      replicas,
-      lookUps,
-      persister,
-      deadLetters: makeDeadLetterTopics({
-        config: this.#config,
-        image,
-        controller: this.#client,
-        append: appends.ownAppends.append,
-        events: this.#events,
-      }),
-      events: this.#events,
-    })
-    return {
-      nodeId,
-      config: () => this.#config.broker,
-      topicConfig: (topic) => this.#config.topic(topic),
-      metadata: image,
-      controller: this.#client,
-      replicas,
-      ...appends,
-      lookUps,
-      endOffsets: makeEndOffsets({ nodeId, brokers: this.#brokers, replicas, lookUps }),
-      matchPattern: this.#patterns.match,
-      groups,
-      audit,
-      authorizer: () => this.#authorizer,
-      delegationTokens,
-      logIn: makeLogIn(this.#security(), delegationTokens, audit),
-      transactions: transactions.coordinator,
-      transactionJoins: transactions.joins,
-      shareCoordinator: shareState.coordinator,
-      sharePersister: persister,
-      producerIds: this.#producerIds,
-      fetchSessions: this.#fetchSessions,
-      sharePartitions,
-      settleShares: makeSettleShares({ nodeId, brokers: this.#brokers, image, sharePartitions }),
-      held: () => this.#held,
-      quotas: this.#quotas,
-      clock: systemClock,
-      timers: systemTimers,
-      metrics: this.#metrics,
-      telemetry: this.#telemetry,
-      advertisedApis: advertised(handlers),
-      supportedFeatures,
-    }
-  }
-
-  /** Starts the delivery of delayed records; returns the function that stops it. */
-  #holdRecords(services: NodeServices, traces: Traces): () => Promise<void> {
-    const { held, close } = holdRecords(services, {
-      client: this.#client,
-      time: this.#time,
-      registry: this.#options.registry,
-      events: this.#events,
-      tellTrace: traces.tell,
-    })
+  async #startQueues(services: NodeServices): Promise<void> {
+    await this.#opened.add(followShareVersion(this.#parts.client, services.sharePartitions))
+    const traces = writeTraces(services, this.#parts)
+    await this.#opened.add(traces.close)
+    const { held, close } = holdRecords(services, { ...this.#parts, tellTrace: traces.tell })
     this.#held = held
-    return close
-  }
-
-  #writeTraces(services: NodeServices): Traces {
-    return writeTraces(services, {
-      file: this.#file,
-      client: this.#client,
-      registry: this.#options.registry,
-      events: this.#events,
-    })
-  }
-
-  #security(): SecurityOptions {
-    return {
-      file: this.#file,
-      current: () => this.#config.broker,
-      image: () => this.#client.image(),
-      events: this.#events,
-    }
+    await this.#opened.add(close)
   }
 
   async #openGrpc(services: Services): Promise<number | null> {
-    const { grpcListener } = this.#file
+    const { coordinators, audit, grpc } = this.#parts
+    coordinators.serve(services, grpc)
+    audit.serve(grpc)
+    serveShareLeaders(services, grpc)
+    serveEndOffsets(services, grpc)
+    const { grpcListener } = this.#parts.file
     if (grpcListener === null) return null
     const storage = new PublicServices({
       services,
       credentials: this.#options.keys.toBrokers,
       isReady: () => this.notReady() === null,
-      onFault: (error) => this.#events.error({ error }, 'a gRPC call failed unexpectedly'),
+      onFault: (error) => this.#parts.events.error({ error }, 'a gRPC call failed unexpectedly'),
     })
-    storage.addTo(this.#grpc)
-    const port = await this.#grpc.start(grpcListener, this.#options.keys.ofBrokers)
-    await this.#own(() => this.#grpc.close(grpcGraceMs))
-    if (!isAlone(this.#file)) this.#grpc.prepare()
-    await this.#own(async () => storage.close())
+    storage.addTo(grpc)
+    const port = await grpc.start(grpcListener, this.#options.keys.ofBrokers)
+    await this.#opened.add(() => grpc.close(grpcGraceMs))
+    if (!isAlone(this.#parts.file)) grpc.prepare()
+    await this.#opened.add(() => storage.close())
     return port
   }
 
   #registration(): RegisterInit {
-    const { nodeId, brokerRack } = this.#file
+    const { nodeId, brokerRack } = this.#parts.file
     return {
-      clusterId: this.#client.image().clusterId,
+      clusterId: this.#parts.image().clusterId,
       brokerId: nodeId,
       incarnationId: this.#options.incarnationId,
       endpoints: this.#endpoints.map(endpointFields),
       rack: brokerRack,
       logDirs: registeredDirectories({
         onlineIds: this.#logs?.onlineDirectoryIds ?? [],
-        configuredCount: this.#file.logDirs.length,
+        configuredCount: this.#parts.file.logDirs.length,
         incarnationId: this.#options.incarnationId,
       }),
       features: supportedFeatures,
@@ -554,16 +281,10 @@ export class BrokerRole {
    * Bounded in time.
    */
   async close(): Promise<void> {
-    this.#closed = true
+    this.#opened.seal()
     if (this.#hasPeers()) await this.#session.shutDown(controlledShutdownMs)
     this.#phase = 'the node is stopping'
-    for (const close of this.#opened.splice(0).toReversed()) {
-      try {
-        await close()
-      } catch (error) {
-        this.#events.error({ error }, 'a part of the broker did not close cleanly')
-      }
-    }
+    await this.#opened.close()
   }
 
   /** Reports the shutdown, so that the controller need not probe this broker. */
@@ -572,20 +293,10 @@ export class BrokerRole {
     await this.#session.close()
   }
 
-  /** Registers a function to call at close; calls it at once if the broker was closed meanwhile. */
-  async #own(close: () => Promise<void>): Promise<void> {
-    if (!this.#closed) {
-      this.#opened.push(close)
-      return
-    }
-    await close()
-    throw new Error('the broker was closed while it started')
-  }
-
   /** Whether there is another unfenced broker. */
   #hasPeers(): boolean {
-    const { nodeId } = this.#file
-    return [...this.#client.image().brokers.values()].some(({ id, fenced }) => {
+    const { nodeId } = this.#parts.file
+    return [...this.#parts.image().brokers.values()].some(({ id, fenced }) => {
       return id !== nodeId && !fenced
     })
   }

@@ -5,14 +5,13 @@
 import type { Logger } from '@samsa/proto/logger'
 import type { ClusterTime } from '../peer/cluster-time.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
-import type { Services } from '../protocols/kafka/services.ts'
 import { HeldTopics } from '../queues/held/held-topics.ts'
 import { registerHeldMetrics } from '../queues/held/metrics.ts'
 import { Targets } from '../queues/held/targets.ts'
 import { HeldThread } from '../queues/held-thread/held-thread.ts'
 import type { TraceEvent } from '../queues/trace/event.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
-import type { OwnAppends } from './own-appends.ts'
+import type { NodeServices } from './services.ts'
 
 export interface HeldWiring {
   readonly client: Pick<ControllerClient, 'subscribe'>
@@ -24,7 +23,7 @@ export interface HeldWiring {
 
 /** Runs until the returned `close` is called. */
 export function holdRecords(
-  services: Services & { readonly ownAppends: OwnAppends },
+  services: NodeServices,
   { client, time, registry, events, tellTrace }: HeldWiring,
 ): { readonly held: HeldTopics; readonly close: () => Promise<void> } {
   const { timers, replicas, ownAppends, producerIds } = services

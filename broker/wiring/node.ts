@@ -16,6 +16,7 @@ import { heapBytesMax } from './heap-limit.ts'
 import { openHttp } from './http.ts'
 import { type NodeIdentity, readIdentity } from './identity.ts'
 import { type OpenedKeys, openKeys } from './node-keys.ts'
+import { Opened } from './opened.ts'
 
 export interface NodeOptions {
   readonly config: BrokerConfig
@@ -78,8 +79,7 @@ class Node {
   readonly #link: ClusterLinkOptions
   readonly #keys: OpenedKeys
   readonly #registry = new Registry()
-  /** Functions that close what was opened, in the order of opening. */
-  readonly #opened: (() => Promise<void>)[] = []
+  readonly #opened: Opened
   #closing: Promise<void> | null = null
   #fail: (error: Error) => void = () => {}
   readonly #failed = new Promise<Error>((resolve) => {
@@ -95,7 +95,9 @@ class Node {
   constructor(options: NodeOptions, identity: NodeIdentity, keys: OpenedKeys) {
     this.#options = options
     this.#keys = keys
-    this.#opened.push(async () => keys.close())
+    this.#opened = new Opened('node', options.events)
+    // Cannot reject: nothing has been closed yet.
+    void this.#opened.add(() => keys.close())
     this.#file = options.config
     this.#link = {
       config: options.config,
@@ -129,7 +131,7 @@ class Node {
     const own = await starting
     const cluster = makeClusterLink({ ...this.#link, keys: this.#keys, own })
     this.#cluster = cluster
-    await this.#own(() => cluster.client.close())
+    await this.#opened.add(() => cluster.client.close())
     const http = await this.#openHttp(cluster)
     await cluster.client.start()
     const broker = this.#file.isBroker ? await this.#makeBroker(Broker, cluster) : null
@@ -150,7 +152,7 @@ class Node {
   async #startController(): Promise<ReachedController> {
     const { thread, port } = await startControllerThread(this.#link)
     this.#thread = thread
-    await this.#own(() => thread.close())
+    await this.#opened.add(() => thread.close())
     return { port, calls: thread.calls }
   }
 
@@ -170,7 +172,7 @@ class Node {
       onFault,
     })
     this.#broker = broker
-    await this.#own(() => broker.close())
+    await this.#opened.add(() => broker.close())
     return broker
   }
 
@@ -188,18 +190,8 @@ class Node {
       moreMetrics: () => this.#broker?.telemetryText() ?? '',
       notReady: () => this.#notReady(),
     })
-    await this.#own(() => http.close())
+    await this.#opened.add(() => http.close())
     return http
-  }
-
-  /** Registers a close function; calls it at once if the node was closed meanwhile. */
-  async #own(close: () => Promise<void>): Promise<void> {
-    if (this.#closing === null) {
-      this.#opened.push(close)
-      return
-    }
-    await close()
-    throw new Error('the node was closed while it started')
   }
 
   #notReady(): string | null {
@@ -212,17 +204,7 @@ class Node {
 
   /** Idempotent, and limited in time. */
   close(): Promise<void> {
-    this.#closing ??= this.#close()
+    this.#closing ??= this.#opened.close()
     return this.#closing
-  }
-
-  async #close(): Promise<void> {
-    for (const close of this.#opened.splice(0).toReversed()) {
-      try {
-        await close()
-      } catch (error) {
-        this.#options.events.error({ error }, 'a part of the node did not close cleanly')
-      }
-    }
   }
 }

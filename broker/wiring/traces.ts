@@ -7,12 +7,12 @@ import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { type AuditRecord, TopicQueue } from '../access/audit/topic-queue.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
-import type { Services } from '../protocols/kafka/services.ts'
 import { type TraceEvent, traceKey } from '../queues/trace/event.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import { Counter, type MetricsRegistry } from '../runtime/prometheus.ts'
 import type { OwnAppends } from './own-appends.ts'
 import { createOwnTopic } from './own-topic.ts'
+import type { NodeServices } from './services.ts'
 
 export interface TracesWiring {
   readonly file: BrokerConfig
@@ -29,7 +29,7 @@ export interface Traces {
 }
 
 export function writeTraces(
-  services: Services & { readonly ownAppends: OwnAppends },
+  services: NodeServices,
   { file, client, registry, events }: TracesWiring,
 ): Traces {
   const { clock, timers, sharePartitions, ownAppends, producerIds } = services

@@ -1,5 +1,5 @@
 // What the rooms below offer to all protocols; each protocol picks what it needs. Created in
-// wiring/broker-role.ts.
+// wiring/services.ts.
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'

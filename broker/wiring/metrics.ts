@@ -1,0 +1,50 @@
+// Registers the metrics of a broker's parts.
+
+import { registerQuotaMetrics } from '../access/quota/metrics.ts'
+import { registerGroupLag } from '../coordinator/group/group-lag.ts'
+import { registerGroupMetrics } from '../coordinator/group/metrics.ts'
+import { registerLogMetrics } from '../log/metrics.ts'
+import { registerNetworkMetrics } from '../network/metrics.ts'
+import type { NetworkServer } from '../network/server.ts'
+import { registerPartitionMetrics } from '../partition/metrics.ts'
+import { registerReplicaMetrics } from '../partition/replica/metrics.ts'
+import { registerFetchSessionMetrics } from '../protocols/kafka/fetch-sessions/metrics.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import {
+  registerShareCoordinatorMetrics,
+  registerShareGroupMetrics,
+} from '../queues/share-partition/metrics.ts'
+import { registerMemoryMetrics } from '../runtime/memory-metrics.ts'
+import { registerProcessMetrics } from '../runtime/process-metrics.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import type { BrokerParts } from './parts.ts'
+
+export function registerBrokerMetrics(
+  parts: BrokerParts,
+  services: Services,
+  server: NetworkServer,
+): void {
+  const { registry, image } = parts
+  const { replicas, groups, transactions, shareCoordinator } = services
+  registerFetchSessionMetrics(registry, parts.fetchSessions)
+  registerGroupMetrics(registry, groups)
+  registerShareCoordinatorMetrics(registry, { groups: groups.led, states: shareCoordinator.led })
+  registerQuotaMetrics(registry, parts.quotas, systemClock.monotonicMs)
+  registerNetworkMetrics(registry, server)
+  registerLogMetrics(registry, replicas.logs)
+  registerPartitionMetrics(registry, replicas)
+  registerReplicaMetrics(registry, replicas)
+  registerProcessMetrics(registry)
+  registerMemoryMetrics(registry, {
+    ...groups.memory,
+    transactional_ids: transactions.memory,
+    producers: replicas.logs.producerMemory,
+  })
+  registerShareGroupMetrics(registry, services.sharePartitions, systemClock.monotonicMs)
+  registerGroupLag(registry, {
+    committed: () => groups.committed(),
+    image,
+    endOffsets: services.endOffsets,
+    timers: systemTimers,
+  })
+}

@@ -1,0 +1,77 @@
+// The parts of a broker that exist before its logs are opened. Making them opens nothing.
+
+import type { Logger } from '@samsa/proto/logger'
+import { ClientQuotas } from '../access/quota/client-quotas.ts'
+import type { BrokerConfig } from '../config/broker-config.ts'
+import { CurrentConfig } from '../config/current-config.ts'
+import { ProducerIds } from '../coordinator/producer-ids.ts'
+import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
+import { LargeBatches } from '../partition/unpacking-thread/large-batches.ts'
+import { BrokerClients } from '../peer/broker-clients.ts'
+import { ClusterTime } from '../peer/cluster-time.ts'
+import { GrpcServer } from '../peer/grpc-server.ts'
+import { FetchSessions } from '../protocols/kafka/fetch-sessions/fetch-sessions.ts'
+import { ClientTelemetry } from '../protocols/kafka/telemetry/client-telemetry.ts'
+import { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
+import { Patterns } from '../runtime/pattern-thread/patterns.ts'
+import type { MetricsRegistry } from '../runtime/prometheus.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import { NodeAudit } from './audit.ts'
+import type { ClusterLink } from './cluster-link.ts'
+import { Coordinators } from './coordinators.ts'
+import type { OpenedKeys } from './node-keys.ts'
+import { makeAuthorizer, type SecurityOptions } from './security.ts'
+
+export interface PartsOptions {
+  readonly file: BrokerConfig
+  readonly cluster: ClusterLink
+  readonly keys: OpenedKeys
+  readonly registry: MetricsRegistry
+  readonly heapBytesMax: number
+  readonly events: Logger
+  readonly auditEvents: Logger
+}
+
+export type BrokerParts = ReturnType<typeof makeParts>
+
+/** `replicas` is called only once the logs are open. */
+export function makeParts(options: PartsOptions, replicas: () => ReplicaManager) {
+  const { file, cluster, keys, registry, heapBytesMax, events, auditEvents } = options
+  const { nodeId } = file
+  const { client } = cluster
+  const { monotonicMs } = systemClock
+  const image = () => client.image()
+  const config = new CurrentConfig(file, image)
+  const authorizer = makeAuthorizer({ file, image })
+  const producerIds = new ProducerIds(nodeId, client)
+  const brokers = new BrokerClients(image, keys.toBrokers)
+  const patterns = new Patterns(systemTimers)
+  const shared = { nodeId, config, image, authorizer, patterns, producerIds, brokers, events }
+  const security: SecurityOptions = { file, current: () => config.broker, image, events }
+  return {
+    ...shared,
+    file,
+    client,
+    registry,
+    security,
+    traffic: new TrafficMetrics(registry, monotonicMs),
+    coordinators: new Coordinators({ ...shared, replicas, heapBytesMax }),
+    audit: new NodeAudit({ file, client, brokers, replicas, registry, events, auditEvents }),
+    telemetry: new ClientTelemetry({
+      image,
+      monotonicMs,
+      bytesMax: () => config.broker.telemetryMaxBytes,
+    }),
+    quotas: new ClientQuotas({
+      clientWindows: file.quotaWindows,
+      controllerWindows: file.controllerQuotaWindows,
+    }),
+    fetchSessions: new FetchSessions({
+      slots: () => config.broker.fetchSessionsMax,
+      random: Math.random,
+    }),
+    largeBatches: new LargeBatches(systemTimers),
+    time: new ClusterTime(systemClock),
+    grpc: new GrpcServer(),
+  }
+}

@@ -1,0 +1,89 @@
+// Joins the parts of a broker and its replicas to the services that protocols use.
+
+import { supportedFeatures } from '@samsa/controller/features'
+import { LookUps } from '../partition/io/look-up.ts'
+import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
+import { handlers } from '../protocols/kafka/handlers/registry.ts'
+import { advertised } from '../protocols/kafka/request/api-table.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import { makeDeadLetterTopics } from './dead-letter-topics.ts'
+import { makeEndOffsets } from './end-offsets.ts'
+import { makeAppends, type OwnAppends } from './own-appends.ts'
+import type { BrokerParts } from './parts.ts'
+import { makeDelegationTokens, makeLogIn } from './security.ts'
+import { makeSettleShares, makeSharePartitions } from './share-partitions.ts'
+
+export interface NodeServices extends Services {
+  /** Appends the node's own batches to any partition, through its leader. */
+  readonly ownAppends: OwnAppends
+}
+
+export function makeServices(
+  parts: BrokerParts,
+  replicas: ReplicaManager,
+  held: Services['held'],
+): NodeServices {
+  const { nodeId, config, image, brokers, largeBatches, events } = parts
+  const delegationTokens = makeDelegationTokens(parts.security)
+  const { audit } = parts.audit
+  const { groups, transactions, shareState } = parts.coordinators
+  const { persister } = shareState
+  const lookUps = new LookUps(largeBatches)
+  const appends = makeAppends({
+    nodeId,
+    image,
+    replicas,
+    brokers,
+    grpc: parts.grpc,
+    largeBatches,
+    metrics: parts.traffic,
+  })
+  const sharePartitions = makeSharePartitions(config, {
+    image,
+    replicas,
+    lookUps,
+    persister,
+    deadLetters: makeDeadLetterTopics({
+      config,
+      image,
+      controller: parts.client,
+      append: appends.ownAppends.append,
+      events,
+    }),
+    events,
+  })
+  return {
+    nodeId,
+    config: () => config.broker,
+    topicConfig: (topic) => config.topic(topic),
+    metadata: image,
+    controller: parts.client,
+    replicas,
+    ...appends,
+    lookUps,
+    endOffsets: makeEndOffsets({ nodeId, brokers, replicas, lookUps }),
+    matchPattern: parts.patterns.match,
+    groups,
+    audit,
+    authorizer: () => parts.authorizer,
+    delegationTokens,
+    logIn: makeLogIn(parts.security, delegationTokens, audit),
+    transactions: transactions.coordinator,
+    transactionJoins: transactions.joins,
+    shareCoordinator: shareState.coordinator,
+    sharePersister: persister,
+    producerIds: parts.producerIds,
+    fetchSessions: parts.fetchSessions,
+    sharePartitions,
+    settleShares: makeSettleShares({ nodeId, brokers, image, sharePartitions }),
+    held,
+    quotas: parts.quotas,
+    clock: systemClock,
+    timers: systemTimers,
+    metrics: parts.traffic,
+    telemetry: parts.telemetry,
+    advertisedApis: advertised(handlers),
+    supportedFeatures,
+  }
+}
