@@ -7,6 +7,7 @@ import { type IncomingMessage, request as requestPlain } from 'node:http'
 import { request as requestSecure } from 'node:https'
 import type { ConnectionOptions } from 'node:tls'
 import { fileURLToPath } from 'node:url'
+import { fileText } from '@samsa/proto/text'
 import { AuthenticationError, ConnectionError } from './errors.ts'
 import { newTokenAfter, tokenAnswerBytesMax, tokenTimeoutMs } from './limits.ts'
 
@@ -32,7 +33,7 @@ export async function tokenInFile(url: URL): Promise<string> {
   const path = fileURLToPath(url)
   try {
     if ((await stat(path)).size > tokenAnswerBytesMax) throw new Error('it is too large')
-    return checked((await readFile(path, 'utf8')).trim(), path)
+    return checked(fileText(await readFile(path)).trim(), path)
   } catch (error) {
     if (error instanceof AuthenticationError) throw error
     throw new AuthenticationError(`no token in ${path}: ${(error as Error).message}`)

@@ -56,6 +56,8 @@ function tokensOf(text: string): Token[] {
     const match = token.exec(text)
     if (match === null) throw malformed('closed quotes', 0)
     const [, double, single, sign, word] = match
+    // Word processors and chats put these in; they would become part of a password.
+    if (/^[‘’“”„]/.test(word ?? '')) throw malformed('straight quotes, not curly ones,', 0)
     const quoted = double ?? single
     tokens.push({
       text: quoted === undefined ? (sign ?? word ?? '') : quoted.replace(/\\(.)/g, '$1'),

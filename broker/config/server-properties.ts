@@ -2,6 +2,7 @@
 // command line. An unknown key stops the start, unless it belongs to a plug-in of Kafka. A key
 // without effect here gets a warning, or stops the start if ignoring its value would be unsafe.
 
+import { visible } from '@samsa/proto/text'
 import { type BrokerConfig, resolveBrokerConfig } from './broker-config.ts'
 import {
   brokerConfigs,
@@ -132,7 +133,9 @@ function unknownKey(name: string): ConfigError {
   const base = listenerBaseName(name)
   const nearest = nearestName(base ?? name)
   const shown = name.length > nameCharsMax ? `${name.slice(0, nameCharsMax)}...` : name
-  return new ConfigError(`Unknown configuration ${shown}: ${reason}; the nearest one is ${nearest}`)
+  return new ConfigError(
+    `Unknown configuration ${visible(shown)}: ${reason}; the nearest one is ${nearest}`,
+  )
 }
 
 /** Longer than any key; the rest is ignored in the search for similar names. */

@@ -6,6 +6,7 @@ import { X509Certificate } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { makeAuthority, makeLeaf } from '@samsa/operator/pki/issue'
+import { pemText } from '@samsa/proto/text'
 import { CommandError, UsageError } from '../errors.ts'
 
 const dayMs = 86_400_000
@@ -46,9 +47,9 @@ export async function sign(dir: string, request: SignRequest): Promise<string> {
       1,
     )
   }
-  const certificate = readFileSync(certificatePath, 'utf8')
+  const certificate = readText(certificatePath)
   const untilMs = new Date(new X509Certificate(certificate).validTo).getTime()
-  const signer = { certificate, key: readFileSync(keyPath, 'utf8'), untilMs }
+  const signer = { certificate, key: readText(keyPath), untilMs }
   const fromMs = Date.now()
   const validity = { fromMs, untilMs: fromMs + days * dayMs }
   const pair = await makeLeaf(signer, { commonName, hosts, ...validity })
@@ -114,7 +115,7 @@ function write(path: string, content: string, mode: number): void {
 
 function readText(path: string): string {
   try {
-    return readFileSync(path, 'utf8')
+    return pemText(readFileSync(path))
   } catch (error) {
     throw new CommandError(`cannot read ${path}: ${(error as Error).message}`, 1)
   }

@@ -6,6 +6,7 @@ import { Cluster } from '@samsa/kafka-client/cluster'
 import { readClientConfig } from './client-config.ts'
 import { type Command, defineCommand, type Invocation } from './command.ts'
 import { type Context, chosenCluster, defaultServer } from './contexts.ts'
+import { warnerOf } from './io.ts'
 import {
   duration,
   flag,
@@ -77,7 +78,7 @@ export function defineClientCommand<const O extends OptionTable>(
         bootstrap: parseAddresses(bootstrapServer),
         requestTimeoutMs: shared.requestTimeout,
         signal: io.signal,
-        security: readClientConfig(commandConfig),
+        security: readClientConfig(commandConfig, { warn: warnerOf(io) }),
       })
       try {
         await spec.run({ options: own, positionals, io, cluster, context, json: shared.json })

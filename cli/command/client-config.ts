@@ -12,35 +12,19 @@ import {
   noSecurity,
   type PasswordLogIn,
 } from '@samsa/kafka-client/security'
+import { pemText, propertiesText } from '@samsa/proto/text'
 import { UsageError } from '../errors.ts'
-import { bearerKeys, readBearerLogIn } from './client-bearer.ts'
+import { readBearerLogIn } from './client-bearer.ts'
+import { checkSettings, type Settings, settingsOf } from './client-settings.ts'
 
 const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
-/**
- * Supported security settings. Unknown ones are an error; a client's other settings are ignored.
- */
-const known = new Set([
-  'security.protocol',
-  'sasl.mechanism',
-  'sasl.jaas.config',
-  'sasl.username',
-  'sasl.password',
-  ...bearerKeys,
-  'ssl.truststore.type',
-  'ssl.truststore.location',
-  'ssl.truststore.password',
-  'ssl.truststore.certificates',
-  'ssl.keystore.type',
-  'ssl.keystore.location',
-  'ssl.keystore.password',
-  'ssl.keystore.key',
-  'ssl.keystore.certificate.chain',
-  'ssl.key.password',
-  'ssl.endpoint.identification.algorithm',
-])
 
-type Settings = ReadonlyMap<string, string>
+interface Reading {
+  readonly mayLackUser?: boolean
+  /** Called for lines that have no effect, or not the one that they seem to have. */
+  readonly warn?: (warning: string) => void
+}
 
 /**
  * Returns unencrypted connections if no file is given. Throws a UsageError that says what to
@@ -48,16 +32,13 @@ type Settings = ReadonlyMap<string, string>
  */
 export function readClientConfig(
   path: string | undefined,
-  { mayLackUser = false }: { readonly mayLackUser?: boolean } = {},
+  { mayLackUser = false, warn }: Reading = {},
 ): ClientSecurity {
   if (path === undefined) return noSecurity
-  const settings = new Map<string, string>()
-  for (const { key, value } of readProperties(path, '--command-config')) {
-    if (/^(security|sasl|ssl)\./.test(key) && !known.has(key)) {
-      throw new UsageError(`${path}: ${key} is not known here; take it out, or comment it`)
-    }
-    settings.set(key, value)
-  }
+  const properties = readProperties(path, '--command-config')
+  const warnings = withErrorPrefix(path, () => checkSettings(properties))
+  for (const warning of warnings) warn?.(`${path}: ${warning}`)
+  const settings = settingsOf(properties)
   const given = settings.get('security.protocol') ?? 'PLAINTEXT'
   const protocol = protocols.find((one) => one === given.toUpperCase())
   if (protocol === undefined) {
@@ -78,8 +59,8 @@ function lacksUser(settings: Settings): boolean {
 
 /** The SASL mechanism for password log-ins, from the connection settings in this file. */
 export function readPasswordMechanism(path: string): PasswordLogIn['mechanism'] {
-  const given = readProperties(path, '--command-config').find(({ key }) => key === 'sasl.mechanism')
-  const found = passwordMechanisms.find((one) => one === given?.value)
+  const given = settingsOf(readProperties(path, '--command-config')).get('sasl.mechanism')
+  const found = passwordMechanisms.find((one) => one === given)
   if (found !== undefined) return found
   throw new UsageError(
     `${path}: for a log-in sasl.mechanism is one of ${passwordMechanisms.join(', ')}`,
@@ -95,7 +76,7 @@ export interface RegistryConfig {
 /** The schema registry, in the names that Confluent's serializers have for it. */
 export function readRegistryConfig(path: string | undefined): RegistryConfig {
   const properties = path === undefined ? [] : readProperties(path, '--command-config')
-  const settings = new Map(properties.map(({ key, value }) => [key, value]))
+  const settings = settingsOf(properties)
   const info =
     settings.get('basic.auth.user.info') ?? settings.get('schema.registry.basic.auth.user.info')
   const [name = '', ...password] = info?.split(':') ?? []
@@ -103,17 +84,19 @@ export function readRegistryConfig(path: string | undefined): RegistryConfig {
   return {
     url: settings.get('schema.registry.url'),
     user: info === undefined ? null : { name, password: password.join(':') },
-    tls: ca === undefined ? {} : { ca: textOf(ca, 'schema.registry.ssl.truststore.location') },
+    tls: ca === undefined ? {} : { ca: pemOf(ca, 'schema.registry.ssl.truststore.location') },
   }
 }
 
 /** The settings in a file named by an option, in Java's properties format. */
 export function readProperties(path: string, option: string): readonly Property[] {
-  return parseProperties(textOf(path, option))
+  const content = bytesOf(path, option)
+  return withErrorPrefix(path, () => parseProperties(propertiesText(content)))
 }
 
-function textOf(path: string, what: string): string {
-  return bytesOf(path, what).toString('utf8')
+function pemOf(path: string, what: string): string {
+  const content = bytesOf(path, what)
+  return withErrorPrefix(path, () => pemText(content))
 }
 
 function bytesOf(path: string, what: string): Buffer {
@@ -139,7 +122,7 @@ function readTrusted(settings: Settings, path: string): ConnectionOptions {
   const ca =
     location === undefined
       ? settings.get('ssl.truststore.certificates')
-      : textOf(location, 'ssl.truststore.location')
+      : pemOf(location, 'ssl.truststore.location')
   if (ca === undefined) return {}
   if (ca.includes('-----BEGIN CERTIFICATE-----')) return { ca }
   throw new UsageError(
@@ -169,7 +152,7 @@ function readKey(settings: Settings, path: string): ConnectionOptions {
         'pkcs12 -nodes; for JKS, first keytool -importkeystore -deststoretype pkcs12) and set PEM',
     )
   }
-  const pem = bytesOf(location, 'ssl.keystore.location')
+  const pem = pemOf(location, 'ssl.keystore.location')
   return { key: pem, cert: pem, ...passphrase }
 }
 

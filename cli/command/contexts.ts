@@ -3,6 +3,7 @@
 
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { fileText, visible } from '@samsa/proto/text'
 import { UsageError } from '../errors.ts'
 import { nearest } from './nearest.ts'
 
@@ -84,7 +85,7 @@ export function readContexts(env: Environment): Contexts {
 
 function textOf(path: string): string | undefined {
   try {
-    return readFileSync(path, 'utf8')
+    return fileText(readFileSync(path))
   } catch (error) {
     // Also covers a service without a home (HOME=/dev/null), or with another user's home.
     if (!existsSync(path)) return undefined
@@ -93,10 +94,15 @@ function textOf(path: string): string | undefined {
 }
 
 function parseContexts(text: string): Contexts {
-  const { current = null, contexts = {} } = JSON.parse(text) as Record<string, unknown>
+  const { current = null, contexts = {}, ...rest } = JSON.parse(text) as Record<string, unknown>
+  refuseOthers(rest)
   if (current !== null && typeof current !== 'string') throw new Error("'current' is not a name")
   const found = Object.entries(contexts as object).map(([name, value]): [string, Context] => {
-    const { bootstrapServer, commandConfig, schemaRegistry } = value as Record<string, unknown>
+    const { bootstrapServer, commandConfig, schemaRegistry, ...others } = value as Record<
+      string,
+      unknown
+    >
+    refuseOthers(others)
     const isSound =
       typeof bootstrapServer === 'string' &&
       (commandConfig === undefined || typeof commandConfig === 'string') &&
@@ -105,6 +111,12 @@ function parseContexts(text: string): Contexts {
     return [name, { bootstrapServer, commandConfig, schemaRegistry }]
   })
   return { current, contexts: new Map(found) }
+}
+
+/** A mistyped `commandConfig` would connect in plain text. */
+function refuseOthers(fields: object): void {
+  const [name] = Object.keys(fields)
+  if (name !== undefined) throw new Error(`unknown field '${visible(name)}'`)
 }
 
 /** Replaces the file atomically, so that another command never reads a partial file. */

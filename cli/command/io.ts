@@ -35,6 +35,11 @@ export async function write(stream: Writable, chunk: string | Buffer): Promise<v
   })
 }
 
+/** A function that prints warnings, for code that cannot wait for the stream. */
+export function warnerOf(io: Io): (warning: string) => void {
+  return (warning) => io.stderr.write(`warning: ${warning}\n`)
+}
+
 function outputError(error: NodeJS.ErrnoException): CommandError {
   const cause = { cause: error }
   if (isClosed(error)) return new OutputClosedError('the output was closed by its reader', 1, cause)

@@ -1,7 +1,8 @@
 // Reads a secret from a file, standard input or a hidden prompt. Never from an argument, as other
 // users can see those in the process list.
 
-import type { Readable } from 'node:stream'
+import { addAbortSignal, type Readable } from 'node:stream'
+import { fileText, TextError, Utf8Chunks } from '@samsa/proto/text'
 import { CommandError } from '../errors.ts'
 import { type Io, write } from './io.ts'
 
@@ -32,7 +33,7 @@ export function secretOf(text: string, from: string): string {
 export async function readSecret(io: Io, prompt: string): Promise<string> {
   const terminal: Terminal = io.stdin
   if (terminal.isTTY !== true || terminal.setRawMode === undefined) {
-    return secretOf(await firstLine(io.stdin, io.signal), 'standard input')
+    return secretOf(await pipedLine(io), 'standard input')
   }
   terminal.setRawMode(true)
   try {
@@ -46,24 +47,42 @@ export async function readSecret(io: Io, prompt: string): Promise<string> {
   }
 }
 
+async function pipedLine({ stdin, signal }: Io): Promise<string> {
+  const chunks = new Utf8Chunks()
+  let bytes = Buffer.alloc(0)
+  try {
+    for await (const chunk of addAbortSignal(signal, stdin)) {
+      bytes = Buffer.concat([bytes, chunks.push(chunk as Buffer)])
+      const end = bytes.findIndex((byte) => byte === 0x0a || byte === 0x0d)
+      if (end >= 0) return fileText(bytes.subarray(0, end))
+      if (bytes.length > secretBytesMax) throw new CommandError('the first line is too long')
+    }
+    return fileText(Buffer.concat([bytes, chunks.push(Buffer.alloc(0), { isLast: true })]))
+  } catch (error) {
+    if (signal.aborted) throw new CommandError('stopped before a password was given')
+    if (error instanceof TextError) throw new CommandError(`standard input: ${error.message}`)
+    throw error
+  }
+}
+
 async function typed(io: Io, prompt: string): Promise<string> {
   await write(io.stderr, prompt)
   try {
-    return await firstLine(io.stdin, io.signal, { isRaw: true })
+    return await typedLine(io.stdin, io.signal)
   } finally {
     await write(io.stderr, '\n')
   }
 }
 
 /** In raw mode the terminal handles neither backspace nor Ctrl-C, so this function does. */
-function firstLine(stdin: Readable, signal: AbortSignal, { isRaw = false } = {}): Promise<string> {
+function typedLine(stdin: Readable, signal: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = ''
     const onData = (chunk: Buffer | string) => {
       for (const letter of String(chunk)) {
-        if (letter === '\n' || letter === '\r' || (isRaw && letter === '\u0004')) return end(text)
-        if (isRaw && letter === '\u0003') return fail(new CommandError('no password was given'))
-        if (isRaw && (letter === '\u007F' || letter === '\b')) text = text.slice(0, -1)
+        if (letter === '\n' || letter === '\r' || letter === '\u0004') return end(text)
+        if (letter === '\u0003') return fail(new CommandError('no password was given'))
+        if (letter === '\u007F' || letter === '\b') text = text.slice(0, -1)
         else text += letter
       }
       if (text.length > secretBytesMax) fail(new CommandError('the first line is too long'))

@@ -7,6 +7,7 @@ import { connectionOptions } from '../command/client-command.ts'
 import { readClientConfig, readPasswordMechanism } from '../command/client-config.ts'
 import { defineCommand } from '../command/command.ts'
 import { chosenCluster } from '../command/contexts.ts'
+import { warnerOf } from '../command/io.ts'
 import { flag, text, withDefault } from '../command/options.ts'
 import { chosenRegistry, schemaRegistryOption } from '../command/schema-registry.ts'
 import { UsageError } from '../errors.ts'
@@ -56,7 +57,7 @@ Examples:
       {
         bootstrap: parseAddresses(bootstrapServer),
         requestTimeoutMs: options.requestTimeout,
-        security: readClientConfig(commandConfig, { mayLackUser: logIn }),
+        security: readClientConfig(commandConfig, { mayLackUser: logIn, warn: warnerOf(io) }),
         mechanism:
           logIn && commandConfig !== undefined ? readPasswordMechanism(commandConfig) : null,
         isReadOnly: options.readOnly,

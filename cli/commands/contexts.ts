@@ -5,7 +5,7 @@ import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { readClientConfig } from '../command/client-config.ts'
 import { defineCommand } from '../command/command.ts'
 import { readContexts, writeContexts } from '../command/contexts.ts'
-import { write } from '../command/io.ts'
+import { warnerOf, write } from '../command/io.ts'
 import { flag, required, text, withShort } from '../command/options.ts'
 import { refusePassword } from '../command/schema-registry.ts'
 import { UsageError } from '../errors.ts'
@@ -31,7 +31,7 @@ Example:
   async run({ options, positionals: [name = ''], io }) {
     const { env = {} } = io
     parseAddresses(options.bootstrapServer)
-    readClientConfig(options.commandConfig)
+    readClientConfig(options.commandConfig, { warn: warnerOf(io) })
     if (options.schemaRegistry !== undefined) refusePassword(options.schemaRegistry)
     const { current, contexts } = readContexts(env)
     const added = {

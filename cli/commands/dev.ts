@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { noSecurity } from '@samsa/kafka-client/security'
+import { propertiesText } from '@samsa/proto/text'
 import { defineCommand } from '../command/command.ts'
 import { type Io, write } from '../command/io.ts'
 import { integer, text, withDefault } from '../command/options.ts'
@@ -102,7 +103,15 @@ async function openDevConsole(port: number, io: Io): Promise<Beside> {
 /** The number of nodes that the directory was last started with. */
 function nodesIn(dataDir: string): number | null {
   const file = join(dataDir, 'node-1', 'server.properties')
-  return existsSync(file) ? nodesOf(readFileSync(file, 'utf8')) : null
+  return existsSync(file) ? nodesOf(readProperties(file)) : null
+}
+
+function readProperties(file: string): string {
+  try {
+    return propertiesText(readFileSync(file))
+  } catch (error) {
+    throw new CommandError(`cannot read ${file}: ${(error as Error).message}`, 2)
+  }
 }
 
 /**
@@ -136,9 +145,9 @@ function refuseFewerNodes(nodes: number, dataDir: string): void {
 function prepareNode(id: number, cluster: DevCluster, dataDir: string): string {
   const nodeDir = join(dataDir, `node-${id}`)
   const configFile = join(nodeDir, 'server.properties')
+  const existing = existsSync(configFile) ? readProperties(configFile) : undefined
   try {
     mkdirSync(nodeDir, { recursive: true })
-    const existing = existsSync(configFile) ? readFileSync(configFile, 'utf8') : undefined
     const node = { cluster, id, logDir: logDirOf(nodeDir) }
     writeFileSync(configFile, devProperties(node, existing))
   } catch (error) {

@@ -15,6 +15,7 @@ import {
 import type { Plan } from '@samsa/kafka-client/plan/model'
 import { givenPlan, makePlan } from '@samsa/kafka-client/plan/plan'
 import { removeThrottles } from '@samsa/kafka-client/throttles'
+import { fileText } from '@samsa/proto/text'
 import { isChosen, type PartitionChoice, parsePartitions } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
@@ -132,7 +133,7 @@ function nameOf({ topic, index }: PartitionName): string {
 
 function readPlan(file: string): string {
   try {
-    return readFileSync(file === '-' ? 0 : file, 'utf8')
+    return fileText(readFileSync(file === '-' ? 0 : file))
   } catch (error) {
     throw new CommandError(`cannot read the plan: ${(error as Error).message}`, 2)
   }

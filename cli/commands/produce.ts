@@ -55,6 +55,7 @@ const produceOptions = {
     text('TEXT', 'What ends a record in the line format; \\n \\t \\0 \\xNN are understood.'),
     '\\n',
   ),
+  raw: flag('Send lines byte for byte: keep a byte order mark and the CR of CR LF.'),
   keySeparator: text('TEXT', 'Separator between key and value in the line format.'),
   keyPattern: text('REGEX', 'The key is the first group of this pattern in the value.'),
   headers: flag('Records begin with name:value,name:value and a tab (line format).'),
@@ -97,6 +98,10 @@ export const produce = defineClientCommand({
                    keyBase64 and valueBase64
   length-prefixed  int32 size and bytes of the key, then of the value; size -1 is null
 
+Lines and JSON are text: a byte order mark is dropped, UTF-16 becomes UTF-8, and CR LF becomes LF.
+With --raw, or a delimiter such as \\0 that is not text, lines keep every byte. A JSON record's
+topic, offset and deliveryCount, as consume prints them, have no effect.
+
 A file is read to its end before its first record is sent, so that a mistake in it sends nothing.
 With acks=all the producer is idempotent, so retries write no duplicates. Keys are assigned to the
 same partitions as by Kafka's Java clients.
@@ -114,7 +119,9 @@ Examples:
   async run({ options, positionals, cluster, context, io, json }) {
     const registry = chosenRegistry(options.schemaRegistry, context, io.env ?? {})
     const names = { key: options.keySchema, value: options.valueSchema }
-    const readRecords = inputReader(options, await recordEncoders(registry, names))
+    const readRecords = inputReader(options, await recordEncoders(registry, names), (line) =>
+      progress.say(line),
+    )
     const asked = laterHeaders(options)
     if (options.cancel.length > 0 && positionals.length > 0) {
       throw new UsageError('--cancel reads no files')
@@ -154,7 +161,11 @@ Examples:
 type ProduceValues = Values<typeof produceOptions>
 
 /** Validates the input options now; the returned function creates a reader for each file. */
-function inputReader(options: ProduceValues, encoders: RecordEncoders): () => RecordReader {
+function inputReader(
+  options: ProduceValues,
+  encoders: RecordEncoders,
+  say: (line: string) => void,
+): () => RecordReader {
   if (options.keySeparator !== undefined && options.keyPattern !== undefined) {
     throw new UsageError('give one of --key-separator and --key-pattern')
   }
@@ -167,8 +178,17 @@ function inputReader(options: ProduceValues, encoders: RecordEncoders): () => Re
   if (options.format === 'length-prefixed' && (encoders.key ?? encoders.value) !== undefined) {
     throw new UsageError('--key-schema and --value-schema go with --format line or json')
   }
+  if (options.format === 'json' && options.raw) throw new UsageError('--raw is for --format line')
+  const delimiter = parseSeparator('--delimiter', options.delimiter)
+  const isText = !options.raw && /^[\t\r\n -~]+$/.test(delimiter.toString('latin1'))
+  const told = new Set<string>()
+  const warn = (warning: string) => {
+    if (!told.has(warning)) say(`warning: ${warning}`)
+    told.add(warning)
+  }
   const settings: LineInputOptions = {
-    delimiter: parseSeparator('--delimiter', options.delimiter),
+    delimiter,
+    text: isText ? { warn } : undefined,
     keySeparator:
       options.keySeparator === undefined
         ? undefined

@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { askController, type NodeKeyTexts } from '@samsa/kafka-client/controller-ask'
 import { describeQuorum } from '@samsa/kafka-client/quorum'
+import { pemText } from '@samsa/proto/text'
 import { parseNodeId } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
@@ -56,7 +57,7 @@ interface KeyFiles {
 
 function readFile(path: string): Buffer {
   try {
-    return readFileSync(path)
+    return Buffer.from(pemText(readFileSync(path)))
   } catch (error) {
     throw new CommandError(`cannot read ${path}: ${(error as Error).message}`, 1)
   }

@@ -4,8 +4,9 @@
 import { readFileSync } from 'node:fs'
 import { saltedCredential } from '@samsa/kafka-client/scram'
 import { alterScram } from '@samsa/kafka-client/users'
+import { fileText } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
-import { write } from '../command/io.ts'
+import { warnerOf, write } from '../command/io.ts'
 import { checkUser } from '../command/names.ts'
 import { choice, integer, text, withDefault } from '../command/options.ts'
 import { readSecret, secretOf } from '../command/secret.ts'
@@ -43,6 +44,7 @@ Examples:
       passwordFile === undefined
         ? await readSecret(io, `Password of ${name}`)
         : secretOf(contentOf(passwordFile), passwordFile)
+    if (password !== password.trim()) warnerOf(io)('a space at an end of the password counts')
     const credential = await saltedCredential(mechanism, password, iterations)
     await alterScram(cluster, name, { set: [credential], remove: [] })
     if (json) return await printJson(io, { user: name, mechanism, iterations })
@@ -52,7 +54,7 @@ Examples:
 
 function contentOf(file: string): string {
   try {
-    return readFileSync(file, 'utf8')
+    return fileText(readFileSync(file))
   } catch (error) {
     throw new CommandError(`the password cannot be read: ${(error as Error).message}`)
   }

@@ -1,8 +1,10 @@
 // Reads a record as kafka-client/json-record.ts writes it: a JSON object, with binary data in
 // `keyBase64` and `valueBase64`.
 
+import { isUtf8 } from 'node:buffer'
 import type { Header, NewRecord } from '@samsa/kafka-client/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
+import { visible } from '@samsa/proto/text'
 import { CommandError } from '../errors.ts'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -20,10 +22,17 @@ const knownFields: ReadonlySet<string> = new Set([
   'valueBase64',
 ])
 
+const headerFields: ReadonlySet<string> = new Set(['key', 'value', 'valueBase64'])
+
+/** Throws unless the bytes are UTF-8, as JSON must be: decoding would replace the others. */
+export function checkedJson(bytes: Buffer): Buffer {
+  if (isUtf8(bytes)) return bytes
+  throw new CommandError('not UTF-8, as JSON must be: save it as UTF-8, or convert it by iconv')
+}
+
 export function readJsonRecord(bytes: Buffer): NewRecord {
-  const fields = parseObject(bytes.toString())
-  const unknown = Object.keys(fields).find((name) => !knownFields.has(name))
-  if (unknown !== undefined) throw new CommandError(`unknown field '${unknown}'`)
+  const fields = parseObject(checkedJson(bytes).toString())
+  refuseUnknown(fields, knownFields)
   return {
     key: readBytes(fields, 'key'),
     value: readBytes(fields, 'value'),
@@ -31,6 +40,11 @@ export function readJsonRecord(bytes: Buffer): NewRecord {
     timestampMs: readTimestamp(fields, bytes),
     partition: readInteger(fields, 'partition'),
   }
+}
+
+function refuseUnknown(fields: Fields, known: ReadonlySet<string>): void {
+  const unknown = Object.keys(fields).find((name) => !known.has(name))
+  if (unknown !== undefined) throw new CommandError(`unknown field '${visible(unknown)}'`)
 }
 
 function parseObject(text: string): Fields {
@@ -51,14 +65,26 @@ function readBytes(fields: Fields, name: string): Buffer | null {
   if (text !== undefined && base64 !== undefined) {
     throw new CommandError(`both '${name}' and '${name}Base64'`)
   }
-  if (typeof base64 === 'string') return Buffer.from(base64, 'base64')
+  if (typeof base64 === 'string') return fromBase64(base64, name)
   if (base64 !== undefined) throw new CommandError(`'${name}Base64' is not a string`)
   if (text === undefined || text === null) return null
-  if (typeof text === 'string') return Buffer.from(text)
+  if (typeof text === 'string') return Buffer.from(wellFormed(text, name))
   // An object or number was probably meant as its JSON text, but such a guess would not round-trip.
   throw new CommandError(
     `'${name}' is neither a string nor null; --format line sends each line as it is`,
   )
+}
+
+/** Either alphabet of RFC 4648, with or without padding, on one line or several. */
+function fromBase64(text: string, name: string): Buffer {
+  const digits = text.replace(/[\r\n]/g, '').replace(/={1,2}$/, '')
+  if (digits.length % 4 !== 1 && !/[^\w+/-]/.test(digits)) return Buffer.from(digits, 'base64')
+  throw new CommandError(`'${name}Base64' is not base64; text belongs in '${name}'`)
+}
+
+function wellFormed(text: string, name: string): string {
+  if (text.isWellFormed()) return text
+  throw new CommandError(`'${name}' has half of a surrogate pair, which UTF-8 cannot hold`)
 }
 
 function readInteger(fields: Fields, name: string): number | undefined {
@@ -90,7 +116,8 @@ function readHeaders(given: unknown): Header[] {
   return given.map((header: unknown) => {
     const fields = typeof header === 'object' && header !== null ? (header as Fields) : {}
     if (typeof fields.key !== 'string') throw new CommandError("a header has no string 'key'")
-    return { key: fields.key, value: readBytes(fields, 'value') }
+    refuseUnknown(fields, headerFields)
+    return { key: wellFormed(fields.key, 'key'), value: readBytes(fields, 'value') }
   })
 }
 
@@ -99,5 +126,8 @@ function headersOfObject(given: unknown): Header[] {
   if (typeof given !== 'object' || given === null) {
     throw new CommandError("'headers' is neither an array nor an object")
   }
-  return Object.keys(given).map((key) => ({ key, value: readBytes(given as Fields, key) }))
+  return Object.keys(given).map((key) => ({
+    key: wellFormed(key, 'headers'),
+    value: readBytes(given as Fields, key),
+  }))
 }

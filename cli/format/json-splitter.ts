@@ -13,7 +13,6 @@ const closeBracket = 0x5d
 const openBrace = 0x7b
 const closeBrace = 0x7d
 const newline = 0x0a
-const byteOrderMark = [0xef, 0xbb, 0xbf]
 
 export class JsonSplitter {
   #kept: Buffer[] = []
@@ -24,13 +23,10 @@ export class JsonSplitter {
   #isInText = false
   #isEscaped = false
   /** The last non-blank byte outside a string. */
-  #last = 0
-  #hasBegun = false;
+  #last = 0;
 
   /** Adds a chunk and returns the objects that it completes. */
-  *push(chunk: Buffer): Generator<Buffer, void> {
-    const data = this.#hasBegun ? chunk : withoutMark(chunk)
-    this.#hasBegun = true
+  *push(data: Buffer): Generator<Buffer, void> {
     let start = 0
     for (let at = 0; at < data.length; at++) {
       const byte = data[at] ?? 0
@@ -101,9 +97,4 @@ export class JsonSplitter {
       throw new CommandError(`not a record: longer than ${recordBytesMax} bytes`)
     }
   }
-}
-
-function withoutMark(chunk: Buffer): Buffer {
-  const hasMark = byteOrderMark.every((byte, index) => chunk[index] === byte)
-  return hasMark ? chunk.subarray(byteOrderMark.length) : chunk
 }

@@ -16,6 +16,8 @@ export interface LineInputOptions {
   readonly headers: boolean
   /** A key or value equal to these bytes is null. */
   readonly nullText: Buffer | undefined
+  /** The input is text as an editor has saved it; without this, any bytes. */
+  readonly text?: { readonly warn: (warning: string) => void } | undefined
 }
 
 export class LineRecordParser {

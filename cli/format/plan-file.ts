@@ -1,6 +1,7 @@
 // Reads a plan in Kafka's JSON format: {"version":1,"partitions":[{"topic":...,"partition":...,
-// "replicas":[...]}]}. Other fields are ignored.
+// "replicas":[...]}]}. A field that would have no effect is refused.
 
+import { visible } from '@samsa/proto/text'
 import { CommandError } from '../errors.ts'
 
 export interface WantedReplicas {
@@ -9,9 +10,14 @@ export interface WantedReplicas {
   readonly replicas: readonly number[]
 }
 
+/** What `--json` prints beside a plan, for its reader. */
+const descriptions: readonly string[] = ['moves', 'copiedBytes', 'brokers']
+
 export function parsePlanFile(text: string): WantedReplicas[] {
-  const { partitions } = asObject(parse(text), 'the plan')
+  const { partitions, version = 1, ...others } = asObject(parse(text), 'the plan')
   if (!Array.isArray(partitions)) throw new CommandError('the plan has no list of partitions', 2)
+  if (version !== 1) throw new CommandError("the plan's version is not 1", 2)
+  refuseOthers(others, 'the plan', descriptions)
   const wanted = partitions.map((one: unknown, position) => wantedOf(one, position))
   const names = new Set(wanted.map(({ topic, index }) => `${topic}-${index}`))
   if (names.size < wanted.length) throw new CommandError('the plan has a partition twice', 2)
@@ -33,14 +39,27 @@ function asObject(value: unknown, what: string): Record<string, unknown> {
 
 function wantedOf(value: unknown, position: number): WantedReplicas {
   const what = `partition ${position} of the plan`
-  const { topic, partition, replicas } = asObject(value, what)
+  const { topic, partition, replicas, log_dirs: dirs, ...others } = asObject(value, what)
   if (typeof topic !== 'string' || !isId(partition)) {
     throw new CommandError(`${what} needs a topic and the number of a partition`, 2)
   }
   if (!Array.isArray(replicas) || !replicas.every(isId)) {
     throw new CommandError(`${what}: its replicas are not a list of brokers`, 2)
   }
+  refuseOthers(others, what)
+  if (![dirs ?? []].flat().every((dir) => dir === 'any')) {
+    throw new CommandError(
+      `${what}: log_dirs must be "any"; 'samsa partition directories' moves replicas between them`,
+      2,
+    )
+  }
   return { topic, index: partition, replicas }
+}
+
+function refuseOthers(fields: object, what: string, harmless: readonly string[] = []): void {
+  const name = Object.keys(fields).find((one) => !harmless.includes(one))
+  if (name === undefined) return
+  throw new CommandError(`${what} has the unknown field '${visible(name)}': take it out`, 2)
 }
 
 function isId(value: unknown): value is number {

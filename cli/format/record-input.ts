@@ -2,16 +2,18 @@
 // reader returns the records that each chunk completes; errors name the record's number in the
 // input.
 
+import { isUtf8 } from 'node:buffer'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import type { NewRecord } from '@samsa/kafka-client/records'
 import { CommandError } from '../errors.ts'
-import { readJsonRecord } from './json-record.ts'
+import { checkedJson, readJsonRecord } from './json-record.ts'
 import { JsonSplitter } from './json-splitter.ts'
 import { LengthPrefixedReader } from './length-prefixed.ts'
 import { type LineInputOptions, LineRecordParser } from './line-record.ts'
 import type { RecordFormat } from './record-formats.ts'
 import type { RecordReader } from './record-reader.ts'
 import { Splitter } from './splitter.ts'
+import { TextInput } from './text-input.ts'
 
 type Encode = (json: Buffer) => Buffer
 
@@ -20,6 +22,9 @@ export interface Encoders {
   readonly key: Encode | undefined
   readonly value: Encode | undefined
 }
+
+const otherEncoding = 'the input is not all UTF-8, and is sent as it is; iconv converts text'
+const loneReturn = "a CR without LF ends no record, and is sent; --delimiter '\\r' splits there"
 
 export function recordReader(
   format: RecordFormat,
@@ -32,15 +37,22 @@ export function recordReader(
     return { ...record, key: encode(record.key, key), value: encode(record.value, value) }
   }
   if (format === 'json') {
-    return new CountingReader(new JsonSplitter(), (bytes) => encoded(readJsonRecord(bytes)))
+    const reader = new CountingReader(new JsonSplitter(), (bytes) => encoded(readJsonRecord(bytes)))
+    return new TextInput(reader, null)
   }
   const parser = new LineRecordParser(options)
-  const parse = (bytes: Buffer) => encoded(parser.parse(bytes))
-  return new CountingReader(new Splitter(options.delimiter), parse)
+  const { delimiter, text } = options
+  const reader = new CountingReader(new Splitter(delimiter), (bytes) => {
+    if (text !== undefined && !isUtf8(bytes)) text.warn(otherEncoding)
+    return encoded(parser.parse(bytes))
+  })
+  if (text === undefined) return reader
+  const onLoneReturn = () => text.warn(loneReturn)
+  return new TextInput(reader, delimiter.includes('\r') ? null : { onLoneReturn })
 }
 
 function encode(bytes: Buffer | null, by: Encode | undefined): Buffer | null {
-  return bytes === null || by === undefined ? bytes : by(bytes)
+  return bytes === null || by === undefined ? bytes : by(checkedJson(bytes))
 }
 
 /** Names the number of a record that cannot be read. */

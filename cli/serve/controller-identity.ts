@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
+import { propertiesText } from '@samsa/proto/text'
 import { CommandError } from '../errors.ts'
 
 export interface ControllerIdentity {
@@ -44,7 +45,7 @@ function load(configFile: string) {
 
 function read(file: string): string {
   try {
-    return readFileSync(file, 'utf8')
+    return propertiesText(readFileSync(file))
   } catch (error) {
     throw new CommandError(`cannot read ${file}: ${(error as Error).message}`, 1, { cause: error })
   }

@@ -9,6 +9,7 @@ import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { preferShortWaits } from '@samsa/broker/runtime/scheduling'
 import { type RunningNode, startNode } from '@samsa/broker/wiring/node'
+import { propertiesText } from '@samsa/proto/text'
 import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
@@ -62,7 +63,7 @@ export async function serveNode(options: ServeOptions, io: Io): Promise<void> {
 
 function readConfig(file: string): string {
   try {
-    return readFileSync(file, 'utf8')
+    return propertiesText(readFileSync(file))
   } catch (error) {
     throw new CommandError(`cannot read the configuration: ${(error as Error).message}`, 2)
   }

@@ -3,6 +3,7 @@
 // file is read again for each new segment, and when an unknown key is requested.
 
 import { createSecretKey, type KeyObject } from 'node:crypto'
+import { asciiText, TextError } from '@samsa/proto/text'
 import type { Disk } from '../disk.ts'
 import { keyBytes, keyIdBytesMax } from './file-header.ts'
 
@@ -94,9 +95,17 @@ export class MasterKeys {
   }
 }
 
+function textOf(path: string, content: Buffer): string {
+  try {
+    return asciiText(content)
+  } catch (error) {
+    throw error instanceof TextError ? new KeyFileError(`${path}: ${error.message}`) : error
+  }
+}
+
 function parseKeys(path: string, content: Buffer): MasterKey[] {
   const keys: MasterKey[] = []
-  for (const [index, line] of content.toString('utf8').split('\n').entries()) {
+  for (const [index, line] of textOf(path, content).split('\n').entries()) {
     if (/^\s*(?:#|$)/.test(line)) continue
     const [, id = '', text = ''] = /^\s*([\w.-]+)\s*=\s*([A-Za-z0-9+/]+=*)\s*$/.exec(line) ?? []
     const secret = Buffer.from(text, 'base64')

@@ -1,7 +1,7 @@
 // `--command-config`: commands over TLS with SCRAM, PLAIN and certificates, and their errors when
 // they cannot connect. No secret appears in an argument or in the output.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -78,13 +78,7 @@ describe('samsa --command-config', () => {
     [
       'plain',
       {
-        lines: [
-          ...overTls,
-          'sasl.mechanism=PLAIN',
-          'sasl.username=paul',
-          'sasl.password=canary-p',
-          'acks=all',
-        ],
+        lines: [...overTls, 'sasl.mechanism=PLAIN', 'sasl.username=paul', 'sasl.password=canary-p'],
       },
     ],
     [
@@ -140,6 +134,13 @@ describe('samsa --command-config', () => {
       { lines: [...overTls, 'sasl.mechanism=PLAIN'] },
       /credentials are missing/,
     ],
+    ['a mistyped key', { lines: ['securty.protocol=SSL'] }, /line 1 is not understood/],
+    ['an invisible character', { lines: ['\u200Bsecurity.protocol=SSL'] }, /line 1 is not/],
+    [
+      'curly quotes',
+      { lines: [...overTls, 'sasl.mechanism=PLAIN', 'sasl.jaas.config=M required a=“canary”;'] },
+      /straight quotes/,
+    ],
     ['no mechanism', { lines: overTls }, /sasl\.mechanism is one of PLAIN/],
     ['another protocol', { lines: ['security.protocol=TLS'] }, /security\.protocol is one of/],
     [
@@ -181,6 +182,41 @@ describe('samsa --command-config', () => {
       code: 0,
       stderr: '',
     })
+  })
+
+  it('reads files and passwords as Windows saves them', async () => {
+    const saved = (text: string, encoding: BufferEncoding) => {
+      const path = join(folder, `${files++}`)
+      writeFileSync(path, `\uFEFF${text.replaceAll('\n', ' \r\n')}`, encoding)
+      return path
+    }
+    const plain = ['-b', `127.0.0.1:${node.port}`]
+    await runSamsa(['user', 'add', 'ann', '--password-file', saved('pä', 'utf8'), ...plain])
+    const input = Buffer.from('\uFEFFpä\r\n', 'utf16le')
+    await runSamsa(['user', 'add', 'bob', ...plain], { input })
+    const ca = saved(readFileSync(certificatePath('ca'), 'utf8'), 'utf16le')
+    for (const [user, encoding] of [
+      ['ann', 'utf8'],
+      ['bob', 'utf16le'],
+    ] as const) {
+      const lines = [
+        'security.protocol=SASL_SSL',
+        `ssl.truststore.location=${ca}`,
+        'sasl.mechanism=SCRAM-SHA-512',
+        jaas(scramModule, user, 'pä'),
+      ]
+      const file = ['--command-config', saved(lines.join('\n'), encoding)]
+      const args = ['topic', 'list', '-b', `localhost:${node.portOf('SASL_SSL')}`, ...file]
+      expect(await runSamsa(args)).toMatchObject({ code: 0, stderr: '' })
+    }
+  })
+
+  it('warns of lines that have no effect, without showing what may be a secret', async () => {
+    const lines = [...trusted, 'sasl.mechanism=PLAIN', 'acks=all', 'canary']
+    const how = { lines, listener: 'PLAINTEXT', host: '127.0.0.1' }
+    const { code, stderr } = await run(['topic', 'list'], how)
+    expect(code).toBe(0)
+    expect(stderr).toMatch(/not encrypted.*\n.*no log-in.*\n.*no effect here: acks, line 5\n$/)
   })
 
   it('says which file cannot be read', async () => {

@@ -78,6 +78,18 @@ describe('retention', () => {
   })
 })
 
+describe('samsa produce', () => {
+  it('drops a byte order mark and the CR of CR LF, unless the input is not text', async () => {
+    const input = '\uFEFFa\r\n'
+    await samsa(['topic', 'create', 'saved', '-p', '1'])
+    for (const how of [[], ['--raw'], ['--delimiter', '\\0']]) {
+      await samsa(['produce', '-t', 'saved', ...how], { input })
+    }
+    const read = await consume('-t', 'saved', '--from-beginning', '--until-end', '--delimiter', '|')
+    expect(read).toBe(`a|\uFEFFa\r|${input}|`)
+  })
+})
+
 describe('samsa consume', () => {
   it('accepts topic patterns, time ranges and an output template', async () => {
     const timestamp = Date.now() - 2 * 3_600_000

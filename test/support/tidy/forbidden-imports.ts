@@ -4,7 +4,12 @@ import { layers } from './import-rules.ts'
 import type { Layer } from './layer.ts'
 
 /** Pure, so that every layer may use them. */
-const everywhere = ['proto/address.ts', 'proto/limited-tasks.ts', 'proto/logger.ts']
+const everywhere = [
+  'proto/address.ts',
+  'proto/limited-tasks.ts',
+  'proto/logger.ts',
+  'proto/text.ts',
+]
 
 function layerOf(path: string): Layer | undefined {
   let best: Layer | undefined

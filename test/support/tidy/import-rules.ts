@@ -17,6 +17,7 @@ const wire: readonly Layer[] = [
     packages: ['node:zlib', 'node:module', '@node-rs/crc32', 'lz4-napi', 'snappy'],
   },
   { path: 'proto/grpc', packages: ['@grpc/grpc-js', 'node:module', 'protobufjs'] },
+  { path: 'proto/text.ts', packages: ['node:buffer'] },
   { path: 'proto/timers.ts', packages: ['node:timers/promises'] },
 ]
 
@@ -141,11 +142,17 @@ const cli: readonly Layer[] = [
     values: [
       'kafka-client',
       'cli/command/client-bearer.ts',
+      'cli/command/client-settings.ts',
       'cli/errors.ts',
       'broker/config/jaas.ts',
       'broker/config/properties.ts',
     ],
     packages: ['node:fs'],
+  },
+  {
+    path: 'cli/command/client-settings.ts',
+    values: ['cli/command', 'cli/errors.ts'],
+    types: ['broker/config/properties.ts'],
   },
   {
     path: 'cli/command/client-bearer.ts',
@@ -163,7 +170,7 @@ const cli: readonly Layer[] = [
       'proto/timers.ts',
     ],
     types: ['kafka-client/plan', 'kafka-client/records.ts', 'proto/record'],
-    packages: ['node:util'],
+    packages: ['node:buffer', 'node:util'],
   },
   {
     path: 'cli/commands',

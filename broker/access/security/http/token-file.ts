@@ -2,6 +2,7 @@
 // again at most once a second; if the file cannot be read, no token is accepted.
 
 import { timingSafeEqual } from 'node:crypto'
+import { fileText } from '@samsa/proto/text'
 import type { Disk } from '../../../disk/disk.ts'
 import type { Clock } from '../../../runtime/clock.ts'
 import { digest } from '../digest.ts'
@@ -64,9 +65,10 @@ export class TokenFile {
 
   async #read(): Promise<Buffer[]> {
     const { path, disk } = this.#options
-    const text = (await disk.readFile(path)).toString('utf8')
+    const text = fileText(await disk.readFile(path))
     const tokens = text.split('\n').map((line) => line.trim())
-    const found = tokens.filter((line) => line !== '').map(digest)
+    // A comment must not become a token that anyone can guess.
+    const found = tokens.filter((line) => !/^(#(\s|$)|$)/.test(line)).map(digest)
     if (found.length === 0) throw new Error(`${path} has no token`)
     return found
   }

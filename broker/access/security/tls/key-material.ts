@@ -2,6 +2,7 @@
 // appear in errors or logs.
 
 import type { SecureContextOptions } from 'node:tls'
+import { pemText } from '@samsa/proto/text'
 import type { PemSource, TlsConfig } from '../../../config/listener-tls.ts'
 import type { Disk } from '../../../disk/disk.ts'
 
@@ -39,7 +40,9 @@ async function readTrusted(source: PemSource, disk: Disk): Promise<string> {
 }
 
 async function readPem(source: PemSource, disk: Disk): Promise<string> {
-  return source.type === 'text' ? source.pem : (await disk.readFile(source.path)).toString('utf8')
+  return pemText(
+    source.type === 'text' ? Buffer.from(source.pem) : await disk.readFile(source.path),
+  )
 }
 
 function nameOf(source: PemSource, setting: string): string {

@@ -52,7 +52,7 @@ describe('a plan in a file', () => {
     expect(givenPlan(request, wanted).moves).toEqual(plan.moves)
   })
 
-  it("may be in Kafka's format, whose extra fields are ignored", () => {
+  it("may be in Kafka's format, with any directories", () => {
     const text = `{"version":1,"partitions":[
       {"topic":"orders","partition":2,"replicas":[3,2],"log_dirs":["any","any"]}]}`
     const { moves, copiedBytes } = givenPlan(request, parsePlanFile(text))
@@ -68,6 +68,10 @@ describe('a plan in a file', () => {
     ['{"partitions":[5]}', 'partition 0 of the plan is not an object'],
     ['{"partitions":[{"topic":"orders","replicas":[1]}]}', 'needs a topic and the number'],
     ['{"partitions":[{"topic":"orders","partition":0,"replicas":["1"]}]}', 'not a list of brokers'],
+    [`{"version":2,"partitions":[${one}]}`, 'version is not 1'],
+    [`{"throttle":5,"partitions":[${one}]}`, "unknown field 'throttle'"],
+    [`{"partitions":[${one.replace('}', ',"observers":[2]}')}]}`, "unknown field 'observers'"],
+    [`{"partitions":[${one.replace('}', ',"log_dirs":["/b"]}')}]}`, 'log_dirs must be "any"'],
     [`{"partitions":[${one},${one}]}`, 'a partition twice'],
   ])('is refused as %s', (text, why) => {
     expect(() => parsePlanFile(text)).toThrow(why)

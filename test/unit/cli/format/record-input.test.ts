@@ -116,6 +116,10 @@ describe('JSON', () => {
     ['{"value":1}', "'value' is neither a string nor null"],
     ['{"value":"a","valueBase64":""}', 'both'],
     ['{"valueBase64":1}', 'not a string'],
+    ['{"valueBase64":"plain words"}', 'is not base64'],
+    ['{"keyBase64":"abcde"}', 'is not base64'],
+    ['{"value":"\\ud83d"}', 'half of a surrogate pair'],
+    ['{"headers":[{"key":"a","val":"1"}]}', "unknown field 'val'"],
     ['{"partition":-1}', "'partition'"],
     ['{"headers":1}', 'neither an array nor an object'],
     ['{"headers":{"a":1}}', "'a' is neither a string nor null"],
@@ -126,7 +130,45 @@ describe('JSON', () => {
   })
 })
 
+describe('lines of text', () => {
+  const text = { warn: () => {} }
+  const saved = '\uFEFFa\r\n\r\nü\rb\r\n'
+
+  it.each([
+    ['UTF-8', Buffer.from(saved)],
+    ['UTF-16', Buffer.from(saved, 'utf16le')],
+  ])('in %s lose their mark and the CR of CR LF, wherever chunks end', (_, bytes) => {
+    for (let at = 0; at <= bytes.length; at++) {
+      const reader = recordReader('line', { ...lines, text })
+      const chunks = [bytes.subarray(0, at), bytes.subarray(at)]
+      const records = [...chunks.flatMap((chunk) => [...reader.push(chunk)]), ...reader.end()]
+      expect(records.map(({ value }) => value?.toString())).toEqual(['a', '', 'ü\rb'])
+    }
+  })
+
+  it.each([
+    ['Café', 'not all UTF-8'],
+    ['a\rb', 'a CR without LF'],
+  ])('such as %j in Latin-1 keep their bytes, with a warning', (line, expected) => {
+    const warnings: string[] = []
+    const bytes = Buffer.from(line, 'latin1')
+    const [record] = readAll('line', bytes, { text: { warn: (one) => void warnings.push(one) } })
+    expect([record?.value, warnings]).toEqual([bytes, [expect.stringContaining(expected)]])
+  })
+})
+
 describe('hand-written JSON', () => {
+  it('is refused in Windows-1252', () => {
+    const input = Buffer.from('{"value":"a"}{"value":"Café"}', 'latin1')
+    expect(() => readAll('json', input)).toThrow('record 2 of the input: not UTF-8')
+  })
+
+  it('may have base64 of either alphabet, wrapped or without padding', () => {
+    const input = ['+/8=', '-_8', '+/\n8=\n'].map((valueBase64) => ({ valueBase64 }))
+    const records = readAll('json', JSON.stringify(input))
+    expect(records.map(({ value }) => value?.toString('hex'))).toEqual(['fbff', 'fbff', 'fbff'])
+  })
+
   it('may be a multi-line array with blank lines, CRLF and a byte order mark', () => {
     const records = [
       { key: 'a', value: '{"x":[1]}' },

@@ -4,6 +4,7 @@
 import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { fileURLToPath } from 'node:url'
+import { fileText, pemText } from '@samsa/proto/text'
 import type { OauthConfig } from '../../../../config/listener-oauth.ts'
 import type { Disk } from '../../../../disk/disk.ts'
 
@@ -19,7 +20,7 @@ export async function fetchJwks(
 ): Promise<string> {
   const url = new URL(jwksUrl)
   if (url.protocol === 'file:') return await readDocument(fileURLToPath(url), disk)
-  const ca = trustedPath === null ? {} : { ca: await disk.readFile(trustedPath) }
+  const ca = trustedPath === null ? {} : { ca: pemText(await disk.readFile(trustedPath)) }
   return await new Promise((resolve, reject) => {
     const options = {
       ...ca,
@@ -60,7 +61,7 @@ async function readDocument(path: string, disk: Disk): Promise<string> {
   const status = await disk.status(path)
   if (status?.kind !== 'file') throw new Error(`${path} is not a file`)
   if (status.sizeBytes > documentBytesMax) throw tooLarge()
-  return (await disk.readFile(path)).toString('utf8')
+  return fileText(await disk.readFile(path))
 }
 
 function tooLarge(): Error {
