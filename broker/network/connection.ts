@@ -21,7 +21,8 @@ import {
   requestsPerIterationMax,
   unsentBytesMax,
 } from './limits.ts'
-import type { Reader, Transport } from './transport.ts'
+import { sendBuffers, sendParts } from './send-parts.ts'
+import { descriptorOf, SocketReader } from './socket-reader.ts'
 
 export interface IncomingRequest {
   /**
@@ -112,8 +113,7 @@ export class Connection {
   lastActiveMs: number
   readonly #options: ConnectionOptions
   readonly #socket: Socket
-  readonly #transport: Transport
-  readonly #socketReader: Reader
+  readonly #socketReader: SocketReader
   readonly #reader: FrameReader
   readonly #abort = new AbortController()
   readonly #queued: QueuedRequest[] = []
@@ -150,19 +150,18 @@ export class Connection {
   /** Not `socket.closed`, which `destroy()` sets while TLS may still write to its buffer. */
   #hasSocketClosed = false
 
-  constructor(transport: Transport, options: ConnectionOptions) {
+  constructor(accepted: Socket, options: ConnectionOptions) {
     this.#options = options
     this.listener = options.listener
     this.principal = options.principal
-    this.remoteHost = callerHost(transport.socket)
-    this.remotePort = transport.socket.remotePort ?? 0
+    this.remoteHost = callerHost(accepted)
+    this.remotePort = accepted.remotePort ?? 0
     this.lastActiveMs = options.monotonicMs()
     this.#reader = new FrameReader(options.pool, options.frameBytesMax, (frame, chunk) =>
       this.#enqueue(frame, chunk),
     )
-    this.#socket = transport.socket
-    this.#transport = transport
-    this.#socketReader = transport.readInto({
+    this.#socket = accepted
+    this.#socketReader = new SocketReader(accepted, {
       space: () => this.#reader.space(),
       filled: (count) => this.#filled(count),
     })
@@ -192,17 +191,17 @@ export class Connection {
 
   /** Whether ranges of files can be sent without a copy. */
   get sendsFiles(): boolean {
-    return this.#transport.sendsFiles
+    return descriptorOf(this.#socket) !== null
   }
 
   /** Whether further responses have to wait for the client to read earlier ones. */
   get #isCongested(): boolean {
-    return this.#isSendingFiles || this.#transport.unsentBytes > unsentBytesMax
+    return this.#isSendingFiles || this.#socket.writableLength > unsentBytesMax
   }
 
   /** Whether the socket has had unsent responses for longer than `answerTakenMaxMs`. */
   isStuck(nowMs: number): boolean {
-    const hasUnsent = this.#isSendingFiles || this.#transport.unsentBytes > 0
+    const hasUnsent = this.#isSendingFiles || this.#socket.writableLength > 0
     return hasUnsent && nowMs - this.#sendingSinceMs > answerTakenMaxMs
   }
 
@@ -376,7 +375,7 @@ export class Connection {
       if (this.#closed) response.release?.()
       else this.#send(response, buffers)
     }
-    if (buffers.length > 0) this.#transport.send(buffers)
+    if (buffers.length > 0) sendBuffers(this.#socket, buffers)
     this.#advance()
   }
 
@@ -385,16 +384,16 @@ export class Connection {
     if (this.#leavingTimer !== null) return release?.()
     if (muteMs !== undefined && muteMs > 0) this.#muteFor(muteMs)
     if (chunks === null || chunks.length === 0) return release?.()
-    if (this.#transport.unsentBytes === 0) this.#sendingSinceMs = this.#options.monotonicMs()
+    if (this.#socket.writableLength === 0) this.#sendingSinceMs = this.#options.monotonicMs()
     if (!chunks.every(isBuffer)) return void this.#sendFiles(chunks, release)
     for (const chunk of chunks) buffers.push(chunk)
-    if (release !== undefined) this.#transport.send(buffers.splice(0), release)
+    if (release !== undefined) sendBuffers(this.#socket, buffers.splice(0), release)
   }
 
   async #sendFiles(parts: readonly ResponsePart[], release?: () => void): Promise<void> {
     this.#isSendingFiles = true
     try {
-      await this.#transport.sendParts(parts, this.#options.pool)
+      await sendParts(this.#socket, parts, this.#options.pool)
     } catch (error) {
       // The client cannot find the next frame any more.
       this.#socket.destroy()
@@ -457,12 +456,12 @@ export class Connection {
 
   #endIfDrained(): void {
     if (!this.#draining || !this.idle || this.#isSendingFiles || this.#closed) return
-    this.#transport.end(() => this.close(null))
+    this.#socket.end(() => this.close(null))
   }
 
   /**
    * The client disconnected. Produce requests it had sent are still appended, as in Kafka: with
-   * acks=0 it need not wait for a response. A TLSSocket reports the end even while it is paused, so
+   * acks=0 it need not wait for a response. TLS reports the end even while reading is paused, so
    * some of them may not be queued yet.
    */
   #onDisconnect(cause: Error | null): void {

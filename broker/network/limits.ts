@@ -70,11 +70,6 @@ export const iterationMaxMs = 2
 /** Bytes received from one connection per event-loop iteration: some 0.3 ms of copying. */
 export const bytesPerIterationMax = MiB
 
-/** Bytes that are decrypted or encrypted for one system call: they fit a core's L2 cache. */
-export const tlsPieceBytes = 256 * KiB
-/** Replies to key updates that wait for a client to read. Java updates its key every 128 GiB. */
-export const tlsRepliesWaitingMax = 64
-
 /** A connection with more unsent response bytes than this is not read. */
 export const unsentBytesMax = 2 * MiB
 

@@ -26,7 +26,7 @@ export function sendBuffers(socket: Socket, buffers: readonly Buffer[], onSent?:
 }
 
 /** Returns the number of bytes sent. Never waits, because the descriptor is non-blocking. */
-export function writeNow(socket: Socket, buffers: readonly Buffer[]): number {
+function writeNow(socket: Socket, buffers: readonly Buffer[]): number {
   const descriptor = descriptorOf(socket)
   // Bytes that Node still has for the socket must not be overtaken.
   if (descriptor === null || socket.writableLength > 0) return 0

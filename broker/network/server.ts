@@ -2,7 +2,7 @@
 // included, and their limits: number, number per address, rate, idle time. Knows nothing of the
 // protocol; requests go to the given service.
 
-import { Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { setInterval, setTimeout } from '@samsa/proto/timers'
 import { callerHost } from '../runtime/address.ts'
 import { ByteBudget } from '../runtime/byte-budget.ts'
@@ -18,23 +18,18 @@ import {
   idleCheckMaxMs,
   idleChecksPerTimeout,
 } from './limits.ts'
-import type { TlsTransport } from './native-tls/transport.ts'
-import type { Acceptor } from './tls-acceptor.ts'
-import { SocketTransport } from './transport.ts'
-
-/** A connection after its TLS handshake, if it needs one. */
-export type Established = Socket | TlsTransport
+import type { TlsAcceptor } from './tls-acceptor.ts'
 
 export interface ListenerOptions {
   readonly name: string
   readonly host: string
   readonly port: number
   /** Null for a plaintext listener. */
-  readonly tls: Acceptor<Established> | null
+  readonly tls: TlsAcceptor | null
   /**
    * The principal of a new connection, in Kafka's form. If it throws, the connection is refused.
    */
-  readonly principalOf: (established: Established) => string
+  readonly principalOf: (socket: Socket) => string
 }
 
 export interface ServerOptions {
@@ -189,18 +184,13 @@ export class NetworkServer {
     else this.#handshake(listener, listener.tls, accepted, host)
   }
 
-  #handshake(
-    listener: ListenerOptions,
-    tls: Acceptor<Established>,
-    accepted: Socket,
-    host: string,
-  ): void {
+  #handshake(listener: ListenerOptions, tls: TlsAcceptor, accepted: Socket, host: string): void {
     this.#handshakes.add(accepted)
     accepted.on('error', () => accepted.destroy())
     tls.accept(accepted, {
-      onSecure: (secured) => {
+      onSecure: (socket) => {
         this.#handshakes.delete(accepted)
-        this.#open(listener, secured, host)
+        this.#open(listener, socket, host)
       },
       onFailed: (error) => {
         this.#handshakes.delete(accepted)
@@ -212,19 +202,18 @@ export class NetworkServer {
     })
   }
 
-  #open(listener: ListenerOptions, established: Established, host: string): void {
-    const transport = established instanceof Socket ? new SocketTransport(established) : established
+  #open(listener: ListenerOptions, accepted: Socket, host: string): void {
     let principal: string
     try {
-      principal = listener.principalOf(established)
+      principal = listener.principalOf(accepted)
     } catch (error) {
-      transport.socket.destroy()
+      accepted.destroy()
       this.#count(listener.name, host, -1)
       const { message: reason } = error as Error
       this.#options.onConnectionRefused({ by: 'tls', listener: listener.name, host, reason })
       return
     }
-    const connection = new Connection(transport, {
+    const connection = new Connection(accepted, {
       listener: listener.name,
       principal,
       pool: this.pool,

@@ -52,20 +52,6 @@ export function pausedSocket(descriptor: number): Socket {
   return new Socket({ fd: descriptor, pauseOnCreate: true } as SocketConstructorOpts)
 }
 
-/** Sets Node's `onread` option. `nextBuffer` is called now and after each read. */
-export function readInto(
-  accepted: Socket,
-  nextBuffer: () => Buffer,
-  filled: (count: number, buffer: Buffer) => boolean,
-): void {
-  const socket = accepted as ReadingSocket
-  const first = nextBuffer()
-  socket[nextBufferField] = nextBuffer
-  socket[filledField] = filled
-  socket[bufferField] = first
-  socket._handle?.useUserBuffer(first)
-}
-
 /**
  * A paused TLS socket still delivers up to 64 KiB that it had decrypted, in pieces of this size.
  */
@@ -82,11 +68,12 @@ export class SocketReader {
   constructor(accepted: Socket, target: ReadTarget) {
     this.#socket = accepted
     this.#target = target
-    readInto(
-      accepted,
-      () => this.#nextBuffer(),
-      (count, buffer) => this.#filled(count, buffer),
-    )
+    const socket = accepted as ReadingSocket
+    const first = this.#nextBuffer()
+    socket[nextBufferField] = () => this.#nextBuffer()
+    socket[filledField] = (count: number, buffer: Buffer) => this.#filled(count, buffer)
+    socket[bufferField] = first
+    socket._handle?.useUserBuffer(first)
   }
 
   pause(): void {

@@ -18,22 +18,12 @@ export interface TlsAcceptorOptions {
   readonly applicationProtocols?: readonly string[]
 }
 
-export interface Waiting<Secured = TLSSocket> {
-  readonly onSecure: (secured: Secured) => void
+interface Waiting {
+  readonly onSecure: (socket: TLSSocket) => void
   readonly onFailed: (error: Error) => void
 }
 
-export interface Acceptor<Secured> {
-  /**
-   * Sets the key material for later handshakes; if it is unusable, throws and changes nothing.
-   * Session tickets become invalid, so that no client skips the certificate check by resuming.
-   */
-  replace(material: SecureContextOptions, clientAuth?: TlsContext['clientAuth']): void
-  /** Performs the handshake of an accepted, unread connection; calls one of the callbacks. */
-  accept(socket: Socket, waiting: Waiting<Secured>): void
-}
-
-export class TlsAcceptor implements Acceptor<TLSSocket> {
+export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions
   #server: Server
   /** By local and remote address and port, which identify an open connection. */
@@ -60,10 +50,15 @@ export class TlsAcceptor implements Acceptor<TLSSocket> {
     return server
   }
 
+  /**
+   * Sets the key material for later handshakes; if it is unusable, throws and changes nothing.
+   * Session tickets become invalid, so that no client skips the certificate check by resuming.
+   */
   replace(material: SecureContextOptions, clientAuth = this.#options.context.clientAuth): void {
     this.#server = this.#serverFor({ material, clientAuth })
   }
 
+  /** Performs the handshake of an accepted, unread connection; calls one of the callbacks. */
   accept(socket: Socket, waiting: Waiting): void {
     // Reset before it was accepted: it has no address, and emits no close event.
     if (socket.remoteAddress === undefined) {

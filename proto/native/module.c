@@ -11,7 +11,6 @@
 #include "page-cache.h"
 #include "records.h"
 #include "socket.h"
-#include "tls.h"
 #include "unpack.h"
 #include <fcntl.h>
 #include <malloc.h>
@@ -200,21 +199,9 @@ static void add_function(napi_env env, napi_value exports, const char *name, nap
     napi_set_named_property(env, exports, name, function);
 }
 
-static void add_tls(napi_env env, napi_value exports) {
-  napi_value tls;
-  if (!has_tls() || napi_create_object(env, &tls) != 0) return;
-  add_function(env, tls, "open", call_tls_open, NULL);
-  add_function(env, tls, "read", call_tls_read, NULL);
-  add_function(env, tls, "write", call_tls_write, NULL);
-  add_function(env, tls, "peerCertificate", call_tls_peer_certificate, NULL);
-  add_function(env, tls, "close", call_tls_close, NULL);
-  napi_set_named_property(env, exports, "tls", tls);
-}
-
 // Runs once per process, before any thread can call the module.
 __attribute__((constructor)) static void prepare(void) {
   prepare_crc32c();
-  prepare_tls();
 }
 
 __attribute__((visibility("default"))) int32_t node_api_module_get_api_version_v1(void) {
@@ -238,7 +225,6 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
   }
   void *cipher = new_cipher(env);
   if (cipher != NULL) add_function(env, exports, "aesGcm", call_aes_gcm, cipher);
-  add_tls(env, exports);
 #ifdef RWF_NOWAIT
   add_function(env, exports, "omitAccessTime", call_omit_access_time, NULL);
   if (sender != NULL) add_function(env, exports, "readCached", call_read_cached, windows_of(sender));

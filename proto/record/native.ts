@@ -3,7 +3,6 @@
 // older sources, so a function whose arguments or result change gets a new name.
 
 import { createRequire } from 'node:module'
-import type { SecureContext } from 'node:tls'
 
 interface Native {
   /** See crc32c.ts; absent if the processor has no instruction for it. */
@@ -86,8 +85,6 @@ interface Native {
     bytes: Buffer,
     tag: Buffer,
   ) => boolean
-  /** Absent unless Node exports OpenSSL 3 and `node::crypto::GetSSLCtx`. */
-  readonly tls?: NativeTls
   /** Returns freed memory of all threads to the system. Only with glibc, which would keep it. */
   readonly trimMemory?: () => void
 }
@@ -108,46 +105,6 @@ export type CheckRecords = (
 
 /** Three elements per span: a buffer or a file's descriptor, a position, and a length above 0. */
 export type Spans = readonly (Buffer | number)[]
-
-/** OpenSSL's state of one connection. */
-export type TlsHandle = { readonly brand: 'TlsHandle' }
-
-/** `ended`: the client has sent close_notify. */
-export const TlsState = { handshake: 0, open: 1, ended: 2 } as const
-export type TlsState = (typeof TlsState)[keyof typeof TlsState]
-
-/**
- * The server's end of TLS. What is to be sent is written to `output`. A string as a result is the
- * reason of an error; after that, only `close` may be called.
- */
-export interface NativeTls {
-  /**
-   * No TLSSocket may ever use `context`: it would add callbacks that work only for its own kind.
-   * Undefined when out of memory.
-   */
-  open(
-    context: SecureContext,
-    asksCertificate: boolean,
-    requiresOne: boolean,
-  ): TlsHandle | undefined
-  /**
-   * Continues the handshake, and decrypts until `input` is used up, `into` is full, or 64 records
-   * are read. Sets `counts` to the bytes used of the three buffers, also on an error.
-   */
-  read(
-    handle: TlsHandle,
-    input: Buffer,
-    into: Buffer,
-    output: Buffer,
-    counts: Uint32Array,
-  ): TlsState | string
-  /** Encrypts the concatenation of `pieces`. Returns the bytes of output. */
-  write(handle: TlsHandle, pieces: readonly Buffer[], output: Buffer): number | string
-  /** In DER. */
-  peerCertificate(handle: TlsHandle): Buffer | undefined
-  /** Frees the state. Returns the bytes of output: close_notify, or none. Idempotent. */
-  close(handle: TlsHandle, output: Buffer): number
-}
 
 export const native: Native = loaded()
 

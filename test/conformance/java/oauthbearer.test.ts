@@ -1,13 +1,13 @@
 // OAUTHBEARER sessions of the Java client, with tokens from a file: renewal and expiry.
 // log-ins.test.ts covers the OAUTHBEARER log-in of every client.
 
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import type { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { TlsTransport } from '@samsa/broker/network/native-tls/transport'
-import { SocketTransport, type Transport } from '@samsa/broker/network/transport'
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
 import { java } from '../../support/conformance/java.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
@@ -94,22 +94,20 @@ conformanceSuite('OAUTHBEARER sessions', ['java'], () => {
   /** Tracks the highest age at which a connection still got responses; an idle one proves nothing. */
   function watchConnections(): { readonly servedMs: number } {
     const seen = { servedMs: 0 }
-    const firstAtMs = new WeakMap<Transport, number>()
-    // The node is in this process, so its responses can be observed.
-    const prototypes: Transport[] = [SocketTransport.prototype, TlsTransport.prototype]
-    for (const prototype of prototypes) {
-      const send = Reflect.get(prototype, 'send')
-      const spy = vi.spyOn(prototype, 'send').mockImplementation(function (
-        this: Transport,
-        ...given
-      ) {
-        const sinceMs = firstAtMs.get(this) ?? Date.now()
-        if (this.socket.localPort === node.portOf('SASL_SSL')) firstAtMs.set(this, sinceMs)
-        seen.servedMs = Math.max(seen.servedMs, Date.now() - sinceMs)
-        send.apply(this, given)
-      })
-      onTestFinished(() => spy.mockRestore())
+    // The node is in this process, so its sockets can be observed.
+    const onSocket = (message: unknown) => {
+      const { socket } = message as { readonly socket: Socket }
+      if (socket.localPort !== node.portOf('SASL_SSL')) return
+      const acceptedAtMs = Date.now()
+      let last = { bytes: 0, ageMs: 0 }
+      const sampling = setInterval(() => {
+        if (socket.bytesWritten > last.bytes) seen.servedMs = Math.max(seen.servedMs, last.ageMs)
+        last = { bytes: socket.bytesWritten, ageMs: Date.now() - acceptedAtMs }
+      }, 200)
+      socket.once('close', () => clearInterval(sampling))
     }
+    subscribe('net.server.socket', onSocket)
+    onTestFinished(() => void unsubscribe('net.server.socket', onSocket))
     return seen
   }
 

@@ -1,10 +1,9 @@
 // TLS of one listener. Renews the TLS context when the files or settings change, without closing
 // connections. Owns the acceptor.
 
+import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
-import { clientAcceptor } from '../../../network/native-tls/acceptor.ts'
-import type { Established } from '../../../network/server.ts'
-import type { Acceptor } from '../../../network/tls-acceptor.ts'
+import { TlsAcceptor } from '../../../network/tls-acceptor.ts'
 import { distinguishedName } from './distinguished-name.ts'
 import { PrincipalRules } from './principal-rules.ts'
 import { WatchedKeys, type WatchedKeysOptions } from './watched-keys.ts'
@@ -12,7 +11,7 @@ import { WatchedKeys, type WatchedKeysOptions } from './watched-keys.ts'
 const handshakeTimeoutMs = 10_000
 
 export class ListenerTls {
-  readonly acceptor: Acceptor<Established>
+  readonly acceptor: TlsAcceptor
   readonly #keys: WatchedKeys
   readonly #rules: PrincipalRules
 
@@ -23,7 +22,7 @@ export class ListenerTls {
       const rules = new PrincipalRules(principalMappingRules)
       const keys = await WatchedKeys.open(options, first)
       const context = { material: keys.material, clientAuth }
-      const acceptor = clientAcceptor({ context, handshakeTimeoutMs })
+      const acceptor = new TlsAcceptor({ context, handshakeTimeoutMs })
       keys.watch((material, asked) => acceptor.replace(material, asked))
       return new ListenerTls(acceptor, keys, rules)
     } catch (error) {
@@ -32,7 +31,7 @@ export class ListenerTls {
     }
   }
 
-  private constructor(acceptor: Acceptor<Established>, keys: WatchedKeys, rules: PrincipalRules) {
+  private constructor(acceptor: TlsAcceptor, keys: WatchedKeys, rules: PrincipalRules) {
     this.acceptor = acceptor
     this.#keys = keys
     this.#rules = rules
@@ -42,7 +41,7 @@ export class ListenerTls {
    * The user named by the connection's certificate; User:ANONYMOUS without one. Throws if no
    * mapping rule matches.
    */
-  principalOf(socket: Established): string {
+  principalOf(socket: Socket): string {
     return principalOf(socket, this.#rules)
   }
 
@@ -52,11 +51,8 @@ export class ListenerTls {
 }
 
 /** Throws if no rule matches the certificate's name. */
-export function principalOf(socket: Established, rules: PrincipalRules): string {
-  const certificate =
-    'peerCertificate' in socket
-      ? socket.peerCertificate()
-      : (socket as Partial<TLSSocket>).getPeerX509Certificate?.()?.raw
+export function principalOf(socket: Socket, rules: PrincipalRules): string {
+  const certificate = (socket as Partial<TLSSocket>).getPeerX509Certificate?.()
   if (certificate === undefined) return 'User:ANONYMOUS'
-  return `User:${rules.userOf(distinguishedName(certificate))}`
+  return `User:${rules.userOf(distinguishedName(certificate.raw))}`
 }

@@ -23,10 +23,10 @@ import {
   requestsPerIterationMax,
 } from '@samsa/broker/network/limits'
 import { NetworkServer, type ServerOptions } from '@samsa/broker/network/server'
+import { TlsAcceptor } from '@samsa/broker/network/tls-acceptor'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { freePort } from '../../../support/conformance/ports.ts'
 import { rangeOf } from '../../../support/disk/file-ranges.ts'
-import { acceptors } from '../../../support/tls/acceptors.ts'
 import { certificatePath } from '../../../support/tls/certificates.ts'
 
 interface Held {
@@ -586,11 +586,11 @@ describe('NetworkServer', () => {
   })
 })
 
-describe.each(acceptors)('NetworkServer with TLS by $by', ({ makeAcceptor }) => {
+describe('NetworkServer with TLS', () => {
   async function startEncrypted(overrides: Partial<ServerOptions>) {
     const pem = readFileSync(certificatePath('server'))
     const context = { material: { cert: pem, key: pem }, clientAuth: 'none' } as const
-    const tls = makeAcceptor({ context, handshakeTimeoutMs: 5_000 })
+    const tls = new TlsAcceptor({ context, handshakeTimeoutMs: 5_000 })
     const host = '127.0.0.1'
     const listeners = [{ name: 'PLAINTEXT', host, port: 0, tls, principalOf: nobody }]
     const { server, port } = await start({ listeners, ...overrides })
