@@ -161,7 +161,7 @@ class Parser {
     }
     this.#at++
     if (isTruth) return text.toLowerCase()
-    return kind === 'number' ? Number(text) : text
+    return kind === 'number' ? { number: text } : text
   }
 
   #text(): string {

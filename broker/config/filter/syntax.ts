@@ -26,5 +26,8 @@ export type Condition =
 
 export type Comparison = '=' | '<>' | '<' | '<=' | '>' | '>='
 
-/** A number is compared with the header's value parsed as a number, a string with its text. */
-export type Value = string | number
+/**
+ * A string is compared with the header's text, a number with its value parsed as a number. Numbers
+ * keep their digits, which a double may not hold.
+ */
+export type Value = string | { readonly number: string }

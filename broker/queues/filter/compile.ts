@@ -4,6 +4,7 @@
 
 import type { Comparison, Condition, FilterSyntax, Value } from '../../config/filter/syntax.ts'
 import { assertNever } from '../../runtime/assert.ts'
+import { orderAgainst } from './numbers.ts'
 import { fits, likeWildcards, topicWildcards, wordsOf } from './wildcards.ts'
 
 type Answer = boolean | null
@@ -47,12 +48,14 @@ function compile(condition: Condition): Test {
 
 function compare(header: number, by: Comparison, value: Value): Test {
   const applies = comparisons[by]
+  const orderOf =
+    typeof value === 'string'
+      ? (found: string) => (found < value ? -1 : Number(found > value))
+      : orderAgainst(value.number)
   return (text) => {
     const found = text(header)
-    if (found === null) return null
-    if (typeof value === 'string') return applies(found < value ? -1 : Number(found > value))
-    const number = numberOf(found)
-    return number === null ? null : applies(number - value)
+    const order = found === null ? null : orderOf(found)
+    return order === null ? null : applies(order)
   }
 }
 
@@ -63,10 +66,6 @@ const comparisons: Readonly<Record<Comparison, (order: number) => boolean>> = {
   '<=': (order) => order <= 0,
   '>': (order) => order > 0,
   '>=': (order) => order >= 0,
-}
-
-function numberOf(text: string): number | null {
-  return /^\s*[+-]?\d+(?:\.\d+)?(?:e[+-]?\d{1,3})?\s*$/i.test(text) ? Number(text) : null
 }
 
 function isMissing(header: number): Test {
