@@ -14,9 +14,9 @@ import {
 import {
   type CompressionType,
   compressionIds,
+  compressionType,
   decompress,
 } from '@samsa/proto/record/compression/codecs'
-import { delayOf, dueMs, isHeldBack } from '@samsa/proto/record/delay'
 import { UnpackLimitError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import { type Packing, repacked } from '@samsa/proto/record/repack'
@@ -36,6 +36,12 @@ import {
 import type { LogConfig } from '../log-config.ts'
 import { throwAsBrokerError } from '../log-errors.ts'
 import type { AppendOrigin } from '../partition-log.ts'
+import {
+  type CheckedRecords,
+  checkQueueRecords,
+  hasQueueRules,
+  type QueueCheck,
+} from './queue-check.ts'
 
 /**
  * Decompressed records lie outside V8's heap and are released right after the check. One per
@@ -44,10 +50,8 @@ import type { AppendOrigin } from '../partition-log.ts'
 const unpackedMemory = new YoungMemory(collectYoung, unpackedBytesPerCollection)
 
 /** Everything the check depends on, as plain data that can be sent to another thread. */
-export interface BatchCheck {
+export interface BatchCheck extends QueueCheck {
   readonly origin: AppendOrigin
-  readonly config: LogConfig
-  readonly nowMs: number
 }
 
 /** The check would take too long on this thread. */
@@ -113,20 +117,20 @@ function checkProduced(batch: Buffer, check: BatchCheck, unpackedBytes: number):
   if (isHolding(batch, 0)) throw new BrokerError('INVALID_RECORD', 'the batch has an unknown bit')
   const packing = packingOf(batch, config)
   const rules = produceRules(config, nowMs, unpackedBytes)
+  const isQueue = hasQueueRules(check)
   let unpacked: Buffer | null
   try {
     unpacked = packing === null ? validateProduced(batch, rules) : unpackProduced(batch, rules)
+    if (isQueue) unpacked ??= recordCursor(batch, 0, unpackedBytes).payload
   } catch (error) {
     return throwAsBrokerError(error)
   }
   const isPacked = compressionId(batch, 0) !== compressionIds.none
   if (unpacked !== null && isPacked) unpackedMemory.shortLived(unpacked.length)
-  const isForwarded = config.deliveryTarget !== ''
-  if (isForwarded || config.queue.isEnabled) {
-    const isAnyHeld = checkDelays(batch, check, unpackedBytes)
-    if (isAnyHeld && !isForwarded) return holdingBatch(batch, check, unpackedBytes)
-  }
-  if (unpacked === null || packing === null) return batch
+  if (unpacked === null) return batch
+  const changed = isQueue ? queueBatch(batch, unpacked, check) : null
+  if (changed !== null) return changed
+  if (packing === null) return batch
   const stored = repacked(batch, unpacked, packing)
   requireSize(stored, config.maxMessageBytes)
   return stored
@@ -141,45 +145,27 @@ function checkOwn(batch: Buffer, { config }: BatchCheck, unpackedBytes: number):
   return repacked(batch, decompress(compressionId(batch, 0), content, unpackedBytes), packing)
 }
 
-/**
- * Prepares a batch with records that must be hidden from consumers (queue.enable, see
- * held-records.ts). It is stored uncompressed, so that consumers can be given its other records
- * without decompression.
- */
-function holdingBatch(batch: Buffer, { config }: BatchCheck, unpackedBytes: number): Buffer {
-  const codec = compressionId(batch, 0)
-  const content = batch.subarray(batchHeaderBytes)
-  const packing = { compression: 'none', level: undefined } as const
-  const isPacked = codec !== compressionIds.none
-  const stored = isPacked
-    ? repacked(batch, decompress(codec, content, unpackedBytes), packing)
-    : batch
-  requireSize(stored, config.maxMessageBytes)
-  setHolding(stored, 0, true)
-  return stored
-}
-
-/** Validates the delay headers of the records. Returns whether any record is held back. */
-function checkDelays(batch: Buffer, { config, nowMs }: BatchCheck, unpackedBytes: number): boolean {
-  const latestMs = nowMs + config.deliveryDelayMaxMs
-  let isAnyHeld = false
+/** The batch as a topic with queue features stores it; null if these change nothing. */
+function queueBatch(batch: Buffer, unpacked: Buffer, check: BatchCheck): Buffer | null {
+  const { config } = check
+  let found: CheckedRecords
   try {
-    const cursor = recordCursor(batch, 0, unpackedBytes)
-    while (cursor.next()) {
-      if (cursor.headerCount === 0) continue
-      const delay = delayOf(cursor.headers())
-      isAnyHeld ||= isHeldBack(delay, nowMs)
-      if (dueMs(delay, nowMs) <= latestMs) continue
-      const limit = `delivery.delay.max.ms, which is ${config.deliveryDelayMaxMs}`
-      throw new BrokerError(
-        'INVALID_RECORD',
-        `record ${cursor.count - 1} is delayed beyond ${limit}`,
-      )
-    }
-    return isAnyHeld
+    found = checkQueueRecords(batch, unpacked, check)
   } catch (error) {
     return throwAsBrokerError(error)
   }
+  const isHiding = found.isAnyHeld && config.deliveryTarget === ''
+  if (!isHiding && found.rewritten === null) return null
+  // Uncompressed, consumers can be given the other records without decompression (held-records.ts).
+  const compression = isHiding ? 'none' : (compressionType(compressionId(batch, 0)) ?? 'none')
+  const packing = (isHiding ? null : packingOf(batch, config)) ?? { compression, level: undefined }
+  const source = found.rewritten ?? batch
+  const content = found.rewritten?.subarray(batchHeaderBytes) ?? unpacked
+  const isReady = compressionId(source, 0) === compressionIds[packing.compression]
+  const stored = isReady ? source : repacked(source, content, packing)
+  requireSize(stored, config.maxMessageBytes)
+  if (isHiding) setHolding(stored, 0, true)
+  return stored
 }
 
 function requireSize(batch: Buffer, maxMessageBytes: number): void {

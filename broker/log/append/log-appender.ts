@@ -67,7 +67,8 @@ export class LogAppender implements WriteHost {
     const { origin, leaderEpoch: epoch } = options
     const state = this.#state
     const nowMs = this.#appendMs()
-    const batch = checked(given, { origin, config: state.config, nowMs }, options.check)
+    const check = { origin, config: state.config, nowMs, isCopy: options.isBackground === true }
+    const batch = checked(given, check, options.check)
     // The cluster's own producers are exempt from the memory limit: they are few and must not
     // stall.
     if (origin === 'client' && options.isBackground !== true)
@@ -94,9 +95,8 @@ export class LogAppender implements WriteHost {
   #appendMs(): number {
     const { clock } = this.#environment
     // Delays count from the append, and may end on a node with another clock.
-    const { deliveryTarget, queue } = this.#state.config
-    const isDelaying = deliveryTarget !== '' || queue.isEnabled
-    return isDelaying && clock.latestMs !== undefined ? clock.latestMs() : clock.nowMs()
+    const { holdsRecords } = this.#state.config
+    return holdsRecords && clock.latestMs !== undefined ? clock.latestMs() : clock.nowMs()
   }
 
   #duplicate(batch: ProducerBatch): Append {

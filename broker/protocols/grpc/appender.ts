@@ -60,10 +60,10 @@ export class Appender {
     const { topicId, partition, delayId, timeoutMs } = request
     const { topic } = ledPartition(this.#services, request)
     if (delayId === '') throw new StorageError('INVALID_REQUEST', 'delay_id is empty')
-    const { deliveryTarget, queue } = this.#services.topicConfig(topic)
+    const { holdsRecords } = this.#services.topicConfig(topic)
     // On such a topic, consumers would get the cancel record as an ordinary one.
-    if (deliveryTarget === '' && !queue.isEnabled) {
-      const text = `${topic} has neither delivery.target nor queue.enable=true`
+    if (!holdsRecords) {
+      const text = `${topic} has neither delivery.target nor queue.enable`
       throw new StorageError('INVALID_REQUEST', text)
     }
     const headers = [

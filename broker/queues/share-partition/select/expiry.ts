@@ -2,12 +2,9 @@
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 
-/** Header with a record's time to live, in milliseconds after its timestamp. */
-export const ttlHeader = 'x-ttl-ms'
-
 const digitsMax = 15
 
-/** Parses the header's value; infinite if it is missing or not an integer of up to 15 digits. */
+/** A stored x-ttl-ms; infinite if it is missing or not in plain form (queue-headers.ts). */
 export function ttlOf(text: string | null): number {
   if (text === null || text.length === 0 || text.length > digitsMax) return Number.POSITIVE_INFINITY
   for (let index = 0; index < text.length; index++) {

@@ -3,12 +3,13 @@
 // batch does not block the event loop.
 
 import { baseOffset, maxTimestamp, recordCount } from '@samsa/proto/record/batch'
+import { ttlHeader } from '@samsa/proto/record/queue-headers'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { latestTimestampWithin, recordTimestamp } from '@samsa/proto/record/records'
 import type { Filter } from '../../filter/compile.ts'
 import { filteredBytesMax } from '../limits.ts'
 import type { FoundBatch, FoundRange, GiveUpReason } from '../terms.ts'
-import { isExpired, ttlHeader, ttlOf } from './expiry.ts'
+import { isExpired, ttlOf } from './expiry.ts'
 import type { BatchReader } from './read-batches.ts'
 import { RecordHeaders, stepHeaderBytes, stepRecords } from './record-headers.ts'
 

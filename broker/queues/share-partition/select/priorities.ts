@@ -1,11 +1,12 @@
 // Finds the priorities of records in batches that were read ahead of a group. Pure.
 
 import { baseOffset } from '@samsa/proto/record/batch'
+import { priorityHeader } from '@samsa/proto/record/queue-headers'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import type { FoundBatch } from '../terms.ts'
 import type { BatchReader } from './read-batches.ts'
 import { RecordHeaders, stepHeaderBytes, stepRecords } from './record-headers.ts'
-import { priorityHeader, priorityOf, type UrgentRecords } from './urgent-records.ts'
+import { priorityOf, type UrgentRecords } from './urgent-records.ts'
 
 const priorityHeaderBytes = Buffer.from(priorityHeader)
 

@@ -4,9 +4,7 @@
 
 import { urgentRecordsMax } from '../limits.ts'
 
-/** 0 to 9; a record without it, or with anything else, has priority 0. */
-export const priorityHeader = 'x-priority'
-
+/** A stored x-priority; 0 if it is missing or not in plain form (queue-headers.ts). */
 export function priorityOf(text: string | null): number {
   return text?.length === 1 && text >= '0' && text <= '9' ? Number(text) : 0
 }

@@ -1,0 +1,135 @@
+// Reads the queue headers of a produced record as people write them, and gives them their plain
+// form: names in lower case, numbers as digits. A leader stores that form, and only that form
+// counts in stored records (delay.ts), so they mean the same to every replica and release. Pure.
+
+import { delayHeaders, delayOf } from './delay.ts'
+import { numberIn, textIn, timeMsIn } from './header-values.ts'
+import type { RecordHeader } from './record-cursor.ts'
+import { RecordError } from './record-error.ts'
+
+/** A record's time to live in share groups, in milliseconds after its timestamp. */
+export const ttlHeader = 'x-ttl-ms'
+/** 0 to 9: share groups get records with a higher one first. */
+export const priorityHeader = 'x-priority'
+
+const priorityMax = 9
+/** Stored numbers have at most 15 digits. */
+const msMax = 1e15 - 1
+
+interface Kind {
+  /** Completes "it must be". */
+  readonly wanted: string
+  /** The plain value; undefined if the value has no clear meaning. */
+  readonly plain: (value: Buffer) => Buffer | number | undefined
+  /** A null value is allowed. */
+  readonly mayBeNull?: boolean
+  /** Applications have headers of this name too, so their spelling stays beside the plain one. */
+  readonly keepsSpelling?: boolean
+}
+
+/** Rounds up: nothing is delivered, or expires, early. */
+function wholeMs(ms: number | null): number | undefined {
+  return ms === null || ms < 0 || ms > msMax ? undefined : Math.ceil(ms)
+}
+
+const duration: Kind = {
+  wanted: 'a number of milliseconds, 0 or more',
+  plain: (value) => wholeMs(numberIn(value)),
+}
+const time: Kind = {
+  wanted: 'milliseconds since 1970, or a time such as 2030-01-31T18:00:00Z',
+  plain: (value) => wholeMs(timeMsIn(value)),
+}
+const priority: Kind = {
+  wanted: `a whole number from 0 to ${priorityMax}`,
+  plain: (value) => {
+    const number = numberIn(value) ?? -1
+    return Number.isInteger(number) && number >= 0 ? Math.min(number, priorityMax) : undefined
+  },
+}
+const name: Kind = { wanted: 'a name', plain: (value) => (value.length > 0 ? value : undefined) }
+const cancel: Kind = {
+  wanted: 'yes, or left out',
+  plain: (value) => (/^(?:false|no|0)$/i.test(textIn(value) ?? '') ? undefined : value),
+}
+
+const kinds: ReadonlyMap<string, Kind> = new Map([
+  [delayHeaders.delayMs, duration],
+  [delayHeaders.deliverAt, time],
+  [delayHeaders.id, { ...name, mayBeNull: true }],
+  [delayHeaders.cancel, { ...cancel, mayBeNull: true }],
+  [delayHeaders.half, name],
+  [delayHeaders.commit, name],
+  [delayHeaders.rollback, name],
+  [ttlHeader, { ...duration, mayBeNull: true, keepsSpelling: true }],
+  [priorityHeader, { ...priority, mayBeNull: true, keepsSpelling: true }],
+])
+
+const halfNames: readonly string[] = [delayHeaders.half, delayHeaders.commit, delayHeaders.rollback]
+
+/**
+ * Returns the headers in plain form: the same array if they have it. Throws INVALID_RECORD with the
+ * reason if one has no clear meaning. `forShareGroups` includes the time to live and the priority.
+ */
+export function plainHeaders(
+  headers: readonly RecordHeader[],
+  { forShareGroups }: { readonly forShareGroups: boolean },
+): readonly RecordHeader[] {
+  let plain: RecordHeader[] | null = null
+  let half: string | null = null
+  for (const [index, header] of headers.entries()) {
+    const key = header.key[1] === '-' ? header.key.toLowerCase() : header.key
+    const kind = kinds.get(key)
+    if (kind === undefined || (kind.keepsSpelling === true && !forShareGroups)) {
+      plain?.push(header)
+      continue
+    }
+    if (halfNames.includes(key)) {
+      if (half !== null && half !== key) refuse(`${half} and ${key} exclude each other`)
+      half = key
+    }
+    const value = plainValue(header, kind)
+    if (key === header.key && value === header.value) {
+      plain?.push(header)
+      continue
+    }
+    plain ??= headers.slice(0, index)
+    const isKept = key !== header.key && kind.keepsSpelling === true
+    if (isKept) plain.push(header)
+    // A record that is produced again has the plain header already.
+    if (!isKept || headers[index + 1]?.key !== key) plain.push({ key, value })
+  }
+  return plain ?? headers
+}
+
+function plainValue({ key, value }: RecordHeader, kind: Kind): Buffer | null {
+  if (value === null) {
+    return kind.mayBeNull === true ? null : refuse(`${key} has no value: it must be ${kind.wanted}`)
+  }
+  const plain = kind.plain(value)
+  if (plain === undefined) return refuse(`${key} is ${shown(value)}: it must be ${kind.wanted}`)
+  if (typeof plain !== 'number') return plain
+  const digits = String(plain)
+  return value.toString('latin1') === digits ? value : Buffer.from(digits)
+}
+
+/**
+ * On a topic that delivers to itself, x-created-at marks a delivered record, whose name replaces
+ * nothing. Beside a name without a time it is the application's own header: a delay of a
+ * millisecond makes that record replace the one that waits.
+ */
+export function replacing(headers: readonly RecordHeader[]): readonly RecordHeader[] {
+  const { isDelivered, id, isCancel, deliverAtMs, delayMs } = delayOf(headers)
+  if (!isDelivered || id === null || isCancel || deliverAtMs !== null || delayMs) return headers
+  return [...headers, { key: delayHeaders.delayMs, value: Buffer.from('1') }]
+}
+
+function shown(value: Buffer): string {
+  if (value.length === 0) return 'empty'
+  const start = value.subarray(0, 40)
+  return textIn(start) === null ? `0x${start.toString('hex')}` : JSON.stringify(start.toString())
+}
+
+function refuse(reason: string): never {
+  throw new RecordError('INVALID_RECORD', reason)
+}
