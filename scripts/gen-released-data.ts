@@ -1,11 +1,11 @@
 // Writes the fixtures for the tests of released data: for each layout below, the data directory
 // that the released program (test/support/month/program.ts) leaves after kill -9, and for each
-// archive its contents. Existing layouts and contents are never changed, as they are released.
+// archive its contents, as its own release reads them. Existing files are never changed.
 
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { brotliCompressSync } from 'node:zlib'
 import { run } from '../test/support/conformance/processes.ts'
 import { DevCluster } from '../test/support/month/dev-cluster.ts'
@@ -65,10 +65,9 @@ async function makeArchive(program: Program, { nodes, configs }: Layout, archive
   }
 }
 
-const released = await releasedProgram()
 for (const [name, layout] of Object.entries(layouts)) {
   const archive = join(releasedDataDir, releasedCommit, `${name}.tar.gz`)
-  if (!existsSync(archive)) await makeArchive(released, layout, archive)
+  if (!existsSync(archive)) await makeArchive(await releasedProgram(), layout, archive)
 }
 for (const data of allReleasedData()) {
   const file = data.archive.replace(/\.tar\.gz$/, '.json.br')
@@ -76,7 +75,7 @@ for (const data of allReleasedData()) {
   const { dataDir, nodes } = unpack(data)
   const cluster = await DevCluster.make(nodes, folderOf(dataDir))
   try {
-    await cluster.start(released, nodes)
+    await cluster.start(await releasedProgram(dirname(data.name)), nodes)
     const content = brotliCompressSync(JSON.stringify(await contentOf(cluster.addressOf(1))))
     writeFileSync(file, content)
     console.log(`gen:released-data: ${data.name}, ${content.length} bytes of content`)

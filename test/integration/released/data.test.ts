@@ -1,7 +1,9 @@
-// Data written by a released version opens intact: every record, offset, config and user.
+// Data written by a released version opens intact: every record, offset, config and user. Held
+// records stay held, and can be cancelled by their names.
 
 import { rmSync } from 'node:fs'
 import { afterEach, describe, expect, it } from 'vitest'
+import { samsaOutput } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { contentOf } from '../../support/released/content.ts'
@@ -33,6 +35,15 @@ describe('data written by released versions', () => {
     const place = ['--port', String(port), '--data-dir', dataDir]
     node = SamsaProcess.fromSource('dev', '--nodes', String(nodes), ...place)
     await node.ready()
-    expect(await contentOf(`127.0.0.1:${port}`)).toEqual(contentOfReleased(data))
+    const bootstrap = `127.0.0.1:${port}`
+    const content = contentOfReleased(data)
+    expect(await contentOf(bootstrap)).toEqual(content)
+    if (content.held === undefined) return
+    const held = (...args: string[]) =>
+      samsaOutput(bootstrap, ['topic', 'held', 'jobs.later', '--json', ...args])
+    const names = async () => (await held()).match(/held-[a-z]+/g)
+    expect(await names()).toEqual(['held-first', 'held-second', 'held-third'])
+    await held('--cancel', 'held-second')
+    await expect.poll(names, { timeout: 30_000 }).toEqual(['held-first', 'held-third'])
   })
 })

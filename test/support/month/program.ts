@@ -28,18 +28,18 @@ export const thisProgram: Program = {
   main: samsaMain,
 }
 
-export async function releasedProgram(): Promise<Program> {
-  const directory = join(cacheDir, 'released', releasedCommit)
-  if (!existsSync(directory)) await checkOut(directory)
-  return programIn(directory, releasedCommit)
+export async function releasedProgram(commit = releasedCommit): Promise<Program> {
+  const directory = join(cacheDir, 'released', commit)
+  if (!existsSync(directory)) await checkOut(commit, directory)
+  return programIn(directory, commit)
 }
 
-async function checkOut(directory: string): Promise<void> {
+async function checkOut(commit: string, directory: string): Promise<void> {
   const made = `${directory}.new-${process.pid}`
   rmSync(made, { recursive: true, force: true })
   mkdirSync(made, { recursive: true })
   const archive = join(made, 'archive.tar')
-  const { stdout } = await run('git', ['archive', releasedCommit], { cwd: repositoryDir })
+  const { stdout } = await run('git', ['archive', commit], { cwd: repositoryDir })
   writeFileSync(archive, stdout)
   await run('tar', ['-xf', archive, '-C', made])
   rmSync(archive)

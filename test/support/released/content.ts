@@ -11,6 +11,8 @@ export interface Content {
   readonly records: Record<string, string[]>
   /** Committed offsets, by group. */
   readonly groups: Record<string, unknown>
+  /** By topic with delivery.target: the records that wait. Left out if there is no such topic. */
+  readonly held?: Record<string, unknown>
   readonly users: unknown
   readonly quotas: unknown
   readonly acls: unknown
@@ -18,6 +20,10 @@ export interface Content {
 
 interface Named {
   readonly name: string
+}
+
+interface HeldList {
+  readonly records: readonly Record<string, unknown>[]
 }
 
 interface GroupDescription {
@@ -36,9 +42,14 @@ export async function contentOf(bootstrap: string): Promise<Content> {
   const groups = (await json('group', 'list')) as { groupId: string }[]
   const configs: Record<string, unknown> = {}
   const records: Record<string, string[]> = {}
+  const held: Record<string, unknown> = {}
   for (const { name } of topics) {
     const ofTopic = (await json('config', 'get', '--topic', name)) as Record<string, unknown>[]
     configs[name] = ofTopic.map((one) => [one.name, one.value])
+    if (ofTopic.some((one) => one.name === 'delivery.target')) {
+      const { records: waiting } = (await json('topic', 'held', name)) as HeldList
+      held[name] = waiting.map((one) => [one.partition, one.offset, one.name, one.key, one.dueMs])
+    }
     const all = ['--from-beginning', '--until-end', '--isolation', 'read_committed', '--quiet']
     const lines = (await text('consume', '--topic', name, ...all)).split('\n').filter(Boolean)
     records[name] = lines
@@ -61,6 +72,7 @@ export async function contentOf(bootstrap: string): Promise<Content> {
     configs,
     records,
     groups: offsets,
+    ...(Object.keys(held).length > 0 && { held }),
     users: await json('user', 'list'),
     quotas: await json('quota', 'list'),
     // The command fails if the cluster has no authorizer.
