@@ -1,6 +1,7 @@
 // Reads this node's identity from its disks: the cluster id, the id of the metadata log directory,
 // and the broker epoch of the last clean shutdown. Creates the directory id before the first start,
-// because it is part of a controller's voter id.
+// because it is part of a controller's voter id: a node's first write, which Kafka's directories
+// must not get.
 
 import { join } from 'node:path'
 import type { BrokerConfig } from '../config/broker-config.ts'
@@ -14,6 +15,7 @@ import {
 } from '../log/checkpoint/meta-properties.ts'
 import { cleanShutdownFile } from '../log/file-names.ts'
 import { randomUuid } from '../runtime/uuid.ts'
+import { refuseForeignDirectory } from './foreign-directory.ts'
 
 export interface NodeIdentity {
   /** Null before the node has joined a cluster. */
@@ -25,6 +27,9 @@ export interface NodeIdentity {
 
 export async function readIdentity(config: BrokerConfig): Promise<NodeIdentity> {
   const { metadataLogDir, nodeId } = config
+  for (const directory of new Set([metadataLogDir, ...config.logDirs])) {
+    await refuseForeignDirectory(directory)
+  }
   const found = (await readMetaProperties(nodeDisk, metadataLogDir)) ?? {}
   requireOwner(found, metadataLogDir, nodeId)
   const directoryId = found.directoryId ?? (await newDirectoryId(metadataLogDir, nodeId, found))

@@ -42,12 +42,14 @@ Topics have as many copies as there are nodes, up to 3. A directory that was mad
 grows: the new nodes join. To go back to one node, give every topic one replica there,
 __consumer_offsets too: samsa partition reassign TOPIC... --brokers 1 --replication-factor 1
 --execute; take the others out of the controllers: samsa quorum remove N; stop, and remove their
-directories.
+directories. Records of a partition that was not moved are lost with them.
 A node that was killed comes back with: samsa node --config DIR/node-n/server.properties`,
   async run({ options, io }) {
     const { nodes, port } = options
     const dataDir = resolve(options.dataDir)
     refuseFewerNodes(nodes, dataDir)
+    const { refuseDataOfKafka } = await import('../serve/kafka-data.ts')
+    await refuseDataOfKafka(nodes, dataDir)
     // Checked before writing, as a running node's files must not change.
     const { refuseRunning } = await import('../serve/pid-file.ts')
     for (let id = 1; id <= nodes; id++) await refuseRunning(join(dataDir, `node-${id}`))

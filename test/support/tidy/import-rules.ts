@@ -207,6 +207,7 @@ const cli: readonly Layer[] = [
     path: 'cli/serve',
     values: [
       'broker/wiring/node.ts',
+      'broker/wiring/foreign-directory.ts',
       'broker/runtime/scheduling.ts',
       'broker/runtime/address.ts',
       'broker/config',
