@@ -1,6 +1,7 @@
 // Test projects. `unit` needs only Node and npm and is what `npm test` runs; the other suites need
 // more (Java, Go, kcat, root) and have their own npm scripts.
 
+import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vitest/config'
 import { ChangedFirst } from './scripts/changed-first.ts'
 
@@ -8,11 +9,15 @@ import { ChangedFirst } from './scripts/changed-first.ts'
 const execArgv = ['--expose-gc']
 const setupFiles = ['test/support/fresh-seed.ts']
 
+const threads = fileURLToPath(new URL('test/support/built-threads.ts', import.meta.url))
+const resolve = { alias: [{ find: /^.*\/runtime\/thread-entry\.ts$/, replacement: threads }] }
+
 export default defineConfig({
   test: {
     sequence: { sequencer: ChangedFirst },
     projects: [
       {
+        resolve,
         test: {
           name: 'unit',
           execArgv,
@@ -27,6 +32,7 @@ export default defineConfig({
       },
       {
         // Runs suites again with encrypted segments; they must pass unchanged.
+        resolve,
         test: {
           name: 'encryption',
           execArgv,
@@ -46,6 +52,7 @@ export default defineConfig({
         },
       },
       {
+        resolve,
         test: {
           name: 'conformance',
           include: ['test/conformance/**/*.test.ts'],

@@ -74,7 +74,7 @@ async function fill(cluster: SecuredCluster): Promise<void> {
 }
 
 function openConsole(cluster: SecuredCluster, port: number): ChildProcess {
-  const program = values.built ? 'dist/cli/main.js' : 'cli/from-source.js'
+  const program = values.built ? 'dist/cli/main.js' : 'cli/main.ts'
   const { bootstrap } = cluster.credentialsOf(user)
   const which = ['--bootstrap-server', bootstrap, '--command-config', cluster.configFileOf(user)]
   const args = ['console', ...which, '--log-in', '--listen', `127.0.0.1:${port}`]

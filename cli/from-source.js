@@ -1,12 +1,10 @@
 #!/usr/bin/env node
-// Starts samsa: from the TypeScript source in a checkout, or from the build in an installed
-// package. This file is plain JavaScript, so that old Node versions print a message instead of a
-// stack trace. The compiled program starts at main.js, which makes the same version check. Enables
-// V8's compile cache, so that the source is not compiled again at every start.
+// Starts samsa: the build of an installed package, or that of a checkout, which is made again when
+// its source has changed. This file is plain JavaScript, so that old Node versions print a message
+// instead of a stack trace. The built program starts at main.js, which checks the version, too.
 
 import { existsSync } from 'node:fs'
-import module from 'node:module'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 
 const majorMin = 22
 const minorMin = 19
@@ -25,12 +23,10 @@ if (/[\\/]node_modules[\\/]/.test(fileURLToPath(import.meta.url))) {
     process.exitCode = 1
   }
 } else if (major > majorMin || (major === majorMin && minor >= minorMin)) {
-  // Set in the environment, so that worker threads and the nodes of `dev` inherit it.
-  process.env.NODE_COMPILE_CACHE ??= fileURLToPath(
-    new URL('../node_modules/.cache/samsa', import.meta.url),
-  )
-  module.enableCompileCache(process.env.NODE_COMPILE_CACHE)
-  await import('./main.ts')
+  const { currentBuild } = await import('./checkout-build.js')
+  const folder = currentBuild(fileURLToPath(new URL('..', import.meta.url)))
+  // No build without the bundler or the right to write. The source also reports its own errors.
+  await import(folder === null ? './main.ts' : pathToFileURL(`${folder}/cli/main.js`).href)
 } else {
   process.stderr.write(
     `samsa: Node ${process.versions.node} is too old: ${majorMin}.${minorMin} or newer is ` +

@@ -12,7 +12,9 @@ import { buildConsole } from './build-console.ts'
 import { type Lockfile, lockfileFor } from './shipped-packages.ts'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
-const dist = join(root, 'dist')
+/** A folder is given for the build of a checkout (cli/checkout-build.js), which checks no types. */
+const given = process.argv[2]
+const dist = given ?? join(root, 'dist')
 
 /** Each is built separately, so that a worker thread loads only what it uses. */
 const entries = {
@@ -55,13 +57,15 @@ interface PackageJson {
 
 async function main(): Promise<void> {
   const started = performance.now()
-  checkTypes()
+  if (given === undefined) {
+    checkTypes()
+    rmSync(dist, { recursive: true, force: true })
+  }
   const shipped = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as PackageJson
   const packages = [...Object.keys(shipped.dependencies), ...neverLoaded].filter(
     (name) => !isInside(name),
   )
   const external = (id: string) => packages.some((name) => id === name || id.startsWith(`${name}/`))
-  rmSync(dist, { recursive: true, force: true })
   for (const [name, path] of Object.entries(entries)) {
     await build({
       cwd: root,

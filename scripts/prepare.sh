@@ -1,5 +1,5 @@
 #!/bin/sh
-# npm runs this after each install in a checkout, which needs no build, and when it packs a git
-# dependency, which does. It sets this variable only in the second case.
-[ -n "${_PACOTE_NO_PREPARE_:-}" ] || exit 0
-exec node scripts/build.ts
+# npm runs this after each install in a checkout, and when it packs a git dependency. It sets this
+# variable only in the second case, which needs dist/. In a checkout any command makes the build.
+[ -z "${_PACOTE_NO_PREPARE_:-}" ] || exec node scripts/build.ts
+node cli/from-source.js --version >/dev/null || exit 0

@@ -1,7 +1,7 @@
 // The environment of the conformance suites: repository paths, the broker under test and whether
 // this is CI. Environment variables are read here, except those for ports (ports.ts).
 
-import { dirname, join, resolve } from 'node:path'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export type TargetKind = 'samsa' | 'kafka'
@@ -28,11 +28,7 @@ export function targetKind(): TargetKind {
   return wanted
 }
 
-/** Samsa's entry point: the source, or a build such as dist/cli/main.js, which starts faster. */
-export const samsaMain = resolve(
-  repositoryDir,
-  process.env.SAMSA_TEST_PROGRAM ?? 'cli/from-source.js',
-)
+export const samsaMain = join(repositoryDir, 'cli/from-source.js')
 
 /** Cluster size for suites that do not specify one. */
 export function nodeCount(): number {

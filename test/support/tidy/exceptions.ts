@@ -24,11 +24,6 @@ export const exceptions: readonly Exception[] = [
   },
   {
     rule: 'environment',
-    path: 'cli/from-source.js',
-    reason: 'tells its threads and the nodes that it starts where Node keeps compiled code',
-  },
-  {
-    rule: 'environment',
     path: 'cli/process.ts',
     reason: 'hands it to commands, which read from it the cluster that they talk to',
   },

@@ -122,7 +122,11 @@ const cli: readonly Layer[] = [
   {
     path: 'cli/from-source.js',
     values: ['cli'],
-    packages: ['node:fs', 'node:module', 'node:url'],
+    packages: ['node:fs', 'node:url'],
+  },
+  {
+    path: 'cli/checkout-build.js',
+    packages: ['node:child_process', 'node:crypto', 'node:fs', 'node:path'],
   },
   {
     path: 'cli/command',

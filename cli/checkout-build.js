@@ -1,0 +1,107 @@
+// The built program of a checkout, which starts much faster than the source. Each state of the
+// source gets a folder of its own that never changes: a running node loads parts of the program
+// long after its start. Plain JavaScript, so that a start does not load Node's type stripper.
+
+import { spawnSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+
+/**
+ * Builds the program unless its source is unchanged, and keeps it while this process lives.
+ * @param {string} root The checkout.
+ * @returns {string | null} The folder of the build; null if it could not be made.
+ */
+export function currentBuild(root) {
+  const builds = join(root, '.cache/builds')
+  const folder = join(builds, fingerprint(root))
+  if (existsSync(folder)) {
+    markAsUsed(folder)
+    return folder
+  }
+  const unfinished = `${folder}.${process.pid}`
+  if (!markAsUsed(unfinished)) return null
+  if (process.stderr.isTTY) process.stderr.write('samsa: building the changed source\n')
+  const script = join(root, 'scripts/build.ts')
+  const { status } = spawnSync(process.execPath, [script, unfinished], { stdio: 'ignore' })
+  try {
+    if (status === 0) renameSync(unfinished, folder)
+  } catch (error) {
+    // Another process has built the same source meanwhile.
+    if (!existsSync(folder)) throw error
+  }
+  rmSync(unfinished, { recursive: true, force: true })
+  if (!existsSync(folder)) return null
+  markAsUsed(folder)
+  removeUnused(builds)
+  return folder
+}
+
+/** @param {string} root */
+function fingerprint(root) {
+  const hash = createHash('sha256')
+  /** @param {string} path */
+  const add = (path) => {
+    const stats = statSync(join(root, path), { throwIfNoEntry: false })
+    if (stats === undefined) return
+    if (!stats.isDirectory()) hash.update(`${path} ${stats.size} ${stats.mtimeMs}\n`)
+    else
+      for (const name of readdirSync(join(root, path))) if (isSource(name)) add(`${path}/${name}`)
+  }
+  /** @type {{ workspaces: string[] }} */
+  const { workspaces } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  for (const path of [...workspaces, 'scripts', 'package.json', 'package-lock.json']) add(path)
+  return hash.digest('hex').slice(0, 16)
+}
+
+/** @param {string} name */
+function isSource(name) {
+  return name !== 'node_modules' && !name.startsWith('.') && !name.includes('.node')
+}
+
+/**
+ * @param {string} folder
+ * @returns {boolean} False in a checkout that this user may not write to.
+ */
+function markAsUsed(folder) {
+  const mark = join(folder, 'used-by', String(process.pid))
+  try {
+    mkdirSync(join(folder, 'used-by'), { recursive: true })
+    writeFileSync(mark, '')
+  } catch {
+    return false
+  }
+  process.once('exit', () => rmSync(mark, { force: true }))
+  return true
+}
+
+/** @param {string} builds */
+function removeUnused(builds) {
+  for (const name of readdirSync(builds)) {
+    const marks = join(builds, name, 'used-by')
+    try {
+      if (!readdirSync(marks).map(Number).some(isAlive))
+        rmSync(join(builds, name), { recursive: true })
+    } catch {
+      // Another process is creating or removing it.
+    }
+  }
+}
+
+/** @param {number} pid */
+function isAlive(pid) {
+  try {
+    return process.kill(pid, 0)
+  } catch (error) {
+    return /** @type {NodeJS.ErrnoException} */ (error).code === 'EPERM'
+  }
+}
