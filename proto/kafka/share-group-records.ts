@@ -103,5 +103,7 @@ export const shareGroupStatePartitionMetadataValue = message(
     initializingTopics: statePartitions,
     initializedTopics: statePartitions,
     deletingTopics: array({ topicId: uuid, topicName: string }),
+    // Samsa's own: how many partitions each topic had when the group began to use it.
+    samsaFirstCounts: tagged(10_000, array({ topicId: uuid, count: int32 })),
   },
 )

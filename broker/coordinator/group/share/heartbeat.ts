@@ -23,7 +23,9 @@ import {
   beginInitializing,
   isAskedAgain,
   rememberAsked,
+  rememberAwaited,
   type StateTopics,
+  startsOfAdded,
   withoutState,
 } from './state-partitions.ts'
 import { hasUnassigned, reconcileShareMember, refreshEpoch, refreshTarget } from './target.ts'
@@ -57,6 +59,7 @@ function beat(step: Step, changes: Changes, event: ShareHeartbeatEvent): ShareHe
   }
   const { initializeRetryIntervalMs: retryIntervalMs } = step.config.share
   const nowMs = step.now.monotonicMs
+  rememberAwaited(group, step.topics)
   const missing = withoutState(group, { topics: step.topics, nowMs, retryIntervalMs })
   // The group epoch is also the state epoch of requests to the share coordinator. A repeated
   // request needs a higher one, to fence the earlier request if that is still in progress.
@@ -131,7 +134,7 @@ function askForState(
   { group, topics }: { readonly group: ShareGroup; readonly topics: StateTopics },
 ): void {
   const { groupId, groupEpoch: stateEpoch } = group
-  const value = beginInitializing(group.statePartitions, topics)
+  const value = beginInitializing(group, topics, step.topics)
   changeShare(changes, { type: 'statePartitions', groupId, value })
   rememberAsked(group, topics, { atMs: step.now.monotonicMs, stateEpoch })
   changes.whenWritten({
@@ -141,7 +144,7 @@ function askForState(
       groupId,
       topics,
       stateEpoch,
-      startOffsets: new Map(),
+      startOffsets: startsOfAdded(value, topics),
       reason: { type: 'subscribed' },
     },
   })

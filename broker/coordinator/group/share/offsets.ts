@@ -86,7 +86,7 @@ function beginAltering(
   attempt(step, { groupId, token }, alterOffsetsError, (changes) => {
     const group = known?.type === 'share' ? known : new ShareGroup(groupId)
     if (group !== known) admitGroup(step, changes, { made: group, replaced: undefined })
-    const value = beginInitializing(group.statePartitions, topics)
+    const value = beginInitializing(group, topics, step.topics)
     changeShare(changes, { type: 'statePartitions', groupId, value })
     const stateEpoch = group.groupEpoch
     rememberAsked(group, topics, { atMs: step.now.monotonicMs, stateEpoch })
@@ -190,10 +190,13 @@ export function deleteStateFirst(
 /** The state is deleted together with its topic; this only removes the group's reference to it. */
 export function forgetTopics(step: Step, group: ShareGroup, topicIds: readonly string[]): void {
   const { groupId, statePartitions } = group
-  const { initializing, initialized, deleting } = statePartitions
-  const isKnown = (id: string) => initializing.has(id) || initialized.has(id) || deleting.has(id)
-  const gone = topicIds.filter(isKnown)
+  const gone = topicIds.filter((id) => Object.values(statePartitions).some((of) => of.has(id)))
   if (gone.length === 0) return
+  for (const topicId of gone) {
+    const name = statePartitions.initialized.get(topicId)?.name
+    // It may be created again before the next heartbeat.
+    if (name !== undefined && group.isSubscribedTo(name)) group.awaitedTopics.add(name)
+  }
   const changes = new Changes(step.state, groupId)
   const value = withoutTopics(statePartitions, gone)
   changeShare(changes, { type: 'statePartitions', groupId, value })

@@ -20,12 +20,15 @@ export interface StatePartitions {
   readonly initialized: ReadonlyMap<string, StateTopic>
   /** Names of topics whose state is being deleted. */
   readonly deleting: ReadonlyMap<string, string>
+  /** How many partitions each topic had when the group began to use it; 0 if it did not exist. */
+  readonly firstCounts: ReadonlyMap<string, number>
 }
 
 export const noState: StatePartitions = {
   initializing: new Map(),
   initialized: new Map(),
   deleting: new Map(),
+  firstCounts: new Map(),
 }
 
 /** The last request for the state of a partition; responses to earlier ones are ignored. */
@@ -47,6 +50,8 @@ export class ShareGroup {
   readonly deadlines = new Map<string, MemberDeadlines>()
   /** By topic id: partitions whose state was requested; empty after loading. */
   readonly asked = new Map<string, Map<number, Asked>>()
+  /** Subscribed topics that were seen not to exist; empty after loading. */
+  readonly awaitedTopics = new Set<string>()
   /** The last request for a state failed, so members use the normal heartbeat interval. */
   hasFailedState = false
   /** The states of the group's partitions are being deleted, and then the group. */
@@ -80,9 +85,10 @@ export class ShareGroup {
   }
 
   setMember(member: ShareMember): void {
+    // Counted first, so that a topic which the member keeps is never without a subscriber.
+    for (const topic of member.subscribedTopics) this.#count(topic, 1)
     this.removeMember(member.memberId)
     this.members.set(member.memberId, member)
-    for (const topic of member.subscribedTopics) this.#count(topic, 1)
   }
 
   removeMember(memberId: string): void {
@@ -94,7 +100,9 @@ export class ShareGroup {
 
   #count(topic: string, change: 1 | -1): void {
     const count = (this.#subscribers.get(topic) ?? 0) + change
-    if (count === 0) this.#subscribers.delete(topic)
-    else this.#subscribers.set(topic, count)
+    this.#subscribers.set(topic, count)
+    if (count > 0) return
+    this.#subscribers.delete(topic)
+    this.awaitedTopics.delete(topic)
   }
 }

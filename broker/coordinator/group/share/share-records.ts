@@ -92,11 +92,12 @@ function encodeValue({ type, value }: ShareGroupRecord): Buffer | null {
       return encodeVersioned(shareGroupCurrentMemberAssignmentValue, fields, version)
     }
     case 'statePartitions': {
-      const { initializing, initialized, deleting } = value
+      const { initializing, initialized, deleting, firstCounts } = value
       const fields = {
         initializingTopics: toStateTopics(initializing),
         initializedTopics: toStateTopics(initialized),
         deletingTopics: Array.from(deleting, ([topicId, topicName]) => ({ topicId, topicName })),
+        samsaFirstCounts: Array.from(firstCounts, ([topicId, count]) => ({ topicId, count })),
       }
       return encodeVersioned(shareGroupStatePartitionMetadataValue, fields, version)
     }
@@ -169,6 +170,7 @@ function readStatePartitions(bytes: Buffer | null): StatePartitions | null {
     initializing: fromStateTopics(value.initializingTopics),
     initialized: fromStateTopics(value.initializedTopics),
     deleting: new Map(value.deletingTopics.map(({ topicId, topicName }) => [topicId, topicName])),
+    firstCounts: new Map(value.samsaFirstCounts.map(({ topicId, count }) => [topicId, count])),
   }
 }
 

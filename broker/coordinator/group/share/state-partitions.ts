@@ -68,10 +68,49 @@ export function awaitsState(group: ShareGroup): boolean {
   return false
 }
 
-export function beginInitializing(state: StatePartitions, topics: StateTopics): StatePartitions {
-  const deleting = new Map(state.deleting)
-  for (const topicId of topics.keys()) deleting.delete(topicId)
-  return { ...state, initializing: union(state.initializing, topics), deleting }
+export function rememberAwaited(group: ShareGroup, topics: TopicsView): void {
+  for (const name of group.subscribedTopics) {
+    if (topics.byName(name) === undefined) group.awaitedTopics.add(name)
+  }
+}
+
+export function beginInitializing(
+  { statePartitions: state, awaitedTopics }: ShareGroup,
+  topics: StateTopics,
+  view: TopicsView,
+): StatePartitions {
+  const [deleting, firstCounts] = [new Map(state.deleting), new Map(state.firstCounts)]
+  for (const [topicId, { name }] of topics) {
+    deleting.delete(topicId)
+    if (firstCounts.has(topicId)) continue
+    const count = awaitedTopics.has(name) ? 0 : (view.byId(topicId)?.partitionCount ?? 0)
+    firstCounts.set(topicId, usedCount(state, topicId) ?? count)
+  }
+  return { ...state, initializing: union(state.initializing, topics), deleting, firstCounts }
+}
+
+/** Stands in for the first count in what 0.2.0 has stored. Null if the topic is not in use. */
+function usedCount({ initialized, initializing }: StatePartitions, topicId: string): number | null {
+  const used = [initialized, initializing].flatMap((topics) => {
+    return [...(topics.get(topicId)?.partitions ?? [])]
+  })
+  return used.length === 0 ? null : used.reduce((a, b) => Math.max(a, b)) + 1
+}
+
+/**
+ * Partitions that were added after the group began start at 0, whatever share.auto.offset.reset
+ * says: all their records are newer than the group, and producers may find them before it does.
+ */
+export function startsOfAdded(
+  { firstCounts }: StatePartitions,
+  topics: StateTopics,
+): ReadonlyMap<string, ReadonlyMap<number, number>> {
+  const starts = new Map<string, ReadonlyMap<number, number>>()
+  for (const [topicId, { partitions }] of topics) {
+    const added = [...partitions].filter((index) => index >= (firstCounts.get(topicId) ?? Infinity))
+    if (added.length > 0) starts.set(topicId, new Map(added.map((index) => [index, 0])))
+  }
+  return starts
 }
 
 /** Call when the states were created or, with `isThere` false, their creation failed. */
@@ -128,6 +167,7 @@ export function withoutTopics(
     initializing: new Map(state.initializing),
     initialized: new Map(state.initialized),
     deleting: new Map(state.deleting),
+    firstCounts: new Map(state.firstCounts),
   }
   for (const topicId of topicIds) for (const topics of Object.values(next)) topics.delete(topicId)
   return next

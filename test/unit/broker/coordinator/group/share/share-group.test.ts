@@ -11,7 +11,10 @@ import type {
   ShareHeartbeatRequest,
   ShareHeartbeatResponse,
 } from '../../../../../../broker/coordinator/group/messages.ts'
-import type { StateFailures } from '../../../../../../broker/coordinator/group/share/state-job.ts'
+import type {
+  StateFailures,
+  StateJob,
+} from '../../../../../../broker/coordinator/group/share/state-job.ts'
 import { TestMember, topicIdOf, topicsNamed } from '../../../../../support/consumer-member.ts'
 import { GroupDriver } from '../../../../../support/group-driver.ts'
 import { StreamsTestMember } from '../../../../../support/streams-member.ts'
@@ -65,6 +68,9 @@ const topicId = () => driver.topics.byName('t')?.id ?? ''
 function failing(error: KafkaErrorName, ...partitions: number[]): StateFailures {
   return new Map([[topicId(), new Map(partitions.map((partition) => [partition, error]))]])
 }
+
+const startsOf = ({ startOffsets }: StateJob) =>
+  Object.fromEntries(startOffsets.get(topicId()) ?? [])
 
 /** Joins a member and lets it receive its partitions. */
 function joined(memberId: string): Told {
@@ -205,6 +211,44 @@ describe('the state of partitions', () => {
     expect(driver.endStateJob().topics.get(topicId())?.partitions).toEqual(new Set([2]))
   })
 
+  it('starts at 0 in added partitions, also after a failure and for the next coordinator', () => {
+    joined('a')
+    beat('a', { memberEpoch: -1 })
+    driver.topics = topicsNamed({ t: 4, u: 1 }, 2)
+    beat('b')
+    expect(startsOf(driver.endStateJob(failing('COORDINATOR_NOT_AVAILABLE', 2)))).toEqual({
+      2: 0,
+      3: 0,
+    })
+    driver.restart()
+    beat('b')
+    expect(startsOf(driver.endStateJob())).toEqual({ 2: 0 })
+  })
+
+  it('starts at 0 in partitions added to a topic whose first count was not stored', () => {
+    joined('a')
+    group().statePartitions = { ...group().statePartitions, firstCounts: new Map() }
+    driver.topics = topicsNamed({ t: 3, u: 1 }, 2)
+    beat('a')
+    expect(startsOf(driver.endStateJob())).toEqual({ 2: 0 })
+  })
+
+  it('starts at 0 in a topic that is created while a member waits for it', () => {
+    driver.topics = topicsNamed({ u: 1 })
+    beat('a')
+    driver.topics = topicsNamed({ t: 2, u: 1 }, 2)
+    beat('a')
+    expect(startsOf(driver.endStateJob())).toEqual({ 0: 0, 1: 0 })
+  })
+
+  it('leaves the start of older partitions to their leaders, also at the second attempt', () => {
+    beat('a')
+    expect(startsOf(driver.endStateJob(failing('COORDINATOR_NOT_AVAILABLE', 1)))).toEqual({})
+    driver.restart()
+    beat('a')
+    expect(startsOf(driver.endStateJob())).toEqual({})
+  })
+
   it('is dropped with its topic, and initialized for a new topic with the same name', () => {
     const { epoch: memberEpoch } = joined('a')
     driver.deleteTopics([{ name: 't', id: topicId() }])
@@ -216,7 +260,8 @@ describe('the state of partitions', () => {
       byId: (id) => (id === recreated.id ? recreated : undefined),
     }
     const { epoch } = beat('a', { memberEpoch })
-    const { what, topics } = driver.endStateJob()
+    const { what, topics, startOffsets } = driver.endStateJob()
+    expect([...(startOffsets.get(recreated.id)?.values() ?? [])]).toEqual([0, 0])
     expect([what, [...topics.keys()]]).toEqual(['initialize', [recreated.id]])
     // The minimum interval between two assignments.
     driver.advance(1_000)
