@@ -88,3 +88,9 @@ export const configResourcesMax = 500
 /** Maximum dead letters in one redrive (about 100 bytes of memory each), and in one batch. */
 export const redriveLettersMax = 1_000_000
 export const redriveBatchMax = 500
+
+/** Bytes of messages that a redrive collects before it sends them. */
+export const redriveBytesMax = 16 * 1024 * 1024
+
+/** Messages whose refusal a redrive reports one by one. */
+export const redriveRefusalsMax = 10

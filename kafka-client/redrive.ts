@@ -1,7 +1,6 @@
 // Sends a share group's dead letters (the records in its dead-letter topic, KIP-1191) back to their
-// source topics. After each batch, a note with the sent offsets is written to the dead-letter
-// topic, so that a later run resumes an interrupted one. The notes are retained as long as the
-// letters that they refer to.
+// source topics: finds those that are still to be sent, and passes them to redrive-sender.ts at the
+// rate that was asked for.
 
 import { deadLetterHeaders, headerText, redrivenHeaders } from '@samsa/proto/record/dead-letter'
 import { ClientError } from './client-error.ts'
@@ -9,15 +8,11 @@ import type { Cluster } from './cluster.ts'
 import { isUnknownTopic } from './errors.ts'
 import { redriveBatchMax, redriveLettersMax } from './limits.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from './offsets.ts'
-import { Producer } from './producer.ts'
-import {
-  type Page,
-  type PageRequest,
-  type PartitionRange,
-  readPage,
-  readRecord,
-} from './record-pages.ts'
-import type { NewRecord, ReadRecord } from './records.ts'
+import { type Page, type PageRequest, type PartitionRange, readPage } from './record-pages.ts'
+import type { ReadRecord } from './records.ts'
+import { type OffsetRange, RedriveNotes, rangesIn } from './redrive-notes.ts'
+import { readableConfigs, sourceOf } from './redrive-originals.ts'
+import { type Redriven, RedriveSender } from './redrive-sender.ts'
 import { pauseQuietly } from './retry.ts'
 
 export interface RedriveFilter {
@@ -28,6 +23,8 @@ export interface RedriveFilter {
   readonly reasons: readonly string[]
   readonly fromMs: number
   readonly toMs: number
+  /** Only the letters at these places of the dead-letter topic. */
+  readonly only?: readonly { readonly partition: number; readonly offset: number }[]
 }
 
 /** The letters with the same source topic and reason. */
@@ -52,16 +49,8 @@ export interface RedrivePlan {
   readonly isCut: boolean
 }
 
-export interface Redriven {
-  readonly sent: number
-  /** Letters without a copy of their record, whose source topic no longer has it either. */
-  readonly gone: number
-}
-
 /** Limits of bytes and time for reading one page. */
 const page = { bytesMax: 64 * 1024 * 1024, timeMs: 10_000 }
-
-type OffsetRange = readonly [first: number, last: number]
 
 interface Letter {
   readonly offset: number
@@ -74,7 +63,8 @@ export async function planRedrive(
   deadLetterTopic: string,
   filter: RedriveFilter,
 ): Promise<RedrivePlan> {
-  const ranges = await rangesOf(cluster, deadLetterTopic)
+  const ranges = narrowed(await rangesOf(cluster, deadLetterTopic), filter)
+  await refuseForwarding(cluster, deadLetterTopic)
   const parts = new Map<string, RedrivePart>()
   const offsets = new Map<number, readonly number[]>()
   let left = redriveLettersMax
@@ -121,68 +111,26 @@ export async function redrive(
   plan: RedrivePlan,
   { perSecondMax, signal, onSent }: RedriveOptions,
 ): Promise<Redriven> {
-  const topics = plan.parts.map(({ topic }) => topic)
-  const there = new Set(topics.filter((topic) => !plan.missingTopics.includes(topic)))
-  const producers = new Map<string, Producer>()
-  for (const topic of [plan.deadLetterTopic, ...there]) {
-    if (!producers.has(topic)) producers.set(topic, await open(cluster, topic))
-  }
-  const notes = producers.get(plan.deadLetterTopic)
+  const notes = new RedriveNotes(cluster, plan)
+  const sender = new RedriveSender(cluster, notes)
+  const topics = new Set(plan.parts.map(({ topic }) => topic))
+  for (const topic of plan.missingTopics) topics.delete(topic)
   const startMs = performance.now()
-  let [sent, gone] = [0, 0]
   try {
     for await (const letters of batches(cluster, plan, Math.min(redriveBatchMax, perSecondMax))) {
-      const ready: Ready[] = []
-      for (const letter of letters) {
-        const producer = producers.get(headerText(letter.headers, deadLetterHeaders.topic) ?? '')
-        const record = producer === undefined ? undefined : await originalOf(cluster, letter)
-        if (record === null) gone++
-        else if (producer && record) ready.push({ producer, record, offset: letter.offset })
-      }
-      const [first] = letters
-      if (signal.aborted || first === undefined) break
-      // No abort from here on, so that every sent batch also gets its note.
-      await send(ready)
-      if (ready.length > 0) {
-        const done = ready.map(({ offset }) => offset)
-        notes?.add(noteOf(plan.group, first.partition, done))
-        await notes?.flush()
-      }
-      sent += ready.length
+      if (signal.aborted) break
+      // No abort within a batch, so that all that is sent also gets its note.
+      await sender.send(letters.filter(({ headers }) => topics.has(sourceOf(headers))))
+      const { sent } = sender.result
       onSent(sent)
       const aheadMs = (sent / perSecondMax) * 1000 - (performance.now() - startMs)
       if (aheadMs > 0) await pauseQuietly(aheadMs, signal)
     }
   } finally {
-    for (const producer of producers.values()) producer.close()
+    sender.close()
+    notes.close()
   }
-  return { sent, gone }
-}
-
-/** A record to send back, and the offset of its dead letter. */
-interface Ready {
-  readonly producer: Producer
-  readonly record: NewRecord
-  readonly offset: number
-}
-
-async function send(ready: readonly Ready[]): Promise<void> {
-  for (const { producer, record } of ready) {
-    // The topic may have been created again with fewer partitions.
-    const isThere = (record.partition ?? 0) < producer.partitionCount
-    await producer.room()
-    producer.add(isThere ? record : { ...record, partition: undefined })
-  }
-  for (const producer of new Set(ready.map((one) => one.producer))) await producer.flush()
-}
-
-function open(cluster: Cluster, topic: string): Promise<Producer> {
-  return Producer.open(cluster, {
-    topic,
-    acks: 'all',
-    compression: 'none',
-    deliveryTimeoutMs: 120_000,
-  })
+  return sender.result
 }
 
 interface Scan {
@@ -202,11 +150,13 @@ async function lettersIn(
   const letters: Letter[] = []
   const done: OffsetRange[] = []
   const isKnown = ascendingWithin(known)
+  const only = filter.only && new Set(chosenIn(range.partition, filter.only))
   const look = ({ headers, offset, timestampMs }: ReadRecord) => {
     if (headerText(headers, redrivenHeaders.group) === filter.group) {
       done.push(...rangesIn(headerText(headers, redrivenHeaders.offsets) ?? ''))
       return
     }
+    if (only?.has(offset) === false) return
     const part = partOf({ headers, timestampMs }, filter, parts)
     if (part === null || letters.length >= max || isKnown(offset)) return
     letters.push({ offset, timestampMs: Number(timestampMs), part })
@@ -250,6 +200,29 @@ async function rangesOf(cluster: Cluster, topic: string): Promise<PartitionRange
   })
 }
 
+/** Notes follow their letters, so nothing before the first chosen letter needs to be read. */
+function narrowed(ranges: PartitionRange[], { only }: RedriveFilter): PartitionRange[] {
+  if (only === undefined) return ranges
+  return ranges.map((range) => {
+    const first = chosenIn(range.partition, only).reduce((a, b) => Math.min(a, b), range.end)
+    return { ...range, at: Math.max(range.at, first) }
+  })
+}
+
+function chosenIn(partition: number, only: NonNullable<RedriveFilter['only']>): number[] {
+  return only.filter((place) => place.partition === partition).map(({ offset }) => offset)
+}
+
+/** Its letters would reach the target twice, and the notes would be forwarded as messages. */
+async function refuseForwarding(cluster: Cluster, topic: string): Promise<void> {
+  const configs = await readableConfigs(cluster, topic)
+  const target = configs?.find(({ name }) => name === 'delivery.target')?.value ?? ''
+  if (target === '') return
+  throw new ClientError(
+    `topic ${topic} forwards its dead letters to ${target} by delivery.target: read them there`,
+  )
+}
+
 function pageOf(topic: string, range: PartitionRange) {
   const queueRead = <R>(read: () => Promise<R>) => read()
   const isolation = 'read_committed' as const
@@ -285,7 +258,7 @@ function partOf(
   parts: Map<string, RedrivePart>,
 ): RedrivePart | null {
   if (headerText(headers, deadLetterHeaders.group) !== group) return null
-  const topic = headerText(headers, deadLetterHeaders.topic) ?? ''
+  const topic = sourceOf(headers)
   const reason = headerText(headers, deadLetterHeaders.reason) ?? 'unknown'
   const isAsked =
     (topics.length === 0 || topics.includes(topic)) &&
@@ -313,52 +286,12 @@ function ascendingWithin(ranges: readonly OffsetRange[]): (offset: number) => bo
   }
 }
 
-/** Parses offset ranges such as '3-5,8'; invalid parts are skipped. */
-export function rangesIn(text: string): OffsetRange[] {
-  return text.split(',').flatMap((part): OffsetRange[] => {
-    const match = /^(\d{1,16})(?:-(\d{1,16}))?$/.exec(part)
-    return match === null ? [] : [[Number(match[1]), Number(match[2] ?? match[1])]]
-  })
-}
-
-export function rangesText(offsets: readonly number[]): string {
-  const ranges: [number, number][] = []
-  for (const offset of offsets) {
-    const last = ranges.at(-1)
-    if (last?.[1] === offset - 1) last[1] = offset
-    else ranges.push([offset, offset])
-  }
-  return ranges.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(',')
-}
-
-function noteOf(group: string, partition: number, offsets: readonly number[]): NewRecord {
-  const texts = { [redrivenHeaders.group]: group, [redrivenHeaders.offsets]: rangesText(offsets) }
-  const headers = Object.entries(texts).map(([key, value]) => ({ key, value: Buffer.from(value) }))
-  return { key: null, value: null, headers, timestampMs: undefined, partition }
-}
-
-const ofLetters: ReadonlySet<string> = new Set(Object.values(deadLetterHeaders))
-
-/** The original record; null if the letter has no copy and the source topic has deleted it. */
-async function originalOf(cluster: Cluster, letter: ReadRecord): Promise<NewRecord | null> {
-  const headers = letter.headers.filter(({ key }) => !ofLetters.has(key))
-  const partition = Number(headerText(letter.headers, deadLetterHeaders.partition))
-  const sent = { timestampMs: undefined, partition }
-  const isCopied = letter.key !== null || letter.value !== null || headers.length > 0
-  if (isCopied) return { ...sent, key: letter.key, value: letter.value, headers }
-  const topic = headerText(letter.headers, deadLetterHeaders.topic) ?? ''
-  const offset = Number(headerText(letter.headers, deadLetterHeaders.offset))
-  const found = await readRecord(cluster, topic, { partition, offset })
-  // A record newer than its dead letter belongs to a topic that was created again.
-  if (found === undefined || found.timestampMs > letter.timestampMs) return null
-  return { ...sent, key: found.key, value: found.value, headers: found.headers }
-}
-
 async function missing(cluster: Cluster, topics: readonly string[]): Promise<string[]> {
   const gone: string[] = []
   for (const topic of topics) {
     try {
-      await cluster.topic(topic)
+      // Not from the cache: the topic may have been created again.
+      await cluster.retrying(() => cluster.refresh([topic]))
     } catch (error) {
       if (!isUnknownTopic(error)) throw error
       gone.push(topic)

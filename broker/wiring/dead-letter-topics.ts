@@ -1,7 +1,7 @@
 // Dead-letter topics of share groups (KIP-1191): checks that a topic may be used, and creates a
 // missing one. A group chooses its topic, so the topic must opt in with a config of its own.
 
-import type { MetadataImage } from '@samsa/controller/image'
+import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
@@ -19,15 +19,18 @@ export interface DeadLetterTopicsOptions {
 }
 
 const toldEveryMs = 60_000
+const allowingConfig = 'errors.deadletterqueue.group.enable'
 
 export function makeDeadLetterTopics(options: DeadLetterTopicsOptions): DeadLetterTopics {
-  const { config, image, append, events } = options
+  const { image, append, events } = options
   const told = new Map<string, number>()
+  let reached: { image: MetadataImage; names: ReadonlySet<string> } | null = null
   return {
     append,
     find: (name) => findTopic(name, options),
     hasDeadLetters: (name) => {
-      return image().topicsByName.has(name) && config.topic(name).takesDeadLetters
+      if (reached?.image !== image()) reached = { image: image(), names: reachedByLetters(options) }
+      return reached.names.has(name)
     },
     onProblem: (group, topic, problem) => {
       const nowMs = performance.now()
@@ -37,6 +40,22 @@ export function makeDeadLetterTopics(options: DeadLetterTopicsOptions): DeadLett
       events.warn({ group, topic, problem }, 'the dead letters of a share group have to wait')
     },
   }
+}
+
+/** The dead-letter topics, and those that they forward to by delivery.target. */
+function reachedByLetters({ config, image }: DeadLetterTopicsOptions): ReadonlySet<string> {
+  const now = image()
+  const names = new Set<string>()
+  for (const name of now.topicsByName.keys()) {
+    const isMarked = configOverrides(now, 'topic', name).has(allowingConfig)
+    if (isMarked && config.topic(name).takesDeadLetters) names.add(name)
+  }
+  // The loop also visits the targets that it adds.
+  for (const name of names) {
+    const { deliveryTarget } = config.topic(name)
+    if (now.topicsByName.has(deliveryTarget)) names.add(deliveryTarget)
+  }
+  return names
 }
 
 async function findTopic(
@@ -51,9 +70,13 @@ async function findTopic(
     if (!createsTopics) return 'the topic does not exist'
     return makeTopic(name, config, controller)
   }
-  const { takesDeadLetters, maxMessageBytes } = config.topic(name)
+  const {
+    takesDeadLetters,
+    maxMessageBytes: batchBytesMax,
+    holdsRecords: isQueue,
+  } = config.topic(name)
   if (!takesDeadLetters) return 'the topic does not have errors.deadletterqueue.group.enable=true'
-  return { id: topic.id, partitions: topic.partitions.length, batchBytesMax: maxMessageBytes }
+  return { id: topic.id, partitions: topic.partitions.length, batchBytesMax, isQueue }
 }
 
 /** The new topic is used on the next attempt, once it is in this node's metadata. */
@@ -63,7 +86,7 @@ async function makeTopic(
   controller: DeadLetterTopicsOptions['controller'],
 ): Promise<string> {
   const configs = [
-    { name: 'errors.deadletterqueue.group.enable', value: 'true' },
+    { name: allowingConfig, value: 'true' },
     { name: 'message.timestamp.type', value: 'CreateTime' },
   ]
   const topic = {

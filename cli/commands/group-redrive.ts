@@ -4,6 +4,7 @@
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
 import { planRedrive, type RedrivePart, redrive } from '@samsa/kafka-client/redrive'
+import type { Redriven } from '@samsa/kafka-client/redrive-sender'
 import { parseTarget } from '@samsa/kafka-client/target'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
@@ -34,7 +35,7 @@ export const groupRedrive = defineClientCommand({
   notes: `Shows what there is to send; --execute sends it. Each record goes to the partition that it
 comes from, with its key, value and headers, as a new record for every group that reads the topic.
 What was sent is noted in the topic of the dead letters, which stay there: run the command again
-after it was stopped, and it sends the rest.
+after it was stopped, and it sends the rest. A record that its topic refuses holds up no others.
 
 Examples:
   samsa group redrive mailers
@@ -71,14 +72,24 @@ Examples:
     if (json) await printJson(io, { deadLetters, parts, missingTopics, ...result })
     else if (result === null) await note(io, executeHint)
     else await write(io.stdout, `${counted(result.sent, 'record')} sent\n`)
-    if (result !== null && result.gone > 0) {
-      const count = counted(result.gone, 'record')
-      throw new CommandError(
-        `${count} were not: their dead letters have no copy, and their topics have deleted them`,
-      )
+    if (result === null) return
+    for (const { partition, offset, reason } of result.refusals) {
+      await note(io, `dead letter ${deadLetters}:${partition}:${offset}: ${reason}`)
     }
+    failIfLeft(result)
   },
 })
+
+function failIfLeft({ gone, refused }: Redriven): void {
+  const left = [
+    [gone, 'their dead letters have no copy, and their topics have deleted them'],
+    [refused, 'they were refused or unreadable; mend the cause and run it again'],
+  ] as const
+  const told = left
+    .filter(([count]) => count > 0)
+    .map(([count, why]) => `${counted(count, 'record')} not sent: ${why}`)
+  if (told.length > 0) throw new CommandError(told.join('; '))
+}
 
 async function topicOf(
   cluster: Parameters<typeof describeConfigs>[0],

@@ -159,10 +159,13 @@ export class DeadLetterLog implements DeadLetterTopics {
   /** Fault for appends: refused before the write, or unanswered after it. */
   fault: 'refused' | 'unanswered' | null = null
   problems = 0
+  isQueue = false
   #lastOffset = -1
 
   async find() {
-    return this.problem ?? { id: 'dlq', partitions: 1, batchBytesMax: 1 << 20 }
+    return (
+      this.problem ?? { id: 'dlq', partitions: 1, batchBytesMax: 1 << 20, isQueue: this.isQueue }
+    )
   }
 
   hasDeadLetters(): boolean {

@@ -35,6 +35,7 @@ function clusterWith(...contents: Record<string, string>[]) {
         return { topics: [{ name: 'letters', partitions }] }
       },
       fetch: () => ({ errorCode: 0, responses: [{ partitions: [{ errorCode: 0, records }] }] }),
+      describeConfigs: () => ({ results: [{ errorCode: 0, configs: [] }] }),
       initProducerId: () => ({ errorCode: 0, producerId: 1, producerEpoch: 0 }),
     },
   })

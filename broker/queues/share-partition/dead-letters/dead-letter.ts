@@ -3,14 +3,18 @@
 
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import { batchPositions } from '@samsa/proto/record/batches'
-import { deadLetterHeaders, headerText } from '@samsa/proto/record/dead-letter'
-import { delayHeaders } from '@samsa/proto/record/delay'
+import {
+  deadLetterHeaders,
+  headerText,
+  notCopiedHeader,
+  setAside,
+  standInKey,
+} from '@samsa/proto/record/dead-letter'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { recordCursor } from '@samsa/proto/record/records'
 import type { DeadLetterReason } from '../window.ts'
 
 const names: ReadonlySet<string> = new Set(Object.values(deadLetterHeaders))
-const delayNames: ReadonlySet<string> = new Set(Object.values(delayHeaders))
 
 /** The texts for `rejected` and `delivery_limit` are Kafka's. */
 const messages: Readonly<Record<DeadLetterReason, string>> = {
@@ -22,6 +26,7 @@ const messages: Readonly<Record<DeadLetterReason, string>> = {
 export interface Origin {
   readonly group: string
   readonly topic: string
+  readonly topicId: string
   readonly partition: number
 }
 
@@ -36,10 +41,17 @@ export type Original = Pick<RecordInput, 'key' | 'value'> & {
   readonly headers: readonly RecordHeader[]
 }
 
+interface Content {
+  readonly original: Original | null
+  readonly hops: number
+  /** The letter's topic acts on headers. */
+  readonly isForQueue: boolean
+}
+
 export function deadLetter(
-  { group, topic, partition }: Origin,
+  { group, topic, topicId, partition }: Origin,
   { offset, deliveries, reason }: GivenUp,
-  { original, hops }: { readonly original: Original | null; readonly hops: number },
+  { original, hops, isForQueue }: Content,
 ): RecordInput {
   const own: Readonly<Record<string, string | number>> = {
     [deadLetterHeaders.topic]: topic,
@@ -57,18 +69,22 @@ export function deadLetter(
     value: Buffer.from(String(value)),
   }))
   const { key, value } = original ?? { key: null, value: null }
-  return { key, value, headers: [...copied, ...added] }
+  if (key === null && value === null && copied.length === 0) {
+    return { key, value, headers: [notCopiedHeader(topicId), ...added] }
+  }
+  return { key, value, headers: [...(isForQueue ? setAside(copied) : copied), ...added] }
 }
 
 /**
  * The letter in a form that compacted topics and queue topics (queue.enable) accept. Compacted
- * topics need a key, and queue topics refuse invalid delay headers, which the original's topic may
- * never have checked.
+ * topics need a key, and delete a record without a value. Queue topics refuse invalid headers,
+ * which the original's topic may never have checked.
  */
 export function acceptable(letter: RecordInput, origin: Origin, offset: number): RecordInput {
-  const key = letter.key ?? Buffer.from(`${origin.topic}:${origin.partition}:${offset}`)
-  const headers = (letter.headers ?? []).filter((header) => !delayNames.has(header.key))
-  return { ...letter, key, headers }
+  const headers = setAside(letter.headers ?? [], ['x-priority'])
+  if (letter.key !== null) return { ...letter, headers }
+  const key = standInKey(origin.topic, origin.partition, offset)
+  return { ...letter, key, value: letter.value ?? Buffer.alloc(0), headers }
 }
 
 /** How many times a record has been dead-lettered, according to its header. */

@@ -38,12 +38,14 @@ export interface DeadLetterTopic {
   readonly partitions: number
   /** max.message.bytes */
   readonly batchBytesMax: number
+  /** Whether headers can hold or expire its records: queue.enable, delivery.target. */
+  readonly isQueue: boolean
 }
 
 export interface DeadLetterTopics {
   /** Returns the topic, created if that is allowed; or a text that says why it cannot be used. */
   find(name: string): Promise<DeadLetterTopic | string>
-  /** Whether records of the topic may be dead letters themselves. */
+  /** Whether records of the topic may be dead letters themselves, also forwarded ones. */
   hasDeadLetters(name: string): boolean
   /** Rejects if the batch is refused or the outcome is unknown. */
   append(request: AppendOnceRequest): Promise<AppendedOnce>
@@ -91,7 +93,7 @@ export class DeadLetterWriter {
   constructor(options: DeadLetterWriterOptions) {
     const { key, topic, stateEpoch } = options
     this.#options = options
-    this.#origin = { group: key.groupId, topic, partition: key.partition }
+    this.#origin = { group: key.groupId, topic, topicId: key.topicId, partition: key.partition }
     this.#producerId = producerIdOf(key, stateEpoch)
     this.#leaderEpoch = options.partition.leaderEpoch
   }
@@ -190,7 +192,7 @@ export class DeadLetterWriter {
   async #build(
     due: readonly Due[],
     { copiesRecords }: DeadLetterSettings,
-    { batchBytesMax }: DeadLetterTopic,
+    { batchBytesMax, isQueue: isForQueue }: DeadLetterTopic,
     form: Form,
   ): Promise<Letters> {
     const { clock, log, unpack, topics, settings } = this.#options
@@ -209,7 +211,7 @@ export class DeadLetterWriter {
         const hops = (mayHaveHops ? hopsOf(read?.headers ?? []) : 0) + 1
         const givenUp = { offset, deliveries, reason: reason ?? guessed }
         const letterOf = (original: Original | null) => {
-          const made = deadLetter(this.#origin, givenUp, { original, hops })
+          const made = deadLetter(this.#origin, givenUp, { original, hops, isForQueue })
           return form === 'copied' ? made : acceptable(made, this.#origin, offset)
         }
         let letter = letterOf(copiesRecords ? read : null)

@@ -142,7 +142,7 @@ describe('a dead letter', () => {
 })
 
 describe('a dead letter that the topic refuses as invalid', () => {
-  it('gets a key and loses its delay headers', async () => {
+  it('gets a key, and other names for its delay headers', async () => {
     const { partition, shared, deadLetters } = await open({ copiesRecords: true })
     const append = deadLetters.append.bind(deadLetters)
     // Refuses the records that a compacted topic with queue.enable would refuse.
