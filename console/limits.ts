@@ -78,3 +78,8 @@ export const paceMs = 5 * 60_000
 export const eventsMax = 200
 /** Events of one survey that are listed individually. */
 export const eventsAtOnceMax = 20
+
+/** A broker or controller that takes longer for a small request is shown as not answering. */
+export const promptAnswerMs = 5_000
+/** A voter that has not fetched from the quorum's leader for this long is shown as down. */
+export const voterSilenceMs = 10_000

@@ -9,6 +9,7 @@ import { version } from '@samsa/kafka-client/version'
 import { Assets } from './assets/assets.ts'
 import { icon } from './assets/icon.ts'
 import { auditLine } from './audit.ts'
+import { Pulse } from './history/pulse.ts'
 import { takeSurvey } from './history/survey.ts'
 import { Watch } from './history/watch.ts'
 import { sendBytes, sendJson, sendText, untilTaken } from './http/answers.ts'
@@ -17,7 +18,7 @@ import { HttpError, statusOf } from './http/errors.ts'
 import { type Fields, fieldsOf, textField } from './http/fields.ts'
 import { refusalOf } from './http/guard.ts'
 import { Download, findRoute } from './http/routes.ts'
-import { bodyBytesMax, logInBytesMax, stalledAnswerMs } from './limits.ts'
+import { bodyBytesMax, logInBytesMax, promptAnswerMs, stalledAnswerMs } from './limits.ts'
 import type { Session } from './model.ts'
 import { cookieOf, secretIn } from './people/cookie.ts'
 import { isTokenOf, People, type PeopleOptions, type Person } from './people/people.ts'
@@ -43,24 +44,34 @@ export class Console {
   readonly #assets = new Assets()
   readonly #schemas: Schemas | null
   readonly #watch: Watch | null
-  readonly #watching: Cluster | null
+  readonly #watching: Cluster[] = []
 
   constructor(options: ConsoleOptions) {
     this.#options = options
     this.#people = new People(options)
     this.#schemas = options.registry === null ? null : new Schemas(options.registry)
     // Without its own user, the console cannot survey a cluster that requires a log-in.
-    const { mechanism, security, onError } = options
-    const watching = mechanism !== null && security.logIn === null ? null : new Cluster(options)
-    this.#watching = watching
-    this.#watch =
-      watching === null
-        ? null
-        : new Watch({
-            survey: async (timeMs, minInsync) => await takeSurvey(watching, timeMs, minInsync),
-            // An unreachable cluster is reported in the pages instead.
-            onFailure: (error) => statusOf(error) !== 503 && onError(error),
-          })
+    const { mechanism, security } = options
+    const isWatched = mechanism === null || security.logIn !== null
+    this.#watch = isWatched ? this.#watchOf(options) : null
+  }
+
+  #watchOf(options: ConsoleOptions): Watch {
+    const cluster = new Cluster(options)
+    const requestTimeoutMs = Math.min(options.requestTimeoutMs, promptAnswerMs)
+    const prompt = new Cluster({ ...options, requestTimeoutMs })
+    this.#watching.push(cluster, prompt)
+    const pulse = new Pulse(cluster, () => watch.changed())
+    const watch: Watch = new Watch({
+      survey: async (timeMs, minInsync) => {
+        const silent = await pulse.silentBrokers()
+        return await takeSurvey({ cluster, prompt, silent }, timeMs, minInsync)
+      },
+      checkPulse: () => pulse.silentBrokers(),
+      // An unreachable cluster is reported in the pages instead.
+      onFailure: (error) => statusOf(error) !== 503 && options.onError(error),
+    })
+    return watch
   }
 
   /** Starts the surveys now, so that the charts have data for the first visitor. */
@@ -70,7 +81,7 @@ export class Console {
 
   close(): void {
     this.#watch?.close()
-    this.#watching?.close()
+    for (const cluster of this.#watching) cluster.close()
     this.#people.close()
   }
 

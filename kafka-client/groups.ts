@@ -23,10 +23,15 @@ export interface ListedGroup {
   readonly coordinator: number
 }
 
-export async function listGroups(cluster: Cluster): Promise<ListedGroup[]> {
+/** `skipped`: brokers that are known not to answer; their groups are left out. */
+export async function listGroups(
+  cluster: Cluster,
+  skipped: ReadonlySet<number> = new Set(),
+): Promise<ListedGroup[]> {
   return await cluster.retrying(async () => {
     await cluster.refresh([])
-    const lists = cluster.brokers.map(async ({ id }) => {
+    const asked = cluster.brokers.filter(({ id }) => !skipped.has(id))
+    const lists = asked.map(async ({ id }) => {
       const { response } = await cluster.toBroker(id, 'listGroups', {})
       throwIfError(response.errorCode, `groups of broker ${id}`)
       return response.groups.map(({ groupId, protocolType, groupState, groupType }) => ({

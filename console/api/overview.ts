@@ -2,11 +2,11 @@
 // survey, reduced to what the brokers let the logged-in user see; without one, the cluster is
 // surveyed as that user.
 
-import type { Cluster } from '@samsa/kafka-client/cluster'
 import { formatCount } from '@samsa/kafka-client/counted'
 import { findCoordinator } from '@samsa/kafka-client/groups'
-import { healthOf, nodesOf, problemsOf, topicsBelow } from '@samsa/kafka-client/health'
+import { healthOf, nodesOf, topicsBelow } from '@samsa/kafka-client/health'
 import { listReassignments } from '@samsa/kafka-client/partitions'
+import { problemsIn } from '../history/problems.ts'
 import { lagsOf } from '../history/rates.ts'
 import { type Survey, takeSurvey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
@@ -21,18 +21,18 @@ export const overviewRoutes: readonly Route[] = [
 
 async function overview(call: Call): Promise<Overview> {
   const { cluster } = call
-  // Refused without Describe on the cluster.
-  const reassigning = (await listReassignments(cluster)).length
   const seen = await lastLook(call)
+  await refuseWithoutDescribe(call, seen)
   const watch = seen === undefined ? null : call.watch
-  const survey = seen ?? (await takeSurvey(cluster, Date.now(), new Map()))
+  const own = { cluster, prompt: cluster, silent: new Set<number>() }
+  const survey = seen ?? (await takeSurvey(own, Date.now(), new Map()))
   const sight = await sightOf(call)
   const health = healthOf(survey.partitions, survey.minInsync)
   const nodes = nodesOf({ ...survey, supports: new Map() })
   const internal = new Set(
     survey.partitions.filter(({ isInternal }) => isInternal).map(({ topic }) => topic),
   )
-  const found: LastingProblem[] = problemsOf(nodes, health).map((problem) => {
+  const found: LastingProblem[] = problemsIn(survey).map((problem) => {
     return { ...problem, sinceMs: survey.timeMs, isOlder: true }
   })
   return {
@@ -42,7 +42,7 @@ async function overview(call: Call): Promise<Overview> {
     health,
     problems: watch?.problems ?? found,
     hints: hintsOf(survey, sight, nodes.filter(({ state }) => state === 'up').length),
-    reassigning,
+    reassigning: survey.reassigning,
     disks: [...survey.sizes].map(([broker, { usedBytes, usableBytes }]) => {
       return { broker, usedBytes, usableBytes }
     }),
@@ -64,6 +64,15 @@ async function overview(call: Call): Promise<Overview> {
   }
 }
 
+/**
+ * Throws if the user may not describe the cluster. The request goes to the controller, so it is not
+ * sent if a survey by the same user has the answer.
+ */
+async function refuseWithoutDescribe(call: Call, survey: Survey | undefined): Promise<void> {
+  const isKnown = !call.isOther && survey !== undefined && survey.controller !== 'refuses'
+  if (!isKnown) await listReassignments(call.cluster)
+}
+
 /** Length of the lists of busiest topics and of groups with the largest lag. */
 const firstMax = 6
 
@@ -83,14 +92,14 @@ function hintsOf({ partitions }: Survey, sight: Sight, brokers: number): string[
 const seriesInAnswerMax = 20
 
 async function history(call: Call): Promise<History> {
-  const { cluster, watch, query } = call
+  const { watch, query } = call
   const names = query.getAll('series')
   if (names.length > seriesInAnswerMax) {
     throw new HttpError(400, `at most ${seriesInAnswerMax} series at once`)
   }
   if (watch === null) return { times: [], series: {} }
-  for (const name of names) await refuseUnseen(cluster, name)
-  await lastLook(call)
+  const survey = await lastLook(call)
+  for (const name of names) await refuseUnseen(call, survey, name)
   const { times, series } = watch.timeline.read(names)
   for (const name of names.filter((one) => one.startsWith('lag:'))) {
     if (!(await maySeeTrend(call, name.slice('lag:'.length)))) series[name] = times.map(() => null)
@@ -101,10 +110,11 @@ async function history(call: Call): Promise<History> {
 /**
  * Throws if the user may not see the series' subject, by sending a request that needs this right.
  */
-async function refuseUnseen(cluster: Cluster, series: string): Promise<void> {
+async function refuseUnseen(call: Call, survey: Survey | undefined, series: string): Promise<void> {
+  const { cluster } = call
   const [kind = '', ...rest] = series.split(':')
   const subject = rest.join(':')
   if (kind === 'topic') await cluster.refresh([subject])
   else if (kind === 'lag' && subject !== '') await findCoordinator(cluster, subject)
-  else await listReassignments(cluster)
+  else await refuseWithoutDescribe(call, survey)
 }

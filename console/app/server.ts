@@ -3,6 +3,7 @@
 import { useCallback, useLayoutEffect, useState } from 'preact/hooks'
 import type { Session } from '../model.ts'
 import { answerIn, ServerError } from './answer.ts'
+import { useStaleSince } from './staleness.ts'
 
 let token = ''
 
@@ -60,12 +61,23 @@ export interface Loaded<T> {
 /** A reload after a change is repeated once: the broker that answers may not have it yet. */
 const settleMs = 1_500
 
+/** A view that refreshes itself is out of date when an answer takes longer. */
+export const overdueMs = 4_000
+
+interface Answered<T> {
+  readonly path: string | null
+  readonly data?: T
+  readonly answeredMs?: number
+  readonly error?: Error
+  readonly isOverdue?: boolean
+}
+
 /**
  * Loads `path`, and again every `everyMs` while the page is visible; a null path loads nothing. The
- * previous data stays during a reload, and if the reload fails.
+ * previous data stays during a reload, and if the reload fails; the frame then shows its age.
  */
 export function useAnswer<T>(path: string | null, everyMs?: number): Loaded<T> {
-  const [state, setState] = useState<{ path: string | null; data?: T; error?: Error }>({ path })
+  const [state, setState] = useState<Answered<T>>({ path })
   const [round, setRound] = useState(0)
   // Not useEffect, which would send the request only after the next paint.
   useLayoutEffect(() => {
@@ -73,20 +85,19 @@ export function useAnswer<T>(path: string | null, everyMs?: number): Loaded<T> {
     const stop = new AbortController()
     let timer = 0
     let isEarly = round > 0
+    const add = (more: Partial<Answered<T>>) => {
+      if (!stop.signal.aborted)
+        setState((old) => ({ ...(old.path === path && old), path, ...more }))
+    }
     const load = async () => {
+      timer = window.setTimeout(() => add({ isOverdue: true }), overdueMs)
       try {
         const data = await read<T>(path, stop.signal)
-        if (!stop.signal.aborted) setState({ path, data })
+        if (!stop.signal.aborted) setState({ path, data, answeredMs: Date.now() })
       } catch (error) {
-        if (stop.signal.aborted) return
-        setState((old) => {
-          return {
-            path,
-            error: error as Error,
-            ...(old.path === path && old.data ? { data: old.data } : {}),
-          }
-        })
+        add({ error: error as Error })
       }
+      clearTimeout(timer)
       const pauseMs = isEarly ? settleMs : everyMs
       isEarly = false
       if (pauseMs !== undefined && !stop.signal.aborted) timer = window.setTimeout(again, pauseMs)
@@ -103,6 +114,8 @@ export function useAnswer<T>(path: string | null, everyMs?: number): Loaded<T> {
       document.removeEventListener('visibilitychange', again)
     }
   }, [path, everyMs, round])
+  const isOld = state.path === path && (state.isOverdue === true || state.error !== undefined)
+  useStaleSince(isOld && everyMs !== undefined ? state.answeredMs : undefined)
   const reload = useCallback(() => setRound((old) => old + 1), [])
   const isOwn = state.path === path
   return { data: isOwn ? state.data : undefined, error: isOwn ? state.error : undefined, reload }

@@ -4,7 +4,7 @@
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type ClusterState, describeCluster } from '@samsa/kafka-client/cluster-state'
 import { topicConfig } from '@samsa/kafka-client/configs'
-import { KafkaError } from '@samsa/kafka-client/errors'
+import { isRetriable, KafkaError, UnreachableError } from '@samsa/kafka-client/errors'
 import { offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
 import { type CommittedOffset, type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
 import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/log-dirs'
@@ -21,6 +21,8 @@ import { describeQuorum, type Quorum } from '@samsa/kafka-client/quorum'
 export interface Survey {
   readonly timeMs: number
   readonly state: ClusterState
+  /** `refuses`: this user may not describe the cluster. */
+  readonly controller: 'answers' | 'refuses' | 'silent'
   readonly quorum: Quorum | null
   readonly partitions: readonly PartitionState[]
   /** By partition, such as 'orders-3'. */
@@ -34,21 +36,32 @@ export interface Survey {
   readonly committed: ReadonlyMap<string, readonly CommittedOffset[]>
 }
 
+export interface Surveyed {
+  readonly cluster: Cluster
+  /** A client with a short timeout, for the controller: the survey must not wait long for it. */
+  readonly prompt: Cluster
+  /** Brokers that are known not to answer, and are not asked. */
+  readonly silent: ReadonlySet<number>
+}
+
 /** `minInsync`: known min.insync.replicas by topic; it is requested for the other topics. */
 export async function takeSurvey(
-  cluster: Cluster,
+  { cluster, prompt, silent }: Surveyed,
   timeMs: number,
   minInsync: ReadonlyMap<string, number>,
 ): Promise<Survey> {
   const state = await describeCluster(cluster)
-  const quorum = await unlessRefused(describeQuorum(cluster), null)
+  const ofController = await askController(prompt)
   const described = await describePartitions(cluster, null)
-  const led = described.map(({ topic, index, leader }) => ({ topic, partition: index, leader }))
+  const led = described
+    .filter(({ leader }) => !silent.has(leader))
+    .map(({ topic, index, leader }) => ({ topic, partition: index, leader }))
   const { offsets, unusable } = await logEnds(cluster, led, latestTimestamp)
-  const up = state.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
+  const up = state.brokers
+    .filter(({ id, fenced }) => !fenced && !silent.has(id))
+    .map(({ id }) => id)
   const sizes = await unlessRefused(replicaSizes(cluster, up), new Map<number, BrokerSizes>())
-  const reassigning = await unlessRefused(listReassignments(cluster), [])
-  const groups = await unlessRefused(listGroups(cluster), [])
+  const groups = await unlessRefused(listGroups(cluster, silent), [])
   const committed = await offsetsOfGroups(cluster, groups)
   const read = new Set([...committed.values()].flatMap((all) => all.map(({ topic }) => topic)))
   const ofRead = led.filter(({ topic }) => read.has(topic))
@@ -56,15 +69,29 @@ export async function takeSurvey(
   return {
     timeMs,
     state,
-    quorum,
+    ...ofController,
     partitions: markOffline(described, unusable),
     ends: offsets,
     starts: starts.offsets,
     sizes,
-    reassigning: reassigning.length,
     minInsync: await withNewTopics(cluster, described, minInsync),
     groups,
     committed,
+  }
+}
+
+async function askController(
+  cluster: Cluster,
+): Promise<Pick<Survey, 'controller' | 'quorum' | 'reassigning'>> {
+  try {
+    const reassigning = (await listReassignments(cluster)).length
+    // A cluster with ZooKeeper has no quorum to describe.
+    const quorum = await unlessRefused(describeQuorum(cluster), null)
+    return { controller: 'answers', quorum, reassigning }
+  } catch (error) {
+    const isSilent = isRetriable(error) || error instanceof UnreachableError
+    if (!isSilent && !(error instanceof KafkaError)) throw error
+    return { controller: isSilent ? 'silent' : 'refuses', quorum: null, reassigning: 0 }
   }
 }
 

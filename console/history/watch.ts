@@ -3,7 +3,6 @@
 // no visitors, and spends only a small share of the time on surveys.
 
 import { ClientError } from '@samsa/kafka-client/client-error'
-import { healthOf, nodesOf, problemsOf } from '@samsa/kafka-client/health'
 import { setTimeout } from '@samsa/proto/timers'
 import {
   eventsAtOnceMax,
@@ -19,6 +18,7 @@ import {
   surveyShare,
 } from '../limits.ts'
 import type { Event, LastingProblem } from '../model.ts'
+import { problemsIn } from './problems.ts'
 import { changesBetween, type Measured, measure } from './rates.ts'
 import { type Summary, summaryOf } from './summary.ts'
 import type { Survey } from './survey.ts'
@@ -30,9 +30,14 @@ const freshConfigsEvery = 60
 /** A chart needs two rates, and so three surveys. Until then `surveyShare` does not apply. */
 const looksForChart = 3
 
+/** The pause follows the quickest of this many surveys: one that waited for a broker is no measure. */
+const timedLooks = 3
+
 export interface WatchOptions {
   /** Takes a survey; `minInsync` has the values already known, by topic. */
   readonly survey: (timeMs: number, minInsync: Survey['minInsync']) => Promise<Survey>
+  /** Awaited before a survey is handed out: throws if the cluster does not answer any more. */
+  readonly checkPulse?: () => Promise<unknown>
   /** Called once each time surveys start to fail. */
   readonly onFailure: (error: unknown) => void
 }
@@ -55,6 +60,7 @@ export class Watch {
   #lastAskedMs = Date.now()
   #isClosed = false
   #failure: unknown = null
+  #tookMs: readonly number[] = []
 
   constructor(options: WatchOptions) {
     this.#options = options
@@ -86,11 +92,13 @@ export class Watch {
 
   /**
    * The latest survey. Waits for a new one if there is none yet, if the last one failed, after
-   * changed(), and after `quietAfterMs` without visitors. Throws if that survey fails.
+   * changed(), and after `quietAfterMs` without visitors. Throws if that survey fails, or if the
+   * cluster does not answer.
    */
   async latest(): Promise<Survey> {
     const wasQuiet = this.#isQuiet()
     this.#lastAskedMs = Date.now()
+    await this.#options.checkPulse?.()
     if (wasQuiet || this.#failure !== null || this.#taken < this.#wanted) await this.#lookNow()
     // That survey may have started before a change.
     if (this.#failure === null && this.#taken < this.#wanted) await this.#lookNow()
@@ -99,7 +107,7 @@ export class Watch {
     return this.#latest
   }
 
-  /** Call after the console changed topics, so that the next request gets a fresh survey. */
+  /** Call when the cluster is known to have changed, so that the next request gets a new survey. */
   changed(): void {
     this.#wanted = this.#looks + 1
   }
@@ -120,7 +128,9 @@ export class Watch {
     this.#running = this.#look().finally(() => {
       this.#running = undefined
       if (this.#isClosed) return
-      const tookMs = performance.now() - startMs
+      const lastMs = this.#failure === null ? performance.now() - startMs : 0
+      this.#tookMs = [lastMs, ...this.#tookMs].slice(0, timedLooks)
+      const tookMs = Math.min(...this.#tookMs)
       // Rates need two surveys and a user is waiting, so the second one comes early.
       const wantedMs =
         this.#measured === null ? secondLookMs : this.#isQuiet() ? quietSurveyMs : surveyMs
@@ -146,6 +156,9 @@ export class Watch {
       this.#failure = null
     } catch (error) {
       if (this.#failure === null && !this.#isClosed) this.#options.onFailure(error)
+      // A gap, so that the charts do not draw a line through the time that is not known.
+      if (this.#failure === null && this.#measured !== null)
+        this.timeline.add(Date.now(), new Map())
       this.#failure = error
     }
   }
@@ -154,8 +167,7 @@ export class Watch {
     const before = this.#latest
     this.#latest = survey
     this.#summary = null
-    const health = healthOf(survey.partitions, survey.minInsync)
-    const found = problemsOf(nodesOf({ ...survey, supports: new Map() }), health)
+    const found = problemsIn(survey)
     const lasting = new Map(this.#problems.map((one) => [one.key, one]))
     this.#problems = found.map((problem) => {
       const { sinceMs = survey.timeMs, isOlder = before === null } = lasting.get(problem.key) ?? {}

@@ -1,8 +1,10 @@
 // Small elements shared by all views. Text is always inserted as text, never as markup.
 
 import { type ComponentChildren, h, type JSX } from 'preact'
-import { useEffect } from 'preact/hooks'
+import { useContext, useEffect, useState } from 'preact/hooks'
 import { pathTo } from '../address.ts'
+import { overdueMs } from '../server.ts'
+import { isStale } from '../staleness.ts'
 import { visible } from '../text/format.ts'
 
 /** Sets the title of the window, which history and tabs show. */
@@ -25,7 +27,26 @@ export type Tone = 'good' | 'bad' | 'warn' | 'quiet'
 
 /** A state label. Its coloured dot only repeats the text. */
 export function state(tone: Tone, text: string): JSX.Element {
-  return h('span', { class: `state ${tone}` }, text)
+  return whileFresh(
+    h('span', { class: `state ${tone}` }, text),
+    h('span', { class: 'state quiet' }, notKnown),
+  )
+}
+
+export const notKnown = 'not known'
+
+/** A claim about the present, such as "in sync": withdrawn while the page is out of date. */
+export function whileFresh(
+  claim: ComponentChildren,
+  otherwise: ComponentChildren = notKnown,
+): JSX.Element {
+  return h(Claim, { claim, otherwise })
+}
+
+function Claim(
+  props: Readonly<Record<'claim' | 'otherwise', ComponentChildren>>,
+): ComponentChildren {
+  return useContext(isStale) ? props.otherwise : props.claim
 }
 
 export interface Figure {
@@ -75,7 +96,21 @@ export function sentence(text: string): string {
 }
 
 export function loading(): JSX.Element {
-  return h('div', { class: 'loading', role: 'status' }, h('span', { class: 'unseen' }, 'Loading'))
+  return h(Loading, {})
+}
+
+function Loading(_: object): JSX.Element {
+  const [isOverdue, setOverdue] = useState(false)
+  useEffect(() => {
+    const timer = window.setTimeout(() => setOverdue(true), overdueMs)
+    return () => clearTimeout(timer)
+  }, [])
+  return h(
+    'div',
+    { role: 'status' },
+    h('div', { class: 'loading' }, h('span', { class: 'unseen' }, 'Loading')),
+    isOverdue ? h('p', { class: 'hint' }, 'The cluster has not answered yet.') : null,
+  )
 }
 
 export interface Tab {

@@ -6,7 +6,8 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { GroupRow, Session, TopicRow } from '../../model.ts'
 import { goTo, type Place, pathTo } from '../address.ts'
 import { logOut, useAnswer } from '../server.ts'
-import { visible } from '../text/format.ts'
+import { isStale, reportStale, useStaleness } from '../staleness.ts'
+import { duration, time, visible } from '../text/format.ts'
 import { failure } from './elements.ts'
 
 const views = [
@@ -32,6 +33,7 @@ export function Frame({ session, place, onSession, children }: FrameProps): JSX.
       setError(new Error(`You are still logged in. ${cause.message}`, { cause }))
     })
   }
+  const { answeredMs, report } = useStaleness()
   const [view] = place.path
   const current = view === 'nodes' ? '/' : `/${view ?? ''}`
   return h(
@@ -56,7 +58,31 @@ export function Frame({ session, place, onSession, children }: FrameProps): JSX.
       h(Finder, null),
       h(Who, { session, onLogOut: leave }),
     ),
-    h('main', { id: 'content', tabIndex: -1 }, failure(error), children),
+    h(
+      'main',
+      { id: 'content', tabIndex: -1, class: answeredMs === null ? undefined : 'stale' },
+      failure(error),
+      answeredMs === null ? null : h(Age, { answeredMs }),
+      h(
+        reportStale.Provider,
+        { value: report },
+        h(isStale.Provider, { value: answeredMs !== null }, children),
+      ),
+    ),
+  )
+}
+
+function Age({ answeredMs }: { readonly answeredMs: number }): JSX.Element {
+  const [nowMs, setNow] = useState(Date.now())
+  useEffect(() => {
+    const timer = window.setInterval(() => setNow(Date.now()), 1_000)
+    return () => clearInterval(timer)
+  }, [])
+  return h(
+    'p',
+    { class: 'age' },
+    h('b', { role: 'status' }, 'The present state is not known.'),
+    ` This page is from ${time(answeredMs, nowMs)}, ${duration(nowMs - answeredMs)} ago.`,
   )
 }
 

@@ -14,12 +14,15 @@ import {
   state,
   type Tone,
   useTitle,
+  whileFresh,
 } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
 import { count, duration, short, size, time, visible } from '../text/format.ts'
 
 const freshMs = 5_000
+/** The age from which a survey is dated; those of a large cluster are far apart. */
+const toldAgeMs = 30_000
 
 export function Overview(): JSX.Element {
   useTitle('Overview')
@@ -33,7 +36,7 @@ export function Overview(): JSX.Element {
     'div',
     { class: 'overview' },
     failure(error ?? (data.watchedSinceMs === null ? undefined : history.error)),
-    headline(data),
+    whileFresh(headline(data), h('section', { class: 'headline' }, h('h1', null, 'Not known'))),
     data.watchedSinceMs === null ? unwatched() : charts(history.data),
     h('div', { class: 'columns' }, h('div', null, nodes(data), first(data)), changes(data)),
   )
@@ -68,14 +71,17 @@ function headline({
   reassigning,
   hints,
   watchedSinceMs,
+  surveyedMs,
 }: View): JSX.Element {
   const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
+  const ageMs = Date.now() - surveyedMs
   const facts = [
     plural(brokers, 'broker'),
     plural(health.topics, 'topic'),
     plural(health.partitions, 'partition'),
     plural(groups, 'group'),
     ...(reassigning > 0 ? [`${plural(reassigning, 'partition')} being moved`] : []),
+    ...(ageMs > toldAgeMs ? [`as of ${duration(ageMs)} ago`] : []),
   ].join(' · ')
   const isWell = problems.length === 0
   const title = isWell ? 'All is well' : sentence(problems[0]?.text ?? '').replace(/\.$/, '')
@@ -218,7 +224,10 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
 }
 
 /** The busiest topics, and the groups with the largest lag. */
-function first({ busiest, behind }: View): JSX.Element {
+function first({ busiest, behind, rates }: View): JSX.Element {
+  const none = (text: string | null) => {
+    return h('p', { class: 'muted' }, whileFresh(text ?? 'Not known.', 'Not known.'))
+  }
   const most = busiest[0]?.recordsIn ?? 1
   const worst = behind[0]?.lag ?? 1
   return h(
@@ -228,7 +237,7 @@ function first({ busiest, behind }: View): JSX.Element {
       'section',
       null,
       h('h2', null, 'Busiest topics'),
-      busiest.length === 0 ? h('p', { class: 'muted' }, 'Nothing is written now.') : null,
+      busiest.length === 0 ? none(rates === null ? null : 'Nothing is written now.') : null,
       h(
         'ol',
         { class: 'ranks' },
@@ -247,7 +256,7 @@ function first({ busiest, behind }: View): JSX.Element {
       'section',
       null,
       h('h2', null, 'Groups furthest behind'),
-      behind.length === 0 ? h('p', { class: 'muted' }, 'All groups have read everything.') : null,
+      behind.length === 0 ? none('All groups have read everything.') : null,
       h(
         'ol',
         { class: 'ranks' },
@@ -288,7 +297,9 @@ function changes({ events, watchedSinceMs }: View): JSX.Element {
       ? h(
           'p',
           { class: 'muted' },
-          since === null ? 'Nothing is watched.' : `Nothing has changed since ${since}.`,
+          since === null
+            ? 'Nothing is watched.'
+            : whileFresh(`Nothing has changed since ${since}.`, 'Not known.'),
         )
       : h('ol', null, events.slice(0, 30).map(changeOf)),
   )

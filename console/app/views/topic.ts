@@ -13,10 +13,12 @@ import {
   link,
   loading,
   name as nameOf,
+  notKnown,
   ribbon,
   state,
   tabs,
   useTitle,
+  whileFresh,
 } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
@@ -122,15 +124,27 @@ function summary({ partitions, configs }: TopicView): JSX.Element {
     return partitions.reduce((total, one) => total + (of(one) ?? 0), 0)
   }
   const config = (name: string) => configs.find((one) => one.name === name)?.value ?? null
-  const behind = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length
-  const hasSizes = partitions.some(({ bytes }) => bytes !== null)
+  const behind = partitions.filter(({ isr, replicas, end }) => {
+    return end === null || isr.length < replicas.length
+  }).length
+  // A partition that cannot be read is missing from the sums.
+  const least = (isWhole: boolean) => (isWhole ? '' : 'at least ')
+  const records = sum(({ start, end }) => (start === null || end === null ? null : end - start))
+  const counted = partitions.filter(({ start, end }) => start !== null && end !== null).length
+  const sized = partitions.filter(({ bytes }) => bytes !== null).length
+  const bytes = least(sized === partitions.length) + size(sum((one) => one.bytes))
   return figures([
-    { label: 'Records', value: count(sum(({ start, end }) => (end ?? 0) - (start ?? 0))) },
-    ...(hasSizes ? [{ label: 'Size', value: size(sum(({ bytes }) => bytes)) }] : []),
+    {
+      label: 'Records',
+      value: counted === 0 ? notKnown : least(counted === partitions.length) + count(records),
+    },
+    ...(sized > 0 ? [{ label: 'Size', value: bytes }] : []),
     { label: 'Copies', value: Math.min(...partitions.map(({ replicas }) => replicas.length)) },
     {
       label: 'In sync',
-      value: behind === 0 ? 'all' : `${partitions.length - behind} of ${partitions.length}`,
+      value: whileFresh(
+        behind === 0 ? 'all' : `${partitions.length - behind} of ${partitions.length}`,
+      ),
       tone: behind === 0 ? 'quiet' : 'warn',
     },
     ...(config('delivery.target')

@@ -1,9 +1,10 @@
 // Cluster-wide console pages: the first record on `samsa dev`, transactions, broker settings, and
-// the overview of a healthy cluster and of one with a node down.
+// the overview of a healthy cluster, of one with a node down, and of a dead one.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Route } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
@@ -94,5 +95,36 @@ export function clusterTests(stage: Stage): void {
     await inspect(browser, 'overview-with-problem')
     await stage.open('/topics/orders/partitions')
     await eventually(() => browser.figure('In sync').textContent()).toBe('0 of 3')
+  })
+
+  it('is not known, since when, while the answers of a page are overdue', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics')
+    await browser.rows('Topics', 'orders').getByText('out of sync').waitFor()
+    const held: Route[] = []
+    await page.route('**/api/topics', (route) => void held.push(route))
+    await browser.shows(/The present state is not known\. This page is from .*, \d+ s ago\./)
+    await browser.rows('Topics', 'orders').getByText('not known').waitFor()
+    await page.unroute('**/api/topics')
+    for (const route of held) await route.abort().catch(() => undefined)
+    await browser.rows('Topics', 'orders').getByText('out of sync').waitFor()
+  })
+
+  it('names a lost quorum, and calls no node of a dead cluster up', async () => {
+    const { browser } = stage
+    const page = await stage.open('/')
+    await browser.rows('Nodes').getByText('up', { exact: true }).first().waitFor()
+    await stage.leave()
+    await stage.cluster.node(2).kill9()
+    await page.getByRole('heading', { level: 1, name: 'No controller answers' }).waitFor()
+    await browser.rows('Nodes').nth(1).getByText('down', { exact: true }).waitFor()
+    await inspect(browser, 'overview-without-quorum')
+    await stage.cluster.node(1).kill9()
+    await page.getByRole('heading', { level: 1, name: 'Not known' }).waitFor()
+    await browser.shows(/This page is from .* ago\./)
+    expect(await browser.rows('Nodes').locator('.state').allTextContents()).toEqual(
+      Array(3).fill('not known'),
+    )
+    await inspect(browser, 'overview-not-known')
   })
 }

@@ -64,6 +64,7 @@ interface Parts {
 
 export class Stage {
   readonly #opened: Closable[] = []
+  readonly #members: Closable[] = []
   readonly #consoles: SamsaProcess[] = []
   #parts: Parts | undefined
 
@@ -85,7 +86,8 @@ export class Stage {
       return client.brokers.length === cluster.nodes.length
     }
     await waitFor(brokers, { what: 'all brokers', timeoutMs: patienceMs })
-    await fill(client, this.#opened)
+    this.#opened.push({ close: () => this.leave() })
+    await fill(client, this.#members)
     const registry = await MockRegistry.start()
     this.#opened.push(registry)
     registry.schemas.push(...schemas)
@@ -157,6 +159,11 @@ export class Stage {
 
   async configOf(resource: ConfigResource, name: string): Promise<string | null | undefined> {
     return (await describeConfigs(this.client, resource, [name]))[0]?.value
+  }
+
+  /** Closes the members of groups, which cannot leave a cluster that is dead. */
+  async leave(): Promise<void> {
+    for (const one of this.#members.splice(0).toReversed()) await one.close()
   }
 
   /** Closes everything, even if some parts fail to close. */

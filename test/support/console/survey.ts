@@ -17,6 +17,7 @@ export function surveyOf(
   return {
     timeMs: Date.now(),
     state: { clusterId: 'c', features: [], brokers: [] },
+    controller: 'answers',
     quorum: null,
     partitions: topics.map(partitionOf),
     ends: new Map(topics.map((topic) => [`${topic}-0`, 100])),

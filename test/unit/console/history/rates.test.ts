@@ -24,6 +24,7 @@ const committed = (offset: number) => {
 const before: Survey = {
   timeMs: 10_000,
   state: { clusterId: 'c', features: [], brokers: [broker(1), broker(2)] },
+  controller: 'answers',
   quorum: null,
   partitions: [partition('orders', 0), partition('old', 0)],
   ends: new Map([

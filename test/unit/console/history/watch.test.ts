@@ -2,7 +2,7 @@
 
 import type { Survey } from '@samsa/console/history/survey'
 import { Watch } from '@samsa/console/history/watch'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { surveyOf } from '../../../support/console/survey.ts'
 
 const watches: Watch[] = []
@@ -46,4 +46,29 @@ it('reports a failing survey once, and rejects every caller', async () => {
   await expect(watch.latest()).rejects.toThrow('refused')
   await expect(watch.latest()).rejects.toThrow('refused')
   expect(onFailure).toHaveBeenCalledOnce()
+})
+
+it('hands out no earlier survey once the cluster does not answer', async () => {
+  const checkPulse = vi.fn(async () => undefined)
+  const watch = new Watch({ survey: async () => surveyOf([]), checkPulse, onFailure: vi.fn() })
+  watches.push(watch)
+  await watch.latest()
+  checkPulse.mockRejectedValue(new Error('no broker answers'))
+  await expect(watch.latest()).rejects.toThrow('no broker answers')
+})
+
+it('keeps its pace after a survey that waited for a broker, and charts a failure as a gap', async () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const survey = vi.fn(async () => surveyOf(['orders'], { billing: ['orders'] }))
+  const { watch } = watchOf(survey)
+  watch.start()
+  await vi.advanceTimersByTimeAsync(15_000)
+  survey.mockImplementationOnce(async () => {
+    await new Promise((resolve) => setTimeout(resolve, 30_000))
+    return surveyOf(['orders'], { billing: ['orders'] })
+  })
+  survey.mockRejectedValueOnce(new Error('refused'))
+  await vi.advanceTimersByTimeAsync(60_000)
+  expect(watch.timeline.read(['lag']).series.lag).toEqual([90, 90, 90, null, 90])
 })

@@ -1,0 +1,36 @@
+// Whether what the page shows is out of date: a view's last request failed or is overdue. Views
+// report it through useAnswer; the frame says so, and labels of state then claim nothing.
+
+import { createContext } from 'preact'
+import { useCallback, useContext, useLayoutEffect, useState } from 'preact/hooks'
+
+/** `answeredMs`: the time of the source's last answer if that is out of date, otherwise null. */
+type Report = (source: object, answeredMs: number | null) => void
+
+export const reportStale = createContext<Report>(() => undefined)
+export const isStale = createContext(false)
+
+/** `answeredMs`: the time of the oldest answer that is out of date; null if there is none. */
+export function useStaleness(): { readonly answeredMs: number | null; readonly report: Report } {
+  const [stale, setStale] = useState<ReadonlyMap<object, number>>(new Map())
+  const report = useCallback<Report>((source, answeredMs) => {
+    setStale((old) => {
+      const all = new Map(old)
+      if (answeredMs === null) all.delete(source)
+      else all.set(source, answeredMs)
+      return all
+    })
+  }, [])
+  return { answeredMs: stale.size === 0 ? null : Math.min(...stale.values()), report }
+}
+
+/** Reports the time of an answer that is out of date, for as long as it is given. */
+export function useStaleSince(answeredMs: number | undefined): void {
+  const report = useContext(reportStale)
+  useLayoutEffect(() => {
+    if (answeredMs === undefined) return undefined
+    const source = {}
+    report(source, answeredMs)
+    return () => report(source, null)
+  }, [answeredMs, report])
+}

@@ -1,0 +1,26 @@
+// Problems of the controllers, which the brokers' metadata does not show.
+
+import { problemsIn } from '@samsa/console/history/problems'
+import { expect, it } from 'vitest'
+import { surveyOf } from '../../../support/console/survey.ts'
+
+const broker = { id: 1, host: 'h', port: 9092, rack: null, fenced: false }
+const well = {
+  ...surveyOf(['orders']),
+  state: { clusterId: 'c', features: [], brokers: [broker] },
+  sizes: new Map([[1, { sizes: new Map(), usedBytes: 0, usableBytes: null, failedDirs: [] }]]),
+}
+
+it('has a problem when the brokers answer and no controller does', () => {
+  expect(problemsIn(well)).toEqual([])
+  expect(problemsIn({ ...well, controller: 'silent' })).toMatchObject([{ key: 'no-controller' }])
+})
+
+it('names a controller that has stopped fetching', () => {
+  const members = [100_000, 99_000, 40_000].map((lastFetchMs, index) => {
+    const rest = { directoryId: '', logEndOffset: 0, lastCaughtUpMs: 0, listeners: [] }
+    return { id: 7 + index, isVoter: true, lastFetchMs, ...rest }
+  })
+  const quorum = { leaderId: 7, epoch: 1, highWatermark: 0, members }
+  expect(problemsIn({ ...well, quorum })).toMatchObject([{ text: 'controller 9 is down' }])
+})
