@@ -31,8 +31,8 @@ export const logInsAtOnce = 5
 export const pageRecordsMax = 100
 export const pageBytesMax = 64 * 1024 * 1024
 export const pageTimeMs = 4_000
-/** Records and bytes per download, and the time to find them. */
-export const fileRecordsMax = 1_000
+/** Records in a browser's list; the bytes of its download, and the time to read them. */
+export const listedRecordsMax = 5_000
 export const fileBytesMax = 16 * 1024 * 1024
 export const fileTimeMs = 30_000
 /** Concurrent reads; each holds a batch in memory, which may have several megabytes. */

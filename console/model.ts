@@ -137,9 +137,14 @@ export type BySchema =
   | { readonly id: number; readonly type: string; readonly json: string; readonly isCut: boolean }
   | { readonly id: number; readonly reason: string }
 
-export interface RecordRow {
+export interface RecordOutcome {
   readonly partition: number
   readonly offset: number
+  /** Null for a record that is committed, or of no transaction. */
+  readonly transaction: 'aborted' | 'open' | null
+}
+
+export interface RecordRow extends RecordOutcome {
   readonly timestampMs: number
   readonly key: Preview | null
   readonly value: Preview | null
@@ -157,6 +162,14 @@ export interface RecordPage {
   readonly behind: number
   readonly scanned: number
   readonly damaged: readonly string[]
+  /** The partitions that this page lacks; `isDone` is about the others. */
+  readonly unread: readonly UnreadPartition[]
+}
+
+export interface UnreadPartition {
+  readonly partition: number
+  /** `back`: it can be read again, but only in a new list. */
+  readonly reason: 'no leader' | 'no answer' | 'back'
 }
 
 /** The beginning of some bytes, in base64. */
@@ -167,9 +180,7 @@ export interface Part {
   readonly bySchema: BySchema | null
 }
 
-export interface WholeRecord {
-  readonly partition: number
-  readonly offset: number
+export interface WholeRecord extends RecordOutcome {
   readonly timestampMs: number
   readonly key: Part | null
   readonly value: Part | null
@@ -314,6 +325,8 @@ export interface Access {
 
 export interface RightsAnswer {
   readonly isAllowed: boolean
+  /** The short answer: 'Yes.'. Only the brokers know their super users, so it is rarely 'No.'. */
+  readonly verdict: string
   /** A sentence that explains the decision. */
   readonly reason: string
   readonly because: AclRow | null

@@ -4,6 +4,7 @@ import { accessRoutes } from './api/access.ts'
 import { configRoutes } from './api/configs.ts'
 import { groupRoutes } from './api/groups.ts'
 import { heldRoutes } from './api/held.ts'
+import { listedRecordRoutes } from './api/listed-records.ts'
 import { overviewRoutes } from './api/overview.ts'
 import { recordRoutes } from './api/records.ts'
 import { topicRoutes } from './api/topics.ts'
@@ -14,6 +15,7 @@ export const routes: readonly Route[] = [
   ...overviewRoutes,
   ...topicRoutes,
   ...recordRoutes,
+  ...listedRecordRoutes,
   ...heldRoutes,
   ...configRoutes,
   ...groupRoutes,

@@ -175,6 +175,7 @@ export class Console {
       const attempt = { audited, user: person.name, host, forwardedFor, names, fields }
       this.#options.onAudit(auditLine(attempt, failure, Date.now()))
     }
+    const { logIn, tls } = this.#options.security
     let isDone = false
     try {
       if (request.method !== 'GET') this.#checkChange(request, person, route.changes)
@@ -187,6 +188,7 @@ export class Console {
         const answer = await route.handle({
           request,
           cluster: person.cluster,
+          user: person.name ?? (logIn === null && tls === null ? 'ANONYMOUS' : null),
           seen: person.seen,
           watch: this.#watch,
           isOther: this.#people.needsLogIn,

@@ -48,7 +48,7 @@ export function* readRecords(
 }
 
 /** Tracks which transactions are aborted, using the broker's list of them. */
-class AbortedFilter {
+export class AbortedFilter {
   readonly #pending: { readonly producerId: number; readonly firstOffset: number }[]
   readonly #producers = new Set<number>()
 

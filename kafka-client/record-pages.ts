@@ -3,6 +3,7 @@
 // a filter matches few of many records.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { RecordError } from '@samsa/proto/record/record-error'
 import type { Chunk } from './chunk.ts'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
@@ -10,6 +11,7 @@ import { KafkaError, throwIfError } from './errors.ts'
 import { earliestTimestamp, type IsolationLevel, isolationCode, listOffsets } from './offsets.ts'
 import { endOfBatches, readRecords } from './read-records.ts'
 import type { ReadRecord } from './records.ts'
+import { type Uncommitted, uncommittedIn } from './transaction-outcomes.ts'
 
 export interface PartitionRange {
   readonly partition: number
@@ -27,8 +29,10 @@ export interface PageRequest<T> {
   readonly isBack: boolean
   readonly limit: number
   readonly isolation: IsolationLevel
+  /** With read_uncommitted: whether `keep` is told of aborted and open transactions. */
+  readonly tellsUncommitted?: boolean
   /** Maps a record to the value to keep; undefined skips the record. */
-  readonly keep: (record: ReadRecord) => T | undefined
+  readonly keep: (record: ReadRecord, uncommitted: Uncommitted | null) => T | undefined
   readonly bytesMax: number
   readonly timeMs: number
   /** Limits concurrent reads, as each holds a batch in memory. */
@@ -142,8 +146,9 @@ async function readOn<T>(
     const chunk = await fetchAt(cluster, request, { partition, offset: next, spent })
     if (chunk === undefined) return { kept, next: end }
     next = chunk.nextOffset
+    const keepOne = await keeperOf(cluster, request, chunk, spent)
     for (const record of recordsOf(chunk, request.isolation, spent)) {
-      keepOne(request, record, kept)
+      keepOne(record, kept)
       if (kept.length < request.limit) continue
       next = record.offset + 1
       break
@@ -203,9 +208,10 @@ async function readWindow<T>(
     const chunk = await fetchAt(cluster, request, { partition, offset, spent })
     if (chunk === undefined) break
     offset = chunk.nextOffset
+    const keepOne = await keeperOf(cluster, request, chunk, spent)
     for (const record of recordsOf(chunk, request.isolation, spent)) {
       if (record.offset >= to) break
-      keepOne(request, record, window)
+      keepOne(record, window)
       // Only the last ones can be in the page.
       if (window.length > 2 * request.limit) window.splice(0, request.limit)
     }
@@ -213,11 +219,29 @@ async function readWindow<T>(
   return window
 }
 
-function keepOne<T>(request: PageRequest<T>, record: ReadRecord, kept: Kept<T>[]): void {
-  const found = request.keep(record)
-  if (found === undefined) return
-  const { partition, offset, timestampMs } = record
-  kept.push({ partition, offset, timestampMs: Number(timestampMs), record: found })
+/** Returns a function that adds a record of this chunk to `kept`, if the request keeps it. */
+async function keeperOf<T>(
+  cluster: Cluster,
+  request: PageRequest<T>,
+  chunk: Chunk,
+  spent: Spent,
+): Promise<(record: ReadRecord, kept: Kept<T>[]) => void> {
+  const isTold = request.tellsUncommitted === true && request.isolation === 'read_uncommitted'
+  const committed = { topic: request.topic, isolation: 'read_committed' } as const
+  const again = () => fetchAt(cluster, committed, { ...chunk, spent })
+  const uncommitted = isTold ? await uncommittedIn(chunk, again).catch(ofDamaged) : null
+  return (record, kept) => {
+    const { partition, offset, timestampMs } = record
+    const found = request.keep(record, uncommitted?.(offset) ?? null)
+    if (found === undefined) return
+    kept.push({ partition, offset, timestampMs: Number(timestampMs), record: found })
+  }
+}
+
+/** A damaged marker is reported with the chunk's records. */
+function ofDamaged(error: unknown): null {
+  if (error instanceof RecordError) return null
+  throw error
 }
 
 /** Reports a damaged batch in `spent`; the page continues after this chunk. */

@@ -11,6 +11,7 @@ import {
   removeAcls,
 } from '@samsa/kafka-client/acls'
 import { KafkaError } from '@samsa/kafka-client/errors'
+import { findCoordinator } from '@samsa/kafka-client/groups'
 import { alterQuota, describeQuotas, quotaEntityTypes } from '@samsa/kafka-client/quotas'
 import { saltedCredential } from '@samsa/kafka-client/scram'
 import {
@@ -20,7 +21,7 @@ import {
   type ScramName,
   scramNumbers,
 } from '@samsa/kafka-client/users'
-import { answerOf, rightsOn } from '../access/rights.ts'
+import { answerOf, type Question, rightsOn, withBrokersWord } from '../access/rights.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, listField, textField, textOrNull, wordField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
@@ -84,7 +85,7 @@ const resourceTypes = Object.keys(aclResourceTypes) as AclResourceType[]
 
 const everybody = 'The brokers check no rights: everybody may do everything.'
 
-async function rights({ cluster, query }: Call): Promise<RightsAnswer> {
+async function rights({ cluster, query, user }: Call): Promise<RightsAnswer> {
   const fields = Object.fromEntries(query)
   const question = {
     principal: principalOf(textField(fields, 'user')),
@@ -93,11 +94,54 @@ async function rights({ cluster, query }: Call): Promise<RightsAnswer> {
     resourceName: textField(fields, 'name'),
   }
   try {
-    return answerOf(await listAcls(cluster, {}), question)
+    const answer = answerOf(await listAcls(cluster, {}), question)
+    const isOwn = user !== null && question.principal === `User:${user}`
+    const isAllowed = isOwn && !answer.isAllowed ? await mayItself(cluster, question) : null
+    return isAllowed === null ? answer : withBrokersWord(answer, isAllowed)
   } catch (error) {
     if (!isUnchecked(error)) throw error
-    return { isAllowed: true, reason: everybody, because: null }
+    return { isAllowed: true, verdict: 'Yes.', reason: everybody, because: null }
   }
+}
+
+/** What the brokers let the asking user do (KIP-430); null where they do not tell. */
+async function mayItself(cluster: Call['cluster'], question: Question): Promise<boolean | null> {
+  const bits = await authorizedOperations(cluster, question)
+  // The lowest int32 stands for "not told"; no operation at all, for a resource that is hidden.
+  return bits > 0 ? (bits & (1 << aclOperations[question.operation])) !== 0 : null
+}
+
+async function authorizedOperations(
+  cluster: Call['cluster'],
+  { resourceType, resourceName }: Question,
+): Promise<number> {
+  if (resourceType === 'topic') {
+    const { response } = await cluster.toAny('metadata', {
+      topics: [{ name: resourceName }],
+      allowAutoTopicCreation: false,
+      includeClusterAuthorizedOperations: false,
+      includeTopicAuthorizedOperations: true,
+    })
+    return response.topics[0]?.topicAuthorizedOperations ?? 0
+  }
+  if (resourceType === 'cluster') {
+    const body = { includeClusterAuthorizedOperations: true }
+    return (await cluster.toAny('describeCluster', body)).response.clusterAuthorizedOperations
+  }
+  if (resourceType !== 'group') return 0
+  const body = { groups: [resourceName], includeAuthorizedOperations: true }
+  const coordinator = await cluster
+    .retrying(() => findCoordinator(cluster, resourceName))
+    .catch((error: unknown) => {
+      if (error instanceof KafkaError) return null
+      throw error
+    })
+  if (coordinator === null) return 0
+  // Later versions answer with an error alone for a group that is not a classic one.
+  const { response } = await cluster.toBroker(coordinator, 'describeGroups', body, {
+    versionMax: 5,
+  })
+  return response.groups[0]?.authorizedOperations ?? 0
 }
 
 async function topicAccess({ cluster, names }: Call): Promise<TopicAccess> {

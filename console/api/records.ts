@@ -1,22 +1,21 @@
-// Routes for a topic's records: pages forward and back in time, one full record, downloads, and
+// Routes for a topic's records: pages forward and back in time, one full record, its download, and
 // sending a record.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
-import { writeJsonRecord } from '@samsa/kafka-client/json-record'
 import { logEnds } from '@samsa/kafka-client/log-ends'
-import { earliestTimestamp, latestTimestamp } from '@samsa/kafka-client/offsets'
+import {
+  earliestTimestamp,
+  type IsolationLevel,
+  latestTimestamp,
+} from '@samsa/kafka-client/offsets'
 import { positionsAt } from '@samsa/kafka-client/places'
 import { Producer } from '@samsa/kafka-client/producer'
-import {
-  type Page,
-  type PartitionRange,
-  readPage,
-  readRecord,
-} from '@samsa/kafka-client/record-pages'
+import { type Page, type PartitionRange, readPage } from '@samsa/kafka-client/record-pages'
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import { parseTarget } from '@samsa/kafka-client/target'
+import type { Uncommitted } from '@samsa/kafka-client/transaction-outcomes'
 import { HttpError } from '../http/errors.ts'
 import {
   type Fields,
@@ -28,23 +27,19 @@ import {
 } from '../http/fields.ts'
 import { type Call, change, Download, get, type Route } from '../http/routes.ts'
 import {
-  fileBytesMax,
-  fileRecordsMax,
-  fileTimeMs,
   mergedPartitionsMax,
   pageBytesMax,
   pageRecordsMax,
   pageTimeMs,
   schemasAskedMax,
 } from '../limits.ts'
-import type { RecordPage, RecordRow, WholeRecord } from '../model.ts'
-import { cursorOf, parseCursor } from '../records/cursor.ts'
+import type { RecordPage, RecordRow, UnreadPartition, WholeRecord } from '../model.ts'
+import { cursorOf, type Places, parseCursor } from '../records/cursor.ts'
 import { partOf, previewOf, type SchemaReader } from '../records/preview.ts'
 import { storyOf } from '../records/story.ts'
 
 export const recordRoutes: readonly Route[] = [
   get('/api/topics/:topic/records', page),
-  get('/api/topics/:topic/lines', lines),
   get('/api/topics/:topic/record', whole),
   get('/api/topics/:topic/download', download),
   change('/api/topics/:topic/records', { action: 'send-record', fields: ['partition'] }, send),
@@ -55,7 +50,9 @@ async function page(call: Call): Promise<RecordPage> {
   const limit = Math.min(pageRecordsMax, Math.max(1, Number(query.get('limit') ?? 50) || 50))
   const question = await questionIn(call)
   const reader = schemas === null ? null : { schemas, missing: new Set<number>() }
-  const keep = (record: ReadRecord) => rowOf(record, reader)
+  const keep = (record: ReadRecord, transaction: Uncommitted | null): RecordRow => {
+    return { ...rowOf(record, reader), transaction }
+  }
   let found = await readOne(call, question, limit, keep)
   if (reader !== null && reader.missing.size > 0) {
     // Load the schemas and read the page again, as keeping all its bytes would take too much
@@ -67,18 +64,23 @@ async function page(call: Call): Promise<RecordPage> {
   const behind = ends.reduce((sum, [index, end]) => sum + end - (found.next.get(index) ?? end), 0)
   return {
     records: found.records.map(({ record }) => record),
-    cursor: cursorOf(found.next),
-    newest: cursorOf(new Map(ends)),
+    cursor: cursorOf(new Map([...question.kept, ...found.next])),
+    newest: cursorOf(new Map([...question.kept, ...ends])),
     isDone: found.isDone,
     behind,
     scanned: found.scanned,
     damaged: found.damaged,
+    unread: question.unread,
   }
 }
 
 interface Question {
   readonly partitions: readonly PartitionRange[]
   readonly isBack: boolean
+  readonly isolation: IsolationLevel
+  readonly unread: readonly UnreadPartition[]
+  /** The cursor's entries for the partitions that are not read. */
+  readonly kept: Places
 }
 
 /**
@@ -86,26 +88,32 @@ interface Question {
  * with `back=1` if that page was read backwards. `find`: text in key, value or headers; `key`: a
  * whole key.
  */
-async function questionIn({ cluster, names, query }: Call): Promise<Question> {
-  const topic = names.topic ?? ''
-  const ranges = await rangesOf(cluster, topic, query.get('partition'))
+async function questionIn(call: Call): Promise<Question> {
+  const { cluster, names, query } = call
+  const isolation =
+    query.get('isolation') === 'read_committed' ? 'read_committed' : 'read_uncommitted'
+  const { ranges, unread } = await rangesOf(call, isolation)
   const from = query.get('from') ?? 'newest'
   const cursor = query.get('cursor')
   const isBack = cursor === null ? from === 'newest' : query.get('back') === '1'
-  const places =
-    cursor === null ? await placesOf(cluster, topic, from, ranges) : parseCursor(cursor)
-  const partitions = ranges.map((range) => {
-    const at = places.get(range.partition) ?? (isBack ? range.start : range.end)
-    return { ...range, at: Math.min(range.end, Math.max(range.start, at)) }
-  })
-  return { partitions, isBack }
+  const places: Places =
+    cursor === null ? await placesOf(cluster, names.topic ?? '', from, ranges) : parseCursor(cursor)
+  const partitions: PartitionRange[] = []
+  for (const range of ranges) {
+    // All records of a partition that was added since are newer than the list.
+    const at = places.has(range.partition) ? places.get(range.partition) : range.start
+    if (typeof at !== 'number') unread.push({ partition: range.partition, reason: 'back' })
+    else partitions.push({ ...range, at: Math.min(range.end, Math.max(range.start, at)) })
+  }
+  const kept = new Map(unread.map(({ partition }) => [partition, places.get(partition) ?? null]))
+  return { partitions, isBack, isolation, unread, kept }
 }
 
 async function readOne<T>(
   call: Call,
-  { partitions, isBack }: Question,
+  { partitions, isBack, isolation }: Question,
   limit: number,
-  keep: (record: ReadRecord) => T,
+  keep: (record: ReadRecord, uncommitted: Uncommitted | null) => T,
 ): Promise<Page<T>> {
   const { cluster, names, query } = call
   const wanted = filterOf(query.get('key'), query.get('find'))
@@ -114,58 +122,21 @@ async function readOne<T>(
     partitions,
     isBack,
     limit,
-    isolation: query.get('isolation') === 'read_committed' ? 'read_committed' : 'read_uncommitted',
-    keep: (record) => (wanted(record) ? keep(record) : undefined),
+    isolation,
+    tellsUncommitted: true,
+    keep: (record, uncommitted) => (wanted(record) ? keep(record, uncommitted) : undefined),
     bytesMax: pageBytesMax,
     timeMs: pageTimeMs,
     queueRead: async (one) => await queueRead(call, one),
   })
 }
 
-/** Downloads the records that the query selects, whole, for `samsa produce --format json`. */
-async function lines(call: Call): Promise<Download> {
-  const { names, query } = call
-  const limit = Math.min(fileRecordsMax, Math.max(1, Number(query.get('limit')) || fileRecordsMax))
-  const untilMs = performance.now() + fileTimeMs
-  const found: string[] = []
-  let question = await questionIn(call)
-  let [bytes, isDone] = [0, false]
-  while (!isDone && found.length < limit && performance.now() < untilMs) {
-    const write = boundedWriter(fileBytesMax - bytes)
-    const more = Math.min(pageRecordsMax, limit - found.length)
-    const { records, next, isDone: isLast } = await readOne(call, question, more, write)
-    for (const { record } of records) {
-      found.push(record)
-      bytes += record.length
-    }
-    const partitions = question.partitions.map((range) => {
-      return { ...range, at: next.get(range.partition) ?? range.at }
-    })
-    question = { ...question, partitions }
-    isDone = isLast
-  }
-  return new Download(`${names.topic ?? ''}.jsonl`, Buffer.from(found.join('')))
-}
-
-/**
- * Formats records as JSON lines and throws above `bytesMax`. Counts during a read, which may hold
- * more records than it returns.
- */
-function boundedWriter(bytesMax: number): (record: ReadRecord) => string {
-  let bytes = 0
-  return (record) => {
-    const line = writeJsonRecord(record)
-    bytes += line.length
-    if (bytes <= bytesMax) return line
-    throw new HttpError(413, 'these records are too large together: samsa consume writes them all')
-  }
-}
-
+/** The offsets of the partitions that can be read, and the partitions that cannot. */
 async function rangesOf(
-  cluster: Cluster,
-  topic: string,
-  wanted: string | null,
-): Promise<PartitionRange[]> {
+  { cluster, names, query }: Call,
+  isolation: IsolationLevel,
+): Promise<{ ranges: PartitionRange[]; unread: UnreadPartition[] }> {
+  const [topic, wanted] = [names.topic ?? '', query.get('partition')]
   const [found] = await cluster.retrying(() => cluster.refresh([topic]), {
     unknownTopicPatienceMs: 0,
   })
@@ -177,13 +148,16 @@ async function rangesOf(
   }
   const led = chosen.map(({ index, leader }) => ({ topic, partition: index, leader }))
   const starts = await logEnds(cluster, led, earliestTimestamp)
-  const ends = await logEnds(cluster, led, latestTimestamp)
-  return led.flatMap(({ partition }) => {
+  const ends = await logEnds(cluster, led, latestTimestamp, isolation)
+  const ranges: PartitionRange[] = []
+  const unread: UnreadPartition[] = []
+  for (const { partition, leader } of led) {
     const start = starts.offsets.get(`${topic}-${partition}`)
     const end = ends.offsets.get(`${topic}-${partition}`)
-    // Skip a partition whose offsets no leader returned, so that the others can still be read.
-    return start === undefined || end === undefined ? [] : [{ partition, start, end, at: start }]
-  })
+    if (start !== undefined && end !== undefined) ranges.push({ partition, start, end, at: start })
+    else unread.push({ partition, reason: leader < 0 ? 'no leader' : 'no answer' })
+  }
+  return { ranges, unread }
 }
 
 async function placesOf(
@@ -218,7 +192,7 @@ export function filterOf(key: string | null, find: string | null): (record: Read
 function rowOf(
   { partition, offset, timestampMs, key, value, headers }: ReadRecord,
   reader: SchemaReader | null,
-): RecordRow {
+): Omit<RecordRow, 'transaction'> {
   return {
     partition,
     offset,
@@ -237,16 +211,28 @@ export async function queueRead<R>({ request, reading }: Call, read: () => Promi
   })
 }
 
-async function oneRecord(call: Call): Promise<ReadRecord> {
+type OneRecord = ReadRecord & Pick<WholeRecord, 'transaction'>
+
+async function oneRecord(call: Call): Promise<OneRecord> {
   const { cluster, names, query } = call
   const [partition, offset] = [Number(query.get('partition')), Number(query.get('offset'))]
   if (!Number.isSafeInteger(partition) || !Number.isSafeInteger(offset) || offset < 0) {
     throw new HttpError(400, 'partition and offset are whole numbers')
   }
-  const record = await queueRead(call, async () => {
-    return await readRecord(cluster, names.topic ?? '', { partition, offset })
+  const { records, damaged } = await readPage<OneRecord>(cluster, {
+    topic: names.topic ?? '',
+    partitions: [{ partition, start: offset, end: offset + 1, at: offset }],
+    isBack: false,
+    limit: 1,
+    isolation: 'read_uncommitted',
+    tellsUncommitted: true,
+    keep: (record, transaction) => ({ ...record, transaction }),
+    bytesMax: pageBytesMax,
+    timeMs: pageTimeMs,
+    queueRead: async (one) => await queueRead(call, one),
   })
-  if (record !== undefined) return record
+  if (records[0]?.offset === offset) return records[0].record
+  if (damaged[0] !== undefined) throw new HttpError(409, damaged[0])
   throw new HttpError(404, `there is no record at offset ${offset} any more`)
 }
 
@@ -268,6 +254,7 @@ async function whole(call: Call): Promise<WholeRecord> {
     value: partOf(value, schemas),
     headers: headers.map((one) => ({ key: one.key, value: partOf(one.value, null) })),
     story: isTold ? story : null,
+    transaction: record.transaction,
   }
 }
 

@@ -33,11 +33,30 @@ export async function send<T>(
   body: object,
   method: 'POST' | 'DELETE' = 'POST',
 ): Promise<T> {
+  return await request<T>(path, withBody(method, body))
+}
+
+/** Saves the answer as a file. Unlike a link, it can show why there is none. */
+export async function download(path: string, body: object, fileName: string): Promise<void> {
+  const response = await responseTo(path, withBody('POST', body))
+  if (!response.ok) await answerIn(response)
+  const link = document.createElement('a')
+  link.href = URL.createObjectURL(await response.blob())
+  link.download = fileName
+  link.click()
+  URL.revokeObjectURL(link.href)
+}
+
+function withBody(method: string, body: object): RequestInit {
   const headers = { 'content-type': 'application/json', 'x-samsa-token': token }
-  return await request<T>(path, { method, headers, body: JSON.stringify(body) })
+  return { method, headers, body: JSON.stringify(body) }
 }
 
 async function request<T>(path: string, init: RequestInit): Promise<T> {
+  return await answerIn<T>(await responseTo(path, init))
+}
+
+async function responseTo(path: string, init: RequestInit): Promise<Response> {
   let response: Response
   try {
     response = await fetch(path, init)
@@ -46,7 +65,7 @@ async function request<T>(path: string, init: RequestInit): Promise<T> {
     throw new ServerError(0, 'The console does not answer: is samsa console still running?')
   }
   if (response.status === 401) dispatchEvent(new Event(loggedOut))
-  return await answerIn<T>(response)
+  return response
 }
 
 /** Event dispatched on a 401 response; main.ts then reloads the session and shows the log-in. */

@@ -12,6 +12,8 @@ export interface Call {
   readonly request: IncomingMessage
   /** The requesting user's client; the brokers authorize its requests. */
   readonly cluster: Cluster
+  /** The name by which the brokers know that user; null if it comes from a certificate or token. */
+  readonly user: string | null
   /** The topics and groups that this user may see. */
   readonly seen: Seen
   /** Limits concurrent reads of records, across all users. */

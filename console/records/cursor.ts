@@ -1,17 +1,23 @@
 // The cursor for the next page of records: offsets by partition, as text that the browser sends
-// back, such as '0:120,1:95'. Pure.
+// back, such as '0:120,1:95,2:-'. Pure.
 
 import { HttpError } from '../http/errors.ts'
 
-export function cursorOf(places: ReadonlyMap<number, number>): string {
-  return [...places].map(([partition, offset]) => `${partition}:${offset}`).join(',')
+/**
+ * Null: the partition could not be read when the list began, and stays out of it, as its records
+ * would come in the wrong place. A partition that is missing was added since.
+ */
+export type Places = ReadonlyMap<number, number | null>
+
+export function cursorOf(places: Places): string {
+  return [...places].map(([partition, offset]) => `${partition}:${offset ?? '-'}`).join(',')
 }
 
-export function parseCursor(text: string): Map<number, number> {
-  const places = text.split(',').map((part): [number, number] => {
-    const match = /^(\d{1,9}):(\d{1,16})$/.exec(part)
+export function parseCursor(text: string): Places {
+  const places = text.split(',').map((part): [number, number | null] => {
+    const match = /^(\d{1,9}):(\d{1,16}|-)$/.exec(part)
     if (match === null) throw new HttpError(400, 'the cursor is of another page')
-    return [Number(match[1]), Number(match[2])]
+    return [Number(match[1]), match[2] === '-' ? null : Number(match[2])]
   })
   return new Map(places)
 }

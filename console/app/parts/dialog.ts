@@ -8,6 +8,8 @@ import { failure } from './elements.ts'
 export interface DialogProps {
   readonly title: string
   readonly children?: ComponentChildren
+  /** What the button would do with the present input; null while that is not known. */
+  readonly preview: ComponentChildren
   /** Label of the submit button: 'Delete orders'. */
   readonly action: string
   readonly isDanger?: boolean
@@ -18,7 +20,8 @@ export interface DialogProps {
 }
 
 export function Dialog(props: DialogProps): JSX.Element {
-  const { title, children, action, isDanger = false, isReady = true, onAction, onClose } = props
+  const { title, children, preview, action, onAction, onClose } = props
+  const { isDanger = false, isReady = true } = props
   const element = useRef<HTMLDialogElement>(null)
   const [error, setError] = useState<Error>()
   const [isBusy, setBusy] = useState(false)
@@ -27,7 +30,7 @@ export function Dialog(props: DialogProps): JSX.Element {
   }, [])
   const act = async (event: Event) => {
     event.preventDefault()
-    if (isBusy) return
+    if (isBusy || !isReady) return
     setBusy(true)
     setError(undefined)
     try {
@@ -56,7 +59,12 @@ export function Dialog(props: DialogProps): JSX.Element {
       'form',
       { onSubmit: (event: Event) => void act(event) },
       h('h2', null, title),
-      h('div', { class: 'dialog-body' }, children),
+      h(
+        'div',
+        { class: 'dialog-body' },
+        children,
+        preview === null ? null : h('div', { class: 'preview', role: 'status' }, preview),
+      ),
       failure(error),
       h(
         'div',

@@ -3,6 +3,7 @@
 
 import type { Part, WholeRecord } from '../../model.ts'
 import { fromBase64, textOf } from './bytes.ts'
+import { counted, size } from './format.ts'
 
 export interface RecordForm {
   readonly key: string
@@ -71,6 +72,18 @@ export function recordOf(form: RecordForm, draft: RecordDraft | null): SentRecor
     headers:
       headers === draft?.form.headers ? draft.headers : headersIn(headers, draft?.headers ?? []),
   }
+}
+
+/** 'A record with a key of 3 B, no value and 1 header'. */
+export function sentText({ key, value, valueSchema, headers }: SentRecord): string {
+  const part = (what: string, given: SentRecord['value']) => {
+    if (given === null) return `no ${what}`
+    const bytes =
+      typeof given === 'string' ? new TextEncoder().encode(given) : fromBase64(given.base64)
+    return bytes.length === 0 ? `an empty ${what}` : `a ${what} of ${size(bytes.length)}`
+  }
+  const valueText = valueSchema === null ? part('value', value) : 'a value encoded by its schema'
+  return `A record with ${part('key', key)}, ${valueText} and ${counted(headers.length, 'header')}`
 }
 
 /** Parses one name=value per line. An unedited line yields its original header from `kept`. */

@@ -1,6 +1,6 @@
-// Puts retention, moved offsets and principals into the words that the page shows. Pure.
+// Puts retention, moved offsets, unread partitions and principals into the page's words. Pure.
 
-import type { OffsetMove } from '../../model.ts'
+import type { OffsetMove, UnreadPartition } from '../../model.ts'
 import { count, counted, duration, size } from './format.ts'
 
 /** The values of cleanup.policy, retention.ms and retention.bytes; null if unknown. */
@@ -34,6 +34,22 @@ export function effectOf(moves: readonly OffsetMove[]): string {
     ...(unread > 0 ? [`${counted(unread, 'partition')} will get a first offset`] : []),
   ]
   return said.length === 0 ? 'Nothing would change.' : `${said.join(', ')}.`
+}
+
+const unreadReasons = {
+  'no leader': 'no leader',
+  'no answer': 'no answer from the leader',
+  back: 'readable again',
+} as const
+
+/** 'This list lacks partitions 1, 4 (no leader).' */
+export function unreadText(unread: readonly UnreadPartition[]): string {
+  const parts = Object.entries(unreadReasons).flatMap(([reason, text]) => {
+    const indexes = unread.filter((one) => one.reason === reason).map((one) => one.partition)
+    if (indexes.length === 0) return []
+    return [`partition${indexes.length === 1 ? '' : 's'} ${indexes.join(', ')} (${text})`]
+  })
+  return `This list lacks ${parts.join(' and ')}.`
 }
 
 /** Strips 'User:' for the rights check, unless the name has a colon and would be misread. */

@@ -3,9 +3,10 @@
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { AclRow } from '../../model.ts'
+import type { AclRow, QuotaRow } from '../../model.ts'
 import { Dialog, field } from '../parts/dialog.ts'
 import { send } from '../server.ts'
+import { aclText, entityText, quotaKinds, quotaText } from '../text/access.ts'
 import { visible } from '../text/format.ts'
 
 interface Closing {
@@ -28,6 +29,12 @@ export function SetPassword({
     {
       title: user === null ? 'New user' : `New password for ${visible(user)}`,
       action: user === null ? 'Add the user' : 'Set the password',
+      preview:
+        user !== null
+          ? 'The old password no longer works from then on. Connections that are open stay.'
+          : name === ''
+            ? null
+            : `${visible(name)} will log in by ${mechanism}, with the rights that entries give this name.`,
       onClose,
       onAction: async () => {
         await send('/api/users', { name, password, mechanism, isNew: user === null })
@@ -36,11 +43,7 @@ export function SetPassword({
     },
     user === null
       ? field({ label: 'Name', value: name, onInput: setName, isRequired: true })
-      : h(
-          'p',
-          null,
-          'The old password no longer works from then on. Connections that are open stay.',
-        ),
+      : null,
     field({
       label: 'Password',
       value: password,
@@ -58,24 +61,18 @@ export function RemoveUser({
   onClose,
   onDone,
 }: Closing & { readonly user: string }): JSX.Element {
-  return h(
-    Dialog,
-    {
-      title: `Remove ${visible(user)}`,
-      action: 'Remove the user',
-      isDanger: true,
-      onClose,
-      onAction: async () => {
-        await send('/api/users/remove', { name: user })
-        onDone()
-      },
-    },
-    h(
-      'p',
-      null,
+  return h(Dialog, {
+    title: `Remove ${visible(user)}`,
+    action: 'Remove the user',
+    preview:
       'It can no longer log in. Its rights stay, and hold for a new user of this name: remove them as well.',
-    ),
-  )
+    isDanger: true,
+    onClose,
+    onAction: async () => {
+      await send('/api/users/remove', { name: user })
+      onDone()
+    },
+  })
 }
 
 const operations = [
@@ -116,6 +113,13 @@ export function AddAcl({ onClose, onDone }: Closing): JSX.Element {
     {
       title: 'Add an entry',
       action: permission === 'allow' ? 'Allow it' : 'Deny it',
+      preview:
+        principal === '' || resourceName === ''
+          ? null
+          : aclText({
+              ...acl,
+              principal: principal.includes(':') ? principal : `User:${principal}`,
+            }),
       onClose,
       onAction: async () => {
         await send('/api/acls', { acls: [acl] })
@@ -159,71 +163,100 @@ export function AddAcl({ onClose, onDone }: Closing): JSX.Element {
 
 export function RemoveAcl({
   acl,
-  what,
   onClose,
   onDone,
-}: Closing & { readonly acl: AclRow; readonly what: string }): JSX.Element {
-  return h(
-    Dialog,
-    {
-      title: 'Remove this entry',
-      action: 'Remove it',
-      isDanger: true,
-      onClose,
-      onAction: async () => {
-        await send('/api/acls/remove', { acls: [acl] })
-        onDone()
-      },
-    },
-    h('p', { class: 'name' }, what),
-    h(
-      'p',
-      null,
+}: Closing & { readonly acl: AclRow }): JSX.Element {
+  return h(Dialog, {
+    title: 'Remove this entry',
+    action: 'Remove it',
+    isDanger: true,
+    preview: [
+      h('p', { class: 'name' }, aclText(acl)),
       acl.permission === 'allow'
         ? 'The user can no longer do this, unless another entry allows it.'
         : 'The user can do this again where another entry allows it.',
-    ),
-  )
+    ],
+    onClose,
+    onAction: async () => {
+      await send('/api/acls/remove', { acls: [acl] })
+      onDone()
+    },
+  })
 }
 
-const clientQuotas: Readonly<Record<string, string>> = {
-  'Bytes written a second': 'producer_byte_rate',
-  'Bytes read a second': 'consumer_byte_rate',
-  'Percent of a request thread': 'request_percentage',
-  'Changes of partitions a second': 'controller_mutation_rate',
-}
-/** The only quota for IP addresses; other entities cannot have it (KIP-612). */
-const ipQuotas: typeof clientQuotas = { 'New connections a second': 'connection_creation_rate' }
-
-export function SetQuota({ onClose, onDone }: Closing): JSX.Element {
+export function SetQuota(props: Closing & { readonly quotas: readonly QuotaRow[] }): JSX.Element {
+  const { quotas, onClose, onDone } = props
   const [type, setType] = useState('user')
   const [name, setName] = useState('')
+  const [isDefault, setDefault] = useState(false)
   const [chosen, setWhat] = useState('')
-  const quotaNames = type === 'ip' ? ipQuotas : clientQuotas
-  const what = chosen in quotaNames ? chosen : (Object.keys(quotaNames)[0] ?? '')
   const [value, setValue] = useState('')
+  // Addresses have only the quota of connections, and nothing else can have it (KIP-612).
+  const kinds = quotaKinds.filter(({ isOfAddress }) => isOfAddress === (type === 'ip'))
+  const { key = '', label = '' } = kinds.find((one) => one.label === chosen) ?? kinds[0] ?? {}
+  const entity = [{ type, name: isDefault ? null : name }]
+  const isReady = (isDefault || name !== '') && Number(value) > 0
+  const old = quotas.find((one) => JSON.stringify(one.entity) === JSON.stringify(entity))
   return h(
     Dialog,
     {
       title: 'Set a quota',
-      action: value === '' ? 'Remove the quota' : 'Set the quota',
+      action: 'Set the quota',
+      isReady,
+      preview: isReady ? quotaChange(entity, key, old?.values[key], Number(value)) : null,
       onClose,
       onAction: async () => {
-        await send('/api/quotas', {
-          entity: [{ type, name: name === '' ? null : name }],
-          values: [{ name: quotaNames[what], value: value === '' ? null : Number(value) }],
-        })
+        await send('/api/quotas', { entity, values: [{ name: key, value: Number(value) }] })
         onDone()
       },
     },
     field({ label: 'For a', value: type, onInput: setType, choices: ['user', 'client-id', 'ip'] }),
-    field({
-      label: 'Name',
-      value: name,
-      onInput: setName,
-      hint: 'Empty: all that have none of their own',
-    }),
-    field({ label: 'Of', value: what, onInput: setWhat, choices: Object.keys(quotaNames) }),
-    field({ label: 'At most', value, onInput: setValue, type: 'number', hint: 'Empty: no limit' }),
+    isDefault ? null : field({ label: 'Name', value: name, onInput: setName, isRequired: true }),
+    h(
+      'label',
+      { class: 'check' },
+      h('input', { type: 'checkbox', checked: isDefault, onChange: () => setDefault(!isDefault) }),
+      'The default, for all that have none of their own',
+    ),
+    field({ label: 'Of', value: label, onInput: setWhat, choices: kinds.map((one) => one.label) }),
+    field({ label: 'At most', value, onInput: setValue, type: 'number', isRequired: true }),
   )
+}
+
+const allQuotas = 'All of them'
+
+export function RemoveQuota(props: Closing & { readonly quota: QuotaRow }): JSX.Element {
+  const { quota, onClose, onDone } = props
+  const { entity, values } = quota
+  const [chosen, setChosen] = useState(allQuotas)
+  const set = quotaKinds.filter(({ key }) => values[key] !== undefined)
+  const keys = set.filter(({ label }) => [allQuotas, label].includes(chosen)).map(({ key }) => key)
+  const choices = [allQuotas, ...set.map(({ label }) => label)]
+  return h(
+    Dialog,
+    {
+      title: `Remove the quota of ${entityText(entity)}`,
+      action: 'Remove the quota',
+      isDanger: true,
+      preview: keys.map((key) => quotaChange(entity, key, values[key], undefined)),
+      onClose,
+      onAction: async () => {
+        await send('/api/quotas', { entity, values: keys.map((name) => ({ name, value: null })) })
+        onDone()
+      },
+    },
+    set.length < 2 ? null : field({ label: 'Of', value: chosen, onInput: setChosen, choices }),
+  )
+}
+
+function quotaChange(
+  entity: QuotaRow['entity'],
+  key: string,
+  from: number | undefined,
+  to: number | undefined,
+): JSX.Element {
+  const label = quotaKinds.find((one) => one.key === key)?.label ?? key
+  const text = (value: number | undefined) => (value === undefined ? 'none' : quotaText(key, value))
+  const change = [h('del', null, text(from)), ' → ', h('ins', null, text(to))]
+  return h('p', { key }, `${label} by ${entityText(entity)}: `, change)
 }

@@ -7,12 +7,19 @@ import type { AclRow, QuotaRow, RightsAnswer, Access as View } from '../../model
 import { setQuery } from '../address.ts'
 import { useDialog } from '../parts/dialog.ts'
 import { empty, failure, loading, name, state, tabs, useTitle } from '../parts/elements.ts'
-import { Table } from '../parts/table.ts'
+import { type Column, Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
-import { count, size, visible } from '../text/format.ts'
+import { aclText, entityText, quotaText } from '../text/access.ts'
 import { verbs } from '../text/verbs.ts'
 import { userOf } from '../text/words.ts'
-import { AddAcl, RemoveAcl, RemoveUser, SetPassword, SetQuota } from './access-changes.ts'
+import {
+  AddAcl,
+  RemoveAcl,
+  RemoveQuota,
+  RemoveUser,
+  SetPassword,
+  SetQuota,
+} from './access-changes.ts'
 
 export interface AccessProps {
   readonly part: string | undefined
@@ -158,34 +165,14 @@ function Question({ query, access }: QuestionProps): JSX.Element {
   )
 }
 
-function answerOf({ isAllowed, reason, because }: RightsAnswer): JSX.Element {
+function answerOf({ isAllowed, verdict, reason, because }: RightsAnswer): JSX.Element {
   return h(
     'div',
     { class: `answer ${isAllowed ? 'good' : 'bad'}` },
-    h('b', null, isAllowed ? 'Yes.' : 'No.'),
+    h('b', null, verdict),
     h('span', null, ` ${reason}`),
-    because === null ? null : h('p', { class: 'name' }, sentenceOf(because)),
+    because === null ? null : h('p', { class: 'name' }, aclText(because)),
   )
-}
-
-/** 'User:billing is allowed to Read topics that begin with orders'. */
-function sentenceOf({
-  principal,
-  permission,
-  operation,
-  resourceType,
-  resourceName,
-  patternType,
-  host,
-}: AclRow): string {
-  const what =
-    patternType === 'prefixed'
-      ? `${resourceType}s that begin with ${resourceName}`
-      : resourceName === '*'
-        ? `every ${resourceType}`
-        : `${resourceType} ${resourceName}`
-  const may = permission === 'allow' ? 'is allowed to' : 'is denied to'
-  return visible(`${principal} ${may} ${operation} ${what}${host === '*' ? '' : ` from ${host}`}`)
 }
 
 function rights(
@@ -249,10 +236,7 @@ function rights(
                   {
                     type: 'button',
                     class: 'quiet danger-text',
-                    onClick: () =>
-                      open((onClose) =>
-                        h(RemoveAcl, { acl, what: sentenceOf(acl), onClose, onDone }),
-                      ),
+                    onClick: () => open((onClose) => h(RemoveAcl, { acl, onClose, onDone })),
                   },
                   'Remove',
                 ),
@@ -330,7 +314,7 @@ function quotas(
   onDone: () => void,
 ): JSX.Element | null {
   if (all === null) return null
-  const add = () => open?.((onClose) => h(SetQuota, { onClose, onDone }))
+  const add = () => open?.((onClose) => h(SetQuota, { quotas: all, onClose, onDone }))
   const button = open === null ? null : h('button', { type: 'button', onClick: add }, 'Set a quota')
   if (all.length === 0) return empty('No quotas are set.', 'Clients are not throttled. ', button)
   return h(
@@ -342,47 +326,37 @@ function quotas(
       rows: all,
       keyOf: ({ entity }) => JSON.stringify(entity),
       columns: [
+        { title: 'For', class: 'wide', cell: ({ entity }) => entityText(entity) },
+        limit('Writes', 'producer_byte_rate'),
+        limit('Reads', 'consumer_byte_rate'),
+        { ...limit('Requests', 'request_percentage'), isExtra: true },
+        { ...limit('Changes', 'controller_mutation_rate'), isExtra: true },
+        limit('Connections', 'connection_creation_rate'),
         {
-          title: 'For',
-          class: 'wide',
-          cell: ({ entity }) =>
-            entity
-              .map((one) =>
-                one.name === null ? `every other ${one.type}` : `${one.type} ${visible(one.name)}`,
-              )
-              .join(', '),
-        },
-        { title: 'Writes', isNumber: true, cell: ({ values }) => rate(values.producer_byte_rate) },
-        { title: 'Reads', isNumber: true, cell: ({ values }) => rate(values.consumer_byte_rate) },
-        {
-          title: 'Requests',
-          isNumber: true,
-          isExtra: true,
-          cell: ({ values }) =>
-            values.request_percentage === undefined ? '–' : `${values.request_percentage} %`,
-        },
-        {
-          title: 'Changes',
-          isNumber: true,
-          isExtra: true,
-          cell: ({ values }) =>
-            values.controller_mutation_rate === undefined
-              ? '–'
-              : `${count(values.controller_mutation_rate)}/s`,
-        },
-        {
-          title: 'Connections',
-          isNumber: true,
-          cell: ({ values }) =>
-            values.connection_creation_rate === undefined
-              ? '–'
-              : `${count(values.connection_creation_rate)}/s`,
+          title: 'Action',
+          class: 'action',
+          cell: (quota) =>
+            open === null
+              ? null
+              : h(
+                  'button',
+                  {
+                    type: 'button',
+                    class: 'quiet danger-text',
+                    onClick: () => open((onClose) => h(RemoveQuota, { quota, onClose, onDone })),
+                  },
+                  'Remove',
+                ),
         },
       ],
     }),
   )
 }
 
-function rate(value: number | undefined): string {
-  return value === undefined ? '–' : `${size(value)}/s`
+function limit(title: string, key: string): Column<QuotaRow> {
+  const cell = ({ values }: QuotaRow) => {
+    const value = values[key]
+    return value === undefined ? '–' : quotaText(key, value)
+  }
+  return { title, isNumber: true, cell }
 }

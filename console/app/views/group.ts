@@ -265,22 +265,16 @@ function DeleteGroup({
   readonly name: string
   readonly onClose: () => void
 }): JSX.Element {
-  return h(
-    Dialog,
-    {
-      title: `Delete group ${visible(name)}`,
-      action: 'Delete the group',
-      isDanger: true,
-      onClose,
-      onAction: async () => {
-        await send(`/api${pathTo('groups', name)}`, {}, 'DELETE')
-        goTo('/groups')
-      },
-    },
-    h(
-      'p',
-      null,
+  return h(Dialog, {
+    title: `Delete group ${visible(name)}`,
+    action: 'Delete the group',
+    preview:
       'Its offsets are forgotten. Consumers that come back under this name begin where their auto.offset.reset says.',
-    ),
-  )
+    isDanger: true,
+    onClose,
+    onAction: async () => {
+      await send(`/api${pathTo('groups', name)}`, {}, 'DELETE')
+      goTo('/groups')
+    },
+  })
 }

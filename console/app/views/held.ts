@@ -9,7 +9,7 @@ import { empty, failure, loading, name as nameOf, state } from '../parts/element
 import { type Column, Table } from '../parts/table.ts'
 import { useTyped } from '../parts/typed.ts'
 import { send, useAnswer } from '../server.ts'
-import { count, time, visible } from '../text/format.ts'
+import { count, counted, time, visible } from '../text/format.ts'
 
 export interface HeldProps {
   readonly topic: string
@@ -131,17 +131,26 @@ interface CancelHeldProps {
   readonly onDone: () => void
 }
 
+/** The server lists no more. */
+const listedMax = 50
+
 function CancelHeld({ path, name, onClose, onDone }: CancelHeldProps): JSX.Element {
+  const { data, error } = useAnswer<HeldView>(`${path}?name=${encodeURIComponent(name)}`)
   return h(
     Dialog,
     {
       title: `Cancel the delivery of ${visible(name)}`,
       action: 'Do not deliver',
+      isReady: data !== undefined,
+      preview:
+        data === undefined
+          ? null
+          : `${counted(data.records.length, 'message')} of this name${data.records.length < listedMax ? '' : ', or more,'} will not be delivered, whatever the key. This cannot be undone.`,
       isDanger: true,
       onClose,
       // Reload after a failure too: some messages may have been cancelled, and others delivered.
       onAction: async () => await send(`${path}/cancel`, { name }).finally(onDone),
     },
-    h('p', null, 'No waiting message of this name will be delivered. This cannot be undone.'),
+    failure(error),
   )
 }

@@ -1,7 +1,7 @@
 // The dialog that resets a group's offsets to a time, an offset, or the log's start or end. It
 // first previews each partition, and how many records will be read again or skipped.
 
-import { h, type JSX } from 'preact'
+import { Fragment, h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { OffsetMove } from '../../model.ts'
 import { pathTo } from '../address.ts'
@@ -53,6 +53,7 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
       title: `Move the offsets of ${visible(group)}`,
       action:
         moves === undefined ? 'Show what would change' : `Move ${counted(moves.length, 'offset')}`,
+      preview: moves === undefined ? null : preview(moves),
       isReady: wanted !== '' && (moves === undefined || (isIdle && moves.length > 0)),
       onClose,
       onAction: async () => {
@@ -98,7 +99,6 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
       onInput: changed(setTopic),
       hint: 'Empty: all that the group has read',
     }),
-    moves === undefined ? null : preview(moves),
   )
 }
 
@@ -111,8 +111,8 @@ const shownMax = 200
 
 function preview(moves: readonly OffsetMove[]): JSX.Element {
   return h(
-    'div',
-    { class: 'preview', role: 'status' },
+    Fragment,
+    null,
     h('p', null, effectOf(moves)),
     h(
       'table',

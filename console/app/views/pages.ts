@@ -1,8 +1,10 @@
-// Holds the pages of records that a view has loaded, and polls for new records in live mode.
+// Holds the pages of records that a view has loaded. Polls for new records in live mode, and for
+// the end of the open transactions among them.
 
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks'
-import type { RecordPage, RecordRow } from '../../model.ts'
-import { read } from '../server.ts'
+import type { RecordOutcome, RecordPage, RecordRow } from '../../model.ts'
+import { pathTo } from '../address.ts'
+import { read, send } from '../server.ts'
 import { follow, type Tail } from './live.ts'
 
 export interface Pages {
@@ -11,6 +13,7 @@ export interface Pages {
   readonly scanned: number
   /** Why batches could not be read. */
   readonly damaged: readonly string[]
+  readonly unread: RecordPage['unread']
   /** The row limit is reached: no further page fits, and the last rows may have been dropped. */
   readonly isFull: boolean
   /** Live mode could not keep up, and has replaced the list with the newest records. */
@@ -18,15 +21,27 @@ export interface Pages {
   readonly isLoading: boolean
   readonly error: Error | undefined
   readonly more: () => void
+  readonly again: () => void
+}
+
+export interface Asked {
+  readonly topic: string
+  /** The request's query, without a cursor. */
+  readonly question: string
+  readonly isBack: boolean
+  readonly isLive: boolean
 }
 
 /** Maximum rows kept; more would slow the page down. */
 const rowsMax = 5_000
 const damagedMax = 20
 const liveMs = 1_000
+const outcomesMs = 3_000
 
-/** `path`: the request's path and query, without a cursor. */
-export function usePages(path: string, isBack: boolean, isLive: boolean): Pages {
+export function usePages({ topic, question, isBack, isLive }: Asked): Pages {
+  const path = `/api${pathTo('topics', topic)}/records?${question}`
+  const [round, setRound] = useState(0)
+  const [unread, setUnread] = useState<RecordPage['unread']>([])
   const [rows, setRows] = useState<readonly RecordRow[]>([])
   const [last, setLast] = useState<RecordPage>()
   const [tail, setTail] = useState<Tail>()
@@ -55,6 +70,7 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
         )
         setScanned((old) => (cursor === undefined ? 0 : old) + page.scanned)
         setLast(page)
+        setUnread(page.unread)
         onDamaged(page.damaged)
         if (cursor === undefined) setTail({ cursor: page.newest })
       } catch (caught) {
@@ -70,12 +86,13 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
     stop.current = new AbortController()
     setRows([])
     setDamaged([])
+    setUnread([])
     setSkipped(false)
     setLast(undefined)
     setTail(undefined)
     void load(undefined)
     return () => stop.current.abort()
-  }, [load])
+  }, [load, round])
 
   useEffect(() => {
     if (!isLive || tail === undefined) return undefined
@@ -87,7 +104,7 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
         document.hidden
           ? undefined
           : await read<RecordPage>(`${path}&cursor=${cursor}&back=0`, signal),
-      startOver: async () => {
+      startOver: async (why) => {
         const page = await read<RecordPage>(path, signal)
         signal.throwIfAborted()
         // Abort the loading of older records: they belong to the list being replaced.
@@ -97,13 +114,15 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
         setRows(page.records)
         setScanned(page.scanned)
         setLast(page)
-        setSkipped(true)
+        setUnread(page.unread)
+        setSkipped(why === 'too fast')
         onDamaged(page.damaged)
         return page.newest
       },
       pause: () => new Promise((resolve) => window.setTimeout(resolve, liveMs)),
       onRecords: (added) => setRows((old) => [...added, ...old].slice(0, rowsMax)),
       onDamaged,
+      onUnread: (now) => setUnread((old) => (now.length + old.length === 0 ? old : now)),
       onError: setLiveError,
       signal,
     })
@@ -113,8 +132,49 @@ export function usePages(path: string, isBack: boolean, isLive: boolean): Pages 
     }
   }, [isLive, tail, path])
 
+  const outcomeError = useOutcomes(topic, rows, setRows)
+  const again = () => setRound(round + 1)
   const more = useCallback(() => void load(last?.cursor), [load, last])
   const isFull = rows.length >= rowsMax
-  const failure = error ?? liveError
-  return { rows, last, scanned, damaged, isFull, hasSkipped, isLoading, error: failure, more }
+  const failure = error ?? liveError ?? outcomeError
+  const state = { isFull, hasSkipped, isLoading, error: failure }
+  return { rows, last, scanned, damaged, unread, ...state, more, again }
+}
+
+type SetRows = (change: (old: readonly RecordRow[]) => readonly RecordRow[]) => void
+
+/** Updates the rows of open transactions until these have ended; returns why that fails. */
+function useOutcomes(
+  topic: string,
+  rows: readonly RecordRow[],
+  setRows: SetRows,
+): Error | undefined {
+  const [error, setError] = useState<Error>()
+  const open = useRef<readonly RecordRow[]>([])
+  open.current = rows.filter(({ transaction }) => transaction === 'open')
+  const hasOpen = open.current.length > 0
+  useEffect(() => {
+    if (!hasOpen) return undefined
+    let isAsking = false
+    const keyOf = ({ partition, offset }: RecordOutcome) => `${partition}-${offset}`
+    const update = async () => {
+      const places = open.current.map(({ partition, offset }) => ({ partition, offset }))
+      const path = `/api${pathTo('topics', topic)}/outcomes`
+      const found = await send<RecordOutcome[]>(path, { places })
+      const byPlace = new Map(found.map((one) => [keyOf(one), one]))
+      setRows((old) => old.map((row) => ({ ...row, ...byPlace.get(keyOf(row)) })))
+      setError(undefined)
+    }
+    const timer = window.setInterval(() => {
+      if (isAsking || document.hidden) return
+      isAsking = true
+      void update()
+        .catch(setError)
+        .finally(() => {
+          isAsking = false
+        })
+    }, outcomesMs)
+    return () => clearInterval(timer)
+  }, [topic, hasOpen, setRows])
+  return hasOpen ? error : undefined
 }

@@ -27,6 +27,8 @@ export function RecordPanel({ topic, place, rows, onAgain }: RecordPanelProps): 
   const path = `/api${pathTo('topics', topic)}`
   const { data, error } = useAnswer<WholeRecord>(`${path}/record?${at}`)
   const index = rows.findIndex((row) => `${row.partition}-${row.offset}` === place)
+  // The list learns when an open transaction has ended.
+  const record = data && { ...data, ...(rows[index] && { transaction: rows[index].transaction }) }
   const go = (to: number) => {
     const row = rows[to]
     if (row !== undefined) setQuery({ record: `${row.partition}-${row.offset}` }, { replace: true })
@@ -87,11 +89,11 @@ export function RecordPanel({ topic, place, rows, onAgain }: RecordPanelProps): 
       ),
     ),
     failure(error),
-    data === undefined
+    record === undefined
       ? error === undefined
         ? loading()
         : null
-      : whole(data, `${path}/download?${at}`, onAgain),
+      : whole(record, `${path}/download?${at}`, onAgain),
   )
 }
 
@@ -118,6 +120,9 @@ function whole(
             'Send it again',
           ),
     ),
+    record.transaction === null
+      ? null
+      : h('p', { class: 'story' }, uncommitted[record.transaction]),
     storyOf(record),
     headers.length === 0
       ? null
@@ -136,6 +141,11 @@ function whole(
     h(Bytes, { title: 'Key', part: key, download: `${download}&part=key` }),
     h(Bytes, { title: 'Value', part: value, download: `${download}&part=value` }),
   )
+}
+
+const uncommitted = {
+  aborted: 'Its transaction was aborted: consumers with read_committed never get it.',
+  open: 'Its transaction, or one before it, is open: consumers with read_committed wait for it.',
 }
 
 function storyOf({ story }: WholeRecord): JSX.Element | null {

@@ -3,14 +3,14 @@
 
 import { h, type JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
-import type { Preview, RecordRow } from '../../model.ts'
-import { pathTo, setQuery } from '../address.ts'
+import { setQuery } from '../address.ts'
 import { useDialog } from '../parts/dialog.ts'
-import { empty, failure, loading } from '../parts/elements.ts'
+import { failure } from '../parts/elements.ts'
 import { useTyped } from '../parts/typed.ts'
 import type { RecordDraft } from '../text/draft.ts'
-import { count, size, time, visible } from '../text/format.ts'
-import { type Pages, usePages } from './pages.ts'
+import { unreadText } from '../text/words.ts'
+import { usePages } from './pages.ts'
+import { foot, list } from './record-list.ts'
 import { RecordPanel } from './record-panel.ts'
 import { SendRecord } from './send-record.ts'
 
@@ -22,7 +22,7 @@ export interface RecordsProps {
   readonly hasRegistry: boolean
 }
 
-const asked = ['from', 'partition', 'find', 'key'] as const
+const asked = ['from', 'partition', 'find', 'key', 'isolation'] as const
 
 const skipped =
   'Records came faster than they can be shown, so the list has started over with the newest. ' +
@@ -38,11 +38,8 @@ export function Records(props: RecordsProps): JSX.Element {
   }
   const isBack = (query.get('from') ?? 'newest') === 'newest'
   const isLive = isBack && query.get('live') === '1'
-  const path = `/api${pathTo('topics', topic)}/records?${question.toString()}`
-  const pages = usePages(path, isBack, isLive)
+  const pages = usePages({ topic, question: question.toString(), isBack, isLive })
   const chosen = query.get('record')
-  question.set('limit', String(pages.rows.length))
-  const file = `/api${pathTo('topics', topic)}/lines?${question.toString()}`
   const send = (draft: RecordDraft | null) =>
     open((onClose) =>
       h(SendRecord, {
@@ -66,11 +63,19 @@ export function Records(props: RecordsProps): JSX.Element {
     }),
     failure(pages.error),
     pages.hasSkipped ? h('p', { class: 'hint' }, skipped) : null,
+    pages.unread.length === 0
+      ? null
+      : h(
+          'p',
+          { class: 'failure', role: 'alert' },
+          `${unreadText(pages.unread)} `,
+          h('button', { type: 'button', onClick: pages.again }, 'Load the list again'),
+        ),
     pages.damaged.map((one) => h('p', { key: one, class: 'failure' }, one)),
     h(
       'div',
       { class: chosen === null ? 'reading' : 'reading open' },
-      h('div', { class: 'list' }, list(pages, chosen, topic), foot(pages, isBack, file)),
+      h('div', { class: 'list' }, list(pages, chosen, topic), foot(pages, isBack, topic)),
       chosen === null
         ? null
         : h(RecordPanel, {
@@ -103,6 +108,7 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
     setShown(kind)
     setPlace(start)
   }, [kind, start])
+  const isCommitted = query.get('isolation') === 'read_committed'
   const [find, setFind] = useTyped(query.get('find') ?? '')
   const [key, setKey] = useTyped(query.get('key') ?? '')
   const apply = (event?: Event) => {
@@ -189,6 +195,17 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
       onInput: (event: Event) => setKey((event.target as HTMLInputElement).value),
     }),
     h('button', { type: 'submit' }, 'Find'),
+    h(
+      'label',
+      { class: 'check' },
+      h('input', {
+        type: 'checkbox',
+        checked: isCommitted,
+        onChange: () =>
+          setQuery({ isolation: isCommitted ? null : 'read_committed', record: null }),
+      }),
+      'Committed only',
+    ),
     h('span', { class: 'space' }),
     isBack
       ? h(
@@ -211,112 +228,4 @@ function localTime(iso: string): string {
   const at = new Date(iso)
   if (Number.isNaN(at.getTime())) return ''
   return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 19)
-}
-
-function list(
-  { rows, isLoading, last }: Pages,
-  chosen: string | null,
-  topic: string,
-): JSX.Element | null {
-  if (rows.length === 0) {
-    if (isLoading) return loading()
-    if (last === undefined) return null
-    return last.scanned === 0 && last.isDone
-      ? empty(
-          'There are no records here.',
-          'Write one: ',
-          h('code', null, `echo hello | samsa produce --topic ${topic}`),
-        )
-      : empty('No record matches so far.', `${count(last.scanned)} were looked at.`)
-  }
-  return h(
-    'table',
-    { 'aria-label': 'Records', class: 'record-table' },
-    h(
-      'thead',
-      null,
-      h(
-        'tr',
-        null,
-        ['Time', 'Partition', 'Offset', 'Key', 'Value'].map((one) =>
-          h('th', { key: one, scope: 'col' }, one),
-        ),
-      ),
-    ),
-    h(
-      'tbody',
-      null,
-      rows.map((row) => rowOf(row, chosen)),
-    ),
-  )
-}
-
-function rowOf(row: RecordRow, chosen: string | null): JSX.Element {
-  const place = `${row.partition}-${row.offset}`
-  const show = () =>
-    setQuery({ record: place === chosen ? null : place }, { replace: chosen !== null })
-  const query = new URLSearchParams(location.search)
-  query.set('record', place)
-  return h(
-    'tr',
-    { key: place, class: place === chosen ? 'chosen' : undefined, onClick: show },
-    h('td', { class: 'time' }, time(row.timestampMs, Date.now(), true)),
-    h('td', { class: 'number' }, row.partition),
-    h(
-      'td',
-      { class: 'number' },
-      h(
-        'a',
-        {
-          href: `${location.pathname}?${query.toString()}`,
-          onClick: (event: Event) => event.preventDefault(),
-        },
-        row.offset,
-      ),
-    ),
-    h('td', { class: 'key' }, previewOf(row.key)),
-    h(
-      'td',
-      { class: 'value' },
-      row.value !== null && row.value.bytes > 600 ? h('small', null, size(row.value.bytes)) : null,
-      previewOf(row.value),
-    ),
-  )
-}
-
-function previewOf(preview: Preview | null): JSX.Element {
-  if (preview === null) return h('i', { class: 'none' }, 'null')
-  if (preview.bytes === 0) return h('i', { class: 'none' }, 'empty')
-  return h('span', { class: preview.kind }, visible(preview.text))
-}
-
-function foot(
-  { rows, last, isLoading, isFull, scanned, more }: Pages,
-  isBack: boolean,
-  file: string,
-): JSX.Element | null {
-  if (last === undefined) return null
-  const looked = scanned > rows.length ? `, ${count(scanned)} looked at` : ''
-  const full = 'The list is full. To see more, begin at a time or an offset.'
-  const end = isBack ? 'This is the beginning.' : 'This is the end.'
-  const about = `${count(rows.length)} shown${looked}`
-  return h(
-    'div',
-    { class: 'foot' },
-    h('span', { class: 'muted', role: 'status' }, about),
-    isFull || last.isDone
-      ? h('span', { class: 'muted' }, isFull ? full : end)
-      : h(
-          'button',
-          { type: 'button', disabled: isLoading, onClick: more },
-          isLoading ? 'Looking…' : isBack ? 'Older records' : 'Later records',
-        ),
-    rows.length === 0
-      ? null
-      : h(
-          'a',
-          { href: file, download: '', class: 'button quiet', title: 'As lines of JSON' },
-          'Download',
-        ),
-  )
 }

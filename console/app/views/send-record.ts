@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks'
 import { pathTo } from '../address.ts'
 import { Dialog, field } from '../parts/dialog.ts'
 import { send } from '../server.ts'
-import { type RecordDraft, recordOf } from '../text/draft.ts'
+import { type RecordDraft, recordOf, sentText } from '../text/draft.ts'
 import { visible } from '../text/format.ts'
 
 export interface SendRecordProps {
@@ -29,15 +29,18 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
   const [partition, setPartition] = useState(anywhere)
   const [isTombstone, setTombstone] = useState(draft !== null && draft.value === null)
   const indexes = Array.from({ length: Math.min(partitions, 200) }, (_, index) => String(index))
+  const record = recordOf({ key, value: isTombstone ? null : value, valueSchema, headers }, draft)
+  const where = partition === anywhere ? 'a partition' : `partition ${partition}`
   return h(
     Dialog,
     {
       title: `Send a record to ${visible(topic)}`,
       action: 'Send',
+      preview: `${sentText(record)} goes to ${where} of ${visible(topic)}, for all its readers.`,
       onClose,
       onAction: async () => {
         await send(`/api${pathTo('topics', topic)}/records`, {
-          ...recordOf({ key, value: isTombstone ? null : value, valueSchema, headers }, draft),
+          ...record,
           partition: partition === anywhere ? null : Number(partition),
         })
         onDone()

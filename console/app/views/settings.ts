@@ -156,6 +156,19 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
     {
       title: `Change ${config.name}`,
       action: isChecked ? `Set it to ${visible(what)}` : 'Check the change',
+      preview: isChecked
+        ? [
+            h('p', null, 'The cluster accepts it. Nothing has changed yet.'),
+            h(
+              'p',
+              { class: 'name' },
+              h('del', null, visible(config.value ?? '–')),
+              ' → ',
+              h('ins', null, visible(what)),
+            ),
+            h('code', null, `samsa config set --${type} ${shellWord(name)} ${command}`),
+          ]
+        : null,
       isReady: isDefault || value !== (config.value ?? ''),
       onClose,
       onAction: async () => {
@@ -189,21 +202,6 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
             onChange: () => setDefault(!isDefault),
           }),
           'Back to the default',
-        )
-      : null,
-    isChecked
-      ? h(
-          'div',
-          { class: 'preview', role: 'status' },
-          h('p', null, 'The cluster accepts it. Nothing has changed yet.'),
-          h(
-            'p',
-            { class: 'name' },
-            h('del', null, visible(config.value ?? '–')),
-            ' → ',
-            h('ins', null, visible(what)),
-          ),
-          h('code', null, `samsa config set --${type} ${shellWord(name)} ${command}`),
         )
       : null,
   )

@@ -25,14 +25,16 @@ export function DeleteTopic({ name, readers, onClose }: DeleteTopicProps): JSX.E
       action: 'Delete the topic',
       isDanger: true,
       isReady: typed === name,
+      preview: [
+        h('p', null, 'All its records are deleted on every broker. Nothing brings them back.'),
+        groups.length === 0 ? null : h('p', null, `Groups that read it: ${groups.join(', ')}.`),
+      ],
       onClose,
       onAction: async () => {
         await send(`/api${pathTo('topics', name)}`, { confirm: typed }, 'DELETE')
         goTo('/topics')
       },
     },
-    h('p', null, 'All its records are deleted on every broker. Nothing brings them back.'),
-    groups.length === 0 ? null : h('p', null, `Groups that read it: ${groups.join(', ')}.`),
     field({
       label: 'Type the name of the topic',
       value: typed,
@@ -62,17 +64,13 @@ export function AddPartitions({
       title: `Add partitions to ${visible(name)}`,
       action: `Make it ${typed} partitions`,
       isReady: Number(typed) > partitions,
+      preview: `There are ${partitions}, and they can only grow in number. New records of a key may go to another partition than its old ones: consumers that rely on their order notice it.`,
       onClose,
       onAction: async () => {
         await send(`/api${pathTo('topics', name)}/partitions`, { count: Number(typed) })
         onDone()
       },
     },
-    h(
-      'p',
-      null,
-      `There are ${partitions}, and they can only grow in number. New records of a key may go to another partition than its old ones: consumers that rely on their order notice it.`,
-    ),
     field({
       label: 'Partitions',
       value: typed,

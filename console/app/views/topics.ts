@@ -8,7 +8,7 @@ import { Dialog, field, useDialog } from '../parts/dialog.ts'
 import { empty, failure, link, loading, state, useTitle } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { send, useAnswer } from '../server.ts'
-import { count, short, size } from '../text/format.ts'
+import { count, short, size, visible } from '../text/format.ts'
 
 const freshMs = 10_000
 
@@ -133,6 +133,13 @@ export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
   )
 }
 
+const nouns = { partitions: 'partition', copies: 'copy' }
+
+function many(typed: string, what: keyof typeof nouns): string {
+  if (typed === '') return `the cluster’s default number of ${what}`
+  return `${typed} ${typed === '1' ? nouns[what] : what}`
+}
+
 function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const [name, setName] = useState('')
   const [partitions, setPartitions] = useState('')
@@ -149,6 +156,10 @@ function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Element {
     {
       title: 'New topic',
       action: name === '' ? 'Create' : `Create ${name}`,
+      preview:
+        name === ''
+          ? null
+          : `${visible(name)} will have ${many(partitions, 'partitions')} and ${many(copies, 'copies')}.`,
       onClose,
       onAction: async () => {
         await send('/api/topics', body)

@@ -150,22 +150,15 @@ interface AbortProps {
 
 function Abort({ row, onClose, onDone }: AbortProps): JSX.Element {
   const { topic, partition, startOffset, producerId } = row
-  return h(
-    Dialog,
-    {
-      title: 'Abort the transaction',
-      action: 'Abort it',
-      isDanger: true,
-      onClose,
-      onAction: async () => {
-        await send('/api/transactions/abort', { topic, partition, startOffset })
-        onDone()
-      },
+  return h(Dialog, {
+    title: 'Abort the transaction',
+    action: 'Abort it',
+    preview: `What producer ${producerId} has written to ${visible(topic)}-${partition} from offset ${count(startOffset)} on will never be read as committed. Readers go on behind it.`,
+    isDanger: true,
+    onClose,
+    onAction: async () => {
+      await send('/api/transactions/abort', { topic, partition, startOffset })
+      onDone()
     },
-    h(
-      'p',
-      null,
-      `What producer ${producerId} has written to ${visible(topic)}-${partition} from offset ${count(startOffset)} on will never be read as committed. Readers go on behind it.`,
-    ),
-  )
+  })
 }

@@ -25,13 +25,15 @@ export function accessTests(stage: Stage): void {
       await browser.press('Ask')
     }
     await ask('billing', 'write')
-    await browser.shows('No. An entry denies it.')
+    await browser.shows('Only as a super user. An entry denies it.')
     await browser.shows('User:billing is denied to Write topic orders')
     await ask(hostile('user').text, 'read')
     await browser.shows('Yes. An entry allows it.')
     await browser.shows(`User:${hostile('user').shown} is allowed to Read topic orders`)
     await ask('stranger', 'read')
-    await browser.shows('No. Entries about this resource allow others')
+    await browser.shows('Only as a super user. Entries about this resource allow others')
+    await ask('ANONYMOUS', 'write')
+    await browser.shows('Yes. It is a super user')
   })
 
   it('adds an ACL, and removes only that ACL', async () => {
@@ -49,6 +51,7 @@ export function accessTests(stage: Stage): void {
       'That is': 'names that begin so',
     })
     await inspect(browser, 'add-entry')
+    await browser.shows(`User:${user.shown} is denied to Delete groups that begin with shop-`)
     await browser.confirm('Deny it')
     const principal = `User:${user.text}`
     await eventually(() => listAcls(client, { principal })).toEqual([
@@ -91,11 +94,13 @@ export function accessTests(stage: Stage): void {
     await stage.open('/access/quotas')
     await browser.press('Set a quota')
     await browser.enter({ ...fields, 'At most': '2000000' })
+    await browser.shows(`${Of} by ${type} ${name.shown}: none → ${shown}`)
+    await inspect(browser, 'set-quota')
     await browser.confirm('Set the quota')
     await eventually(quotas).toEqual([{ [key]: 2_000_000 }])
     await browser.reloadUntil(browser.rows('Quotas', name.shown).getByText(shown))
-    await browser.press('Set a quota')
-    await browser.enter(fields)
+    await browser.press('Remove', browser.rows('Quotas', name.shown))
+    await browser.shows(`${shown} → none`)
     await browser.confirm('Remove the quota')
     await eventually(quotas).toEqual([])
   })

@@ -10,6 +10,7 @@ import { runSamsa } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { expectFigure } from '../../support/conformance/figures.ts'
 import { freePort } from '../../support/conformance/ports.ts'
+import { addTopics, write } from '../../support/console/contents.ts'
 import { sendFirstRecord } from '../../support/console/first-record.ts'
 import { hostile } from '../../support/console/hostile.ts'
 import { consoleUrlOf, eventually, type Stage } from '../../support/console/stage.ts'
@@ -53,6 +54,9 @@ export function clusterTests(stage: Stage): void {
     await eventually(() => stage.recordsOf('stuck')).toMatchObject([{ value: 'behind it' }])
     await browser.rows('Open transactions', 'stuck').waitFor({ state: 'detached' })
     await browser.rows('Transactional ids', hostile('payer').shown).getByText('Ongoing').waitFor()
+    await stage.open('/topics/stuck')
+    await browser.rows('Records', 'hangs').getByText('aborted').waitFor()
+    await inspect(browser, 'aborted-record')
   })
 
   it("is shown with nodes and charts, and a node's page changes its broker config", async () => {
@@ -73,6 +77,9 @@ export function clusterTests(stage: Stage): void {
 
   it('shows the problem, its duration and the remedy when a node is down', async () => {
     const { browser, client } = stage
+    await addTopics(client, ['split'], { partitions: 3, copies: 1 })
+    const records = [0, 1, 2].map((partition) => ({ partition, value: `of ${partition}` }))
+    await write(client, 'split', records)
     await stage.cluster.node(3).stop()
     const brokers = async () => {
       await client.refresh([])
@@ -95,6 +102,18 @@ export function clusterTests(stage: Stage): void {
     await inspect(browser, 'overview-with-problem')
     await stage.open('/topics/orders/partitions')
     await eventually(() => browser.figure('In sync').textContent()).toBe('0 of 3')
+  })
+
+  it('shows the records that can be read, and names the partition without a leader', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/split')
+    await browser.shows(/This list lacks partition \d \(no leader\)/)
+    await browser.shows('No more can be read.')
+    expect(await browser.rows('Records').count()).toBe(2)
+    expect(await page.getByText('This is the beginning').count()).toBe(0)
+    await eventually(() => browser.figure('Records').textContent()).toBe('at least 2')
+    expect(await browser.figure('In sync').textContent()).toBe('2 of 3')
+    await inspect(browser, 'records-without-leader')
   })
 
   it('is not known, since when, while the answers of a page are overdue', async () => {

@@ -3,6 +3,7 @@
 
 import { listAcls } from '@samsa/kafka-client/acls'
 import { fetchOffsets } from '@samsa/kafka-client/groups'
+import { alterQuota, describeQuotas } from '@samsa/kafka-client/quotas'
 import type { Page, Route } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { commitOrders } from '../../support/console/contents.ts'
@@ -96,6 +97,25 @@ export function mistakeTests(stage: Stage): void {
     const entries = () => listAcls(client, { principal: 'User:undecided' })
     await eventually(entries).toHaveLength(1)
     expect(await entries()).toMatchObject([{ resourceType: 'cluster', patternType: 'literal' }])
+  })
+
+  it('leaves the default quota alone when Enter is pressed in the empty form', async () => {
+    const { browser, client } = stage
+    const entity = [{ type: 'user', name: null }] as const
+    const rate = { producer_byte_rate: 900_000_000 }
+    await alterQuota(client, entity, rate)
+    onTestFinished(() => alterQuota(client, entity, { producer_byte_rate: null }))
+    await stage.open('/access/quotas')
+    await browser.reloadUntil(browser.rows('Quotas', 'every other user'))
+    await browser.press('Set a quota')
+    await browser.dialog.getByLabel('At most').press('Enter')
+    await browser.dialog.getByLabel('The default').check()
+    await browser.dialog.getByLabel('At most').press('Enter')
+    expect(await submit().isDisabled()).toBe(true)
+    await browser.enter({ 'At most': '1000' })
+    await browser.shows('by every other user: 900 MB/s → 1 kB/s')
+    await browser.confirm('Cancel')
+    expect(await describeQuotas(client, entity, { strict: true })).toMatchObject([{ values: rate }])
   })
 
   it('does not put the value of a sensitive setting on the screen', async () => {

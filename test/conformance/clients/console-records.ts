@@ -1,6 +1,7 @@
 // Records in the console: searching, reading, copying and sending, with and without schemas.
 
 import { buffer } from 'node:stream/consumers'
+import { addPartitions } from '@samsa/kafka-client/topics'
 import type { Locator } from 'playwright-core'
 import { expect, it } from 'vitest'
 import {
@@ -70,7 +71,7 @@ export function recordTests(stage: Stage): void {
     await page.getByLabel('Whole key').fill('key-4')
     await page.keyboard.press('Enter')
     await eventually(values).toEqual(orders(4))
-    const file = await download(page.getByRole('link', { name: 'Download' }))
+    const file = await download(page.getByRole('button', { name: 'Download' }))
     expect(JSON.parse(file.toString())).toMatchObject({
       topic: 'orders',
       key: 'key-4',
@@ -80,6 +81,41 @@ export function recordTests(stage: Stage): void {
     await page.getByLabel('Whole key').fill('key-5')
     await browser.press('Find')
     await browser.shows('No record matches so far.')
+  })
+
+  it('are downloaded as they are listed, oldest first, whatever was written since', async () => {
+    const { client } = stage
+    await addTopics(client, ['saved'])
+    await write(client, 'saved', [{ value: 'first' }, { value: 'second' }])
+    const page = await stage.open('/topics/saved')
+    await eventually(values).toEqual(['second', 'first'])
+    await write(client, 'saved', [{ value: 'third' }])
+    const file = await download(page.getByRole('button', { name: 'Download' }))
+    expect(file.toString().match(/(?<="value":")\w+/g)).toEqual(['first', 'second'])
+  })
+
+  it('of an open transaction are marked, and left out of the committed ones', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/payments?record=0-0')
+    await browser.rows('Records', 'under way').getByText('open', { exact: true }).waitFor()
+    await browser.shows('Its transaction, or one before it, is open')
+    await browser.shows('1 shown (1 not committed)')
+    await inspect(browser, 'open-record')
+    await page.getByLabel('Committed only').check()
+    await browser.shows('There are no records here.')
+  })
+
+  it('of a new partition appear while Live is on', async () => {
+    const { browser, client } = stage
+    await addTopics(client, ['growing'])
+    await write(client, 'growing', [{ value: 'old' }])
+    await stage.open('/topics/growing')
+    await eventually(values).toEqual(['old'])
+    await addPartitions(client, 'growing', 2)
+    await eventually(async () => (await client.refresh(['growing']))[0]?.partitions.length).toBe(2)
+    await write(client, 'growing', [{ value: 'new', partition: 1 }])
+    await browser.press('Live')
+    await eventually(values).toEqual(['new', 'old'])
   })
 
   it('appear as they are written while Live is on', async () => {
@@ -184,6 +220,7 @@ export function recordTests(stage: Stage): void {
     await browser.settled()
     await browser.press('Send a record')
     await browser.enter({ Key: 'k', Value: markup, Headers: 'a=1\nb=2=3', Partition: '2' })
+    await browser.shows(/^A record with a key of 1 B, .* and 2 headers goes to partition 2 of sent/)
     await inspect(browser, 'send-record')
     await browser.confirm('Send')
     await browser.rows('Records', markup).click()

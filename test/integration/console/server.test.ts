@@ -1,13 +1,21 @@
 // The console's routes against a real node, without a browser: streams groups, held messages,
-// quotas of addresses, and the audit log of the changes.
+// transactions, quotas of addresses, and the audit log of the changes.
 
 import { listen, type RunningConsole } from '@samsa/console/listen'
-import type { Access, GroupView, HeldView, Session, WholeRecord } from '@samsa/console/model'
+import type {
+  Access,
+  GroupView,
+  HeldView,
+  RecordPage,
+  Session,
+  WholeRecord,
+} from '@samsa/console/model'
 import { Console } from '@samsa/console/server'
 import { noSecurity } from '@samsa/kafka-client/security'
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 import { streamsJoin } from '../../support/rights/world.ts'
+import { TransactionalClient } from '../../support/transactional-client.ts'
 
 const host = '127.0.0.1'
 const onError = vi.fn()
@@ -150,4 +158,47 @@ it('audits each successful or failed change once, and no validation request', as
     { action: 'create-topic', outcome: 'failed', status: 409, error: 'TOPIC_ALREADY_EXISTS' },
     { action: 'send-record', details: { topic: 'logged' }, outcome: 'failed', status: 403 },
   ])
+})
+
+it('marks records of aborted and open transactions, also far from their markers', async () => {
+  await create('paid')
+  const client = await node.connect()
+  const producer = new TransactionalClient('payer', { connect: async () => client }, client)
+  await producer.init()
+  // Two of them fill a fetch, so that the marker of the first comes in the next one.
+  const large = 'x'.repeat(600_000)
+  for (const end of ['abort', 'commit'] as const) {
+    for (const value of [large, large])
+      expect(await producer.produce('paid', 0, value)).toBe('NONE')
+    expect(await producer[end]()).toBe('NONE')
+  }
+  expect(await producer.produce('paid', 0, 'last')).toBe('NONE')
+  const marks = async (query: string) => {
+    const { records } = await read<RecordPage>(`/topics/paid/records?${query}`)
+    return records.map(({ transaction }) => transaction)
+  }
+  expect(await marks('from=oldest')).toEqual(['aborted', 'aborted', null, null, 'open'])
+  expect(await marks('from=newest')).toEqual(['open', null, null, 'aborted', 'aborted'])
+  expect(await marks('isolation=read_committed')).toEqual([null, null])
+  expect(await read('/topics/paid/record?partition=0&offset=0')).toMatchObject({
+    transaction: 'aborted',
+  })
+})
+
+it('keeps a partition that was unreadable out of a list, and reads a new one from its start', async () => {
+  await create('late', 3)
+  for (const partition of [0, 1, 2]) await post('/topics/late/records', { ...record, partition })
+  expect(await read('/topics/late/records?cursor=0:1,1:-&back=0')).toMatchObject({
+    records: [{ partition: 2, offset: 0 }],
+    unread: [{ partition: 1, reason: 'back' }],
+    cursor: expect.stringContaining('1:-'),
+  })
+})
+
+it('refuses a download that would lack a record of the list', async () => {
+  await create('short')
+  await post('/topics/short/records', record)
+  const places = [0, 1].map((offset) => ({ partition: 0, offset }))
+  expect(await post('/topics/short/lines', { places: places.slice(0, 1) })).toBe(200)
+  expect(await post('/topics/short/lines', { places })).toBe(409)
 })

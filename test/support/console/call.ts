@@ -7,6 +7,7 @@ import { LimitedTasks } from '@samsa/proto/limited-tasks'
 export function callOf(given: Pick<Call, 'cluster'> & Partial<Call>): Call {
   return {
     request: undefined as never,
+    user: null,
     seen: new Seen(given.cluster),
     reading: new LimitedTasks(1),
     schemas: null,

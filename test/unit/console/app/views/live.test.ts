@@ -6,7 +6,13 @@ import { expect, it, vi } from 'vitest'
 const pageAt = (cursor: string) => {
   const offset = Number(cursor)
   const record = { partition: 0, offset, timestampMs: 0, key: null, value: null, headers: 0 }
-  return { records: [record], cursor: String(offset + 1), behind: 0, damaged: [] }
+  return {
+    unread: [],
+    records: [{ ...record, transaction: null }],
+    cursor: String(offset + 1),
+    behind: 0,
+    damaged: [],
+  }
 }
 
 /** Follows the tail, and turns live mode off while the third poll is under way. */
@@ -22,6 +28,7 @@ async function twoPolls(tail: Tail, shown: number[]): Promise<number> {
     pause: async () => undefined,
     onRecords: (added) => shown.push(...added.map(({ offset }) => offset)),
     onDamaged: vi.fn(),
+    onUnread: vi.fn(),
     onError: vi.fn(),
     signal: off.signal,
   })
@@ -49,11 +56,17 @@ it('clears an error when a later poll succeeds, and reports damaged batches', as
   const read = vi
     .fn()
     .mockRejectedValueOnce(error)
-    .mockResolvedValueOnce({ records: [], cursor: '1', behind: 0, damaged: ['a bad checksum'] })
+    .mockResolvedValueOnce({
+      records: [],
+      cursor: '1',
+      behind: 0,
+      unread: [],
+      damaged: ['a bad checksum'],
+    })
     .mockImplementation(async () => off.abort())
   const pause = async () => undefined
   const { signal } = off
-  const unused = { startOver: vi.fn(), onRecords: vi.fn() }
+  const unused = { startOver: vi.fn(), onRecords: vi.fn(), onUnread: vi.fn() }
   await follow({ cursor: '0' }, { ...unused, read, pause, onDamaged, onError, signal })
   expect(onError.mock.calls).toEqual([[error], [undefined]])
   expect(onDamaged.mock.calls).toEqual([[['a bad checksum']]])
@@ -77,6 +90,7 @@ async function stepsOf(...behind: number[]): Promise<string[]> {
       pause: async () => void steps.push('pause'),
       onRecords: ([record]) => steps.push(`record ${record?.offset}`),
       onDamaged: vi.fn(),
+      onUnread: vi.fn(),
       onError: vi.fn(),
       signal: off.signal,
     },

@@ -1,0 +1,111 @@
+// Routes for the records that a browser has in its list, named by partition and offset: their
+// download, and how their transactions have ended.
+
+import { counted } from '@samsa/kafka-client/counted'
+import { writeJsonRecord } from '@samsa/kafka-client/json-record'
+import { type Kept, merged, readPage } from '@samsa/kafka-client/record-pages'
+import type { ReadRecord } from '@samsa/kafka-client/records'
+import type { Uncommitted } from '@samsa/kafka-client/transaction-outcomes'
+import { HttpError } from '../http/errors.ts'
+import { listField, numberField } from '../http/fields.ts'
+import { ask, type Call, Download, type Route } from '../http/routes.ts'
+import {
+  fileBytesMax,
+  fileTimeMs,
+  listedRecordsMax,
+  mergedPartitionsMax,
+  pageBytesMax,
+  pageTimeMs,
+} from '../limits.ts'
+import type { RecordOutcome } from '../model.ts'
+import { queueRead } from './records.ts'
+
+export const listedRecordRoutes: readonly Route[] = [
+  ask('/api/topics/:topic/lines', lines),
+  ask('/api/topics/:topic/outcomes', outcomes),
+]
+
+const instead = 'samsa consume writes them all'
+
+/** All of the records or none, oldest first, for `samsa produce --format json`. */
+async function lines(call: Call): Promise<Download> {
+  let bytes = 0
+  const { records, missing } = await readListed(call, (record) => {
+    const line = writeJsonRecord(record)
+    bytes += Buffer.byteLength(line)
+    if (bytes <= fileBytesMax) return line
+    throw new HttpError(413, `these records are too large together: ${instead}`)
+  })
+  if (missing > 0) {
+    const gone = counted(missing, 'record')
+    throw new HttpError(409, `the topic no longer has ${gone} of this list: load the list again`)
+  }
+  const text = records.map(({ record }) => record).join('')
+  return new Download(`${call.names.topic ?? ''}.jsonl`, Buffer.from(text))
+}
+
+async function outcomes(call: Call): Promise<RecordOutcome[]> {
+  const { records } = await readListed(call, (_, transaction) => transaction)
+  return records.map(({ partition, offset, record }) => ({
+    partition,
+    offset,
+    transaction: record,
+  }))
+}
+
+/** Reads the records of the field `places`; returns them oldest first, each partition in order. */
+async function readListed<T>(
+  call: Call,
+  keep: (record: ReadRecord, uncommitted: Uncommitted | null) => T,
+): Promise<{ records: Kept<T>[]; missing: number }> {
+  const wanted = placesIn(call)
+  const reads = new Map([...wanted.keys()].map((one) => [one, { kept: [] as Kept<T>[], next: 0 }]))
+  let partitions = [...wanted].map(([partition, offsets]) => {
+    const start = Math.min(...offsets)
+    return { partition, start, end: Math.max(...offsets) + 1, at: start }
+  })
+  const untilMs = performance.now() + fileTimeMs
+  while (partitions.length > 0) {
+    if (performance.now() > untilMs) {
+      throw new HttpError(413, `these records lie too far apart: ${instead}`)
+    }
+    const { next } = await readPage(call.cluster, {
+      topic: call.names.topic ?? '',
+      partitions,
+      isBack: false,
+      limit: 1,
+      isolation: 'read_uncommitted',
+      tellsUncommitted: true,
+      // Collected here: a page would drop what exceeds its limit, and read it again.
+      keep: (record, uncommitted) => {
+        const { partition, offset, timestampMs } = record
+        if (wanted.get(partition)?.delete(offset) !== true) return undefined
+        const place = { partition, offset, timestampMs: Number(timestampMs) }
+        reads.get(partition)?.kept.push({ ...place, record: keep(record, uncommitted) })
+        return undefined
+      },
+      bytesMax: pageBytesMax,
+      timeMs: pageTimeMs,
+      queueRead: async (one) => await queueRead(call, one),
+    })
+    partitions = partitions
+      .map((range) => ({ ...range, at: next.get(range.partition) ?? range.end }))
+      .filter(({ at, end }) => at < end)
+  }
+  const { records } = merged(reads, { isBack: false, limit: listedRecordsMax })
+  return { records, missing: [...wanted.values()].reduce((sum, { size }) => sum + size, 0) }
+}
+
+/** Offsets by partition. */
+function placesIn({ fields }: Call): Map<number, Set<number>> {
+  const places = new Map<number, Set<number>>()
+  for (const one of listField(fields, 'places', listedRecordsMax)) {
+    const partition = numberField(one, 'partition')
+    places.set(
+      partition,
+      (places.get(partition) ?? new Set<number>()).add(numberField(one, 'offset')),
+    )
+  }
+  if (places.size <= mergedPartitionsMax) return places
+  throw new HttpError(400, `a list has at most ${mergedPartitionsMax} partitions`)
+}

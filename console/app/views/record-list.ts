@@ -1,0 +1,142 @@
+// The table of records, and below it how much was read, what is missing, and the download.
+
+import { h, type JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import type { Preview, RecordRow } from '../../model.ts'
+import { pathTo, setQuery } from '../address.ts'
+import { empty, failure, loading } from '../parts/elements.ts'
+import { download } from '../server.ts'
+import { count, size, time, visible } from '../text/format.ts'
+import type { Pages } from './pages.ts'
+
+export function list(
+  { rows, isLoading, last, unread }: Pages,
+  chosen: string | null,
+  topic: string,
+): JSX.Element | null {
+  if (rows.length === 0) {
+    if (isLoading) return loading()
+    if (last === undefined) return null
+    if (last.scanned === 0 && unread.length > 0) return empty('No record can be read here.')
+    return last.scanned === 0 && last.isDone
+      ? empty(
+          'There are no records here.',
+          'Write one: ',
+          h('code', null, `echo hello | samsa produce --topic ${topic}`),
+        )
+      : empty('No record matches so far.', `${count(last.scanned)} were looked at.`)
+  }
+  return h(
+    'table',
+    { 'aria-label': 'Records', class: 'record-table' },
+    h(
+      'thead',
+      null,
+      h(
+        'tr',
+        null,
+        ['Time', 'Partition', 'Offset', 'Key', 'Value'].map((one) =>
+          h('th', { key: one, scope: 'col' }, one),
+        ),
+      ),
+    ),
+    h(
+      'tbody',
+      null,
+      rows.map((row) => rowOf(row, chosen)),
+    ),
+  )
+}
+
+function rowOf(row: RecordRow, chosen: string | null): JSX.Element {
+  const place = `${row.partition}-${row.offset}`
+  const show = () =>
+    setQuery({ record: place === chosen ? null : place }, { replace: chosen !== null })
+  const query = new URLSearchParams(location.search)
+  query.set('record', place)
+  return h(
+    'tr',
+    { key: place, class: place === chosen ? 'chosen' : undefined, onClick: show },
+    h('td', { class: 'time' }, time(row.timestampMs, Date.now(), true)),
+    h('td', { class: 'number' }, row.partition),
+    h(
+      'td',
+      { class: 'number' },
+      h(
+        'a',
+        {
+          href: `${location.pathname}?${query.toString()}`,
+          onClick: (event: Event) => event.preventDefault(),
+        },
+        row.offset,
+      ),
+    ),
+    h('td', { class: 'key' }, previewOf(row.key)),
+    h(
+      'td',
+      { class: 'value' },
+      row.transaction === null ? null : h('b', { class: row.transaction }, row.transaction),
+      row.value !== null && row.value.bytes > 600 ? h('small', null, size(row.value.bytes)) : null,
+      previewOf(row.value),
+    ),
+  )
+}
+
+function previewOf(preview: Preview | null): JSX.Element {
+  if (preview === null) return h('i', { class: 'none' }, 'null')
+  if (preview.bytes === 0) return h('i', { class: 'none' }, 'empty')
+  return h('span', { class: preview.kind }, visible(preview.text))
+}
+
+export function foot(pages: Pages, isBack: boolean, topic: string): JSX.Element | null {
+  const { rows, last, isLoading, isFull, scanned, unread, more } = pages
+  if (last === undefined) return null
+  const looked = scanned > rows.length ? `, ${count(scanned)} looked at` : ''
+  const uncommitted = rows.filter(({ transaction }) => transaction !== null).length
+  const among = uncommitted === 0 ? '' : ` (${count(uncommitted)} not committed)`
+  const full = 'The list is full. To see more, begin at a time or an offset.'
+  const whole = isBack ? 'This is the beginning.' : 'This is the end.'
+  const end = unread.length === 0 ? whole : 'No more can be read.'
+  return h(
+    'div',
+    { class: 'foot' },
+    h('span', { class: 'muted', role: 'status' }, `${count(rows.length)} shown${among}${looked}`),
+    isFull || last.isDone
+      ? h('span', { class: 'muted' }, isFull ? full : end)
+      : h(
+          'button',
+          { type: 'button', disabled: isLoading, onClick: more },
+          isLoading ? 'Looking…' : isBack ? 'Older records' : 'Later records',
+        ),
+    rows.length === 0 ? null : h(Download, { topic, rows }),
+  )
+}
+
+interface DownloadProps {
+  readonly topic: string
+  readonly rows: readonly RecordRow[]
+}
+
+function Download({ topic, rows }: DownloadProps): JSX.Element {
+  const [isBusy, setBusy] = useState(false)
+  const [error, setError] = useState<Error>()
+  const save = () => {
+    const places = rows.map(({ partition, offset }) => ({ partition, offset }))
+    setBusy(true)
+    setError(undefined)
+    void download(`/api${pathTo('topics', topic)}/lines`, { places }, `${topic}.jsonl`)
+      .catch(setError)
+      .finally(() => setBusy(false))
+  }
+  const title = 'The records of this list as lines of JSON, oldest first'
+  return h(
+    'div',
+    null,
+    h(
+      'button',
+      { type: 'button', class: 'quiet', title, disabled: isBusy, onClick: save },
+      'Download',
+    ),
+    failure(error),
+  )
+}
