@@ -1,5 +1,6 @@
 // Reads topics, alone or as a member of a group: determines the start position, handles rebalances,
 // commits delivered offsets, and detects when it has reached the end offsets recorded at the start.
+// A partition that cannot be read holds up no other; `unread` names it.
 
 import type { Chunk, Position } from './chunk.ts'
 import { ClientError } from './client-error.ts'
@@ -20,6 +21,8 @@ import { positionsAt } from './places.ts'
 import { isSettledIn, pause } from './retry.ts'
 import { RetryNotice } from './retry-notice.ts'
 import type { Target } from './target.ts'
+import { type Unread, unreadError } from './unread.ts'
+import { WaitingPartitions } from './waiting-partitions.ts'
 
 export interface ConsumerOptions {
   readonly topics: readonly string[]
@@ -56,6 +59,8 @@ export class Consumer {
   #committing: Promise<void> | undefined
   #starting: Promise<void> | undefined
   #isStarted = false
+  /** Of the present assignment. */
+  #waiting: WaitingPartitions | undefined
   #failingSinceMs: number | undefined
   readonly #notice: RetryNotice
   readonly #patienceMs: number
@@ -82,6 +87,7 @@ export class Consumer {
         options.onNewTopic?.(topic)
       },
       notice: this.#notice,
+      unread: () => this.unread,
       patienceMs: this.#patienceMs,
     })
     if (options.group === undefined) return
@@ -100,7 +106,18 @@ export class Consumer {
    * `untilEnd`.
    */
   get isAtEnd(): boolean {
-    return this.#options.untilEnd && this.#isStarted && this.#ends.size === 0
+    const isBegun = this.#isStarted && this.#waiting?.all.length === 0
+    return this.#options.untilEnd && isBegun && this.#ends.size === 0
+  }
+
+  /** Whether the partitions are known; before that, the lack of records means nothing. */
+  get isStarted(): boolean {
+    return this.#isStarted
+  }
+
+  /** The partitions that cannot be read at present. */
+  get unread(): Unread[] {
+    return [...(this.#waiting?.all ?? []), ...this.#fetcher.unread]
   }
 
   /**
@@ -115,9 +132,29 @@ export class Consumer {
       this.#starting = undefined
     }
     if (this.isAtEnd) return undefined
-    const chunk = await this.#fetcher.next(timeoutMs)
+    this.#retryWaiting()
+    const chunk = await this.#fetcher.next(Math.min(timeoutMs, this.#waiting?.dueInMs ?? timeoutMs))
     if (performance.now() - this.#committedMs > commitIntervalMs) this.#commitSoon()
     return chunk
+  }
+
+  /** Tries again in the background, so that the other partitions are read meanwhile. */
+  #retryWaiting(): void {
+    const waiting = this.#waiting
+    if (waiting === undefined || waiting.dueInMs > 0) return
+    const nowMs = performance.now()
+    if (nowMs - waiting.sinceMs > this.#patienceMs && this.#ends.size === 0) {
+      throw unreadError(waiting.all)
+    }
+    this.#notice.failed(unreadError(waiting.all), waiting.sinceMs, nowMs)
+    void waiting.attempt().then(
+      () => this.wake(),
+      (error: unknown) => {
+        const isFinal = !isRetriable(error) || isUnknownTopic(error)
+        if (isFinal && this.#waiting === waiting) this.#fetcher.fail(error)
+        else this.wake()
+      },
+    )
   }
 
   /** Interrupts a waiting next(). */
@@ -144,7 +181,7 @@ export class Consumer {
 
   /** Commits delivered offsets and leaves the group, within a time limit. */
   async close(): Promise<void> {
-    this.#fetcher.assign([])
+    this.#unassign()
     try {
       await this.#committing
       await this.#commit(closeTimeoutMs, { isLast: true })
@@ -207,20 +244,24 @@ export class Consumer {
 
   async #start(): Promise<void> {
     if (this.#member === undefined) {
-      this.#begin(await this.#startAlone())
+      await this.#assign(await this.#wanted(), [])
     } else {
       // Commit before rejoining; the group's rebalance waits for this member meanwhile.
       await this.#committing
       await this.#commit(sessionTimeoutMs)
-      this.#fetcher.assign([])
+      this.#unassign()
       const assigned = await this.#member.join()
       this.#uncommitted.clear()
-      this.#begin(await this.#startInGroup(this.#member, assigned))
+      for (const { topic } of assigned) await this.#cluster.topic(topic)
+      const { groupId } = this.#member
+      const committed =
+        assigned.length === 0 ? [] : await fetchOffsets(this.#cluster, groupId, assigned)
+      await this.#assign(assigned, committed)
     }
     this.#isStarted = true
   }
 
-  async #startAlone(): Promise<Position[]> {
+  async #wanted(): Promise<TopicPartition[]> {
     const wanted: TopicPartition[] = []
     for (const name of this.#options.topics) {
       const topic = await this.#cluster.topic(name)
@@ -233,61 +274,45 @@ export class Consumer {
       }
       for (const partition of indexes) wanted.push({ topic: name, partition })
     }
-    const positions = await positionsAt(
-      this.#cluster,
-      this.#options.from,
-      wanted,
-      this.#options.isolation,
-    )
-    return await this.#withinEnds(positions)
+    return wanted
   }
 
-  async #startInGroup(
-    member: GroupMember,
-    assigned: readonly TopicPartition[],
-  ): Promise<Position[]> {
-    if (assigned.length === 0) {
-      this.#ends = new Map()
-      return []
-    }
-    for (const { topic } of assigned) await this.#cluster.topic(topic)
-    const committed = await fetchOffsets(this.#cluster, member.groupId, assigned)
+  #unassign(): void {
+    this.#waiting = undefined
+    this.#fetcher.assign([])
+  }
+
+  async #assign(
+    partitions: readonly TopicPartition[],
+    committed: readonly Position[],
+  ): Promise<void> {
     const offsets = new Map(committed.map((one) => [keyOf(one), one.offset]))
-    const fresh = assigned.filter((one) => !offsets.has(keyOf(one)))
-    const started = await positionsAt(
-      this.#cluster,
-      this.#options.from,
-      fresh,
-      this.#options.isolation,
-    )
-    for (const one of started) {
-      offsets.set(keyOf(one), one.offset)
-      // Commit the start position, as Kafka's consumer does. Otherwise the partition's next owner
-      // could start at a later log end and skip records.
-      this.#uncommitted.set(keyOf(one), one)
-    }
-    const positions = assigned.map((one) => ({ ...one, offset: offsets.get(keyOf(one)) ?? 0 }))
-    return await this.#withinEnds(positions)
-  }
-
-  /** With `untilEnd`, leaves out partitions that are already at their end. */
-  async #withinEnds(positions: readonly Position[]): Promise<Position[]> {
-    if (!this.#options.untilEnd) return [...positions]
-    const { to = { kind: 'latest' }, isolation } = this.#options
-    const found = await positionsAt(this.#cluster, to, positions, isolation)
-    this.#ends = new Map(found.map((one) => [keyOf(one), one.offset]))
-    return positions.filter((position) => {
-      const end = this.#ends.get(keyOf(position)) ?? 0
-      if (position.offset < end) return true
-      this.#ends.delete(keyOf(position))
-      return false
+    const { from, to = { kind: 'latest' }, untilEnd, isolation } = this.#options
+    const waiting = new WaitingPartitions(this.#cluster, partitions, async (ready) => {
+      const fresh = ready.filter((one) => !offsets.has(keyOf(one)))
+      const started = await positionsAt(this.#cluster, from, fresh, isolation)
+      const ends = untilEnd ? await positionsAt(this.#cluster, to, ready, isolation) : []
+      // The group may have given the partitions to another member meanwhile.
+      if (this.#waiting !== waiting) return
+      for (const one of started) {
+        offsets.set(keyOf(one), one.offset)
+        // Commit the start position, as Kafka's consumer does. Otherwise the partition's next owner
+        // could start at a later log end and skip records.
+        if (this.#member !== undefined) this.#uncommitted.set(keyOf(one), one)
+      }
+      for (const end of ends) {
+        if ((offsets.get(keyOf(end)) ?? 0) < end.offset) this.#ends.set(keyOf(end), end.offset)
+      }
+      const positions = ready
+        .filter((one) => !untilEnd || this.#ends.has(keyOf(one)))
+        .map(({ topic, partition }) => {
+          return { topic, partition, offset: offsets.get(keyOf({ topic, partition })) ?? 0 }
+        })
+      this.#fetcher.add(positions)
     })
-  }
-
-  #begin(positions: readonly Position[]): void {
-    this.#fetcher.assign(
-      positions.map(({ topic, partition, offset }) => ({ topic, partition, offset })),
-    )
+    this.#ends = new Map()
+    this.#waiting = waiting
+    await waiting.attempt()
   }
 }
 

@@ -8,11 +8,12 @@ import { setTimeout } from '@samsa/proto/timers'
 import type { Chunk, Position } from './chunk.ts'
 import type { Cluster } from './cluster.ts'
 import type { ResponseOf } from './connection.ts'
-import { isRetriable, isUnknownTopic, KafkaError, throwIfError } from './errors.ts'
+import { isRetriable, isUnknownTopic, KafkaError, TimeoutError, throwIfError } from './errors.ts'
 import {
   deletedTopicPatienceMs,
   fetchBytesMax,
   fetchesQueuedMax,
+  fetchOverdueMs,
   fetchPartitionBytesMax,
   fetchWaitMs,
 } from './limits.ts'
@@ -28,6 +29,7 @@ import {
 import { endOfBatches } from './read-records.ts'
 import { backoffMs, pause } from './retry.ts'
 import type { RetryNotice } from './retry-notice.ts'
+import { type Unread, unreadError } from './unread.ts'
 
 /**
  * Records that no longer exist: deleted since the position was set or, where `to` is lower than
@@ -44,13 +46,16 @@ export interface FetcherOptions {
   /** The topic was deleted, and another one of the same name is read now. */
   readonly onNewTopic: (topic: string) => void
   readonly notice: RetryNotice
-  /** How long to retry after temporary errors before reading fails. */
+  /** All that the consumer cannot read, for the error with which reading fails. */
+  readonly unread: () => readonly Unread[]
+  /** How long to retry after temporary errors; then reading fails, once the rest is read. */
   readonly patienceMs: number
 }
 
 /** State of a partition from its first failed fetch to the next successful one. */
 interface Failing {
   readonly sinceMs: number
+  readonly error: unknown
   /** Not fetched until the metadata has been refreshed. */
   isWaiting: boolean
 }
@@ -61,7 +66,8 @@ export class Fetcher {
   readonly #cluster: Cluster
   readonly #options: FetcherOptions
   #positions = new Map<string, Position>()
-  readonly #busyLeaders = new Set<number>()
+  /** When the request in progress was sent, by leader. */
+  readonly #busyLeaders = new Map<number, number>()
   #queue: Chunk[] = []
   readonly #failing = new Map<string, Failing>()
   /** Topic ids that the positions belong to, by name. */
@@ -83,6 +89,24 @@ export class Fetcher {
     this.#topicIds.clear()
     this.#positions = new Map(positions.map((position) => [keyOf(position), position]))
     this.wake()
+  }
+
+  /** Reads these partitions, too. */
+  add(positions: readonly Position[]): void {
+    for (const position of positions) this.#positions.set(keyOf(position), position)
+    this.wake()
+  }
+
+  /** The partitions whose last fetch has failed, or whose leader is silent. */
+  get unread(): Unread[] {
+    return [...this.#positions].flatMap(([key, { topic, partition }]) => {
+      const failing = this.#failing.get(key)
+      if (failing !== undefined) return [{ topic, partition, error: failing.error }]
+      const leader = this.#cluster.knownTopic(topic)?.partitions[partition]?.leader ?? -1
+      const askedMs = this.#busyLeaders.get(leader) ?? Number.POSITIVE_INFINITY
+      if (performance.now() - askedMs < fetchOverdueMs) return []
+      return [{ topic, partition, error: new TimeoutError(`broker ${leader} does not answer`) }]
+    })
   }
 
   /** Stops reading a partition. */
@@ -178,7 +202,7 @@ export class Fetcher {
 
   async #fetch(leader: number, positions: readonly Position[]): Promise<void> {
     const asked = new Map(positions.map((position) => [keyOf(position), position]))
-    this.#busyLeaders.add(leader)
+    this.#busyLeaders.set(leader, performance.now())
     try {
       const { responses } = await this.#request(leader, positions)
       for (const { topic, topicId, partitions } of responses) {
@@ -296,7 +320,7 @@ export class Fetcher {
     const nowMs = performance.now()
     for (const key of positions.map(keyOf)) {
       const sinceMs = this.#failing.get(key)?.sinceMs ?? nowMs
-      this.#failing.set(key, { sinceMs, isWaiting: true })
+      this.#failing.set(key, { sinceMs, error, isWaiting: true })
     }
     if (this.#isRecovering) return
     this.#isRecovering = true
@@ -331,10 +355,11 @@ export class Fetcher {
     const nowMs = performance.now()
     const { notice, patienceMs } = this.#options
     const sinceMs = Math.min(nowMs, ...[...this.#failing.values()].map((one) => one.sinceMs))
-    const boundMs = isUnknownTopic(error)
-      ? Math.min(patienceMs, deletedTopicPatienceMs)
-      : patienceMs
-    if (nowMs - sinceMs > boundMs) throw error
+    const lastedMs = nowMs - sinceMs
+    if (isUnknownTopic(error) && lastedMs > Math.min(patienceMs, deletedTopicPatienceMs))
+      throw error
+    const isRestRead = this.#failing.size === this.#positions.size && this.#queue.length === 0
+    if (lastedMs > patienceMs && isRestRead) throw unreadError(this.#options.unread())
     notice.failed(error, sinceMs, nowMs)
   }
 }

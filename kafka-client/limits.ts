@@ -57,6 +57,8 @@ export const produceRequestBytesMax = 4 * 1024 * 1024
 export const fetchBytesMax = 8 * 1024 * 1024
 export const fetchPartitionBytesMax = 1024 * 1024
 export const fetchWaitMs = 500
+/** A partition whose fetch has taken this long counts as one that cannot be read. */
+export const fetchOverdueMs = 5_000
 /** Batches that decompress to more than this are refused. */
 export const decompressedBytesMax = 256 * 1024 * 1024
 /** Maximum offsets of one partition that a ShareFetch response may acquire. */

@@ -16,6 +16,8 @@ export interface LogEnds {
   readonly offsets: ReadonlyMap<string, number>
   /** Partitions whose leader cannot use their log. */
   readonly unusable: ReadonlySet<string>
+  /** Why a partition has no offset. */
+  readonly errorOf: (partition: PartitionWithLeader) => unknown
 }
 
 /** `timestamp`: one of the special timestamps in offsets.ts. */
@@ -27,6 +29,8 @@ export async function logEnds(
 ): Promise<LogEnds> {
   const offsets = new Map<string, number>()
   const unusable = new Set<string>()
+  const codes = new Map<string, number>()
+  const failures = new Map<number, unknown>()
   const byLeader = Map.groupBy(partitions, ({ leader }) => leader)
   byLeader.delete(-1)
   const asked = [...byLeader].map(async ([leader, led]) => {
@@ -44,14 +48,24 @@ export async function logEnds(
       for (const { partitionIndex, errorCode, offset } of answered) {
         const key = `${name}-${partitionIndex}`
         if (errorCode === errorCodes.NONE) offsets.set(key, offset)
-        else if (errorCode === errorCodes.KAFKA_STORAGE_ERROR) unusable.add(key)
+        else codes.set(key, errorCode)
+        if (errorCode === errorCodes.KAFKA_STORAGE_ERROR) unusable.add(key)
       }
     }
   })
-  for (const one of await Promise.allSettled(asked)) {
-    if (one.status === 'rejected' && !isOfBroker(one.reason)) throw one.reason
+  const leaders = [...byLeader.keys()]
+  for (const [at, one] of (await Promise.allSettled(asked)).entries()) {
+    if (one.status === 'fulfilled') continue
+    if (!isOfBroker(one.reason)) throw one.reason
+    failures.set(leaders[at] ?? -1, one.reason)
   }
-  return { offsets, unusable }
+  const errorOf = ({ topic, partition, leader }: PartitionWithLeader) => {
+    const key = `${topic}-${partition}`
+    const code = leader < 0 ? errorCodes.LEADER_NOT_AVAILABLE : codes.get(key)
+    const about = `partition ${key}`
+    return failures.get(leader) ?? new KafkaError(code ?? errorCodes.UNKNOWN_SERVER_ERROR, about)
+  }
+  return { offsets, unusable, errorOf }
 }
 
 /** Whether this is a broker's failure. Those are ignored here and reported elsewhere. */

@@ -4,6 +4,7 @@
 import type { Consumer } from '@samsa/kafka-client/consumer'
 import type { IsolationLevel } from '@samsa/kafka-client/offsets'
 import { readRecords } from '@samsa/kafka-client/read-records'
+import type { Unread } from '@samsa/kafka-client/unread'
 import type { RecordPrinter } from '../format/record-printer.ts'
 import type { NextLimits, Source } from './consume-run.ts'
 
@@ -18,6 +19,14 @@ export class LogSource implements Source {
 
   get isAtEnd(): boolean {
     return this.#consumer.isAtEnd
+  }
+
+  get isStarted(): boolean {
+    return this.#consumer.isStarted
+  }
+
+  async unread(): Promise<readonly Unread[]> {
+    return this.#consumer.unread
   }
 
   wake(): void {

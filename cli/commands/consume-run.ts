@@ -2,12 +2,17 @@
 // even after an error.
 
 import { StoppedError } from '@samsa/kafka-client/errors'
+import { type Unread, unreadError } from '@samsa/kafka-client/unread'
 import type { Io } from '../command/io.ts'
 import { CommandError, OutputClosedError } from '../errors.ts'
 import type { RecordPrinter } from '../format/record-printer.ts'
 
 export interface Source {
   readonly isAtEnd: boolean
+  /** False while it looks for its partitions; that time does not count towards --timeout. */
+  readonly isStarted: boolean
+  /** The partitions that cannot be read at present. */
+  unread(): Promise<readonly Unread[]>
   /** Prints the next records, at most `recordsMax`; false if none arrived in time. */
   printNext(printer: RecordPrinter, limits: NextLimits): Promise<boolean>
   /** Makes a waiting printNext() return. */
@@ -72,11 +77,18 @@ export class ConsumeRun {
       if (recordsMax <= 0) return
       if (this.#isUnread) throw new OutputClosedError('the output was closed by its reader')
       const idleMs = performance.now() - lastRecordMs
-      if (idleMs >= timeout) return
+      if (idleMs >= timeout) return await this.#throwIfUnread()
+      const wasStarted = this.#source.isStarted
       const timeoutMs = Math.min(waitMs, timeout - idleMs)
       const hasPrinted = await this.#source.printNext(this.#printer, { timeoutMs, recordsMax })
-      if (hasPrinted) lastRecordMs = performance.now()
+      if (hasPrinted || !wasStarted) lastRecordMs = performance.now()
     }
+  }
+
+  /** No record has come: that says nothing about a partition that could not be read. */
+  async #throwIfUnread(): Promise<void> {
+    const unread = await this.#source.unread()
+    if (unread.length > 0) throw unreadError(unread)
   }
 
   throwIfShort(): void {

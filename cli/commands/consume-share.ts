@@ -6,6 +6,7 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
 import type { SharedRecord } from '@samsa/kafka-client/share-records'
+import { endsOf, type Unread } from '@samsa/kafka-client/unread'
 import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import type { RecordPrinter } from '../format/record-printer.ts'
@@ -38,6 +39,8 @@ const lockMsMin = 1_000
 const renewEveryMsMax = 5_000
 
 export class ShareSource implements Source {
+  readonly isStarted = true
+  readonly #cluster: Cluster
   readonly #consumer: ShareConsumer
   readonly #options: ShareSourceOptions
   /** Records whose locks are renewed periodically. */
@@ -47,6 +50,7 @@ export class ShareSource implements Source {
 
   constructor(cluster: Cluster, options: ShareSourceOptions) {
     const { groupId, topics, say, io } = options
+    this.#cluster = cluster
     this.#options = options
     this.#consumer = new ShareConsumer(cluster, {
       groupId,
@@ -75,6 +79,14 @@ export class ShareSource implements Source {
   /** True once the user's input has ended. */
   get isAtEnd(): boolean {
     return this.#answers?.isOver === true
+  }
+
+  async unread(): Promise<readonly Unread[]> {
+    const topics = await this.#cluster.listTopics(this.#options.topics)
+    const all = topics.flatMap(({ name, partitions }) => {
+      return partitions.map(({ index }) => ({ topic: name, partition: index }))
+    })
+    return (await endsOf(this.#cluster, all)).unread
   }
 
   wake(): void {

@@ -88,6 +88,10 @@ export const consume = defineClientCommand({
 'samsa produce' reads all of them back with the same options. --json is --format json.
 ${templateNotes}
 
+A partition that cannot be read, such as one without a leader, holds up no other. If it is still
+unread when --timeout ends the command, or after --request-timeout with --until-end or --to, the
+command names it and fails.
+
 With --share, --ack says what becomes of the records: accept, they are done; reject, they are not
 delivered again; release, they are given back when the command ends; ask, you answer for each.
 

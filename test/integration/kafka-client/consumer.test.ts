@@ -155,13 +155,11 @@ describe('Consumer', () => {
     const topic = new FakeTopic(1)
     fill(topic, 3)
     const listOffsets = topic.handlers().listOffsets
-    let isFirst = true
     const { consumer, gaps } = await setUp(topic, {
-      // Simulates retention: the log start offset has moved by the second request.
+      // Simulates retention: the log start offset moves right after it was asked for.
       listOffsets: async (request, version) => {
         const answer = (await listOffsets?.(request, version)) ?? 'close'
-        if (isFirst) topic.logStartOffset = 4
-        isFirst = false
+        if (request.topics[0]?.partitions[0]?.timestamp === -2) topic.logStartOffset = 4
         return answer
       },
     })

@@ -1,0 +1,73 @@
+// `samsa consume` on a topic of which one partition has no leader, against a scripted broker.
+
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import { expect, it, onTestFinished } from 'vitest'
+import { FakeBroker } from '../../support/cli/fake-broker.ts'
+import { FakeTopic } from '../../support/cli/fake-topic.ts'
+import { runSamsaAt } from '../../support/cli/run-cli.ts'
+
+/** Partition 1 has a leader while `isLed` says so, given the number of fetches so far. */
+async function consume(isLed: (fetches: number) => boolean, ...args: string[]) {
+  const topic = new FakeTopic(3)
+  for (const index of [0, 1, 2]) {
+    topic.append(index, encodeBatch([{ key: null, value: Buffer.from(`of ${index}`) }]))
+  }
+  const { metadata, fetch } = topic.handlers()
+  const broker: FakeBroker = await FakeBroker.start({
+    ...topic.handlers(),
+    metadata: async (request, version) => {
+      const answer = await metadata?.(request, version)
+      if (typeof answer !== 'object') return 'close'
+      const leaderId = isLed(broker.count('fetch')) ? 1 : -1
+      const topics = answer.topics.map((one) => ({
+        ...one,
+        partitions: one.partitions.map((row, index) => (index === 1 ? { ...row, leaderId } : row)),
+      }))
+      return { ...answer, topics }
+    },
+    fetch: async (request, version) => {
+      const answer = await fetch?.(request, version)
+      if (typeof answer !== 'object') return 'close'
+      const refused = isLed(broker.count('fetch')) ? {} : { errorCode: 6, records: null }
+      const responses = answer.responses.map((one) => ({
+        ...one,
+        partitions: one.partitions.map((row) => ({
+          ...row,
+          ...(row.partitionIndex === 1 && refused),
+        })),
+      }))
+      return { ...answer, responses }
+    },
+  })
+  topic.port = broker.port
+  onTestFinished(() => broker.close())
+  const all = ['consume', '-t', 'orders', '--from-beginning', ...args]
+  const { code, stdout, stderr } = await runSamsaAt(broker.port, all)
+  return { code, lines: stdout.trim().split('\n').sort(), stderr }
+}
+
+const failed = {
+  code: 1,
+  lines: ['of 0', 'of 2'],
+  stderr: expect.stringContaining('1 partition could not be read: orders-1 (no leader)'),
+}
+
+it.each([
+  [['--until-end', '--request-timeout', '3s']],
+  [['--until-end', '--timeout', '3s']],
+  [['--timeout', '3s']],
+])('with %j prints the other partitions, names that one, and fails', async (args) => {
+  expect(await consume(() => false, ...args)).toEqual(failed)
+})
+
+it('does the same if the leader is lost during the reading', async () => {
+  const args = ['--until-end', '--request-timeout', '3s']
+  expect(await consume((fetches) => fetches === 0, ...args)).toEqual(failed)
+})
+
+it('reads the partition once it has a leader', async () => {
+  expect(await consume((fetches) => fetches > 0, '--until-end')).toMatchObject({
+    code: 0,
+    lines: ['of 0', 'of 1', 'of 2'],
+  })
+})
