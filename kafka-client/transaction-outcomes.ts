@@ -60,14 +60,19 @@ export async function uncommittedIn(
   }
 }
 
-/** A read_committed fetch ends before the first open transaction, and lists the aborted ones. */
+/**
+ * A read_committed fetch ends before the first open transaction. It lists the aborted ones, or
+ * leaves out their batches, as Samsa does before the first visible record.
+ */
 function settle(batches: readonly Batch[], committed: Chunk | undefined): void {
-  if (committed === undefined) return
-  const byOffset = new Map(batches.map((batch) => [batch.first, batch]))
+  if (committed === undefined || committed.records.length === 0) return
+  const { records, nextOffset } = committed
   const filter = new AbortedFilter(committed)
-  for (const position of batchPositions(committed.records)) {
-    const isAborted = filter.isAborted(committed.records, position)
-    const batch = byOffset.get(baseOffset(committed.records, position))
-    if (batch !== undefined) batch.state = isAborted ? 'aborted' : null
+  const visible = new Set<number>()
+  for (const position of batchPositions(records)) {
+    if (!filter.isAborted(records, position)) visible.add(baseOffset(records, position))
+  }
+  for (const batch of batches) {
+    if (batch.first < nextOffset) batch.state = visible.has(batch.first) ? null : 'aborted'
   }
 }

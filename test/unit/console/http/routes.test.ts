@@ -21,11 +21,13 @@ describe('routes', () => {
     expect(findRoute(all, 'GET', '/api/topics/%ff/records')).toBeUndefined()
   })
 
-  it('are marked as changing if DELETE or POST (but for two previews), never if GET', () => {
+  it('are marked as changing if DELETE or POST (but for previews and reads), never if GET', () => {
     expect(routes.filter(({ method, changes }) => method === 'GET' && changes)).toEqual([])
     expect(routes.filter(({ method, changes }) => method === 'DELETE' && !changes)).toEqual([])
     const harmless = routes.filter(({ method, changes }) => method === 'POST' && !changes)
     expect(harmless.map(({ path }) => path)).toEqual([
+      '/api/topics/:topic/lines',
+      '/api/topics/:topic/outcomes',
       '/api/configs/:type/:name/check',
       '/api/groups/:group/moves',
     ])
