@@ -96,10 +96,10 @@ export function sentence(text: string): string {
 }
 
 export function loading(): JSX.Element {
-  return h(Loading, {})
+  return h<object>(Loading, null)
 }
 
-function Loading(_: object): JSX.Element {
+function Loading(): JSX.Element {
   const [isOverdue, setOverdue] = useState(false)
   useEffect(() => {
     const timer = window.setTimeout(() => setOverdue(true), overdueMs)
