@@ -34,7 +34,7 @@ export function SetPassword({
           ? 'The old password no longer works from then on. Connections that are open stay.'
           : name === ''
             ? null
-            : `${visible(name)} will log in by ${mechanism}, with the rights that entries give this name.`,
+            : `${visible(name)} will log in by ${mechanism}, with the rights of this name.`,
       onClose,
       onAction: async () => {
         await send('/api/users', { name, password, mechanism, isNew: user === null })

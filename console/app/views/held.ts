@@ -134,6 +134,11 @@ interface CancelHeldProps {
 /** The server lists no more. */
 const listedMax = 50
 
+function cancelText(listed: number): string {
+  const what = `${counted(listed, 'message')} of this name${listed < listedMax ? '' : ', or more,'}`
+  return `${what} will not be delivered, whatever the key. This cannot be undone.`
+}
+
 function CancelHeld({ path, name, onClose, onDone }: CancelHeldProps): JSX.Element {
   const { data, error } = useAnswer<HeldView>(`${path}?name=${encodeURIComponent(name)}`)
   return h(
@@ -142,10 +147,7 @@ function CancelHeld({ path, name, onClose, onDone }: CancelHeldProps): JSX.Eleme
       title: `Cancel the delivery of ${visible(name)}`,
       action: 'Do not deliver',
       isReady: data !== undefined,
-      preview:
-        data === undefined
-          ? null
-          : `${counted(data.records.length, 'message')} of this name${data.records.length < listedMax ? '' : ', or more,'} will not be delivered, whatever the key. This cannot be undone.`,
+      preview: data === undefined ? null : cancelText(data.records.length),
       isDanger: true,
       onClose,
       // Reload after a failure too: some messages may have been cancelled, and others delivered.

@@ -145,6 +145,7 @@ function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const [partitions, setPartitions] = useState('')
   const [copies, setCopies] = useState('')
   const numberOf = (text: string) => (text === '' ? -1 : Number(text))
+  const shape = `${many(partitions, 'partitions')} and ${many(copies, 'copies')}`
   const body = {
     name,
     partitions: numberOf(partitions),
@@ -156,10 +157,7 @@ function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Element {
     {
       title: 'New topic',
       action: name === '' ? 'Create' : `Create ${name}`,
-      preview:
-        name === ''
-          ? null
-          : `${visible(name)} will have ${many(partitions, 'partitions')} and ${many(copies, 'copies')}.`,
+      preview: name === '' ? null : `${visible(name)} will have ${shape}.`,
       onClose,
       onAction: async () => {
         await send('/api/topics', body)
