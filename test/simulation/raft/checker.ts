@@ -2,8 +2,9 @@
 // voters' logic. Invariant numbers: 1 election safety; 2 log matching, leader completeness, no
 // committed entry overwritten; 3 terms, commit and applied indexes never decrease, and states are
 // equal; 4 nothing is sent before it is durable; 5 a leader without a quorum steps down, one with a
-// quorum is not disrupted; 6 membership changes; 7 lost disks; 8 snapshots match the leader's
-// state; 9 damage; 10 pauses; 11 clocks.
+// quorum is not disrupted; 6 membership changes; 8 snapshots match the leader's
+// state; 7 and 9: a voter that lost its disk, or part of it, helps elect nobody who lacks what it
+// had; 10 and 11: a replaced leader answers no read, whatever pauses and clocks tell it.
 
 import { hasQuorum } from '@samsa/raft/core/configuration'
 import type { Persist } from '@samsa/raft/core/effects'
@@ -25,6 +26,12 @@ interface Written {
   readonly term: number
   readonly previousTerm: number
   readonly digest: string
+}
+
+/** The last committed entry on a disk before it was wiped (invariant 7) or damaged (9). */
+interface Loss {
+  readonly invariant: 7 | 9
+  readonly had: LogPosition
 }
 
 /** A voter's log after all persist effects so far, durable or not. */
@@ -82,11 +89,21 @@ export class Checker {
   /** The latest term that each voter has sent in a message. */
   readonly #saidTerm = new Map<VoterId, number>()
   /** Voters that lost acknowledged entries to a wipe or damage. They still count as having them. */
-  readonly #forgetful = new Set<VoterId>()
+  readonly #losses = new Map<VoterId, Loss[]>()
+  /** The end of each candidate's log, by term and candidate. */
+  readonly #candidates = new Map<string, LogPosition>()
   committedMax = 0
+  /** The highest term that has had a leader. */
+  ledTermMax = 0
 
-  forgets(id: VoterId): void {
-    this.#forgetful.add(id)
+  /** Call before the disk is changed. */
+  loses({ id, disk }: Watched, cause: 'wipe' | 'damage'): void {
+    let index = Math.min(disk.lastIndex, this.committedMax)
+    while (index > disk.base.index && disk.termAt(index) !== this.committedTermAt(index)) index--
+    const had = { index, term: this.committedTermAt(index) ?? 0 }
+    const loss: Loss = { invariant: cause === 'wipe' ? 7 : 9, had }
+    this.#losses.set(id, [...(this.#losses.get(id) ?? []), loss])
+    if (cause === 'wipe') this.#saidTerm.delete(id)
   }
 
   committedTermAt(index: number): number | undefined {
@@ -129,6 +146,7 @@ export class Checker {
     const other = this.#leaders.get(term)
     if (other !== undefined) violated(1, `${other} and ${id} both lead term ${term}`)
     this.#leaders.set(term, id)
+    this.ledTermMax = Math.max(this.ledTermMax, term)
     for (let index = mirror.base.index + 1; index < this.#committed.length; index++) {
       const committed = this.#committed[index]
       if (committed === undefined || committed.inTerm >= term) continue
@@ -164,7 +182,7 @@ export class Checker {
   ): void {
     const holds = (id: VoterId) => {
       const disk = diskOf(id)
-      if (disk === undefined || this.#forgetful.has(id)) return true
+      if (disk === undefined || this.#losses.has(id)) return true
       return disk.base.index >= position.index || disk.termAt(position.index) === position.term
     }
     if (!quorums.some((configuration) => hasQuorum(configuration, holds))) {
@@ -211,9 +229,24 @@ export class Checker {
     }
     const votesFor =
       message.type === 'requestVote' ? id : message.type === 'vote' && message.granted ? to : null
-    if (votesFor === null || term < durableTerm) return
+    if (message.type === 'requestVote') {
+      this.#candidates.set(`${term} ${id}`, { index: message.lastIndex, term: message.lastTerm })
+    }
+    if (votesFor === null) return
+    this.#checkVoteAfterLoss(id, votesFor, term)
+    if (term < durableTerm) return
     if (hardState?.votedFor !== votesFor) {
       violated(4, `${id} votes for ${votesFor} in term ${term} before that is durable`)
+    }
+  }
+
+  /** A committed entry is safe only while no voter that had it supports a log that is behind it. */
+  #checkVoteAfterLoss(id: VoterId, candidate: VoterId, term: number): void {
+    const last = this.#candidates.get(`${term} ${candidate}`)
+    if (last === undefined) return
+    for (const { invariant, had } of this.#losses.get(id) ?? []) {
+      if (last.term > had.term || (last.term === had.term && last.index >= had.index)) continue
+      violated(invariant, `${id} lost entry ${had.index}, and votes for ${candidate}, who lacks it`)
     }
   }
 

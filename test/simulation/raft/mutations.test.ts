@@ -6,13 +6,6 @@ import { runSeed } from './run-seed.ts'
 
 const seedsMax = 2_000
 
-describe('the list of injected bugs', () => {
-  it('has a label for each of the invariants 1 to 11', () => {
-    const labels = new Set(Object.values(mutations).map(({ breaks }) => breaks))
-    expect([...labels].toSorted((a, b) => a - b)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])
-  })
-})
-
 describe('the simulator detects an injected bug by the expected check:', () => {
   it.each(Object.entries<NumberedMutation>(mutations))('%s', (_, mutation) => {
     const check = mutation.reportedAs ?? mutation.breaks
@@ -26,4 +19,12 @@ describe('the simulator detects an injected bug by the expected check:', () => {
     }
     expect.unreachable(`none of ${seedsMax} seeds reported "${report}"`)
   })
+})
+
+it('finds a lease by the clock only if clocks go wrong', () => {
+  const mutation = mutations['a leader serves reads on a lease by its own clock']
+  for (let seed = 1; seed <= 10; seed++) {
+    const outcome = runSeed({ seed, mutation, faults: { clockJumpEveryMs: 0 } })
+    if (outcome.type === 'broken') throw outcome.error
+  }
 })

@@ -24,7 +24,7 @@ export interface NumberedMutation extends Mutation {
   readonly breaks: number
   /**
    * The invariant's number or the assertion's text that reports it, if not `breaks`: another check
-   * may fail first, and no check reports the numbers 7, 9, 10 and 11.
+   * may fail first.
    */
   readonly reportedAs?: number | string
 }
@@ -95,6 +95,15 @@ const bitRot: Partial<Faults> = {
   snapshotEveryEntries: 0,
 }
 
+/** Disks are lost while voters lag behind and elections are frequent. */
+const lostDisks: Partial<Faults> = {
+  ...bitRot,
+  damageEveryMs: 0,
+  wipeEveryMs: 1_000,
+  partitionEveryMs: 400,
+  crashEveryMs: 400,
+}
+
 /** Many single-message snapshots, most of them delayed. */
 const lateSnapshots: Partial<Faults> = {
   snapshotEveryEntries: 5,
@@ -154,13 +163,11 @@ export const mutations = {
   },
   'reads are answered without asking the quorum': {
     breaks: 10,
-    reportedAs: 3,
     rules: { readConfirmed: () => true },
     faults: stalledLeaders,
   },
   'a damaged voter votes at once': {
     breaks: 9,
-    reportedAs: 2,
     rules: { hasHealed: () => true },
     faults: bitRot,
   },
@@ -176,12 +183,11 @@ export const mutations = {
     rules: { chunkIntact: () => true },
     flaws: { trustsSnapshots: true },
   },
-  'a wiped disk keeps its voter id': { breaks: 7, reportedAs: 3, wipesKeepIdentity: true },
+  'a wiped disk keeps its voter id': { breaks: 7, wipesKeepIdentity: true, faults: lostDisks },
   'a restart forgets the last term and vote': { breaks: 3, flaws: { forgetsBallot: true } },
   'a leader without a quorum stays leader': { breaks: 5, rules: { hasLostQuorum: () => false } },
   'a leader serves reads on a lease by its own clock': {
     breaks: 11,
-    reportedAs: 3,
     readsByTheClock: true,
     faults: wildClocks,
   },

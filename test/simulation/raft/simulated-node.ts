@@ -104,6 +104,10 @@ export class SimulatedNode {
     return this.#world.events.nowMs * this.#clockRate + this.#clockOffsetMs
   }
 
+  get isClockWrong(): boolean {
+    return this.#clockOffsetMs !== 0
+  }
+
   jumpClock(byMs: number): void {
     this.#clockOffsetMs += byMs
   }

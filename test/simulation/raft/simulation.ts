@@ -53,8 +53,8 @@ export class Simulation {
   #isHealed = false
   #requests = 0
   #wipes = 0
-  /** By request id: the lowest index that the read must see. */
-  readonly #reads = new Map<number, number>()
+  /** By request id: the lowest index that the read must see, and whether its leader was replaced. */
+  readonly #reads = new Map<number, { atLeast: number; isReplaced: boolean }>()
   readonly #proposals = new Map<number, { term: number; index: number }>()
   readonly #counts = {
     events: 0,
@@ -272,8 +272,8 @@ export class Simulation {
     if (quorum === null) return
     const node = random.pick(quorum)
     node.crash()
+    this.#checker.loses(node, 'damage')
     node.disk.damageFrom(random.integer(1, node.disk.lastIndex + 1))
-    this.#checker.forgets(node.id)
     this.#counts.repairs++
     this.#log(() => `${node.id} is damaged from ${node.disk.lastIndex + 1} on`)
   }
@@ -282,7 +282,7 @@ export class Simulation {
     const quorum = this.#settledQuorum()
     if (quorum === null) return
     const node = random.pick(quorum)
-    this.#checker.forgets(node.id)
+    this.#checker.loses(node, 'wipe')
     const keepsId = this.#mutation.wipesKeepIdentity === true
     const id = keepsId ? node.id : voterId(node.nodeId, String(++this.#wipes))
     this.#log(() => `${node.id} loses its disk and comes back as ${id}`)
@@ -301,7 +301,8 @@ export class Simulation {
       for (const node of this.#running) {
         if (node.voter?.status.role !== 'leader') continue
         const requestId = ++this.#requests
-        this.#reads.set(requestId, this.#checker.committedMax)
+        const isReplaced = node.voter.status.term < this.#checker.ledTermMax
+        this.#reads.set(requestId, { atLeast: this.#checker.committedMax, isReplaced })
         node.give({ type: 'read', requestId })
       }
     })
@@ -335,15 +336,22 @@ export class Simulation {
       case 'configurationApplied':
         this.#counts.quorumChanges++
         return
-      case 'readReady': {
+      case 'readReady':
         this.#counts.reads++
-        const atLeast = this.#reads.get(effect.requestId) ?? 0
-        if (effect.index < atLeast) {
-          violated(3, `${node.id} answers a read at ${effect.index}, but ${atLeast} was committed`)
-        }
+        this.#checkRead(node, effect)
         return
-      }
       default:
+    }
+  }
+
+  #checkRead(node: SimulatedNode, { requestId, index }: Effect & { type: 'readReady' }): void {
+    const { atLeast = 0, isReplaced = false } = this.#reads.get(requestId) ?? {}
+    if (isReplaced) {
+      const invariant = node.isClockWrong ? 11 : 10
+      violated(invariant, `${node.id} answers a read that it got after another voter was elected`)
+    }
+    if (index < atLeast) {
+      violated(3, `${node.id} answers a read at ${index}, but ${atLeast} was committed`)
     }
   }
 
