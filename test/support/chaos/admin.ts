@@ -66,6 +66,18 @@ export class Admin {
     })
   }
 
+  /** Sets a config of a topic; null removes it. */
+  async configure(topic: string, name: string, value: string | null): Promise<void> {
+    await this.#ask(60_000, `${name} of ${topic}`, async (client) => {
+      const configs = [{ name, configOperation: value === null ? 1 : 0, value }]
+      const { responses } = await client.send('incrementalAlterConfigs', 1, {
+        resources: [{ resourceType: 2, resourceName: topic, configs }],
+        validateOnly: false,
+      })
+      throwIfFailed(responses[0]?.errorCode ?? -1)
+    })
+  }
+
   /**
    * Waits until the partitions of a topic match the condition on every running node, as one that
    * was cut off may return outdated metadata. Returns the partitions.

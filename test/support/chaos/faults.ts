@@ -99,6 +99,24 @@ const processFaults = {
       }
     },
   },
+  // The only fault in which leaders refuse batches for certain; those must not be in the log.
+  'too-few-replicas': {
+    needs: 'processes',
+    durationMs: [2_000, 5_000],
+    async begin(context) {
+      const { bed, topic } = context
+      const node = anyNode(context)
+      await bed.admin.configure(topic, 'min.insync.replicas', '3')
+      await node.kill9()
+      return {
+        detail: `min.insync.replicas=3, and kill -9 of node ${node.id}`,
+        async heal() {
+          await node.start()
+          await bed.admin.configure(topic, 'min.insync.replicas', null)
+        },
+      }
+    },
+  },
   terminate: {
     needs: 'processes',
     durationMs: [0, 3_000],

@@ -21,6 +21,8 @@ export interface RawProducerOptions {
   readonly pauseMs: number
   /** After this time a request is repeated at the current leader. */
   readonly requestTimeoutMs: number
+  /** Drops a batch that was certainly not written, so that the checker can look for its records. */
+  readonly dropsRefused?: boolean
 }
 
 const produceVersion = 12
@@ -92,7 +94,7 @@ export class RawProducer {
     const { name: producer, recordsPerBatch: count } = this.#options
     const batch = { producer, partition: state.partition, first, count }
     let reason = 'the run ended'
-    while (!this.#isPatienceOver) {
+    for (let attempt = 1; !this.#isPatienceOver; attempt++) {
       try {
         const { errorCode, baseOffset } = await link.ask(state.partition, (client) =>
           this.#send(client, state, first),
@@ -104,6 +106,12 @@ export class RawProducer {
         }
         reason = errorByCode(errorCode).name
         this.refusals.set(reason, (this.refusals.get(reason) ?? 0) + 1)
+        // Unlike NOT_LEADER_OR_FOLLOWER, this error never follows an append.
+        const isCertain = attempt === 1 && errorCode === errorCodes.NOT_ENOUGH_REPLICAS
+        if (isCertain && this.#options.dropsRefused === true) {
+          this.#history.add({ type: 'failed', ...batch, isCertain, reason })
+          return
+        }
         if (fatal.has(errorCode)) {
           this.#refused(state, reason)
           break

@@ -10,6 +10,7 @@ export function reportLines(
 ): string[] {
   const faults = eventsOf(events, 'fault').filter(({ phase }) => phase === 'begins').length
   const acked = eventsOf(events, 'acked').reduce((sum, event) => sum + event.count, 0)
+  const refused = eventsOf(events, 'failed').filter(({ isCertain }) => isCertain).length
   const ended = eventsOf(events, 'transactionEnded')
   const committed = ended.filter(({ outcome }) => outcome === 'committed').length
   const left = eventsOf(events, 'left')
@@ -18,6 +19,7 @@ export function reportLines(
   const letters = jobs.filter(({ isDeadLetter }) => isDeadLetter).length
   return [
     `${left.length} group members came and went, ${leftBehind} of them did not close`,
+    `${refused} batches were refused, and must not be in the log`,
     `${jobs.length - letters} jobs reached their queue, ${letters} became dead letters`,
     ...eventsOf(events, 'newEpoch').map(
       ({ atMs, producer, reason }) => `${clock(atMs)} ${producer} took a new epoch: ${reason}`,

@@ -56,7 +56,12 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
   })
   try {
     const { partitions } = options
-    const workload = await Workload.start(history, bed, { topic, partitions, producers: 2 })
+    const workload = await Workload.start(history, bed, {
+      topic,
+      partitions,
+      producers: 2,
+      dropsRefused: true,
+    })
     const transactions = await TransactionalWorkload.start(history, bed, {
       topic: transactionsTopic,
       partitions: 4,

@@ -21,6 +21,8 @@ export interface WorkloadOptions {
   readonly recordsPerBatch?: number
   readonly pauseMs?: number
   readonly requestTimeoutMs?: number
+  /** The first producer drops refused batches, where the others retry them. */
+  readonly dropsRefused?: boolean
   /** If false, confluent-kafka is not used. */
   readonly withConfluent?: boolean
 }
@@ -51,6 +53,7 @@ export class Workload {
           recordsPerBatch: options.recordsPerBatch ?? 5,
           pauseMs: options.pauseMs ?? 20,
           requestTimeoutMs: options.requestTimeoutMs ?? 1_000,
+          dropsRefused: index === 0 && options.dropsRefused === true,
         }),
     )
     this.#poller = new RawPoller(history, view, { name: 'poller', partitions })
