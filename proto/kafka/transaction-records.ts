@@ -3,7 +3,17 @@
 // value's version; encodeVersioned and decodeVersioned of versioned.ts handle it.
 
 import { message } from '../wire/message.ts'
-import { array, int8, int16, int32, int64, nullable, string, tagged } from '../wire/types.ts'
+import {
+  array,
+  boolean,
+  int8,
+  int16,
+  int32,
+  int64,
+  nullable,
+  string,
+  tagged,
+} from '../wire/types.ts'
 
 export const transactionLogKey = message(
   { name: 'TransactionLogKey', versions: '0', flexible: 'none' },
@@ -37,9 +47,11 @@ const valueFields = {
 
 export const transactionLogValue = message(valueIsIn, valueFields)
 
-/** Has a tagged field of Samsa's, with a tag far from Kafka's; other readers skip it. */
+/** Has tagged fields of Samsa's, with tags far from Kafka's; other readers skip them. */
 export const ownTransactionLogValue = message(valueIsIn, {
   ...valueFields,
   // The previous epoch, with which the producer may retry its epoch bump (KIP-360).
   lastProducerEpoch: tagged(10_000, int16, { since: 1, default: -1 }),
+  // After a timeout the producer gets errors that make it abort, where others are fenced.
+  isToldToAbort: tagged(10_001, boolean, { since: 1 }),
 })

@@ -10,7 +10,6 @@ import type { Step } from './step.ts'
 import {
   countOf,
   epochMax,
-  epochPerTransactionSince,
   includesAll,
   isPrepared,
   type Transaction,
@@ -18,10 +17,10 @@ import {
 } from './transaction.ts'
 
 export function addPartitions(step: Step, event: AddPartitionsEvent): void {
-  const { token, transactionalId } = event
+  const { token, transactionalId, isToldToAbort } = event
   const entry = step.state.entries.get(transactionalId)
   const known = entry?.transaction ?? null
-  const error = refusalOf(known, event)
+  const error = refusalOf(known, event, 'UNKNOWN_PRODUCER_ID')
   if (error !== null || entry === undefined || known === null) {
     return step.respond(token, error ?? 'INVALID_PRODUCER_ID_MAPPING')
   }
@@ -37,7 +36,7 @@ export function addPartitions(step: Step, event: AddPartitionsEvent): void {
   const startMs = isOngoing ? known.startMs : lastUpdateMs
   const clientVersion = Math.max(event.clientVersion, isOngoing ? known.clientVersion : 0)
   const since = { partitions, startMs, lastUpdateMs, clientVersion }
-  const begun: Transaction = { ...known, ...since, state: 'Ongoing' }
+  const begun: Transaction = { ...known, ...since, isToldToAbort, state: 'Ongoing' }
   step.write(entry, begun, (later, failure) => {
     later.respond(token, failure === null ? 'NONE' : responseErrorOf(failure))
   })
@@ -45,7 +44,7 @@ export function addPartitions(step: Step, event: AddPartitionsEvent): void {
 
 export function verifyPartitions(step: Step, event: VerifyPartitionsEvent): void {
   const known = step.state.entries.get(event.transactionalId)?.transaction ?? null
-  const error = refusalOf(known, event)
+  const error = refusalOf(known, event, 'TRANSACTION_ABORTABLE')
   if (error !== null || known === null) {
     const refusal = error ?? 'INVALID_PRODUCER_ID_MAPPING'
     return step.respond(event.token, { type: 'refused', error: refusal })
@@ -55,14 +54,11 @@ export function verifyPartitions(step: Step, event: VerifyPartitionsEvent): void
 
 function refusalOf(
   known: Transaction | null,
-  {
-    producerId,
-    producerEpoch,
-    clientVersion = epochPerTransactionSince,
-  }: ProducerIdAndEpoch & { readonly clientVersion?: number },
+  { producerId, producerEpoch }: ProducerIdAndEpoch,
+  abortError: KafkaErrorName,
 ): KafkaErrorName | null {
   if (known === null) return 'INVALID_PRODUCER_ID_MAPPING'
-  if (mayRecover(known, { producerId, producerEpoch })) return recoveryError(clientVersion)
+  if (mayRecover(known, { producerId, producerEpoch })) return recoveryError(known, abortError)
   const isPrepare = isPrepared(known)
   // The producer already knows the id for its next transaction.
   const isNext = isPrepare && producerId === known.nextProducerId && producerEpoch === 0

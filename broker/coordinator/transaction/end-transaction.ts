@@ -69,11 +69,13 @@ function refused(error: KafkaErrorName): Verdict {
 function verdictOn(known: Transaction, event: EndTransactionEvent, nowMs: number): Verdict {
   const isV2 = event.clientVersion >= epochPerTransactionSince
   if (!mayRecover(known, event)) return isV2 ? judgeV2(known, event) : judge(known, event)
-  if (event.isCommit) return refused(recoveryError(event.clientVersion))
+  // Kafka's answer to such a commit in version 2, INVALID_TXN_STATE, is fatal for every client.
+  const error = isV2 ? 'TRANSACTION_ABORTABLE' : recoveryError(known, 'UNKNOWN_PRODUCER_ID')
+  if (event.isCommit) return refused(error)
   if (isPrepared(known)) return refused('CONCURRENT_TRANSACTIONS')
   if (isV2) return { type: 'end' }
   const as = resumed(known, nowMs)
-  return as === null ? refused(recoveryError(event.clientVersion)) : { type: 'resume', as }
+  return as === null ? refused(error) : { type: 'resume', as }
 }
 
 /** For clients that keep their epoch across transactions. */

@@ -41,6 +41,8 @@ export interface AddPartitionsEvent extends ProducerIdAndEpoch {
   readonly partitions: TopicPartitions
   /** The client's transaction.version: from 2 on brokers add its partitions. */
   readonly clientVersion: number
+  /** See `isToldToAbort` in recovery.ts. */
+  readonly isToldToAbort: boolean
 }
 
 /** Asks whether the partitions were added to the transaction (KIP-890). */

@@ -1,7 +1,7 @@
 // Encodes transactions as records of `__transaction_state`, in the versions that Apache Kafka 4.3.1
-// writes, and decodes all versions. A tagged field that Kafka does not have stores
-// lastProducerEpoch, so that a producer can repeat its request for a new epoch after a change of
-// the coordinator.
+// writes, and decodes all versions. Tagged fields that Kafka does not have store
+// lastProducerEpoch and isToldToAbort, so that a producer can recover after a change of the
+// coordinator.
 
 import { ownTransactionLogValue, transactionLogKey } from '@samsa/proto/kafka/transaction-records'
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
@@ -31,6 +31,7 @@ export function transactionRecord(transaction: Transaction): KeyValueRecord {
     transactionLastUpdateTimestampMs: transaction.lastUpdateMs,
     transactionStartTimestampMs: transaction.startMs,
     clientTransactionVersion: transaction.clientVersion,
+    isToldToAbort: transaction.isToldToAbort,
   }
   return {
     key: keyOf(transaction.transactionalId),
@@ -93,6 +94,7 @@ export function decodeTransactionRecord(record: KeyValueRecord): TransactionReco
     startMs: value.transactionStartTimestampMs,
     lastUpdateMs: value.transactionLastUpdateTimestampMs,
     clientVersion: value.clientTransactionVersion,
+    isToldToAbort: value.isToldToAbort,
   }
   return { transactionalId, transaction }
 }

@@ -1,5 +1,5 @@
 // Handles producers whose transaction was aborted without them, if no other producer has taken over
-// the id: they are not fenced, but can abort and continue (KIP-360, KIP-588). EndTxn cannot give a
+// the id: they can abort and continue (KIP-360, KIP-588). EndTxn cannot give a
 // new epoch to clients below transaction version 2, so after a timeout they keep theirs, also in
 // the markers. This is done only if partitions are verified (KIP-890), which refuses their further
 // writes until they have aborted.
@@ -27,9 +27,19 @@ export function mayRecover(
   return known.producerId === producerId && known.lastProducerEpoch === producerEpoch
 }
 
-/** The error that makes such a producer abort; it depends on the client's version. */
-export function recoveryError(clientVersion: number): KafkaErrorName {
-  return clientVersion >= epochPerTransactionSince ? 'TRANSACTION_ABORTABLE' : 'UNKNOWN_PRODUCER_ID'
+/**
+ * Whether a client that adds to its transaction with this version of AddPartitionsToTxn or
+ * AddOffsetsToTxn is told to abort after a timeout. Others hear that they are fenced, as from Kafka:
+ * Kafka Streams starts anew on that, and ends on any other error. For librdkafka it is the other way
+ * round. It uses version 0, which no Java client since 2.0 does.
+ */
+export function isToldToAbort(apiVersion: number): boolean {
+  return apiVersion === 0
+}
+
+/** The error for such a producer; `abortError` makes the sender of this request abort. */
+export function recoveryError(known: Transaction, abortError: KafkaErrorName): KafkaErrorName {
+  return known.isToldToAbort ? abortError : 'PRODUCER_FENCED'
 }
 
 export function epochOfMarkers(ended: Transaction): number {

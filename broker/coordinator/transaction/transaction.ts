@@ -42,6 +42,8 @@ export interface Transaction {
    * InitProducerId.
    */
   readonly clientVersion: number
+  /** Which errors the producer gets after a timeout (recovery.ts). */
+  readonly isToldToAbort: boolean
 }
 
 export const noProducerId = -1

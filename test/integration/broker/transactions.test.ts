@@ -161,7 +161,7 @@ describe('a producer', () => {
     await vi.waitFor(async () => expect(await next.read(topic, 0)).toEqual(['c']), patience)
   })
 
-  it('whose transaction times out gets TRANSACTION_ABORTABLE, and can continue', async () => {
+  it('whose transaction times out gets the errors that Kafka Streams expects, and can continue', async () => {
     const topic = await freshTopic()
     const slow = new TransactionalClient('slow', cluster, client)
     expect(await slow.init({ timeoutMs: 1 })).toBe('NONE')
@@ -170,6 +170,10 @@ describe('a producer', () => {
     await other.produce(topic, 0, 'b')
     await other.commit()
     await vi.waitFor(async () => expect(await other.read(topic, 0)).toEqual(['b']), patience)
+    for (const partition of [0, 1]) {
+      expect(await slow.produce(topic, partition, 'late')).toBe('INVALID_PRODUCER_EPOCH')
+    }
+    expect(await slow.commitOffset('slow', topic, 1)).toBe('INVALID_PRODUCER_EPOCH')
     expect(await slow.end(true)).toBe('TRANSACTION_ABORTABLE')
     expect(await slow.end(false)).toBe('NONE')
     expect(await slow.init()).toBe('NONE')

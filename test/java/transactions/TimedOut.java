@@ -1,16 +1,13 @@
 // A transactional producer of the Java client whose transactions take longer than their timeout.
 // Usage: TimedOut BOOTSTRAP TOPIC WAY...
-// WAY is the call at which the producer notices the timeout (abort, commit, send or offsets). For each,
+// WAY is the call at which the producer notices the timeout (abort, commit or send). For each,
 // it writes WAY-lost in the transaction that times out, and WAY in the next one. The topic has one partition.
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
 
-import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -48,9 +45,6 @@ public final class TimedOut {
             switch (way) {
                 case "commit" -> producer.commitTransaction();
                 case "send" -> producer.send(record(way + "-lost")).get();
-                case "offsets" -> producer.sendOffsetsToTransaction(
-                        Map.of(partition, new OffsetAndMetadata(1)),
-                        new ConsumerGroupMetadata(partition.topic()));
                 default -> { }
             }
         } catch (Exception error) {

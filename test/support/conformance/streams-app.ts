@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { javaArguments } from './java.ts'
-import { exitOf, start, tail } from './processes.ts'
+import { exitOf, run, start, tail } from './processes.ts'
 import { kafkaLibsDir, repositoryDir, streamsDir } from './target.ts'
 import { waitFor } from './wait.ts'
 
@@ -15,6 +15,18 @@ const startTimeoutMs = 120_000
 
 export function streamsIsSetUp(): boolean {
   return existsSync(join(streamsDir, 'kafka-streams-4.3.1.jar'))
+}
+
+function streamsArguments(program: string, programArgs: readonly string[]): string[] {
+  const flags = ['-Xms16m', '-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
+  const args = javaArguments(program, programArgs, { flags, logLevel: 'warn' })
+  args[args.indexOf('-cp') + 1] = `${join(kafkaLibsDir, '*')}:${join(streamsDir, '*')}`
+  return args
+}
+
+/** Runs another program of test/java/streams, and waits for its end. */
+export function runStreams(name: string, args: readonly string[]) {
+  return run('java', streamsArguments(join(repositoryDir, 'test/java/streams', name), args))
 }
 
 export interface StreamsAppOptions {
@@ -44,10 +56,7 @@ export class StreamsApp {
     const file = join(this.#dir, 'streams.properties')
     const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}`)
     writeFileSync(file, lines.join('\n'))
-    const flags = ['-Xms16m', '-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
-    const args = javaArguments(source, [file, input, output], { flags, logLevel: 'warn' })
-    args[args.indexOf('-cp') + 1] = `${join(kafkaLibsDir, '*')}:${join(streamsDir, '*')}`
-    this.#child = start('java', args)
+    this.#child = start('java', streamsArguments(source, [file, input, output]))
     this.#exit = exitOf(this.#child)
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream?.on('data', (chunk: Buffer) => {

@@ -1,9 +1,10 @@
 // AddOffsetsToTxn (key 25), versions 0-4: adds the partition of `__consumer_offsets` of a group to
 // a transaction that will commit offsets (KIP-98). KIP-588 PRODUCER_FENCED (v2).
-// Differs from Kafka: nothing known.
+// Differs from Kafka: as AddPartitionsToTxn after a timeout.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { isToldToAbort } from '../../../coordinator/transaction/recovery.ts'
 import type { Handler } from './handler.ts'
 import { fencedError } from './shared/fenced-error.ts'
 
@@ -13,7 +14,8 @@ export const addOffsetsToTxn: Handler<'addOffsetsToTxn'> = async (request, servi
   const { groupId, ...producer } = request
   if (groupId === '') return { errorCode: errorCodes.INVALID_GROUP_ID }
   const partitions = new Map([[offsetsTopic, new Set([services.groups.led.partitionFor(groupId)])]])
-  const asked = { ...producer, partitions, clientVersion: 0 }
+  const client = { clientVersion: 0, isToldToAbort: isToldToAbort(context.apiVersion) }
+  const asked = { ...producer, ...client, partitions }
   const error = await services.transactions.addPartitions(asked)
   return { errorCode: errorCodes[context.apiVersion >= fencedSince ? error : fencedError(error)] }
 }

@@ -1,11 +1,14 @@
 // AddPartitionsToTxn (key 24), versions 0-5: adds partitions to a transaction, for its producer
 // (KIP-98), or for brokers, which send several transactions at once (v4) or only verify them
 // (KIP-890). KIP-588 PRODUCER_FENCED (v2).
-// Differs from Kafka: nothing known.
+// Differs from Kafka: a producer that uses version 0, as librdkafka does, is told to abort after a
+// timeout and can continue, where Kafka fences it; a transaction has at most 20,000 partitions
+// (POLICY_VIOLATION).
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { isInternalTopic, offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { isToldToAbort } from '../../../coordinator/transaction/recovery.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { fencedError } from './shared/fenced-error.ts'
@@ -29,7 +32,7 @@ export const addPartitionsToTxn: Handler<'addPartitionsToTxn'> = async (request,
       topics,
     },
     services,
-    0,
+    { clientVersion: 0, isToldToAbort: isToldToAbort(c.apiVersion) },
   )
   const known: ErrorOf = (topic, partition) =>
     c.apiVersion >= fencedSince ? errorOf(topic, partition) : fencedError(errorOf(topic, partition))
@@ -62,7 +65,7 @@ function resultsOf(topics: readonly AskedTopic[], errorOf: ErrorOf) {
 async function addOrVerify(
   asked: AskedTransaction,
   services: Services,
-  clientVersion = 2,
+  client = { clientVersion: 2, isToldToAbort: false },
 ): Promise<ErrorOf> {
   const { transactionalId, producerId, producerEpoch, verifyOnly, topics } = asked
   const partitions = partitionsOf(topics)
@@ -76,9 +79,9 @@ async function addOrVerify(
   const image = services.metadata()
   // Of the internal topics only `__consumer_offsets` takes markers, and only brokers add it here.
   const isClosed = (name: string) =>
-    isInternalTopic(name) && (name !== offsetsTopic || clientVersion === 0)
+    isInternalTopic(name) && (name !== offsetsTopic || client.clientVersion === 0)
   if (topics.every((topic) => !isClosed(topic.name) && exists(topic, image))) {
-    const error = await services.transactions.addPartitions({ ...producer, clientVersion })
+    const error = await services.transactions.addPartitions({ ...producer, ...client })
     return () => error
   }
   // All or nothing, as in Kafka.

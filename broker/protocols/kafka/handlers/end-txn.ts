@@ -2,8 +2,8 @@
 // decision is durable; the markers follow, even if this broker fails. From v5 on the response has
 // the producer's next epoch (KIP-890). KIP-588 PRODUCER_FENCED (v2).
 // Differs from Kafka: a producer whose transaction timed out may abort it and continue in every
-// version, and gets an error that tells it to do so when it commits; Kafka fences older producers
-// and stops the others.
+// version, where Kafka fences it below version 5. Its commit in version 5 gets
+// TRANSACTION_ABORTABLE, not the fatal INVALID_TXN_STATE.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Handler } from './handler.ts'

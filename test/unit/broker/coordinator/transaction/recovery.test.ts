@@ -1,5 +1,5 @@
 // A producer whose transaction took longer than its timeout aborts or asks for its next epoch, and
-// goes on; only one that was replaced is fenced (KIP-360, KIP-588, KIP-890).
+// goes on, unless it was replaced (KIP-360, KIP-588, KIP-890).
 
 import { beforeEach, describe, expect, it } from 'vitest'
 import { transactionRecord } from '../../../../../broker/coordinator/transaction/records.ts'
@@ -53,12 +53,12 @@ describe('a producer whose transaction timed out', () => {
     expect(d.end(id, later, 'commit')).toMatchObject({ error: 'NONE', producerEpoch: 3 })
   })
 
-  it('is told to abort, whatever else it asks', () => {
+  it('is told to abort if it commits, and that it is fenced if it writes', () => {
     const producer = timeOut()
     for (const _ of ['before the markers', 'after them']) {
       expect(d.end(id, producer, 'commit')).toMatchObject(abortable)
-      expect(d.add(id, producer, 1)).toBe(abortable.error)
-      expect(d.verify(id, producer, 0)).toMatchObject(abortable)
+      expect(d.add(id, producer, 1)).toBe(fenced.error)
+      expect(d.verify(id, producer, 0)).toMatchObject(fenced)
       d.writeMarkers()
     }
     expect(d.known(id)).toMatchObject({ state: 'CompleteAbort', producerEpoch: 1 })
@@ -137,9 +137,22 @@ describe('a producer without KIP-890 epoch bumps whose transaction timed out', (
     expect(d.end(id, producer, 'commit')).toEqual({ error: 'NONE', ...producer })
   })
 
-  it('cannot commit or add partitions until it has aborted', () => {
+  it('is told that it is fenced if it commits or writes before it has aborted', () => {
     const producer = timeOut()
     for (const _ of ['before the markers', 'after them']) {
+      expect(d.end(id, producer, 'commit')).toMatchObject(fenced)
+      expect(d.add(id, producer, 1)).toBe(fenced.error)
+      expect(d.verify(id, producer, 0)).toMatchObject(fenced)
+      d.writeMarkers()
+    }
+    expect(d.end(id, producer, 'abort')).toEqual({ error: 'NONE', ...producer })
+  })
+
+  it('is told to abort instead if its client needs that, also by the next coordinator', () => {
+    d.isToldToAbort = true
+    const producer = timeOut()
+    for (const _ of ['before the markers', 'after them']) {
+      d.fail()
       expect(d.end(id, producer, 'commit')).toMatchObject(unknown)
       expect(d.add(id, producer, 1)).toBe(unknown.error)
       expect(d.verify(id, producer, 0)).toMatchObject(abortable)
@@ -150,6 +163,7 @@ describe('a producer without KIP-890 epoch bumps whose transaction timed out', (
 
   it('is fenced by the markers if partition verification is off', () => {
     d.config = { ...d.config, verifiesPartitions: false }
+    d.isToldToAbort = true
     const producer = timeOut()
     expect(d.writeMarkers()).toMatchObject([{ producerEpoch: 1 }])
     expect(d.end(id, producer, 'abort')).toMatchObject(unknown)
