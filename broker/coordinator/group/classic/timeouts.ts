@@ -64,15 +64,16 @@ function armForNext(step: Step, group: ClassicGroup): void {
 
 /**
  * The connection of a waiting JoinGroup closed. Kafka does not notice this, and assigns partitions
- * to the dead member until its session ends. Here, a member that cannot know its id is removed at
- * once; one that can has a short time to reconnect. A static member keeps its place, as for a
- * restart.
+ * to the dead member until its session ends. Here, a new member that cannot know its id is removed
+ * at once; one that can has a short time to reconnect. A static member keeps its place, as for a
+ * restart, and so does one of an earlier generation: it may still work on partitions (KIP-429), and
+ * would lose them with their uncommitted state.
  */
 export function onAbandoned(step: Step, group: ClassicGroup, token: number): void {
   for (const member of group.members.values()) {
     if (member.awaitingJoin !== token) continue
-    if (member.groupInstanceId !== null) return
-    if (member.isNew && !member.knowsItsId) {
+    if (member.groupInstanceId !== null || !member.isNew) return
+    if (!member.knowsItsId) {
       removeMember(step, group, member)
       if (group.state !== 'Empty') rebalance(step, group)
       return

@@ -149,27 +149,41 @@ describe('a member whose connection closes while its JoinGroup waits', () => {
     ])
   })
 
-  it('has a grace period to rejoin if it knows its member id', () => {
-    const driver = stableGroup('a', 'b')
-    driver.abandon(driver.join('a'))
+  /** b is new, knows its id, and has lost its connection. */
+  function abandonedByB(): GroupDriver {
+    const driver = stableGroup('a')
     driver.join('b')
+    driver.abandon(driver.join('b'))
+    driver.take()
+    driver.join('a')
+    return driver
+  }
+
+  it('has a grace period to rejoin if it knows its member id', () => {
+    const driver = abandonedByB()
     driver.advance(abandonedJoinGraceMs - 1)
     expect(driver.take()).toEqual([])
-    driver.join('a')
-    expect(driver.take()).toEqual(
-      [
-        'b joinGroup: generation 2 range follows a-1',
-        'a joinGroup: generation 2 range leads a-1,b-2',
-      ].toReversed(),
-    )
+    driver.join('b')
+    expect(driver.take()).toEqual([
+      'a joinGroup: generation 2 range leads a-1,b-2',
+      'b joinGroup: generation 2 range follows a-1',
+    ])
   })
 
   it('is removed after the grace period, so that no partition is assigned to it', () => {
-    const driver = stableGroup('a', 'b')
-    driver.abandon(driver.join('a'))
-    driver.join('b')
+    const driver = abandonedByB()
     driver.advance(abandonedJoinGraceMs)
-    expect(driver.take()).toEqual(['b joinGroup: generation 2 range leads b-2'])
+    expect(driver.take()).toEqual(['a joinGroup: generation 2 range leads a-1'])
+  })
+
+  it('stays for its session if it may still work on partitions of an earlier generation', () => {
+    const driver = stableGroup('a', 'b')
+    driver.abandon(driver.join('b', { topics: ['u'] }))
+    driver.join('a')
+    expect(driver.take()).toEqual(['a joinGroup: generation 2 range leads a-1,b-2'])
+    driver.advance(9_000)
+    driver.join('b', { topics: ['u'] })
+    expect(driver.take()).toEqual(['b joinGroup: generation 2 range follows a-1'])
   })
 
   it('is not removed later if it has rejoined', () => {
