@@ -22,7 +22,7 @@ import type { Group, GroupType } from './group.ts'
 import type { GroupConfig } from './group-config.ts'
 import { type Described, kinds } from './kinds.ts'
 import { type CommittedTopic, LedGroups } from './led-groups.ts'
-import { identifierBytesMax } from './limits.ts'
+import { deletedTopicNamesMax, identifierBytesMax } from './limits.ts'
 import type {
   AlterShareOffsetsRequest,
   AlterShareOffsetsResponse,
@@ -115,6 +115,8 @@ export class GroupCoordinator {
   readonly memory: CoordinatorMemory
   /** The static member of the consumer protocol that last used each connection. */
   readonly #staticMembers = new WeakMap<AbortSignal, StaticMember>()
+  /** Oldest first. */
+  readonly #deletedTopics = new Set<string>()
 
   constructor(options: GroupCoordinatorOptions) {
     this.#options = options
@@ -136,6 +138,19 @@ export class GroupCoordinator {
   /** Removes offsets of deleted topics. */
   onTopicsDeleted(topics: readonly DeletedTopic[]): void {
     for (const partition of this.led.all()) partition.removeTopics(topics)
+    for (const { name } of topics) {
+      this.#deletedTopics.delete(name)
+      this.#deletedTopics.add(name)
+    }
+    for (const oldest of this.#deletedTopics) {
+      if (this.#deletedTopics.size <= deletedTopicNamesMax) break
+      this.#deletedTopics.delete(oldest)
+    }
+  }
+
+  /** Whether this process has seen a topic with this name deleted. */
+  wasDeleted(topic: string): boolean {
+    return this.#deletedTopics.has(topic)
   }
 
   close(): void {

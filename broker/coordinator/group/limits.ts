@@ -65,8 +65,8 @@ export const identifierBytesMax = 0x7fff
 export const newMemberJoinTimeoutMs = 300_000
 
 /**
- * How long a rebalance waits for a member whose connection closed during its JoinGroup. Enough to
- * reconnect, and much shorter than the session timeout that Kafka waits for.
+ * How long a rebalance waits for a new member whose connection closed during its JoinGroup. Enough
+ * to reconnect, and much shorter than the session timeout that Kafka waits for.
  */
 export const abandonedJoinGraceMs = 3_000
 
@@ -84,6 +84,9 @@ export const topologySizeMax = 5_000
 
 /** Tasks of a streams group; assigning that many takes 0.3 s (2 shared cores). */
 export const tasksPerGroupMax = 100_000
+
+/** Names of deleted topics that are remembered, to recognize late commits for them. */
+export const deletedTopicNamesMax = 10_000
 
 /** Partitions in one OffsetCommit. By default a batch holds about 8,000 commits. */
 export const partitionsPerCommitMax = 50_000

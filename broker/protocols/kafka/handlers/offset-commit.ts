@@ -2,12 +2,15 @@
 // Metadata of at most offset.metadata.max.bytes. KIP-320 leader epochs (v6), KIP-345 static members
 // (v7), KIP-848 member epochs (v9), topic ids (v10). A group with members needs a generation.
 // Differs from Kafka: a request may have at most 50,000 partitions, and their number times the
-// bytes of the group id may be at most 16 MiB; new groups and offsets beyond half of a node's heap
-// get COORDINATOR_NOT_AVAILABLE.
+// bytes of the group id may be at most 16 MiB (UNKNOWN_SERVER_ERROR); new groups and offsets beyond
+// half of a node's heap get COORDINATOR_NOT_AVAILABLE. If the broker has seen a topic deleted and
+// created again, a leader epoch that the new partition has not reached is stored as -1, because the
+// consumer would wait for it for ever.
 
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
+import { withoutStaleEpochs } from './shared/stale-epochs.ts'
 
 type AskedTopic = RequestOf<'offsetCommit'>['topics'][number]
 type AnsweredTopic = ResponseOf<'offsetCommit'>['topics'][number]
@@ -24,7 +27,8 @@ export const offsetCommit: Handler<'offsetCommit'> = async (request, services, c
     const { existing, answer } = sort(asked, topic, usesIds)
     if (answer.partitions.length > 0) refused.set(asked, answer)
     if (topic === undefined || existing.length === 0) continue
-    topics.push({ name: topic.name, topicId: topic.id, partitions: existing })
+    const partitions = withoutStaleEpochs(existing, topic, services)
+    topics.push({ name: topic.name, topicId: topic.id, partitions })
   }
   if (topics.length === 0) return { topics: [...refused.values()] }
   const response = await services.groups.commitOffsets({ ...request, topics }, context)

@@ -2,7 +2,7 @@
 // (v2), KIP-320 leader epochs (v5), KIP-447 require_stable (v7), several groups (KIP-709, v8),
 // KIP-848 member epochs (v9, not checked for classic groups), topic ids instead of names (v10). A
 // partition without an offset has -1 and no error.
-// Differs from Kafka: a leader epoch that the partition has not reached yet is returned as -1.
+// Differs from Kafka: nothing known.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
@@ -39,8 +39,7 @@ async function fetchGroup(
   context: RequestContext,
 ): Promise<AnsweredGroup> {
   if (context.apiVersion < topicIdsSince) {
-    const answer = await services.groups.fetchOffsets(asked, { requireStable }, context)
-    return { ...answer, topics: withReachedEpochs(answer.topics, services.metadata()) }
+    return services.groups.fetchOffsets(asked, { requireStable }, context)
   }
   const image = services.metadata()
   const known = asked.topics?.flatMap((topic) => withName(topic, image)) ?? null
@@ -48,29 +47,8 @@ async function fetchGroup(
   const group = { ...asked, topics: known }
   const answer = await services.groups.fetchOffsets(group, { requireStable }, context)
   if (answer.errorCode !== errorCodes.NONE) return answer
-  const topics = withReachedEpochs(answer.topics, image).flatMap((topic) => withId(topic, image))
+  const topics = answer.topics.flatMap((topic) => withId(topic, image))
   return { ...answer, topics: [...topics, ...unknown.map(unknownTopic)] }
-}
-
-/**
- * If a topic was deleted and recreated, a consumer may commit the old offset for the new topic.
- * With the old leader epoch its fetches would wait forever. Without it, the offset is out of range,
- * and the consumer resets it by auto.offset.reset.
- */
-function withReachedEpochs(
-  topics: readonly AnsweredTopic[],
-  image: MetadataImage,
-): AnsweredTopic[] {
-  return topics.map((topic) => {
-    const known = image.topicsByName.get(topic.name ?? '')?.partitions
-    if (known === undefined) return topic
-    const partitions = topic.partitions.map((partition) => {
-      const leaderEpoch = known[partition.partitionIndex]?.leaderEpoch ?? -1
-      const isReached = (partition.committedLeaderEpoch ?? -1) <= leaderEpoch
-      return isReached ? partition : { ...partition, committedLeaderEpoch: -1 }
-    })
-    return { ...topic, partitions }
-  })
 }
 
 function withName(topic: AskedTopic, image: MetadataImage): AskedTopic[] {
@@ -116,7 +94,6 @@ async function fetchOldForm(
     }))
     return { topics }
   }
-  const reached = withReachedEpochs(answer.topics, services.metadata())
-  const topics = reached.map(({ name = '', partitions }) => ({ name, partitions }))
+  const topics = answer.topics.map(({ name = '', partitions }) => ({ name, partitions }))
   return { errorCode, topics }
 }

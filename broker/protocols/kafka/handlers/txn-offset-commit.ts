@@ -1,9 +1,8 @@
 // TxnOffsetCommit (key 28), versions 0-5: commits a group's offsets in a transaction (KIP-98),
 // durably. KIP-320 leader epochs (v2), KIP-447 fencing by member and generation (v3). KIP-890: the
 // transaction is verified first; from v5 on, the request adds its `__consumer_offsets` partition.
-// Differs from Kafka: a request may have at most 50,000 partitions, and their number times the
-// bytes of the group id may be at most 16 MiB; new groups, offsets and producers beyond their share
-// of a node's heap get COORDINATOR_NOT_AVAILABLE.
+// Differs from Kafka: as OffsetCommit; new producers beyond their share of a node's heap get
+// COORDINATOR_NOT_AVAILABLE, too.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
@@ -12,6 +11,7 @@ import { BrokerError } from '../../../runtime/errors.ts'
 import { noRoomError } from '../../../runtime/memory-budget.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
+import { withoutStaleEpochs } from './shared/stale-epochs.ts'
 import { joinError, joinTransaction } from './shared/transactional-appends.ts'
 
 type Asked = RequestOf<'txnOffsetCommit'>
@@ -32,8 +32,10 @@ export const txnOffsetCommit: Handler<'txnOffsetCommit'> = async (request, servi
     const isKnown = ({ partitionIndex }: { partitionIndex: number }) =>
       partitionIndex >= 0 && partitionIndex < count
     const partitions = asked.partitions.filter(isKnown)
-    if (topic !== undefined) topicIds.set(asked.name, topic.id)
-    if (partitions.length > 0) known.push({ ...asked, partitions })
+    if (topic !== undefined && partitions.length > 0) {
+      topicIds.set(asked.name, topic.id)
+      known.push({ ...asked, partitions: withoutStaleEpochs(partitions, topic, services) })
+    }
     const missing = asked.partitions.filter((partition) => !isKnown(partition))
     if (missing.length > 0) {
       unknown.push(answerOf({ ...asked, partitions: missing }, 'UNKNOWN_TOPIC_OR_PARTITION'))

@@ -31,6 +31,10 @@ async function groupsInService(): Promise<void> {
   node = await startLocalGroups([])
   await find(4)
   await settle()
+  await createT()
+}
+
+async function createT(): Promise<void> {
   await node.controller.createTopics({
     topics: [{ name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
     validateOnly: false,
@@ -229,22 +233,32 @@ it('OffsetFetch of all topics omits deleted topics in version 10, which uses ids
   })
 })
 
-it('OffsetFetch returns -1 for a leader epoch that the partition has not reached', async () => {
-  await groupsInService()
-  const offset = { partitionIndex: 0, committedOffset: 2_068, committedMetadata: '' }
-  const partitions = [{ ...offset, committedLeaderEpoch: 10 }]
-  const topics = [{ name: 't', partitions }]
-  await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
-  const kept = { partitionIndex: 0, committedOffset: 2_068, committedLeaderEpoch: -1 }
-  expect(await ask('offsetFetch', 7, { groupId: 'g', topics: null })).toMatchObject({
-    topics: [{ partitions: [kept] }],
-  })
-  for (const version of [9, 10]) {
-    const asked = { groups: [{ groupId: 'g', topics: null }] }
-    expect(await ask('offsetFetch', version, asked)).toMatchObject({
-      groups: [{ topics: [{ partitions: [kept] }] }],
-    })
+describe('a committed leader epoch', () => {
+  async function commitAndExpect(committedLeaderEpoch: number, expected: number): Promise<void> {
+    const offset = { partitionIndex: 0, committedOffset: 2_068 }
+    const partitions = [{ ...offset, committedMetadata: '', committedLeaderEpoch }]
+    const topics = [{ name: 't', partitions }]
+    await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
+    const answer = { topics: [{ partitions: [{ ...offset, committedLeaderEpoch: expected }] }] }
+    expect(await ask('offsetFetch', 7, { groupId: 'g', topics: null })).toMatchObject(answer)
+    for (const version of [9, 10]) {
+      const asked = { groups: [{ groupId: 'g', topics: null }] }
+      expect(await ask('offsetFetch', version, asked)).toMatchObject({ groups: [answer] })
+    }
   }
+
+  it('is returned as it is, even if the partition has not reached it', async () => {
+    await groupsInService()
+    await commitAndExpect(10, 10)
+  })
+
+  it('is dropped if only a deleted topic with that name can have reached it', async () => {
+    await groupsInService()
+    await node.controller.deleteTopics({ topics: [{ name: 't', topicId: null }] })
+    await createT()
+    await commitAndExpect(10, -1)
+    await commitAndExpect(0, 0)
+  })
 })
 
 describe('OffsetDelete', () => {
