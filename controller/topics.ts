@@ -40,8 +40,6 @@ export function createTopics(
   context: DecideContext,
 ): Decision<CreateTopicResult[]> {
   const duplicates = duplicatesOf(request.topics.map(({ name }) => name))
-  // Topics created by this request, by unified name, to find collisions between them.
-  const taken = new Map<string, string>()
   const pending = new Map<string, ConfigOverrides>()
   const records: NewRecord[] = []
   const response: CreateTopicResult[] = []
@@ -49,12 +47,11 @@ export function createTopics(
     if (duplicates.has(topic.name)) continue
     let created: Created | undefined
     const outcome = outcomeOf(() => {
-      checkName(image, topic.name, taken)
+      checkName(image, topic.name)
       created = createTopic({ image, pending }, topic, context, records.length)
       refuseExcess(records.length + created.records.length)
       records.push(...created.records)
       pending.set(topic.name, created.configs)
-      if (hasCollisionChars(topic.name)) taken.set(unifiedName(topic.name), topic.name)
     })
     response.push(topicResult(topic, outcome, created))
   }
@@ -91,7 +88,7 @@ function topicResult(
   }
 }
 
-function checkName(image: MetadataImage, name: string, taken: ReadonlyMap<string, string>): void {
+function checkName(image: MetadataImage, name: string): void {
   if (name === clusterMetadataTopic) {
     throw new Refusal('INVALID_REQUEST', `Creation of internal topic ${name} is prohibited.`)
   }
@@ -101,8 +98,8 @@ function checkName(image: MetadataImage, name: string, taken: ReadonlyMap<string
     throw new Refusal('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
   }
   if (!hasCollisionChars(name)) return
-  const unified = unifiedName(name)
-  const other = image.collidingNames.get(unified)?.[0] ?? taken.get(unified)
+  // As in Kafka, names of one request may collide: mirrors of such topics must be possible.
+  const other = image.collidingNames.get(unifiedName(name))?.[0]
   if (other === undefined) return
   throw new Refusal(
     'INVALID_TOPIC_EXCEPTION',

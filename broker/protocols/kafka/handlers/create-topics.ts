@@ -1,9 +1,8 @@
 // CreateTopics (key 19), versions 2-7: creates topics, or only validates the request
 // (validateOnly). KIP-464 defaults by -1 (v4), KIP-525 the new topic's configs (v5), KIP-516 its id
 // (v7).
-// Differs from Kafka: of two topics whose names collide ('a.b' and 'a_b') only one is created;
-// create.topic.policy.class.name is not supported; controller_mutation_rate (KIP-599) applies per
-// broker, not at the controller.
+// Differs from Kafka: create.topic.policy.class.name is not supported; controller_mutation_rate
+// (KIP-599) applies per broker, not at the controller.
 
 import type { CreateTopicResult } from '@samsa/controller/requests'
 import { errorCodes } from '@samsa/proto/kafka/errors'
