@@ -2,7 +2,9 @@
 // the source of each value (KIP-226), type and documentation (KIP-569). Resources: topics, this
 // broker, the cluster-wide broker configs (name ''), groups, client metrics subscriptions.
 // Differs from Kafka: loggers are refused with INVALID_REQUEST; an unknown resource type is an
-// error of that resource only, where Kafka refuses the whole request.
+// error of that resource only, where Kafka refuses the whole request. Resources beyond 100,000
+// configs in one response (about 2,500 topics) get INVALID_REQUEST: ask in several requests, and
+// give one MirrorMaker fewer topics.
 
 import { resourceTypeOf } from '@samsa/controller/configs'
 import {
