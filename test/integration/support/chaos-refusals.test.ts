@@ -14,6 +14,7 @@ import { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 import { createTopicAt } from '../../support/topics.ts'
 
+const timeoutMs = 30_000
 let node: TestNode
 
 beforeAll(async () => {
@@ -27,7 +28,7 @@ const refusal = { errorCode: errorCodes.NOT_ENOUGH_REPLICAS, currentLeader }
 
 /** Answers the first Produce request with a refusal. */
 function refuseFirstBatch({ isWritten }: { isWritten: boolean }): void {
-  const { send } = KafkaClient.prototype
+  const send = Reflect.get(KafkaClient.prototype, 'send')
   let isFirst = true
   vi.spyOn(KafkaClient.prototype, 'send').mockImplementation(async function (
     this: KafkaClient,
@@ -44,19 +45,22 @@ async function anomaliesOfRun(topic: string) {
   await createTopicAt(node.port, topic)
   const history = new MemoryHistory()
   const view = new ClusterView(topic, [{ id: 1, host: '127.0.0.1', port: node.port }])
-  await waitFor(() => view.refresh().then(() => view.leader(0) !== undefined), { what: 'a leader' })
+  await waitFor(() => view.refresh().then(() => view.leader(0) !== undefined), {
+    what: 'a leader',
+    timeoutMs,
+  })
   const producer = new RawProducer(history, view, {
     name: 'p',
     partitions: [0],
     recordsPerBatch: 1,
     recordBytes: 1,
     pauseMs: 1,
-    requestTimeoutMs: 30_000,
+    requestTimeoutMs: timeoutMs,
     dropsRefused: true,
   })
   producer.start()
-  await waitFor(() => history.acknowledgedEnd(0) > 0, { what: 'an acknowledgement' })
-  await producer.stop(30_000)
+  await waitFor(() => history.acknowledgedEnd(0) > 0, { what: 'an acknowledgement', timeoutMs })
+  await producer.stop(timeoutMs)
   await readLeaders(history, view, [0])
   expect(eventsOf(history.events, 'failed')).toMatchObject([{ first: 0, isCertain: true }])
   return checkLog(history.events)

@@ -106,10 +106,16 @@ const processFaults = {
     async begin(context) {
       const { bed, topic } = context
       const node = anyNode(context)
-      await bed.admin.configure(topic, 'min.insync.replicas', '3')
+      // A smaller cluster has no controller without this node.
+      if (bed.cluster.nodes.length < 3) return killed(node, 'kill -9 of')
       await node.kill9()
+      // Otherwise each producer would go on retrying the batch that it had in flight.
+      await bed.admin.partitionsWhere(topic, 60_000, (all) =>
+        all.every(({ isr }) => !isr.includes(node.id)),
+      )
+      await bed.admin.configure(topic, 'min.insync.replicas', '3')
       return {
-        detail: `min.insync.replicas=3, and kill -9 of node ${node.id}`,
+        detail: `kill -9 of node ${node.id}, and min.insync.replicas=3`,
         async heal() {
           await node.start()
           await bed.admin.configure(topic, 'min.insync.replicas', null)
