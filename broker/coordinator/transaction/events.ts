@@ -41,7 +41,7 @@ export interface AddPartitionsEvent extends ProducerIdAndEpoch {
   readonly partitions: TopicPartitions
   /** The client's transaction.version: from 2 on brokers add its partitions. */
   readonly clientVersion: number
-  /** See `isToldToAbort` in recovery.ts. */
+  /** Which errors the producer gets after a timeout (recovery.ts). */
   readonly isToldToAbort: boolean
 }
 

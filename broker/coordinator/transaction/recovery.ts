@@ -28,16 +28,10 @@ export function mayRecover(
 }
 
 /**
- * Whether a client that adds to its transaction with this version of AddPartitionsToTxn or
- * AddOffsetsToTxn is told to abort after a timeout. Others hear that they are fenced, as from Kafka:
- * Kafka Streams starts anew on that, and ends on any other error. For librdkafka it is the other way
- * round. It uses version 0, which no Java client since 2.0 does.
+ * The error for such a producer. Most hear that they are fenced, as from Kafka: Kafka Streams
+ * starts anew on that, and ends on any other error. For librdkafka it is the other way round, so it
+ * gets `abortError`, which makes the sender of this request abort.
  */
-export function isToldToAbort(apiVersion: number): boolean {
-  return apiVersion === 0
-}
-
-/** The error for such a producer; `abortError` makes the sender of this request abort. */
 export function recoveryError(known: Transaction, abortError: KafkaErrorName): KafkaErrorName {
   return known.isToldToAbort ? abortError : 'PRODUCER_FENCED'
 }

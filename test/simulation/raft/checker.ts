@@ -2,9 +2,8 @@
 // voters' logic. Invariant numbers: 1 election safety; 2 log matching, leader completeness, no
 // committed entry overwritten; 3 terms, commit and applied indexes never decrease, and states are
 // equal; 4 nothing is sent before it is durable; 5 a leader without a quorum steps down, one with a
-// quorum is not disrupted; 6 membership changes; 8 snapshots match the leader's
-// state; 7 and 9: a voter that lost its disk, or part of it, helps elect nobody who lacks what it
-// had; 10 and 11: a replaced leader answers no read, whatever pauses and clocks tell it.
+// quorum is not disrupted; 6 membership changes; 7 votes after a lost disk; 8 snapshots match the
+// leader's state; 9 votes after damage; 10 reads of a replaced leader; 11 those with a wrong clock.
 
 import { hasQuorum } from '@samsa/raft/core/configuration'
 import type { Persist } from '@samsa/raft/core/effects'

@@ -4,9 +4,8 @@
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { isToldToAbort } from '../../../coordinator/transaction/recovery.ts'
 import type { Handler } from './handler.ts'
-import { fencedError } from './shared/fenced-error.ts'
+import { fencedError, isToldToAbort } from './shared/fenced-error.ts'
 
 const fencedSince = 2
 

@@ -8,10 +8,9 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import { isInternalTopic, offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { isToldToAbort } from '../../../coordinator/transaction/recovery.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
-import { fencedError } from './shared/fenced-error.ts'
+import { fencedError, isToldToAbort } from './shared/fenced-error.ts'
 
 type AskedTransaction = RequestOf<'addPartitionsToTxn'>['transactions'][number]
 type AskedTopic = AskedTransaction['topics'][number]

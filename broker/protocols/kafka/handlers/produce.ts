@@ -4,11 +4,10 @@
 // partition; from v12 on, the request itself adds it to the transaction. acks=1 returns when the
 // batch is written (and flushed, if the topic requires it), acks=all when all in-sync replicas have
 // it. Without a controller, a broker refuses writes unless all other replicas follow it.
-// Differs from Kafka: a compressed batch may hold 32 MiB, or eight times max.message.bytes if more
-// (MESSAGE_TOO_LARGE); invalid records are listed up to 1,000 per batch and 10,000 in all; over
-// 10,000 topics and partitions close the connection; a sequence gap behind a batch that got a
-// retriable error gets NOT_ENOUGH_REPLICAS once, and new producers get it while producers take half
-// of a node's heap.
+// Differs from Kafka: a compressed batch may hold 32 MiB, or eight times max.message.bytes if more;
+// invalid records are listed up to 1,000 per batch and 10,000 in all; over 10,000 topics and
+// partitions close the connection; a sequence gap behind a batch that got a retriable error gets
+// NOT_ENOUGH_REPLICAS once, and new producers get it while producers take half of a node's heap.
 
 import { auditTopic, isInternalTopic } from '@samsa/controller/topic-names'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'

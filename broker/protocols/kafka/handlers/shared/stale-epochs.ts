@@ -1,5 +1,5 @@
 // A consumer of a topic that was deleted and created again may commit its old position for the new
-// topic. Given that leader epoch back, it would wait for a leader of the epoch for ever. Without it,
+// topic. Given that leader epoch back, it would wait for that epoch for ever. Without it,
 // the offset is out of range, and the consumer starts as auto.offset.reset says.
 
 import type { TopicImage } from '@samsa/controller/image'
