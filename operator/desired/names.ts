@@ -22,8 +22,13 @@ export const labelKeys = {
 } as const
 
 export const annotationKeys = {
-  /** On volume claims: id of the cluster whose data they hold, checked before adoption. */
+  /**
+   * On volume claims: id of the cluster whose data they hold, set once their node has run in it and
+   * checked before adoption. On pods: id of the cluster that they were created for.
+   */
   clusterId: 'samsa.io/cluster-id',
+  /** Set by users on a cluster, to its id: a new, empty cluster may be founded in its place. */
+  abandon: 'samsa.io/abandon-cluster-id',
   /** On pods: hash of all settings that need a restart. */
   restartHash: 'samsa.io/restart-hash',
   /**

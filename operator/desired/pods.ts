@@ -55,6 +55,8 @@ export interface PodFacts {
   readonly image: NodeImage
   readonly account: Account
   readonly properties: NodeProperties
+  /** Null until the cluster has been founded. */
+  readonly clusterId: string | null
   /** Annotation of the cluster by which users restart all pods. */
   readonly restartAt: string | undefined
 }
@@ -83,12 +85,15 @@ export function configSecret({ cluster, node, properties }: PodFacts): KubeObjec
 }
 
 export function pod(facts: PodFacts): KubeObject {
-  const { cluster, node } = facts
+  const { cluster, node, clusterId } = facts
   const name = podName(cluster.metadata.name, node)
   const spec = podSpec(facts, name)
   const hash = restartHash(facts, spec)
   const metadata = ownedMetadata(cluster, name, nodeLabels(cluster, node))
-  const annotations = { [annotationKeys.restartHash]: hash }
+  const annotations = {
+    [annotationKeys.restartHash]: hash,
+    ...(clusterId !== null && { [annotationKeys.clusterId]: clusterId }),
+  }
   // Not part of the hash: some Kubernetes distributions change the account's pull secrets.
   const whole = { ...spec, ...pullSecretsOf(facts.image, facts.account.pullSecrets) }
   const built = {

@@ -24,6 +24,8 @@ export interface NodeFacts {
   readonly node: ClusterNode
   /** Includes those being removed: with new ones only, a new node would found another cluster. */
   readonly controllers: readonly NodeName[]
+  /** Null until the cluster has been founded. */
+  readonly clusterId: string | null
   /** The node's external addresses by listener name. */
   readonly addresses: ReadonlyMap<string, Address>
   /** Whether brokers apply a config without a restart. */
@@ -93,12 +95,19 @@ function identitySettings(facts: NodeFacts): [string, string][] {
   ]
 }
 
-function quorumSettings({ cluster, controllers }: NodeFacts): [string, string][] {
-  const voters = controllers.map(
-    (node) => `${node.id}@${hostOf(cluster, node)}:${ports.controller}`,
-  )
+/**
+ * Of a list of voters, the one with the lowest id founds a cluster if all their volumes are empty.
+ * Once the cluster exists that node gets only addresses (KIP-853), so that no node of any release
+ * can found another, whether or not the operator is running.
+ */
+function quorumSettings({ cluster, node, controllers, clusterId }: NodeFacts): [string, string][] {
+  const addressOf = (one: NodeName) => `${hostOf(cluster, one)}:${ports.controller}`
+  const isFirst = node.id === Math.min(...controllers.map(({ id }) => id))
+  const voters = controllers.map((one) => `${one.id}@${addressOf(one)}`)
   return [
-    ['controller.quorum.voters', voters.join(',')],
+    isFirst && clusterId !== null
+      ? ['controller.quorum.bootstrap.servers', controllers.map(addressOf).join(',')]
+      : ['controller.quorum.voters', voters.join(',')],
     // A new controller must ask to become a voter: only it knows the id of its directory.
     ['controller.quorum.auto.join.enable', 'true'],
   ]

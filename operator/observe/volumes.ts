@@ -2,11 +2,13 @@
 
 import { annotationKeys, labelKeys } from '../desired/names.ts'
 import type { KubeObject } from '../kube/objects.ts'
+import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 
 export interface VolumeClaim extends KubeObject {
   readonly spec?: {
     readonly resources?: { readonly requests?: { readonly storage?: string } }
     readonly storageClassName?: string
+    readonly volumeName?: string
   }
   readonly status?: {
     readonly phase?: string
@@ -40,6 +42,26 @@ export function clusterIdsOf(claims: readonly VolumeClaim[]): string[] {
     ({ metadata }) => metadata.annotations?.[annotationKeys.clusterId] ?? [],
   )
   return [...new Set(ids)]
+}
+
+/**
+ * The id that the status or the volumes record; null for a new cluster. An id can be abandoned only
+ * when no volume has its data, so that a forgotten annotation harms no cluster that can return.
+ */
+export function recordedClusterId(
+  { metadata, status }: KafkaCluster,
+  claims: readonly VolumeClaim[],
+): string | null {
+  const onVolumes = clusterIdsOf(claims)
+  const id = status?.clusterId
+  const isGivenUp = id === metadata.annotations?.[annotationKeys.abandon]
+  if (id !== undefined && (!isGivenUp || onVolumes.includes(id))) return id
+  return onVolumes[0] ?? null
+}
+
+/** Kubernetes keeps such a claim only as long as a pod uses it. */
+export function isBeingDeleted({ metadata }: VolumeClaim): boolean {
+  return metadata.deletionTimestamp !== undefined
 }
 
 export interface Growth {

@@ -15,7 +15,13 @@ import { isUnavailable, isUndeclared, KubeError } from '../kube/errors.ts'
 import type { EventRecorder } from '../kube/event-recorder.ts'
 import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts'
 import type { Pod } from '../observe/pods.ts'
-import { clusterIdsOf, nodeIdOf, poolOf, type VolumeClaim, zoneOf } from '../observe/volumes.ts'
+import {
+  nodeIdOf,
+  poolOf,
+  recordedClusterId,
+  type VolumeClaim,
+  zoneOf,
+} from '../observe/volumes.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { bad, conditionsOf, type Finding, good, unknown } from '../status/conditions.ts'
 import { access } from '../steps/access.ts'
@@ -156,6 +162,7 @@ async function look(
     reached,
     pods: podOf,
     claims: claimList.items,
+    clusterId: recordedClusterId(cluster, claimList.items) ?? live?.clusterId ?? null,
     live,
     adminProblem,
     admin,
@@ -239,8 +246,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
   findings.set('Progressing', moving)
   findings.set('Degraded', degraded(pass))
   findings.set('DisruptionAllowed', disruptionFinding(pass))
-  const [knownId] = clusterIdsOf(pass.claims)
-  const clusterId = pass.live?.clusterId ?? knownId
+  const { clusterId } = pass
   const version = imageOf(pass.cluster, pass.image).split(':').at(-1)
   const { listeners, rebalance: balanced, voters, prefix } = pass.cluster.status ?? {}
   const fields = {
@@ -252,10 +258,10 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
     // Tells which brokers have not yet received their share of replicas.
     ...(balanced !== undefined && { rebalance: balanced }),
     // Tells which controllers being removed a cluster without a leader may still need.
-    ...(voters !== undefined && { voters }),
+    ...(voters !== undefined && clusterId !== null && { voters }),
     ...status,
     ...(prefix !== undefined && { prefix }),
-    ...(clusterId !== undefined && { clusterId }),
+    ...(clusterId !== null && { clusterId }),
     ...(version !== undefined && { version }),
   }
   await writeStatus(options, pass.cluster, findings, fields, pass.signal)

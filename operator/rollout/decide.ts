@@ -19,14 +19,20 @@ export function decideRollout(facts: RolloutFacts): RolloutDecision {
   const { nodes, heldBack } = facts
   const create = nodes.filter(({ state }) => state === 'missing').map(({ id }) => id)
   const due = nodes.filter((node) => node.restartReason !== null && node.state !== 'missing')
+  const staying = due.filter(({ staysBecause = null }) => staysBecause !== null)
+  const free = due.filter((node) => !staying.includes(node))
   // Pending pods count as stuck: the new spec may fix whatever they are waiting for.
-  const stuck = due.filter(({ state }) => state === 'stuck' || state === 'pending')
+  const stuck = free.filter(({ state }) => state === 'stuck' || state === 'pending')
   const ordered = inOrder(
-    due.filter(({ state }) => state === 'starting' || state === 'ready'),
+    free.filter(({ state }) => state === 'starting' || state === 'ready'),
     facts,
   )
   const [next] = ordered
-  const nothing = { create, next: next?.id ?? stuck[0]?.id ?? null, remaining: due.length }
+  const nothing = {
+    create,
+    next: (next ?? stuck[0] ?? staying[0])?.id ?? null,
+    remaining: due.length,
+  }
   const reason = next?.restartReason ?? due[0]?.restartReason ?? null
   const waiting = (blockedBy: readonly string[]): RolloutDecision => ({
     ...nothing,
@@ -35,7 +41,7 @@ export function decideRollout(facts: RolloutFacts): RolloutDecision {
     restart: stuck.map(({ id }) => id),
     blockedBy: blockedBy.slice(0, blockersMax),
   })
-  if (next === undefined) return waiting([])
+  if (next === undefined) return waiting(staying.flatMap((node) => node.staysBecause ?? []))
   if (heldBack !== null) return waiting([heldBack])
   const unsettled = nodes.filter((node) => !isSettled(node, next))
   if (create.length > 0 || stuck.length > 0 || unsettled.length > 0) {

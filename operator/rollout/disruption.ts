@@ -16,6 +16,8 @@ export interface DisruptionFacts {
     /** Number of partitions being reassigned; these have extra replicas meanwhile. */
     readonly reassigning: number
   } | null
+  /** Why pods must stay: they keep deleted claims from being lost. */
+  readonly staying?: readonly string[]
   /** The annotation samsa.io/allow-drain is 'true'. */
   readonly isForced: boolean
 }
@@ -31,8 +33,12 @@ export interface Disruption {
 /** Most reasons that the condition lists. */
 const blockersMax = 5
 
-export function decideDisruption({ pods, live, isForced }: DisruptionFacts): Disruption {
+export function decideDisruption(facts: DisruptionFacts): Disruption {
+  const { pods, live, staying = [], isForced } = facts
   const podCount = pods.length
+  if (staying.length > 0 && !isForced) {
+    return { podCount, minAvailable: podCount, blockedBy: staying.slice(0, blockersMax) }
+  }
   const others = podCount - 1
   // A single pod has no others that could replace it.
   if (isForced || others <= 0) return { podCount, minAvailable: 0, blockedBy: [] }

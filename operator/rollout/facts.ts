@@ -23,6 +23,8 @@ export interface RolloutNode {
   readonly isOverdue?: boolean
   /** Why the pod must be replaced; null if it is up to date. */
   readonly restartReason: string | null
+  /** Why the pod must not be deleted, in whatever state it is. */
+  readonly staysBecause?: string | null
 }
 
 export interface PartitionFacts {

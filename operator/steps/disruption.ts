@@ -10,6 +10,7 @@ import { type Pod, viewOf } from '../observe/pods.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type Disruption, decideDisruption } from '../rollout/disruption.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
+import { whyPodStays } from './lost-volumes.ts'
 import { applyOwn, currentName } from './own-objects.ts'
 import type { Pass } from './step.ts'
 
@@ -23,7 +24,8 @@ const closedAgainShare = 0.1
 /** Polling interval while one eviction is allowed. */
 const openAgainMs = 30_000
 
-export function disruptionOf({ cluster, nodes, surplus, pods, live }: Pass): Disruption {
+export function disruptionOf(pass: Pass): Disruption {
+  const { cluster, nodes, surplus, pods, live } = pass
   // Nodes being removed have votes and replicas until their pods are gone.
   const leaving = surplus.filter(({ id }) => pods.has(id))
   const { name } = cluster.metadata
@@ -33,6 +35,7 @@ export function disruptionOf({ cluster, nodes, surplus, pods, live }: Pass): Dis
       return { pod: pod?.metadata.name ?? `${name} ${id}`, state: viewOf(pod).state }
     }),
     live,
+    staying: [...pods.keys()].flatMap((id) => whyPodStays(pass, id) ?? []),
     isForced: isForced(cluster),
   })
 }

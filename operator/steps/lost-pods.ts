@@ -1,9 +1,10 @@
-// Deletes pods that have ended, and those on Kubernetes nodes that do not answer, so that new pods
-// can take their names.
+// Deletes pods that have ended, those on Kubernetes nodes that do not answer and those of an
+// abandoned cluster, so that new pods can take their names. Leaves those that keep a deleted claim.
 
 import { annotationKeys } from '../desired/names.ts'
 import { kinds } from '../kube/objects.ts'
 import { hasEnded } from '../observe/pods.ts'
+import { whyPodStays } from './lost-volumes.ts'
 import type { Pass } from './step.ts'
 
 /** A frozen node's leases on its volumes (broker/disk/lease) expire within this time. */
@@ -21,7 +22,7 @@ export async function forceAwayLost(pass: Pass): Promise<void> {
   if (live === null || lostNodeTimeoutSeconds === 0) return
   for (const [id, one] of present) {
     const { deletionTimestamp, name } = one.metadata
-    if (deletionTimestamp === undefined) continue
+    if (deletionTimestamp === undefined || whyPodStays(pass, id) !== null) continue
     const overMs = nowMs - Date.parse(deletionTimestamp)
     const isAlive =
       live.brokers.some((broker) => broker.id === id && !broker.isFenced) ||
@@ -50,9 +51,10 @@ const ageMinMs = 30_000
 export async function takeAwayEnded(pass: Pass): Promise<number | null> {
   const { cluster, pods: present, client, events, nowMs, signal } = pass
   let againMs: number | null = null
-  for (const one of present.values()) {
+  for (const [id, one] of present) {
     const { creationTimestamp = '', deletionTimestamp, name } = one.metadata
     if (!hasEnded(one) || deletionTimestamp !== undefined) continue
+    if (whyPodStays(pass, id) !== null) continue
     if (nowMs - Date.parse(creationTimestamp) < ageMinMs) {
       againMs = ageMinMs
       continue
@@ -62,4 +64,18 @@ export async function takeAwayEnded(pass: Pass): Promise<number | null> {
     await events.record(cluster, { type: 'Warning', reason: 'PodEnded', action: 'Replace', note })
   }
   return againMs
+}
+
+/** Pods that wait for an abandoned cluster must start again, with a config that founds one. */
+export async function takeAwayAbandoned(pass: Pass): Promise<void> {
+  const { cluster, clusterId, pods: present, client, events, signal } = pass
+  if (clusterId !== null) return
+  for (const one of present.values()) {
+    const { annotations, deletionTimestamp } = one.metadata
+    const former = annotations?.[annotationKeys.clusterId]
+    if (former === undefined || deletionTimestamp !== undefined) continue
+    await client.delete(kinds.pod, one, {}, signal)
+    const note = `cluster ${former} is given up: a new, empty one is founded`
+    await events.record(cluster, { type: 'Warning', reason: 'Abandoned', action: 'Replace', note })
+  }
 }

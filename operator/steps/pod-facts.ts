@@ -9,7 +9,7 @@ import { isDynamicConfig } from './dynamic-config.ts'
 import type { Pass } from './step.ts'
 
 export function podFacts(pass: Pass, node: ClusterNode, account: Account): PodFacts {
-  const { cluster, nodes, surplus, image } = pass
+  const { cluster, nodes, surplus, image, clusterId } = pass
   const former = surplus.filter(({ isController }) => isController)
   const properties = serverProperties({
     cluster,
@@ -18,11 +18,12 @@ export function podFacts(pass: Pass, node: ClusterNode, account: Account): PodFa
       ...nodes.filter(({ pool }) => hasRole(pool, 'controller')),
       ...former.map(({ id, pool: name }) => ({ id, pool: { name } })),
     ],
+    clusterId,
     addresses: addressesOf(pass.exposed, node.id),
     isDynamic: isDynamicConfig,
   })
   const restartAt = cluster.metadata.annotations?.[annotationKeys.restartAt]
-  return { cluster, node, image, account, properties, restartAt }
+  return { cluster, node, image, account, properties, clusterId, restartAt }
 }
 
 /** External addresses that are not known yet. */

@@ -11,7 +11,8 @@ import { decideRollout } from '../rollout/decide.ts'
 import type { RolloutDecision, RolloutNode } from '../rollout/facts.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { closeBudget } from './disruption.ts'
-import { forceAwayLost, takeAwayEnded } from './lost-pods.ts'
+import { forceAwayLost, takeAwayAbandoned, takeAwayEnded } from './lost-pods.ts'
+import { doomedNodes, whyPodStays } from './lost-volumes.ts'
 import { applyOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
 import { keepServiceAccount } from './service-account.ts'
@@ -50,6 +51,7 @@ export const pods: Step = {
       .filter(({ node }) => wanted.has(node.id))
       .map((one) => rolloutNode(pass, one))
     await forceAwayLost(pass)
+    if (unconfigured.size === 0) await takeAwayAbandoned(pass)
     const endedAgainMs = await takeAwayEnded(pass)
     const [unknownAddress] = waitsFor
     const held =
@@ -63,8 +65,10 @@ export const pods: Step = {
     // Nodes being removed still have replicas: recreate their missing pods, but do not update them.
     const leaving = facts.filter(({ node }) => !wanted.has(node.id) && !pass.pods.has(node.id))
     const unaddressed = unaddressedBrokers(pass)
+    // A new pod cannot use a deleted claim; the storage step replaces it once it is gone.
+    const doomed = doomedNodes(pass)
     const create = [...decision.create, ...leaving.map(({ node }) => node.id)].filter(
-      (id) => !unaddressed.has(id) && !unconfigured.has(id),
+      (id) => !unaddressed.has(id) && !unconfigured.has(id) && !doomed.has(id),
     )
     const restart = decision.restart.filter((id) => !unconfigured.has(id))
     const isAlone = create.length + restart.length === 0 || (await closeBudget(pass))
@@ -114,6 +118,7 @@ function rolloutNode(pass: Pass, facts: PodFacts): RolloutNode {
     state: viewOf(present).state,
     isOverdue: isOverdue(present, pass.nowMs),
     restartReason: isOther ? 'the pod is not what the spec says' : isAsked ? 'asked for' : null,
+    staysBecause: whyPodStays(pass, node.id),
   }
 }
 

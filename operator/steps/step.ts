@@ -25,6 +25,8 @@ export interface Pass {
   readonly reached: readonly ClusterNode[]
   readonly pods: ReadonlyMap<number, Pod>
   readonly claims: readonly VolumeClaim[]
+  /** Null until the cluster has been founded. Another cluster that answers does not change it. */
+  readonly clusterId: string | null
   /** Null if the cluster cannot be reached; `adminProblem` has the reason. */
   readonly live: ClusterFacts | null
   readonly adminProblem: string | null

@@ -11,14 +11,17 @@ import {
 import { volumeClaims } from '../desired/pods.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type KubeObject, kinds } from '../kube/objects.ts'
+import { viewOf } from '../observe/pods.ts'
 import {
   clusterIdsOf,
   growthOf,
+  isBeingDeleted,
   nodeIdOf,
   quantityBytes,
   type VolumeClaim,
 } from '../observe/volumes.ts'
 import { bad, good } from '../status/conditions.ts'
+import { volumeLoss } from './lost-volumes.ts'
 import type { Pass, Step } from './step.ts'
 
 const growingAgainMs = 5_000
@@ -39,9 +42,13 @@ export const storage: Step = {
       const message = `volumes of different clusters: ${ids.join(', ')}; take the foreign ones away`
       outcome.problems.push(message)
     }
-    const clusterId = pass.live?.clusterId ?? (ids.length === 1 ? (ids[0] ?? null) : null)
-    for (const node of pass.nodes) await keepVolumes(pass, node, clusterId, outcome)
+    for (const node of pass.nodes) await keepVolumes(pass, node, outcome)
     await disownSurplus(pass)
+    const loss = volumeLoss(pass)
+    if (loss !== null) {
+      await warn(pass, loss.reason, loss.message)
+      return { finding: loss, againMs: problemAgainMs }
+    }
     const { problems, growing } = outcome
     if (problems.length > 0) {
       return { finding: bad('VolumeProblem', problems.join('; ')), againMs: problemAgainMs }
@@ -65,16 +72,23 @@ async function disownSurplus({ cluster, surplus, claims, client, signal }: Pass)
   }
 }
 
-async function keepVolumes(
-  pass: Pass,
-  node: ClusterNode,
-  clusterId: string | null,
-  outcome: Outcome,
-): Promise<void> {
-  for (const wanted of volumeClaims(pass.cluster, node, clusterId)) {
+function warn({ events, cluster }: Pass, reason: string, note: string): Promise<void> {
+  return events.record(cluster, { type: 'Warning', reason, action: 'KeepVolumes', note })
+}
+
+/** The cluster's id if the node's volumes hold its data: they saw the founding, or the node runs. */
+function clusterIdOn({ cluster, clusterId, live, pods }: Pass, node: ClusterNode): string | null {
+  if (live?.clusterId !== clusterId) return null
+  const isFounding = cluster.status?.clusterId !== clusterId
+  return isFounding || viewOf(pods.get(node.id)).state === 'ready' ? clusterId : null
+}
+
+async function keepVolumes(pass: Pass, node: ClusterNode, outcome: Outcome): Promise<void> {
+  for (const wanted of volumeClaims(pass.cluster, node, clusterIdOn(pass, node))) {
     const present = pass.claims.find(({ metadata }) => metadata.name === wanted.metadata.name)
     try {
       if (present === undefined) await makeOrAdopt(pass, wanted, outcome)
+      else if (isBeingDeleted(present)) outcome.growing.push(goingText(present))
       else await keepVolume(pass, wanted, present, outcome)
     } catch (error) {
       // Changed since it was read: the next pass tries again.
@@ -88,26 +102,35 @@ async function keepVolumes(
   }
 }
 
+const goingText = ({ metadata }: VolumeClaim) => `${metadata.name} (its predecessor is still going)`
+
 /** Creates the claim, or adopts a released one of the same name with its data. */
 async function makeOrAdopt(
-  { client, signal, cluster, events }: Pass,
+  pass: Pass,
   wanted: KubeObject,
   { problems, growing }: Outcome,
 ): Promise<void> {
+  const { client, signal, cluster, events, clusterId } = pass
   const { name, namespace, labels } = wanted.metadata
   const present = await client.get<VolumeClaim>(kinds.volumeClaim, namespace, name, signal)
   if (present === null) {
     await client.create(kinds.volumeClaim, wanted, signal)
+    // A node whose pod exists is only getting a further volume.
+    const id = nodeIdOf(wanted) ?? -1
+    const hasRun = clusterId !== null && cluster.status?.nodes?.some((node) => node.id === id)
+    if (hasRun === true && !pass.pods.has(id)) {
+      const note = `claim ${name} was gone and is made again: unless its volume was kept, it is empty`
+      await warn(pass, 'ClaimReplaced', note)
+    }
     return
   }
-  if (present.metadata.deletionTimestamp !== undefined) {
-    growing.push(`${name} (its predecessor is still going)`)
+  if (isBeingDeleted(present)) {
+    growing.push(goingText(present))
     return
   }
-  const clusterId = wanted.metadata.annotations?.[annotationKeys.clusterId]
   const theirs = present.metadata.annotations?.[annotationKeys.clusterId]
   const isReleased = present.metadata.labels?.[labelKeys.released] === 'true'
-  const isForeign = theirs !== undefined && clusterId !== undefined && theirs !== clusterId
+  const isForeign = theirs !== undefined && clusterId !== null && theirs !== clusterId
   if (!isReleased || isForeign) {
     problems.push(`${name}: a claim of that name is there and not of this cluster`)
     return

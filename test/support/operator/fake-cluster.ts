@@ -18,6 +18,7 @@ interface FakeTopic {
 }
 
 export class FakeCluster implements ClusterAdmin {
+  clusterId = 'cluster-id'
   readonly topics = new Map<string, FakeTopic>()
   readonly groups = new Map<string, Record<string, string>>()
   readonly voters = new Set<number>()
@@ -62,7 +63,7 @@ export class FakeCluster implements ClusterAdmin {
     const caughtUp = [...this.voters].filter((id) => alive.has(id) && !this.lagging.has(id))
     const directories = (ids: Iterable<number>) => new Map([...ids].map((id) => [id, `dir-${id}`]))
     return {
-      clusterId: 'cluster-id',
+      clusterId: this.clusterId,
       brokers: [...this.registered].map((id) => ({ id, isFenced: !alive.has(id), rack: null })),
       quorum: {
         voters: [...this.voters],

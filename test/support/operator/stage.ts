@@ -91,6 +91,38 @@ export class Stage {
     this.server.store.mergePatch(clusterPlace, { metadata: { annotations } })
   }
 
+  /** Like `kubectl delete pvc --wait=false`: the claim lasts until no pod uses it. */
+  deleteClaim(name: string): void {
+    const { store } = this.server
+    const place = { collection: 'v1/persistentvolumeclaims', namespace: 'ns', name }
+    const finalize = (finalizers: string[]) => store.mergePatch(place, { metadata: { finalizers } })
+    const isUsed = () => JSON.stringify(this.list('v1/pods')).includes(`"claimName":"${name}"`)
+    finalize(isUsed() ? ['kubernetes.io/pvc-protection'] : [])
+    store.mergePatch(place, { spec: { volumeName: `pv-${name}` } })
+    store.delete(place)
+    if (!isUsed()) return
+    const stop = store.subscribe(() => {
+      if (isUsed()) return
+      stop()
+      finalize([])
+    })
+  }
+
+  deletePod(name: string): void {
+    this.server.store.delete({ collection: 'v1/pods', namespace: 'ns', name })
+  }
+
+  /** The server.properties in a pod's Secret. */
+  properties(name: string): string {
+    const secret = this.server.store.get({ collection: 'v1/secrets', namespace: 'ns', name })
+    const data = secret['data'] as Record<string, string>
+    return Buffer.from(data['server.properties'] ?? '', 'base64').toString()
+  }
+
+  async passes(count: number): Promise<void> {
+    for (let done = 0; done < count; done++) await this.pass()
+  }
+
   async pass(): Promise<number | null> {
     const { client } = this
     const onTrouble = (error: unknown) => this.failures.push(error)

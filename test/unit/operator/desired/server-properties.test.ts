@@ -37,7 +37,7 @@ const clusterOf = (roles: readonly string[]): KafkaCluster =>
 describe.each([[['broker', 'controller']], [['broker']], [['controller']]])(
   'a node that is %s',
   (roles) => {
-    it('is given a configuration that the broker accepts without a warning', () => {
+    it.each([null, 'an-id'])('gets a configuration without warnings (cluster %s)', (clusterId) => {
       const cluster = clusterOf(roles)
       const [nodePool] = cluster.spec.nodePools
       if (nodePool === undefined) throw new Error('the cluster has a pool')
@@ -47,6 +47,7 @@ describe.each([[['broker', 'controller']], [['broker']], [['controller']]])(
         cluster,
         node: nodeOf(0),
         controllers: controllerIds.map(nodeOf),
+        clusterId,
         addresses: new Map([['outside', { host: '10.0.0.1', port: 30_094 }]]),
         isDynamic: (name) => name === 'min.insync.replicas',
       })

@@ -1,0 +1,87 @@
+// Finds volumes that are about to be lost or were lost, and words how to save or restore them.
+// Pure. A deleted claim lasts as long as its pod, so that pod may be all that keeps the records.
+
+import { annotationKeys, claimName } from '../desired/names.ts'
+import { clusterIdsOf, isBeingDeleted, nodeIdOf, type VolumeClaim } from '../observe/volumes.ts'
+import { whyNeeded } from '../rollout/last-copies.ts'
+import { bad, type Finding } from '../status/conditions.ts'
+import type { Pass } from './step.ts'
+
+/** The nodes with a claim that is being deleted. */
+export function doomedNodes({ claims }: Pass): ReadonlySet<number> {
+  return new Set(claims.filter(isBeingDeleted).flatMap((claim) => nodeIdOf(claim) ?? []))
+}
+
+/** Why the node's pod must be neither deleted nor evicted; null if it may be. */
+export function whyPodStays(pass: Pass, id: number): string | null {
+  const pod = pass.pods.get(id)
+  if (pod === undefined || !pass.claims.some(isDoomedOf(id))) return null
+  const why = whyNeeded(id, doomedNodes(pass), pass.live)
+  return why === null ? null : `pod ${pod.metadata.name} holds a deleted claim, and ${why}`
+}
+
+const isDoomedOf = (id: number) => (claim: VolumeClaim) =>
+  isBeingDeleted(claim) && nodeIdOf(claim) === id
+
+/** The worst danger to the cluster's data; null if there is none. */
+export function volumeLoss(pass: Pass): Finding | null {
+  return deletedClaims(pass) ?? anotherCluster(pass) ?? lostMajority(pass)
+}
+
+/** Without the uid, a volume is reserved for the next claim of the same name. */
+function reserveCommand(volumes: readonly string[]): string {
+  const spec = { persistentVolumeReclaimPolicy: 'Retain', claimRef: { uid: null } }
+  return `kubectl patch pv ${volumes.join(' ')} -p '${JSON.stringify({ spec })}'`
+}
+
+function deletedClaims(pass: Pass): Finding | null {
+  const held = [...pass.pods].flatMap(([id, pod]) =>
+    pass.claims.filter(isDoomedOf(id)).map((claim) => ({ id, pod, claim })),
+  )
+  if (held.length === 0) return null
+  const names = held.map(({ claim }) => claim.metadata.name)
+  const volumes = held.flatMap(({ claim }) => claim.spec?.volumeName ?? [])
+  const states = new Set(
+    held.map(
+      ({ id, pod }) =>
+        whyPodStays(pass, id) ??
+        `other nodes have all data of pod ${pod.metadata.name}: delete it to rebuild it from them`,
+    ),
+  )
+  const save =
+    `To keep the data, run ${reserveCommand(volumes)} and only then delete the pods, one at a ` +
+    'time: their new claims get the same volumes'
+  const danger = `deleted, and lost as soon as their pods stop: claims ${names.join(', ')}`
+  return bad('ClaimDeleted', `${danger}. ${save}. Now ${[...states].join('; ')}`)
+}
+
+function anotherCluster({ live, clusterId }: Pass): Finding | null {
+  if (live === null || clusterId === null || live.clusterId === clusterId) return null
+  const found = `this is cluster ${clusterId}, but the nodes run cluster ${live.clusterId}`
+  return bad('AnotherCluster', `${found}: give them their own volumes back. ${anew(clusterId)}`)
+}
+
+/** A claim without the cluster's id was made after the founding, and its node has not run since. */
+function lostMajority({ cluster, reached, claims, live, clusterId }: Pass): Finding | null {
+  if (live !== null || clusterId === null) return null
+  const voters = cluster.status?.voters ?? []
+  const lost = reached
+    .filter(({ id }) => voters.includes(id))
+    .map(({ id, pool }) => claimName(cluster.metadata.name, id, pool.volumes[0]?.id ?? 0))
+    .filter((name) => clusterIdsOf(claims.filter((one) => one.metadata.name === name)).length === 0)
+  if (lost.length === 0 || 2 * lost.length < voters.length) return null
+  const cause =
+    `${lost.length} of ${voters.length} controllers lost their claims (${lost.join(', ')}), so ` +
+    `cluster ${clusterId} has no majority and waits`
+  const restore =
+    `If the old volumes still exist, run ${reserveCommand(['VOLUME'])} for each, then delete ` +
+    'the new claims and their pods'
+  return bad('VolumesLost', `${cause}. ${restore}. ${anew(clusterId)}`)
+}
+
+function anew(clusterId: string): string {
+  return (
+    'To give up ALL its records for a new cluster, delete its remaining claims and their pods, ' +
+    `and annotate the KafkaCluster ${annotationKeys.abandon}=${clusterId}`
+  )
+}

@@ -1,0 +1,173 @@
+// Deleted claims: the operator lets none go that holds the last copy, and founds no other cluster.
+
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { clusterPlace, poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
+
+let stage: Stage
+
+beforeEach(async () => {
+  stage = await Stage.open()
+})
+
+afterEach(async () => {
+  expect(stage.failures).toEqual([])
+  await stage.close()
+})
+
+async function running(nodes: number, replicas = nodes): Promise<void> {
+  stage.create(specOf({ nodePools: [poolOf(nodes)], topics: [{ name: 't', replicas }] }))
+  await stage.settle()
+}
+
+const restart = () => stage.annotate({ 'samsa.io/restart-at': 'now' })
+const claimUids = () => stage.list('v1/persistentvolumeclaims').map((one) => one.metadata.uid)
+const mayFound = (pod: string) => stage.properties(pod).includes('controller.quorum.voters=')
+const podPlace = (name: string) => ({ collection: 'v1/pods', namespace: 'ns', name })
+
+describe('a claim that is being deleted', () => {
+  it.each([
+    [1, [0]],
+    [3, [0, 1, 2]],
+  ])('keeps its pod through a restart (%i nodes, claims %j)', async (nodes, deleted) => {
+    await running(nodes)
+    const [pods, claims] = [stage.podUids(), claimUids()]
+    for (const id of deleted) stage.deleteClaim(`data-0-c-${id}`)
+    restart()
+    await stage.passes(6)
+    expect(stage.podUids()).toEqual(pods)
+    expect(claimUids()).toEqual(claims)
+    expect(stage.condition('StorageReady')).toMatchObject({ status: 'False' })
+    expect(stage.condition('Ready')).toMatchObject({ status: 'False', reason: 'ClaimDeleted' })
+    expect(stage.events('ClaimDeleted')[0]).toContain('kubectl patch pv pv-data-0-c-0')
+    expect(stage.status().rollout?.blockedBy?.[0]).toContain('c-nodes-0 holds a deleted claim')
+  })
+
+  it('stops drains, also of a single node, unless they are forced', async () => {
+    await running(1)
+    const budget = () => stage.list('policy/v1/poddisruptionbudgets')[0]?.['spec']
+    stage.deleteClaim('data-0-c-0')
+    await stage.pass()
+    expect(budget()).toMatchObject({ minAvailable: 1 })
+    expect(stage.condition('DisruptionAllowed')?.status).toBe('False')
+    stage.annotate({ 'samsa.io/allow-drain': 'true' })
+    await stage.pass()
+    expect(budget()).toMatchObject({ minAvailable: 0 })
+  })
+
+  it.each([
+    ['has ended', { phase: 'Failed', conditions: [] }],
+    ['is stuck', { phase: 'Pending', conditions: [] }],
+  ])('keeps a pod that %s', async (_what, status) => {
+    await running(1)
+    const pods = stage.podUids()
+    stage.deleteClaim('data-0-c-0')
+    stage.server.store.mergePatch(podPlace('c-nodes-0'), { status }, 'status')
+    stage.nowMs += 3_600_000
+    restart()
+    await stage.passes(3)
+    expect(stage.podUids()).toEqual(pods)
+  })
+
+  it('keeps only the pod that has the one replica of a partition', async () => {
+    await running(3, 1)
+    const { uid } = stage.server.store.get(podPlace('c-nodes-0')).metadata
+    const before = stage.podUids()
+    stage.deleteClaim('data-0-c-0')
+    restart()
+    await stage.passes(10)
+    expect(stage.podUids().filter((one) => before.includes(one))).toEqual([uid])
+    expect(stage.condition('StorageReady')?.message).toContain('all records of t-0')
+  })
+
+  it('goes with the next restart if other nodes have all its data', async () => {
+    await running(3)
+    const before = claimUids()
+    stage.deleteClaim('data-0-c-1')
+    await stage.pass()
+    expect(stage.condition('StorageReady')?.message).toContain('other nodes have all data')
+    restart()
+    await stage.settle()
+    expect(claimUids().filter((uid) => !before.includes(uid))).toHaveLength(1)
+    expect(stage.events('ClaimReplaced')).toEqual([expect.stringContaining('data-0-c-1')])
+  })
+})
+
+describe('a cluster that has an id', () => {
+  /** Nodes without a quorum do not become ready. */
+  async function lose(nodes: number, lost: readonly number[]): Promise<void> {
+    await running(nodes)
+    stage.kubelet.isBad = () => true
+    for (const id of lost) stage.deleteClaim(`data-0-c-${id}`)
+    for (let id = 0; id < nodes; id++) stage.deletePod(`c-nodes-${id}`)
+    await stage.passes(3)
+  }
+
+  it('takes the list of voters from its founder, without a restart', async () => {
+    stage.create()
+    await stage.pass()
+    expect(mayFound('c-nodes-0')).toBe(true)
+    const pods = stage.podUids()
+    await stage.settle()
+    expect(mayFound('c-nodes-0')).toBe(false)
+    expect(stage.properties('c-nodes-0')).toMatch(/bootstrap.servers=c-nodes-0\S+,c-nodes-1\S+,/)
+    expect(stage.podUids()).toEqual(pods)
+  })
+
+  it('has no founder when it is created again on its volumes', async () => {
+    await running(3)
+    stage.server.store.delete(clusterPlace)
+    stage.create()
+    await stage.pass()
+    expect(mayFound('c-nodes-0')).toBe(false)
+  })
+
+  it.each([
+    [1, [0]],
+    [3, [0, 2]],
+    [3, [0, 1, 2]],
+  ])('keeps it, and names the cause, when %i controllers lose claims %j', async (nodes, lost) => {
+    await lose(nodes, lost)
+    expect(mayFound('c-nodes-0')).toBe(false)
+    expect(stage.status().clusterId).toBe('cluster-id')
+    const { reason, message } = stage.condition('Ready') ?? {}
+    expect(reason).toBe('VolumesLost')
+    expect(message).toContain(`${lost.length} of ${nodes} controllers lost their claims`)
+    expect(message).toContain('samsa.io/abandon-cluster-id=cluster-id')
+  })
+
+  it('does not blame the volumes while a majority of them is left', async () => {
+    await lose(3, [1])
+    expect(stage.condition('StorageReady')?.status).toBe('True')
+  })
+
+  it('is not Ready while another cluster answers', async () => {
+    await running(3)
+    stage.cluster.clusterId = 'another'
+    await stage.passes(2)
+    expect(stage.condition('Ready')).toMatchObject({ status: 'False', reason: 'AnotherCluster' })
+    expect(stage.status().clusterId).toBe('cluster-id')
+  })
+
+  it('is founded anew when that id is abandoned, and only once', async () => {
+    await lose(1, [0])
+    stage.annotate({ 'samsa.io/abandon-cluster-id': 'a-typo' })
+    await stage.passes(2)
+    expect(mayFound('c-nodes-0')).toBe(false)
+    stage.annotate({ 'samsa.io/abandon-cluster-id': 'cluster-id' })
+    stage.kubelet.isBad = () => !mayFound('c-nodes-0')
+    stage.cluster.clusterId = 'second'
+    await stage.settle()
+    expect(stage.status().clusterId).toBe('second')
+    expect(stage.events('Abandoned')).toHaveLength(1)
+    expect(mayFound('c-nodes-0')).toBe(false)
+  })
+
+  it('is not abandoned while a volume has its data', async () => {
+    await lose(3, [0, 1])
+    const pods = stage.podUids()
+    stage.annotate({ 'samsa.io/abandon-cluster-id': 'cluster-id' })
+    await stage.passes(2)
+    expect(mayFound('c-nodes-0')).toBe(false)
+    expect(stage.podUids()).toEqual(pods)
+  })
+})
