@@ -71,10 +71,10 @@ export interface ClusterAdmin {
     signal: AbortSignal,
   ): Promise<void>
   createPartitions(topic: string, count: number, signal: AbortSignal): Promise<void>
-  /** Sets these configs and removes all others, except replication throttles. */
+  /** null removes a config; others stay as they are. */
   setTopicConfig(
     topic: string,
-    config: Readonly<Record<string, string>>,
+    changes: Readonly<Record<string, string | null>>,
     signal: AbortSignal,
   ): Promise<void>
   deleteTopic(topic: string, signal: AbortSignal): Promise<void>

@@ -7,7 +7,7 @@ import { type Acl, addAcls, listAcls, removeAcls } from '@samsa/kafka-client/acl
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { describeCluster, unregisterBroker } from '@samsa/kafka-client/cluster-state'
-import { type Config, changeConfigs, describeConfigs } from '@samsa/kafka-client/configs'
+import { changeConfigs, describeConfigs } from '@samsa/kafka-client/configs'
 import { isUnknownTopic, KafkaError } from '@samsa/kafka-client/errors'
 import {
   alterReassignments,
@@ -31,7 +31,7 @@ import {
 import { Batch } from './batch.ts'
 import { quorumFacts } from './quorum-facts.ts'
 import { TopicConfigs } from './topic-configs.ts'
-import { makeTopics, throttled, topicFacts } from './topic-facts.ts'
+import { makeTopics, topicFacts } from './topic-facts.ts'
 
 export interface KafkaAdminOptions {
   /** host:port, separated by commas. */
@@ -125,19 +125,13 @@ export class KafkaAdmin implements ClusterAdmin {
 
   setTopicConfig(
     topic: string,
-    config: Readonly<Record<string, string>>,
+    changes: Readonly<Record<string, string | null>>,
     signal: AbortSignal,
   ): Promise<void> {
-    const resource = { type: 'topic', name: topic } as const
+    const list = Object.entries(changes).map(([name, value]) => ({ name, value }))
     return this.#ask(signal, async (cluster) => {
       this.#minInsync.forget(topic)
-      const present = await describeConfigs(cluster, resource, null)
-      const surplus = present.filter((one) => isOwnOfTopic(one) && !(one.name in config))
-      const changes = [
-        ...Object.entries(config).map(([name, value]) => ({ name, value })),
-        ...surplus.map(({ name }) => ({ name, value: null })),
-      ]
-      if (changes.length > 0) await changeConfigs(cluster, resource, changes)
+      await changeConfigs(cluster, { type: 'topic', name: topic }, list)
     })
   }
 
@@ -320,10 +314,6 @@ export class KafkaAdmin implements ClusterAdmin {
     )
     this.#cluster = null
   }
-}
-
-function isOwnOfTopic({ name, source }: Config): boolean {
-  return source === 'topic' && !throttled.test(name)
 }
 
 /** KafkaTopics that are reconciled at the same time share their requests. */

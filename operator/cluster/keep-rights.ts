@@ -1,6 +1,6 @@
 // Makes a user's ACLs and quotas in a cluster match the wanted ones. Covers all ACLs that name the
-// user, and the quotas of the user alone (not combined with a client id). Those that are not wanted
-// are removed.
+// user, and the quotas of the user alone (not combined with a client id). Those that are neither
+// wanted nor adopted are removed.
 
 import type { Acl } from '@samsa/kafka-client/acls'
 import type { ClusterAdmin } from './admin.ts'
@@ -11,44 +11,62 @@ export interface WantedRights {
   readonly quotas: Readonly<Record<string, number>>
 }
 
-/** Rejects if the cluster is unreachable or refuses a request. */
-export async function keepRights(
+/** What the user has beyond `wanted`, as the status lists it. */
+export async function otherRights(
   admin: ClusterAdmin,
   username: string,
   wanted: WantedRights,
   signal: AbortSignal,
-): Promise<void> {
-  const quotas = quotaChange(await admin.quotasOf(username, signal), wanted.quotas)
-  if (Object.keys(quotas).length > 0) await admin.alterQuotas(username, quotas, signal)
-  if (wanted.acls === null) return
-  const acls = aclChange(await admin.aclsOf(`User:${username}`, signal), wanted.acls)
-  if (acls.add.length + acls.remove.length > 0) await admin.alterAcls(acls, signal)
+): Promise<string[]> {
+  const { otherAcls, otherQuotas } = await compare(admin, username, wanted, signal)
+  return [...otherAcls.map(aclText), ...otherQuotas.map(quotaText)]
 }
 
-/** The ACLs to add and remove to get from `present` to `wanted`. */
-function aclChange(present: readonly Acl[], wanted: readonly Acl[]) {
-  const keyed = (acls: readonly Acl[]) => new Map(acls.map((acl) => [keyOf(acl), acl]))
-  const [before, after] = [keyed(present), keyed(wanted)]
+/**
+ * Returns those of `adopted` that remain so. Rejects if the cluster is unreachable or refuses a
+ * request.
+ */
+export async function keepRights(
+  admin: ClusterAdmin,
+  username: string,
+  wanted: WantedRights & { readonly adopted: ReadonlySet<string> },
+  signal: AbortSignal,
+): Promise<string[]> {
+  const { adopted } = wanted
+  const { add, otherAcls, set, otherQuotas } = await compare(admin, username, wanted, signal)
+  const unset = otherQuotas.filter((key) => !adopted.has(quotaText(key)))
+  const quotas = { ...Object.fromEntries(unset.map((key) => [key, null])), ...set }
+  if (Object.keys(quotas).length > 0) await admin.alterQuotas(username, quotas, signal)
+  const remove = otherAcls.filter((acl) => !adopted.has(aclText(acl)))
+  if (add.length + remove.length > 0) await admin.alterAcls({ add, remove }, signal)
+  const others = [...otherAcls.map(aclText), ...otherQuotas.map(quotaText)]
+  return others.filter((text) => adopted.has(text))
+}
+
+async function compare(
+  admin: ClusterAdmin,
+  username: string,
+  wanted: WantedRights,
+  signal: AbortSignal,
+) {
+  const quotas = await admin.quotasOf(username, signal)
+  const acls = wanted.acls === null ? [] : await admin.aclsOf(`User:${username}`, signal)
+  const keyed = (some: readonly Acl[]) => new Map(some.map((acl) => [aclText(acl), acl]))
+  const [before, after] = [keyed(acls), keyed(wanted.acls ?? [])]
+  const differing = Object.entries(wanted.quotas).filter(([key, value]) => quotas[key] !== value)
   return {
     add: [...after].filter(([key]) => !before.has(key)).map(([, acl]) => acl),
-    remove: [...before].filter(([key]) => !after.has(key)).map(([, acl]) => acl),
+    otherAcls: [...before].filter(([key]) => !after.has(key)).map(([, acl]) => acl),
+    set: Object.fromEntries(differing),
+    otherQuotas: Object.keys(quotas).filter((key) => wanted.quotas[key] === undefined),
   }
 }
 
-function keyOf(acl: Acl): string {
-  const { resourceType, resourceName, patternType, principal, host } = acl
-  const parts = [resourceType, resourceName, patternType, principal, host]
-  return JSON.stringify([...parts, acl.operation, acl.permission])
+/** Differs for all ACLs of one principal. */
+function aclText(acl: Acl): string {
+  const { permission, operation, patternType, resourceType, resourceName, host } = acl
+  const resource = `${patternType} ${resourceType} ${JSON.stringify(resourceName)}`
+  return `${permission} ${operation} on ${resource} from ${host}`
 }
 
-function quotaChange(
-  present: Readonly<Record<string, number>>,
-  wanted: Readonly<Record<string, number>>,
-): Record<string, number | null> {
-  const change: Record<string, number | null> = {}
-  for (const key of Object.keys(present)) if (wanted[key] === undefined) change[key] = null
-  for (const [key, value] of Object.entries(wanted)) {
-    if (present[key] !== value) change[key] = value
-  }
-  return change
-}
+const quotaText = (key: string) => `quota ${key}`

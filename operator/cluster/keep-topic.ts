@@ -1,42 +1,79 @@
 // Makes a topic match its specification: creates it, adds partitions and sets configs. Partitions
-// with another number of replicas are only counted. If nothing has changed, it costs a single call
-// of ClusterAdmin.
+// with another number of replicas are only counted. Configs that a topic has when it is first seen
+// are adopted: they stay until the specification names them. If nothing has changed, it costs a
+// single call of ClusterAdmin.
 
+import { isInternalTopic } from '@samsa/controller/topic-names'
 import { AdminError, type ClusterAdmin, type TopicFacts } from './admin.ts'
+import { recordLoss } from './record-loss.ts'
+
+type Configs = Readonly<Record<string, string>>
+type GivenConfigs = Readonly<Record<string, number | string>>
 
 export interface WantedTopic {
   readonly name: string
   readonly partitions?: number
   readonly replicas?: number
-  readonly config?: Readonly<Record<string, number | string>>
+  readonly config?: GivenConfigs
+  readonly pruneAdopted?: boolean
+}
+
+/** What the status remembers of a topic from one pass to the next. */
+export interface KnownTopic {
+  readonly topicId?: string
+  readonly adoptedConfigs?: Configs
+}
+
+export interface TopicKeeper {
+  readonly admin: ClusterAdmin
+  /** The cluster's spec.config, which has the defaults of topics. */
+  readonly brokerConfig: GivenConfigs
+  /** Called before a change that deletes records. */
+  readonly announce: (note: string) => Promise<void>
+  readonly signal: AbortSignal
 }
 
 export interface KeptTopic {
   readonly facts: TopicFacts | null
+  readonly known: KnownTopic
   /** Partitions that do not have the requested number of replicas yet. */
   readonly reassigning: number
   /** Why the topic cannot match without a change by the user; null if there is no such reason. */
   readonly problem: string | null
 }
 
+/** Why no resource may manage the topic; null if one may. */
+export function internalRefusal(name: string): string | null {
+  if (!isInternalTopic(name)) return null
+  return `${name} is an internal topic: the brokers manage it, by the cluster's spec.config`
+}
+
 export async function keepTopic(
-  admin: ClusterAdmin,
+  keeper: TopicKeeper,
   wanted: WantedTopic,
-  signal: AbortSignal,
+  { topicId, adoptedConfigs }: KnownTopic,
 ): Promise<KeptTopic> {
+  const known = {
+    ...(topicId !== undefined && { topicId }),
+    ...(adoptedConfigs !== undefined && { adoptedConfigs }),
+  }
+  const refused = (problem: string) => ({ facts: null, known, reassigning: 0, problem })
+  const refusal = internalRefusal(wanted.name)
+  if (refusal !== null) return refused(refusal)
   try {
-    return await keep(admin, wanted, signal)
+    return await keep(keeper, wanted, known)
   } catch (error) {
     if (!(error instanceof AdminError) || error.code === 'UNREACHABLE') throw error
-    return { facts: null, reassigning: 0, problem: error.message }
+    return refused(error.message)
   }
 }
 
 async function keep(
-  admin: ClusterAdmin,
+  keeper: TopicKeeper,
   wanted: WantedTopic,
-  signal: AbortSignal,
+  before: KnownTopic,
 ): Promise<KeptTopic> {
+  const { admin, signal } = keeper
   const { name, partitions = -1, replicas = -1 } = wanted
   const config = Object.fromEntries(
     Object.entries(wanted.config ?? {}).map(([key, value]) => [key, String(value)]),
@@ -44,26 +81,48 @@ async function keep(
   const present = await admin.topic(name, signal)
   if (present === null) {
     await admin.createTopic({ name, partitions, replicas, config }, signal)
-    return { facts: await admin.topic(name, signal), reassigning: 0, problem: null }
+    // Someone else may have created it first.
+    const facts = await admin.topic(name, signal)
+    const known = facts === null ? {} : knownOf(facts, wanted, before)
+    return { facts, known, reassigning: 0, problem: null }
   }
+  const known = knownOf(present, wanted, before)
   const count = present.partitions.length
   if (partitions >= 0 && partitions < count) {
     const problem = `it has ${count} partitions, and ${partitions} would be fewer: that cannot be`
-    return { facts: present, reassigning: 0, problem }
+    return { facts: present, known, reassigning: 0, problem }
   }
   if (partitions > count) await admin.createPartitions(name, partitions, signal)
-  if (!sameConfig(present.config, config)) await admin.setTopicConfig(name, config, signal)
+  await keepConfig(keeper, name, present.config, { ...known.adoptedConfigs, ...config })
   const changed = partitions > count ? await admin.topic(name, signal) : present
   const other = (changed ?? present).partitions.filter(
     (partition) => replicas >= 0 && partition.replicas.length !== replicas,
   )
-  return { facts: changed, reassigning: other.length, problem: null }
+  return { facts: changed, known, reassigning: other.length, problem: null }
 }
 
-function sameConfig(
-  a: Readonly<Record<string, string>>,
-  b: Readonly<Record<string, string>>,
-): boolean {
-  const names = Object.keys(a)
-  return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name])
+function knownOf(
+  { topicId, config }: TopicFacts,
+  { config: named = {}, pruneAdopted = false }: WantedTopic,
+  before: KnownTopic,
+): KnownTopic {
+  const found = before.topicId === topicId ? (before.adoptedConfigs ?? {}) : config
+  const adopted = Object.entries(config).filter(([key]) => key in found && !(key in named))
+  if (pruneAdopted || adopted.length === 0) return { topicId }
+  return { topicId, adoptedConfigs: Object.fromEntries(adopted) }
+}
+
+async function keepConfig(
+  { admin, brokerConfig: broker, announce, signal }: TopicKeeper,
+  name: string,
+  present: Configs,
+  wanted: Configs,
+): Promise<void> {
+  const changes = Object.keys({ ...present, ...wanted })
+    .filter((key) => present[key] !== wanted[key])
+    .map((key) => [key, wanted[key] ?? null] as const)
+  if (changes.length === 0) return
+  const loss = recordLoss({ topic: present, broker }, { topic: wanted, broker })
+  if (loss !== null) await announce(`topic ${name}: ${loss}`)
+  await admin.setTopicConfig(name, Object.fromEntries(changes), signal)
 }

@@ -7,7 +7,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { TopicFacts } from './admin.ts'
 
 /** Reassignment throttles are stored as topic configs, but are not the user's settings. */
-export const throttled = /\.replication\.throttled\.replicas$/
+const throttled = /\.replication\.throttled\.replicas$/
 /** The protocol's codes. */
 const topicResource = 2
 const topicSource = 1

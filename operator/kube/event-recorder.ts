@@ -24,6 +24,11 @@ export interface KubeEvent {
   readonly note: string
 }
 
+/** Announces a change of configs after which brokers delete records. */
+export function deletingRecords(note: string): KubeEvent {
+  return { type: 'Warning', reason: 'RecordsWillBeDeleted', action: 'Configure', note }
+}
+
 const windowMs = 10 * 60_000
 const seriesMax = 1_000
 const noteMax = 1_024

@@ -249,16 +249,21 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
   const { clusterId } = pass
   const version = imageOf(pass.cluster, pass.image).split(':').at(-1)
   const { listeners, rebalance: balanced, voters, prefix } = pass.cluster.status ?? {}
+  const managed = pass.cluster.status?.topics?.filter(({ name }) =>
+    pass.cluster.spec.topics?.some((topic) => topic.name === name),
+  )
   const fields = {
     // Keep the previous values of steps that got no answer.
     ...(busyMs !== null && pass.cluster.status),
-    // The next three are also kept when their step fails. The listeners contain the node ports to
+    // The next four are also kept when their step fails. The listeners contain the node ports to
     // request again.
     ...(listeners !== undefined && { listeners }),
     // Tells which brokers have not yet received their share of replicas.
     ...(balanced !== undefined && { rebalance: balanced }),
     // Tells which controllers being removed a cluster without a leader may still need.
     ...(voters !== undefined && clusterId !== null && { voters }),
+    // Tells which configs are adopted, and which the operator may remove.
+    ...(managed !== undefined && managed.length > 0 && { topics: managed }),
     ...status,
     ...(prefix !== undefined && { prefix }),
     ...(clusterId !== null && { clusterId }),
@@ -315,8 +320,8 @@ function sooner(a: number | null, b: number | null): number | null {
 }
 
 /**
- * Returns false if the CRDs are those of version 0.1.0, which lack the prefix: the operator may be
- * upgraded before them.
+ * Leaves out fields that the CRDs lack: the operator may be upgraded before them. Returns false if
+ * they are those of version 0.1.0, which lack the prefix.
  */
 async function writeStatus(
   { client, wallMs, onStepFailure }: ClusterReconcilerOptions,
@@ -339,14 +344,19 @@ async function writeStatus(
   }
   if (isSame(status, before)) return true
   const object = { apiVersion, kind, metadata: { name, namespace }, status }
-  try {
-    await client.applyStatus(kinds.kafkaCluster, object, signal)
-    return true
-  } catch (error) {
-    if (!isUndeclared(error) || fields.prefix === undefined) throw error
-    onStepFailure(name, 'Ready', error)
+  for (const field of newerFields.filter((one) => fields[one] !== undefined)) {
+    try {
+      await client.applyStatus(kinds.kafkaCluster, object, signal)
+      return true
+    } catch (error) {
+      if (!isUndeclared(error)) throw error
+      onStepFailure(name, 'Ready', error)
+      delete status[field]
+    }
   }
-  const older = { ...object, status: { ...status, prefix: undefined } }
-  await client.applyStatus(kinds.kafkaCluster, older, signal)
-  return false
+  await client.applyStatus(kinds.kafkaCluster, object, signal)
+  return status.prefix === fields.prefix
 }
+
+/** Fields of the status that released CRDs lack, the newest first. */
+const newerFields = ['topics', 'prefix'] as const

@@ -4,10 +4,10 @@
 // is gone.
 
 import { AdminError, type ClusterAdmin } from '../cluster/admin.ts'
-import { type KeptTopic, keepTopic } from '../cluster/keep-topic.ts'
+import { internalRefusal, type KeptTopic, keepTopic } from '../cluster/keep-topic.ts'
 import type { KubeClient } from '../kube/client.ts'
-import { isNotFound, isUnavailable } from '../kube/errors.ts'
-import type { EventRecorder } from '../kube/event-recorder.ts'
+import { isNotFound, isUnavailable, isUndeclared } from '../kube/errors.ts'
+import { deletingRecords, type EventRecorder } from '../kube/event-recorder.ts'
 import { kinds } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
@@ -52,7 +52,14 @@ export async function reconcileTopic(
   }
   const outcome = await keep(options, topic, cluster, signal)
   const said = { findings: new Map([['Ready', outcome.finding]]), fields: outcome.status }
-  await writeStatus(options, kinds.kafkaTopic, topic, said, signal)
+  try {
+    await writeStatus(options, kinds.kafkaTopic, topic, said, signal)
+  } catch (error) {
+    if (!isUndeclared(error)) throw error
+    // Older CRDs cannot record adopted configs. Without the id, the next pass adopts them again.
+    const { topicId: _id, adoptedConfigs: _configs, ...fields } = outcome.status ?? {}
+    await writeStatus(options, kinds.kafkaTopic, topic, { ...said, fields }, signal)
+  }
   return outcome.againMs
 }
 
@@ -83,14 +90,10 @@ async function keep(
   await keepFinalizer(options, topic, signal)
   const admin = options.adminOf(cluster)
   try {
-    const { partitions, replicas, config } = topic.spec
-    const wanted = {
-      name: nameInKafka(topic),
-      ...(partitions !== undefined && { partitions }),
-      ...(replicas !== undefined && { replicas }),
-      ...(config !== undefined && { config }),
-    }
-    const kept = await keepTopic(admin, wanted, signal)
+    const announce = (note: string) => options.events.record(topic, deletingRecords(note))
+    const keeper = { admin, brokerConfig: cluster.spec.config ?? {}, announce, signal }
+    const wanted = { ...topic.spec, name: nameInKafka(topic) }
+    const kept = await keepTopic(keeper, wanted, topic.status ?? {})
     const problem = kept.problem ?? (await keepGroups(admin, topic, signal))
     return await moveReplicas(admin, topic, { ...kept, problem }, signal)
   } catch (error) {
@@ -127,6 +130,8 @@ function refusalOf(
   const refusal = namespaceRefusal(cluster, topic.metadata.namespace)
   if (refusal !== null) return refusal
   const name = nameInKafka(topic)
+  const internal = internalRefusal(name)
+  if (internal !== null) return bad('InternalTopic', internal)
   const key = clusterKeyOf(topic)
   const rivals = [...topicsNamed(name)].filter(
     (one) =>
@@ -144,11 +149,11 @@ async function moveReplicas(
   kept: KeptTopic,
   signal: AbortSignal,
 ): Promise<Outcome> {
-  const { facts, problem, reassigning } = kept
+  const { facts, known, problem, reassigning } = kept
   const status = {
     topicName: nameInKafka(topic),
+    ...known,
     ...(facts !== null && {
-      topicId: facts.topicId,
       partitions: facts.partitions.length,
       replicas: facts.partitions[0]?.replicas.length ?? 0,
     }),

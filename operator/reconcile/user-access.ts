@@ -1,11 +1,12 @@
 // Applies a KafkaUser to the brokers: SCRAM credentials from the password in its Secret, ACLs and
 // quotas. The user name is recorded in the status before the brokers are changed, and stays there
-// until the user is removed from them. Deleting the KafkaUser removes everything. A finalizer waits
-// for that, unless the cluster is gone, or is in another namespace and keeps failing.
+// until the user is removed from them. What the user had before is adopted, and stays. Deleting the
+// KafkaUser removes everything. A finalizer waits for that, unless the cluster is gone, or is in
+// another namespace and keeps failing.
 
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import type { KubeClient } from '../kube/client.ts'
-import { isNotFound, isUnavailable } from '../kube/errors.ts'
+import { isNotFound, isUnavailable, isUndeclared, KubeError } from '../kube/errors.ts'
 import type { EventRecorder } from '../kube/event-recorder.ts'
 import { kinds, type Secret } from '../kube/objects.ts'
 import { decoded } from '../pki/authority.ts'
@@ -19,9 +20,11 @@ import {
   applyRights,
   asksForAny,
   dropRights,
+  unnamedRights,
   usernameOf,
   withoutAuthorization,
 } from './user-rights.ts'
+import { isSame } from './write-status.ts'
 
 export interface UserReconcilerOptions {
   readonly client: KubeClient
@@ -51,26 +54,76 @@ interface Facts {
   readonly signal: AbortSignal
 }
 
-/** The reason why the user is not ready; null if it is. */
-export async function keepAccess(
-  options: UserReconcilerOptions,
-  facts: Facts,
-): Promise<Finding | null> {
+export interface Access {
+  /** The reason why the user is not ready; null if it is. */
+  readonly problem: Finding | null
+  /** The fields of the status that tell what the brokers know of the user. */
+  readonly known: { readonly username?: string; readonly adopted?: readonly string[] }
+}
+
+export async function keepAccess(options: UserReconcilerOptions, facts: Facts): Promise<Access> {
   const { user, cluster, signal } = facts
   const mechanism = mechanismOf(user)
+  const knownWith = (adopted: readonly string[]) => ({
+    username: usernameOf(user),
+    ...(adopted.length > 0 && { adopted }),
+  })
+  const problem = withoutAuthorization(user, cluster) ?? withoutListener(user, cluster)
   // With the finalizer, there may be rights that the spec no longer contains.
-  if (mechanism !== null || asksForAny(user) || hasFinalizer(user)) {
-    await noteAccess(options, facts)
-    try {
-      if (mechanism !== null) await keepScram(options, facts, mechanism)
-      await applyRights({ admin: options.adminOf(cluster), cluster, signal }, user)
-    } catch (error) {
-      if (signal.aborted || isUnavailable(error)) throw error
-      return unreachable(error)
-    }
+  if (mechanism === null && !asksForAny(user) && !hasFinalizer(user)) {
+    return { problem, known: knownWith([]) }
   }
-  return withoutAuthorization(user, cluster) ?? withoutListener(user, cluster)
+  // Without a name in the status, the next pass adopts again.
+  let known: Access['known'] = {}
+  try {
+    const adopted = new Set(await adoptedOf(options, facts))
+    await noteAccess(options, facts, knownWith([...adopted]))
+    known = knownWith([...adopted])
+    const place = { admin: options.adminOf(cluster), cluster, signal }
+    const left = [
+      ...(mechanism === null ? [] : await keepScram(options, facts, mechanism, adopted)),
+      ...(await applyRights(place, user, adopted)),
+    ]
+    return { problem, known: knownWith(left) }
+  } catch (error) {
+    if (isUndeclared(error)) return { problem: outdatedDefinitions, known }
+    if (signal.aborted || isUnavailable(error)) throw error
+    if (error instanceof KubeError && known.username === undefined) throw error
+    return { problem: unreachable(error), known }
+  }
 }
+
+const outdatedDefinitions = bad(
+  'DefinitionsOutdated',
+  'the user exists already, and the status cannot record what it has: upgrade the definitions',
+)
+
+/** What the user had before this resource first changed it, and the spec does not name. */
+async function adoptedOf(
+  { adminOf, events }: UserReconcilerOptions,
+  { user, cluster, signal }: Facts,
+): Promise<readonly string[]> {
+  const { spec, status, metadata } = user
+  const isManaged = hasFinalizer(user) && status?.username === usernameOf(user)
+  if (isManaged) return spec.pruneAdopted === true ? [] : (status?.adopted ?? [])
+  const admin = adminOf(cluster)
+  const mechanism = mechanismOf(user)
+  const passwords = mechanism === null ? [] : await admin.scramOf(metadata.name, signal)
+  if (mechanism !== null && passwords.includes(mechanism)) {
+    const note = `user ${metadata.name} had a password: only the one in its Secret is valid now`
+    await events.record(user, {
+      type: 'Warning',
+      reason: 'PasswordReplaced',
+      action: 'Adopt',
+      note,
+    })
+  }
+  if (spec.pruneAdopted === true) return []
+  const others = passwords.filter((one) => one !== mechanism).map(passwordText)
+  return [...others, ...(await unnamedRights({ admin, cluster, signal }, user))]
+}
+
+const passwordText = (mechanism: string) => `password for ${mechanism}`
 
 /**
  * Whether brokers know the user by an outdated name, or with credentials that the spec no longer
@@ -122,11 +175,13 @@ function mechanismOf({ spec }: KafkaUser): ScramMechanism | null {
   return type === 'scram-sha-256' || type === 'scram-sha-512' ? mechanisms[type] : null
 }
 
+/** Returns the passwords of other mechanisms that remain adopted. */
 async function keepScram(
   { client, adminOf }: UserReconcilerOptions,
   { user, cluster, secretName, signal }: Facts,
   mechanism: ScramMechanism,
-): Promise<void> {
+  adopted: ReadonlySet<string>,
+): Promise<string[]> {
   const { name, namespace } = user.metadata
   if (secretName === null) throw new Error(`the password of ${name} has no Secret`)
   const secret = await client.get<Secret>(kinds.secret, namespace, secretName, signal)
@@ -134,16 +189,19 @@ async function keepScram(
   if (secret === null || password === undefined) throw new Error(`Secret ${secretName} is gone`)
   const admin = adminOf(cluster)
   const present = await admin.scramOf(name, signal)
-  const remove = present.filter((one) => one !== mechanism)
+  const others = present.filter((one) => one !== mechanism)
+  const remove = others.filter((one) => !adopted.has(passwordText(one)))
+  const left = others.map(passwordText).filter((text) => adopted.has(text))
   const digest = digestOf(cluster.metadata.uid, mechanism, password)
   const isSet = present.includes(mechanism)
   const isKnown = isSet && secret.metadata.annotations?.[appliedAnnotation] === digest
-  if (isKnown && remove.length === 0) return
+  if (isKnown && remove.length === 0) return left
   const set = isKnown ? [] : [await scramCredential(mechanism, password)]
   await admin.alterScram(name, { set, remove }, signal)
-  if (isKnown) return
+  if (isKnown) return left
   const annotations = { [appliedAnnotation]: digest }
   await client.merge(kinds.secret, secret, { metadata: { annotations } }, signal)
+  return left
 }
 
 function withoutListener({ spec }: KafkaUser, cluster: KafkaCluster): Finding | null {
@@ -155,25 +213,33 @@ function withoutListener({ spec }: KafkaUser, cluster: KafkaCluster): Finding | 
   return bad('NoListener', message)
 }
 
-/** Records the user name before the brokers are changed, so that cleanup can always find it. */
+/**
+ * Records the user before the brokers are changed, so that cleanup can always find it. The finalizer
+ * comes last: with it, what is not recorded as adopted may be removed.
+ */
 async function noteAccess(
   { client }: UserReconcilerOptions,
   { user, secretName, signal }: Facts,
+  { username, adopted }: Access['known'],
 ): Promise<void> {
   const { apiVersion, kind, metadata, status } = user
   const { name, namespace, finalizers = [] } = metadata
   let { resourceVersion } = metadata
-  if (!hasFinalizer(user)) {
-    const patch = { metadata: { finalizers: [...finalizers, userFinalizer], resourceVersion } }
-    const held = await client.merge<KafkaUser>(kinds.kafkaUser, user, patch, signal)
-    resourceVersion = held.metadata.resourceVersion
+  const noted = { ...status, username, adopted, secretName: secretName ?? undefined }
+  if (!isSame(noted, status)) {
+    // Conditional on resourceVersion: a newer status may name a user that the brokers still have.
+    const object = {
+      apiVersion,
+      kind,
+      metadata: { name, namespace, resourceVersion },
+      status: noted,
+    }
+    const written = await client.applyStatus<KafkaUser>(kinds.kafkaUser, object, signal)
+    resourceVersion = written.metadata.resourceVersion
   }
-  const known = { username: usernameOf(user), secretName: secretName ?? undefined }
-  if (status?.username === known.username && status.secretName === known.secretName) return
-  // Conditional on resourceVersion: a newer status may name a user that the brokers still have.
-  const where = { name, namespace, resourceVersion }
-  const noted = { apiVersion, kind, metadata: where, status: { ...status, ...known } }
-  await client.applyStatus(kinds.kafkaUser, noted, signal)
+  if (hasFinalizer(user)) return
+  const patch = { metadata: { finalizers: [...finalizers, userFinalizer], resourceVersion } }
+  await client.merge(kinds.kafkaUser, user, patch, signal)
 }
 
 /** Handles a deleted KafkaUser. Returns what it has to wait for; null when done. */

@@ -23,13 +23,13 @@ import type { KafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { clusterKeyOf, homeOf, namespaceRefusal, olderRival } from './cluster-ref.ts'
 import {
+  type Access,
   dropAccess,
   isKnownOtherwise,
   keepAccess,
   letGo,
   type UserReconcilerOptions,
 } from './user-access.ts'
-import { usernameOf } from './user-rights.ts'
 import { writeStatus } from './write-status.ts'
 
 /** Annotation of a KafkaUser: a changed value requests a new password or certificate. */
@@ -105,11 +105,15 @@ async function keep(
   const known = isOver ? {} : user.status
   if (refusal !== null) return { credentials: refusal, againMs, status: known }
   const { authentication } = user.spec
-  const username = usernameOf(user)
   if (authentication === undefined) {
     const credentials = good('NoCredentials', 'the spec asks for none')
     const access = await keepAccess(options, { user, cluster, secretName: null, signal })
-    return { credentials, access, againMs: againAfter(access), status: { username } }
+    return {
+      credentials,
+      access: access.problem,
+      againMs: againAfter(access),
+      status: access.known,
+    }
   }
   const { name: ownName, namespace } = user.metadata
   const secretName = user.spec.secretName ?? ownName
@@ -131,13 +135,13 @@ async function keep(
   const access = await keepAccess(options, { user, cluster, secretName, signal })
   return {
     credentials: good('CredentialsReady', `in Secret ${secretName}`),
-    access,
+    access: access.problem,
     againMs: againAfter(access),
-    status: { username, secretName, ...until },
+    status: { ...access.known, secretName, ...until },
   }
 }
 
-const againAfter = (access: Finding | null) => (access?.status === 'Unknown' ? againMs : checkMs)
+const againAfter = ({ problem }: Access) => (problem?.status === 'Unknown' ? againMs : checkMs)
 
 /**
  * Two KafkaUsers with one name in a cluster would be the same principal, with the rights of both.

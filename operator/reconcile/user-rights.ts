@@ -2,7 +2,7 @@
 
 import type { Acl, AclResourceType } from '@samsa/kafka-client/acls'
 import type { ClusterAdmin } from '../cluster/admin.ts'
-import { keepRights } from '../cluster/keep-rights.ts'
+import { keepRights, otherRights, type WantedRights } from '../cluster/keep-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding } from '../status/conditions.ts'
@@ -94,24 +94,36 @@ interface Place {
   readonly signal: AbortSignal
 }
 
-/** Applies the spec. Rejects if the cluster is unreachable or refuses a request. */
-export async function applyRights(place: Place, user: KafkaUser): Promise<void> {
-  await set(place, usernameOf(user), wantedAcls(user), wantedQuotas(user))
+/** What the user has in the cluster and its spec does not name. */
+export function unnamedRights({ admin, cluster, signal }: Place, user: KafkaUser) {
+  const wanted = rightsIn(cluster, wantedAcls(user), wantedQuotas(user))
+  return otherRights(admin, usernameOf(user), wanted, signal)
 }
 
-/** Removes all ACLs and quotas of the user. */
-export async function dropRights(place: Place, username: string): Promise<void> {
-  await set(place, username, [], {})
+/** Applies the spec, and returns what remains adopted. */
+export function applyRights(
+  { admin, cluster, signal }: Place,
+  user: KafkaUser,
+  adopted: ReadonlySet<string>,
+): Promise<string[]> {
+  const wanted = rightsIn(cluster, wantedAcls(user), wantedQuotas(user))
+  return keepRights(admin, usernameOf(user), { ...wanted, adopted }, signal)
 }
 
-async function set(
+/** Removes all ACLs and quotas of the user, also adopted ones. */
+export async function dropRights(
   { admin, cluster, signal }: Place,
   username: string,
-  acls: readonly Acl[],
-  quotas: Readonly<Record<string, number>>,
 ): Promise<void> {
-  const hasAuthorizer = cluster.spec.authorization !== undefined
-  await keepRights(admin, username, { acls: hasAuthorizer ? acls : null, quotas }, signal)
+  await keepRights(admin, username, { ...rightsIn(cluster, [], {}), adopted: new Set() }, signal)
+}
+
+function rightsIn(
+  { spec }: KafkaCluster,
+  acls: readonly Acl[],
+  quotas: WantedRights['quotas'],
+): WantedRights {
+  return { acls: spec.authorization === undefined ? null : acls, quotas }
 }
 
 /** Why the requested rights have no effect; null if they have. */

@@ -15,12 +15,15 @@ import { nodePools } from './node-pools.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
 import { flag, integer, list, object, oneOf, required, text } from './schema.ts'
 import {
+  adoptedConfigs,
   conditions,
   kafkaConfig,
   observedGeneration,
   partitionCount,
+  pruneAdoptedConfigs,
   replicaCount,
   topicConfig,
+  topicId,
   topicName,
 } from './shared.ts'
 import { consoleRule, webConsole } from './web-console.ts'
@@ -68,6 +71,7 @@ const inlineTopic = object(
     partitions: partitionCount,
     replicas: replicaCount,
     config: topicConfig,
+    pruneAdopted: pruneAdoptedConfigs,
   },
   {
     rules: [
@@ -221,6 +225,14 @@ const status = object({
     maxItems: 20,
     identity: { key: 'name' },
   }),
+  topics: list(
+    object({ name: required(text({ description: 'Its name.' })), topicId, adoptedConfigs }),
+    {
+      description: 'The topics of the spec.',
+      maxItems: 200,
+      identity: { key: 'name' },
+    },
+  ),
   console: object(
     {
       url: required(

@@ -4,12 +4,15 @@
 import { defineResource, type ResourceOf } from './resource.ts'
 import { integer, list, object, oneOf, required, text } from './schema.ts'
 import {
+  adoptedConfigs,
   conditions,
   groupConfig,
   observedGeneration,
   partitionCount,
+  pruneAdoptedConfigs,
   replicaCount,
   topicConfig,
+  topicId,
   topicName,
 } from './shared.ts'
 
@@ -41,6 +44,7 @@ const spec = object(
     partitions: partitionCount,
     replicas: replicaCount,
     config: topicConfig,
+    pruneAdopted: pruneAdoptedConfigs,
     groups: list(group, {
       description:
         'Settings of groups that read the topic, such as the workers of a queue. Other settings of ' +
@@ -75,7 +79,8 @@ const status = object({
   observedGeneration,
   conditions,
   topicName: text({ description: "The topic's name in Kafka." }),
-  topicId: text({ description: "The topic's id in Kafka.", maxLength: 22 }),
+  topicId,
+  adoptedConfigs,
   partitions: integer({ description: 'Number of partitions.' }),
   replicas: integer({ description: 'Replicas of each partition.' }),
   reassigning: integer({ description: 'Partitions whose replicas are being moved.' }),

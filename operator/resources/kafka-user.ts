@@ -139,6 +139,9 @@ const spec = object(
     superUser: flag({ description: 'May do everything.', default: false }),
     acls: list(acl, { description: 'The rights of the user.', maxItems: 200 }),
     quotas,
+    pruneAdopted: flag({
+      description: 'Removes what the user had before and this spec does not name.',
+    }),
     secretName: text({ description: "Name of the user's Secret; the user's own when absent." }),
   },
   {
@@ -156,6 +159,12 @@ const status = object({
   conditions,
   username: text({ description: "The principal's name." }),
   secretName: text({ description: 'Name of the Secret with the credentials.' }),
+  adopted: list(text({}), {
+    description:
+      'Rights, quotas and passwords that the user had before. They stay until the spec names or ' +
+      'prunes them.',
+    maxItems: 2_000,
+  }),
   certificateNotAfter: text({ description: 'End of the certificate.', format: 'date-time' }),
 })
 

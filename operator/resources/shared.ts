@@ -1,6 +1,6 @@
 // Parts used by several resources: names, conditions, Kafka configs.
 
-import { integer, intOrString, list, map, object, oneOf, required, text } from './schema.ts'
+import { flag, integer, intOrString, list, map, object, oneOf, required, text } from './schema.ts'
 
 /** A name that is valid for Kubernetes objects, host names and labels. */
 export const dnsLabel = (description: string, maxLength = 40) =>
@@ -55,6 +55,15 @@ export const observedGeneration = integer({
 
 export const topicConfig = kafkaConfig("Topic configs under Kafka's names.")
 export const groupConfig = kafkaConfig("Group configs under Kafka's names.")
+
+export const pruneAdoptedConfigs = flag({
+  description: 'Removes the configs that the topic had before and `config` does not name.',
+})
+export const adoptedConfigs = map(text({}), {
+  description: 'Configs that the topic had before. They stay until the spec names or prunes them.',
+  maxEntries: 200,
+})
+export const topicId = text({ description: "The topic's id in Kafka.", maxLength: 22 })
 
 export const partitionCount = integer({
   description: "Number of partitions. It can grow, not shrink. The cluster's default when absent.",

@@ -2,6 +2,8 @@
 // removes those that the spec no longer has.
 
 import { brokerDefinition } from '@samsa/broker/config/broker-configs'
+import { recordLoss } from '../cluster/record-loss.ts'
+import { deletingRecords } from '../kube/event-recorder.ts'
 import { bad, good } from '../status/conditions.ts'
 import type { Pass, Step } from './step.ts'
 
@@ -26,6 +28,7 @@ export const dynamicConfig: Step = {
     for (const name of Object.keys(present)) if (!(name in wanted)) changes[name] = null
     const names = Object.keys(changes)
     if (names.length > 0) {
+      if (pass.live.partitions.length > 0) await announceLoss(pass, present)
       await pass.admin.setBrokerDefaults(changes, pass.signal)
       const note = `changed without a restart: ${names.join(', ')}`
       const event = { type: 'Normal', reason: 'ConfigChanged', action: 'Configure', note } as const
@@ -33,6 +36,18 @@ export const dynamicConfig: Step = {
     }
     return { finding: good('ConfigApplied'), againMs: null }
   },
+}
+
+async function announceLoss(
+  { cluster, events }: Pass,
+  present: Readonly<Record<string, string>>,
+): Promise<void> {
+  const after = cluster.spec.config ?? {}
+  const fixed = Object.entries(after).filter(([name]) => !isDynamicConfig(name))
+  const before = { ...Object.fromEntries(fixed), ...present }
+  const loss = recordLoss({ topic: {}, broker: before }, { topic: {}, broker: after })
+  if (loss === null) return
+  await events.record(cluster, deletingRecords(`topics without a setting of their own: ${loss}`))
 }
 
 function wantedDefaults({ cluster }: Pass): Record<string, string> {

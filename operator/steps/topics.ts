@@ -3,6 +3,7 @@
 // replicas is only reported.
 
 import { keepTopic } from '../cluster/keep-topic.ts'
+import { deletingRecords } from '../kube/event-recorder.ts'
 import { bad, good } from '../status/conditions.ts'
 import type { Step } from './step.ts'
 
@@ -10,14 +11,19 @@ const againMs = 5_000
 
 export const topics: Step = {
   condition: 'TopicsReady',
-  async run({ cluster, live, adminProblem, admin, signal }) {
+  async run({ cluster, live, adminProblem, admin, events, signal }) {
     const wanted = cluster.spec.topics ?? []
     if (wanted.length === 0) return { finding: good('NoTopics'), againMs: null }
     if (live === null) return { finding: bad('ClusterUnreachable', adminProblem ?? ''), againMs }
     const problems: string[] = []
     const differences: string[] = []
+    const announce = (note: string) => events.record(cluster, deletingRecords(note))
+    const keeper = { admin, brokerConfig: cluster.spec.config ?? {}, announce, signal }
+    const known = []
     for (const topic of wanted) {
-      const outcome = await keepTopic(admin, topic, signal)
+      const before = cluster.status?.topics?.find(({ name }) => name === topic.name)
+      const outcome = await keepTopic(keeper, topic, before ?? {})
+      known.push({ name: topic.name, ...outcome.known })
       if (outcome.problem !== null) problems.push(`${topic.name}: ${outcome.problem}`)
       // Partitions have extra replicas while they move.
       if (outcome.reassigning > 0 && live.reassigning === 0) {
@@ -27,13 +33,14 @@ export const topics: Step = {
         )
       }
     }
+    const status = { topics: known }
     if (problems.length > 0) {
-      return { finding: bad('TopicProblem', problems.join('; ')), againMs }
+      return { finding: bad('TopicProblem', problems.join('; ')), againMs, status }
     }
     // Not a failure: the topics work, and clusters that were Ready under 0.1.0 must stay so.
     if (differences.length > 0) {
-      return { finding: good('ReplicasDiffer', differences.join('; ')), againMs: null }
+      return { finding: good('ReplicasDiffer', differences.join('; ')), againMs: null, status }
     }
-    return { finding: good('TopicsReady', `${wanted.length} topics`), againMs: null }
+    return { finding: good('TopicsReady', `${wanted.length} topics`), againMs: null, status }
   },
 }

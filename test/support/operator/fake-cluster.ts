@@ -106,9 +106,13 @@ export class FakeCluster implements ClusterAdmin {
     this.groups.set(name, { ...this.groups.get(name), ...config })
   }
 
-  async setTopicConfig(name: string, config: Record<string, string>): Promise<void> {
+  async setTopicConfig(name: string, changes: Record<string, string | null>): Promise<void> {
     const topic = this.topics.get(name)
-    if (topic !== undefined) topic.config = config
+    if (topic === undefined) return
+    const entries = Object.entries({ ...topic.config, ...changes })
+    topic.config = Object.fromEntries(
+      entries.filter((one): one is [string, string] => one[1] !== null),
+    )
   }
 
   async deleteTopic(name: string): Promise<void> {

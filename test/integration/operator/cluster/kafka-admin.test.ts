@@ -103,9 +103,10 @@ describe('a topic', () => {
   it('is created, grown and reconfigured to match its spec', async () => {
     const wanted = { name: 't', partitions: 3, replicas: 1, config: { 'retention.ms': 60_000 } }
     expect(await admin.topic('t', signal)).toBeNull()
-    await keepTopic(admin, wanted, signal)
+    const keeper = { admin, brokerConfig: {}, announce: async () => {}, signal }
+    const { known } = await keepTopic(keeper, wanted, {})
     const more = { ...wanted, partitions: 5, config: { 'retention.bytes': 1_000_000 } }
-    const { facts, problem } = await keepTopic(admin, more, signal)
+    const { facts, problem } = await keepTopic(keeper, more, known)
     expect(problem).toBeNull()
     expect(facts?.partitions).toEqual(Array.from({ length: 5 }, () => ({ replicas: [1] })))
     const kept = await admin.topic('t', signal)

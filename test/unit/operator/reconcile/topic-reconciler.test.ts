@@ -14,6 +14,7 @@ import type { KafkaTopic } from '../../../../operator/resources/kafka-topic.ts'
 import { connect } from '../../../support/kube-api/connect.ts'
 import type { Json } from '../../../support/kube-api/field-sets.ts'
 import { KubeApiServer } from '../../../support/kube-api/server.ts'
+import { ApiError } from '../../../support/kube-api/store.ts'
 import { FakeCluster } from '../../../support/operator/fake-cluster.ts'
 
 const collection = 'samsa.io/v1/kafkatopics'
@@ -208,5 +209,87 @@ describe('a KafkaTopic', () => {
     await pass('t')
     expect(server.store.version).toBe(before)
     expect(server.requests.slice(count)).toEqual([])
+  })
+})
+
+describe('a KafkaTopic for a topic that exists', () => {
+  const config = { 'retention.ms': '-1', 'segment.ms': '1000' }
+  const change = (spec: Json) => server.store.mergePatch(place('t'), { spec })
+  const warnings = () =>
+    server.store
+      .list('events.k8s.io/v1/events')
+      .flatMap((event) => (event['reason'] === 'RecordsWillBeDeleted' ? [event['note']] : []))
+
+  beforeEach(() => cluster.createTopic({ name: 't', partitions: 2, replicas: 1, config }))
+
+  it('keeps and lists the configs that it does not name, until it has named them', async () => {
+    create('t', { clusterRef, config: { 'segment.ms': 5 } })
+    for (const _ of [1, 2]) expect(await pass('t')).toBe('Ready')
+    expect(cluster.topics.get('t')?.config).toEqual({ 'retention.ms': '-1', 'segment.ms': '5' })
+    expect(topic('t').status?.adoptedConfigs).toEqual({ 'retention.ms': '-1' })
+    change({ config: { 'retention.ms': -1 } })
+    await pass('t')
+    expect(topic('t').status?.adoptedConfigs ?? {}).toEqual({})
+    expect(warnings()).toEqual([])
+    change({ config: null })
+    await pass('t')
+    expect(cluster.topics.get('t')?.config).toEqual({})
+    expect(warnings()).toEqual(['topic t: retention.ms falls from no limit to 604800000'])
+  })
+
+  it('removes them with pruneAdopted', async () => {
+    create('t', { clusterRef })
+    await pass('t')
+    change({ pruneAdopted: true })
+    await pass('t')
+    expect(cluster.topics.get('t')?.config).toEqual({})
+    expect(warnings()).toHaveLength(1)
+  })
+
+  it('keeps them through refusals', async () => {
+    create('t', { clusterRef, partitions: 1 })
+    expect(await pass('t')).toBe('Refused')
+    change({ partitions: 2, config: { odd: 1 } })
+    vi.spyOn(cluster, 'setTopicConfig').mockRejectedValueOnce(new AdminError('INVALID_CONFIG', ''))
+    expect(await pass('t')).toBe('Refused')
+    change({ config: null })
+    expect(await pass('t')).toBe('Ready')
+    expect(cluster.topics.get('t')?.config).toEqual(config)
+  })
+
+  it('keeps them if the topic appears while it is being created', async () => {
+    vi.spyOn(cluster, 'topic').mockResolvedValueOnce(null)
+    vi.spyOn(cluster, 'createTopic').mockResolvedValue()
+    create('t', { clusterRef })
+    for (const _ of [1, 2]) await pass('t')
+    expect(cluster.topics.get('t')?.config).toEqual(config)
+  })
+
+  it('keeps them under definitions that cannot record them', async () => {
+    server.store.admit = (_collection, object) => {
+      if (!JSON.stringify(object).includes('adoptedConfigs')) return object
+      throw new ApiError(500, '', '.status.adoptedConfigs: field not declared in schema')
+    }
+    create('t', { clusterRef })
+    for (const _ of [1, 2]) expect(await pass('t')).toBe('Ready')
+    expect(cluster.topics.get('t')?.config).toEqual(config)
+  })
+
+  it('owns all configs if an earlier release has reconciled it', async () => {
+    create('t', { clusterRef })
+    server.store.mergePatch(place('t'), { status: { topicId: 't' } }, 'status')
+    await pass('t')
+    expect(cluster.topics.get('t')?.config).toEqual({})
+  })
+
+  it('neither changes nor deletes an internal one', async () => {
+    const [name, compact] = ['__consumer_offsets', { 'cleanup.policy': 'compact' }]
+    await cluster.createTopic({ name, partitions: 1, replicas: 1, config: compact })
+    create('t', { clusterRef, topicName: name, pruneAdopted: true, deletionPolicy: 'Delete' })
+    server.store.mergePatch(place('t'), { metadata: { finalizers: ['samsa.io/topic'] } })
+    expect(await pass('t')).toBe('InternalTopic')
+    server.store.delete(place('t'))
+    expect(await pass('t')).toBe('gone')
+    expect(cluster.topics.get(name)?.config).toEqual(compact)
   })
 })

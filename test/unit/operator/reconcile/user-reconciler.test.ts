@@ -4,12 +4,14 @@ import { pbkdf2Sync } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
 import { decoded } from '../../../../operator/pki/authority.ts'
+import { scramCredential } from '../../../../operator/pki/password.ts'
 import { isSignedBy, readCertificate } from '../../../../operator/pki/read.ts'
 import { Patience } from '../../../../operator/reconcile/patience.ts'
 import type { UserReconcilerOptions } from '../../../../operator/reconcile/user-access.ts'
 import { reconcileUser } from '../../../../operator/reconcile/user-reconciler.ts'
 import type { KafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
 import type { KafkaUser } from '../../../../operator/resources/kafka-user.ts'
+import type { Json } from '../../../support/kube-api/field-sets.ts'
 import { clusterPlace, Stage, specOf } from '../../../support/operator/stage.ts'
 
 const collection = 'samsa.io/v1/kafkausers'
@@ -154,7 +156,8 @@ describe('a KafkaUser with a password', () => {
   it('loses its credential if it is deleted in the middle of a pass', async () => {
     create('alice')
     const abort = new AbortController()
-    vi.spyOn(stage.cluster, 'quotasOf').mockImplementationOnce(() => {
+    const quotas = vi.spyOn(stage.cluster, 'quotasOf').mockResolvedValueOnce({})
+    quotas.mockImplementationOnce(() => {
       abort.abort()
       return Promise.reject(abort.signal.reason)
     })
@@ -511,5 +514,72 @@ describe('the ACLs and quotas of a KafkaUser', () => {
     expect(await pass('alice')).toMatchObject({ ready: 'NoAuthorization' })
     expect(stage.cluster.acls).toEqual([])
     expect(stage.cluster.quotas.get('alice')).toEqual({ producer_byte_rate: 3 })
+  })
+})
+
+describe('a KafkaUser for a user that exists', () => {
+  const denial = {
+    resourceType: 'topic',
+    resourceName: 'pay',
+    patternType: 'literal',
+    principal: 'User:alice',
+    host: '*',
+    operation: 'Read',
+    permission: 'deny',
+  } as const
+  const change = (spec: Json) => stage.server.store.mergePatch(place('alice'), { spec })
+  const has = () => ({
+    acls: stage.cluster.acls,
+    quotas: stage.cluster.quotas.get('alice'),
+    passwords: [...(stage.cluster.scram.get('alice')?.keys() ?? [])].sort(),
+  })
+  const everything = {
+    acls: [denial],
+    quotas: { producer_byte_rate: 5 },
+    passwords: ['SCRAM-SHA-256', 'SCRAM-SHA-512'],
+  }
+
+  beforeEach(async () => {
+    stage.change(specOf({ listeners, authorization: {} }))
+    stage.cluster.acls = [denial]
+    stage.cluster.quotas.set('alice', { producer_byte_rate: 5 })
+    const mechanisms = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
+    const set = await Promise.all(mechanisms.map((one) => scramCredential(one, 'old')))
+    await stage.cluster.alterScram('alice', { set, remove: [] })
+    create('alice')
+  })
+
+  it('keeps and lists what it does not name, until it names or prunes it', async () => {
+    for (const _ of [1, 2]) expect((await pass('alice')).ready).toBe('Ready')
+    expect(has()).toEqual(everything)
+    expect(user('alice').status?.adopted).toEqual([
+      'password for SCRAM-SHA-256',
+      'deny Read on literal topic "pay" from *',
+      'quota producer_byte_rate',
+    ])
+    expect(stage.events('PasswordReplaced')).toHaveLength(1)
+    change({ quotas: { producerByteRate: 6 } })
+    await pass('alice')
+    change({ quotas: null })
+    await pass('alice')
+    expect(has()).toEqual({ ...everything, quotas: {} })
+    change({ pruneAdopted: true })
+    await pass('alice')
+    expect(has()).toEqual({ acls: [], quotas: {}, passwords: ['SCRAM-SHA-512'] })
+    expect(user('alice').status?.adopted).toBeUndefined()
+  })
+
+  it.each(['aclsOf', 'alterScram'] as const)('keeps it if %s fails at first', async (call) => {
+    vi.spyOn(stage.cluster, call).mockRejectedValueOnce(new Error('down'))
+    expect((await pass('alice')).ready).toBe('ClusterUnreachable')
+    expect((await pass('alice')).ready).toBe('Ready')
+    expect(has()).toEqual(everything)
+  })
+
+  it('removes all of it when it is deleted', async () => {
+    await pass('alice')
+    stage.server.store.delete(place('alice'))
+    await reconcileUser(options, user('alice'), new AbortController().signal)
+    expect(has()).toEqual({ acls: [], quotas: {}, passwords: [] })
   })
 })

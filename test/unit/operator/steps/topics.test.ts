@@ -1,6 +1,6 @@
 // The topics in the spec of a cluster.
 
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { Stage, specOf } from '../../../support/operator/stage.ts'
 
 const spec = (replicas: number) => specOf({ topics: [{ name: 't', partitions: 2, replicas }] })
@@ -38,4 +38,40 @@ it('topics stay ready with the extra replicas of a reassignment', async () => {
   stage.cluster.reassigning = 2
   await stage.pass()
   expect(stage.condition('TopicsReady')?.reason).toBe('TopicsReady')
+})
+
+it('a topic that exists keeps the configs that the spec does not name', async () => {
+  const config = { 'retention.ms': '-1' }
+  await stage.cluster.createTopic({ name: 'old', partitions: 1, replicas: 1, config })
+  stage.change(specOf({ topics: [{ name: 'old', config: { 'segment.ms': 5 } }] }))
+  await stage.passes(2)
+  const adopted = [{ name: 'old', topicId: 'old', adoptedConfigs: config }]
+  expect(stage.status().topics).toEqual(adopted)
+  // What is adopted and what is owned is remembered while the cluster does not answer.
+  vi.spyOn(stage.cluster, 'describe').mockRejectedValueOnce(new Error('down'))
+  stage.change(specOf({ topics: [{ name: 'old' }] }))
+  await stage.passes(2)
+  expect(stage.cluster.topics.get('old')?.config).toEqual(config)
+  stage.change(specOf({ topics: [{ name: 'old', pruneAdopted: true }] }))
+  await stage.pass()
+  expect(stage.cluster.topics.get('old')?.config).toEqual({})
+  expect(stage.events('RecordsWillBeDeleted')).toEqual([expect.stringContaining('topic old')])
+})
+
+it('an internal topic is refused', async () => {
+  stage.change(specOf({ topics: [{ name: '__transaction_state' }] }))
+  await stage.pass()
+  expect(stage.condition('TopicsReady')?.message).toContain('is an internal topic')
+  expect(stage.cluster.topics.has('__transaction_state')).toBe(false)
+})
+
+it('a shorter default retention is announced, and a longer one is not', async () => {
+  stage.change(specOf({ config: { 'log.retention.ms': -1 } }))
+  await stage.settle()
+  expect(stage.events('RecordsWillBeDeleted')).toEqual([])
+  stage.change(specOf())
+  await stage.settle()
+  expect(stage.events('RecordsWillBeDeleted')).toEqual([
+    expect.stringContaining('retention.ms falls from no limit to 604800000'),
+  ])
 })

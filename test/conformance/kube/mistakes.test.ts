@@ -1,0 +1,117 @@
+// Ordinary mistakes cost no records: deleted claims, an emptied volume, a resource for a topic that
+// exists.
+
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
+import type { KafkaTopic } from '../../../operator/resources/kafka-topic.ts'
+import { samsaOutput } from '../../support/cli/run-cli.ts'
+import { run } from '../../support/conformance/processes.ts'
+import { kubeClient, kubectl, read } from '../../support/kube/kube.ts'
+import { KubeLoad } from '../../support/kube/kube-load.ts'
+import { helmInstall } from '../../support/kube/release.ts'
+import { combined, conditionOf, TestCluster } from '../../support/kube/test-cluster.ts'
+
+let cluster: TestCluster
+
+const patiently = { timeout: 90_000, interval: 500 }
+const here = (...args: string[]) => kubectl('-n', cluster.namespace, ...args)
+const untilReason = (reason: string) =>
+  cluster.until((one) => conditionOf(one, 'Ready')?.reason === reason, reason)
+
+beforeAll(() => helmInstall())
+
+/** Deletes all claims, asks for a restart, and then does what the condition advises. */
+async function deleteAndSaveClaims(replicas: number): Promise<void> {
+  const load = await KubeLoad.start(cluster, replicas)
+  const { acked } = await load.judge('before the claims are deleted')
+  const [{ clusterId }, before] = [await cluster.status(), await cluster.incarnations()]
+  await here('delete', 'pvc', '--all', '--wait=false')
+  await cluster.restart()
+  const told = await cluster.until(
+    ({ status }) => status?.rollout?.blockedBy?.length === replicas,
+    'the restart to wait for every claim',
+  )
+  expect(conditionOf(told, 'Ready')).toMatchObject({ status: 'False', reason: 'ClaimDeleted' })
+  expect(await cluster.incarnations()).toEqual(before)
+  const advice = /kubectl patch pv .*?'.*?'/.exec(conditionOf(told, 'StorageReady')?.message ?? '')
+  await run('sh', ['-c', advice?.[0] ?? 'false'])
+  await here('delete', 'pods', '-l', 'samsa.io/cluster')
+  await cluster.ready(180_000)
+  expect((await cluster.status()).clusterId).toBe(clusterId)
+  await cluster.inSync(load.topic)
+  expect(await load.readAgain(cluster)).toEqual({ anomalies: [], records: acked })
+}
+
+describe('one node', () => {
+  const pod = 'samsa-nodes-0'
+
+  beforeAll(async () => {
+    cluster = await TestCluster.start('mistakes-one', { nodePools: [combined(1)], config: {} })
+  })
+  afterAll(() => cluster.close())
+
+  it('a KafkaTopic keeps the configs of its topic, and leaves internal ones alone', async () => {
+    const server = cluster.addresses.map(({ host, port }) => `${host}:${port}`).join()
+    const described = () => samsaOutput(server, ['topic', 'describe', 'ledger'])
+    await samsaOutput(server, ['topic', 'create', 'ledger', '--config', 'retention.ms=-1'])
+    await cluster.topic('ledger', {})
+    const statusOf = async (name: string) =>
+      (await read<KafkaTopic>(kinds.kafkaTopic, cluster.namespace, name))?.status
+    expect((await statusOf('ledger'))?.adoptedConfigs).toEqual({ 'retention.ms': '-1' })
+    await cluster.topic('ledger', { partitions: 2 })
+    expect(await described()).toContain('retention.ms')
+    await cluster.topic('ledger', { partitions: 2, pruneAdopted: true })
+    await expect.poll(described, patiently).not.toContain('retention.ms')
+    expect(await here('get', 'events')).toContain('RecordsWillBeDeleted')
+    const offsets = cluster.topicObject('offsets', { topicName: '__consumer_offsets' })
+    await kubeClient().apply<KubeObject>(kinds.kafkaTopic, offsets)
+    const reason = async () => (await statusOf('offsets'))?.conditions?.[0]?.reason
+    await expect.poll(reason, patiently).toBe('InternalTopic')
+  })
+
+  it('keeps a deleted claim until its volume is saved', () => deleteAndSaveClaims(1))
+
+  it('founds no cluster on an emptied volume, also without the operator', async () => {
+    await cluster.change({ paused: true })
+    await untilReason('Paused')
+    const wipe = 'mkdir /var/lib/samsa/0/.old; mv /var/lib/samsa/0/* /var/lib/samsa/0/.old; kill 1'
+    await here('exec', pod, '--', 'sh', '-c', wipe)
+    const log = () => here('logs', pod).catch(() => '')
+    await expect.poll(log, patiently).toContain('waits to be added')
+    await cluster.change({ paused: false })
+  })
+
+  it('says that its claim is lost, and founds a new cluster only when told to', async () => {
+    const { clusterId = '' } = await cluster.status()
+    await here('delete', 'pvc', '--all', '--wait=false')
+    await here('delete', 'pod', pod)
+    const told = await untilReason('VolumesLost')
+    expect(told.status?.clusterId).toBe(clusterId)
+    expect(JSON.stringify(told.status)).not.toContain('samsa dev')
+    await cluster.change({}, { 'samsa.io/abandon-cluster-id': clusterId })
+    const { status } = await cluster.ready(180_000)
+    expect(status?.clusterId).toMatch(/^[\w-]{22}$/)
+    expect(status?.clusterId).not.toBe(clusterId)
+  })
+})
+
+describe('three nodes', () => {
+  beforeAll(async () => {
+    cluster = await TestCluster.start('mistakes-three')
+  })
+  afterAll(() => cluster.close())
+
+  it('keep three deleted claims until their volumes are saved', () => deleteAndSaveClaims(3))
+
+  it('rebuild the founder from the others when only its claim is deleted', async () => {
+    const load = await KubeLoad.start(cluster)
+    const { clusterId } = await cluster.status()
+    await here('delete', 'pvc', 'data-0-samsa-0', '--wait=false')
+    await untilReason('ClaimDeleted')
+    await here('annotate', 'pod', 'samsa-nodes-0', 'samsa.io/restart-at=now')
+    await cluster.ready(180_000)
+    await cluster.inSync(load.topic)
+    expect((await load.judge('a claim that was deleted')).anomalies).toEqual([])
+    expect((await cluster.status()).clusterId).toBe(clusterId)
+  })
+})
