@@ -412,6 +412,9 @@ spec:
                           x-kubernetes-int-or-string: true
                         maxProperties: 200
                         description: "Topic configs under Kafka's names."
+                      pruneAdopted:
+                        type: boolean
+                        description: "Removes the configs that the topic had before and `config` does not name."
                     required:
                       - name
                     x-kubernetes-validations:
@@ -843,6 +846,33 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                   description: "How clients reach the cluster."
+                topics:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 253
+                        description: "Its name."
+                      topicId:
+                        type: string
+                        maxLength: 22
+                        description: "The topic's id in Kafka."
+                      adoptedConfigs:
+                        type: object
+                        additionalProperties:
+                          type: string
+                          maxLength: 253
+                        maxProperties: 200
+                        description: "Configs that the topic had before. They stay until the spec names or prunes them."
+                    required:
+                      - name
+                  maxItems: 200
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  description: "The topics of the spec."
                 console:
                   type: object
                   properties:
@@ -1042,6 +1072,9 @@ spec:
                     x-kubernetes-int-or-string: true
                   maxProperties: 200
                   description: "Topic configs under Kafka's names."
+                pruneAdopted:
+                  type: boolean
+                  description: "Removes the configs that the topic had before and `config` does not name."
                 groups:
                   type: array
                   items:
@@ -1145,6 +1178,13 @@ spec:
                   type: string
                   maxLength: 22
                   description: "The topic's id in Kafka."
+                adoptedConfigs:
+                  type: object
+                  additionalProperties:
+                    type: string
+                    maxLength: 253
+                  maxProperties: 200
+                  description: "Configs that the topic had before. They stay until the spec names or prunes them."
                 partitions:
                   type: integer
                   format: int32
@@ -1384,6 +1424,9 @@ spec:
                       minimum: 1
                       description: "Partitions per second."
                   description: "Limits of the user on each broker."
+                pruneAdopted:
+                  type: boolean
+                  description: "Removes what the user had before and this spec does not name."
                 secretName:
                   type: string
                   maxLength: 253
@@ -1452,6 +1495,14 @@ spec:
                   type: string
                   maxLength: 253
                   description: "Name of the Secret with the credentials."
+                adopted:
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 253
+                  maxItems: 2000
+                  x-kubernetes-list-type: atomic
+                  description: "Rights, quotas and passwords that the user had before. They stay until the spec names or prunes them."
                 certificateNotAfter:
                   type: string
                   maxLength: 253

@@ -25,6 +25,8 @@ export function bootstrapServers(config: BrokerConfig): Address[] {
  * another node connects.
  */
 export function isAlone(config: BrokerConfig): boolean {
-  const isOnlyVoter = staticVoters(config).size <= 1 && bootstrapServers(config).length === 0
+  const isOwn = ({ host, port }: Address) =>
+    config.advertisedControllerListeners.some((own) => own.host === host && own.port === port)
+  const isOnlyVoter = staticVoters(config).size <= 1 && bootstrapServers(config).every(isOwn)
   return config.isController && isOnlyVoter
 }

@@ -2,7 +2,7 @@
 // of Kubernetes). Pure. The budget counts ready pods, but a broker is ready long before its
 // replicas are in sync. So it allows none from before a pod is created or replaced until all
 // replicas and voters have caught up. Exceptions: a stuck pod, a cluster of one pod, and the
-// annotation samsa.io/allow-drain.
+// annotation samsa.io/allow-drain. None is allowed while a pod keeps the last copy of some data.
 
 import type { PartitionFacts, PodState, QuorumFacts } from './facts.ts'
 

@@ -40,7 +40,7 @@ export const operator: readonly Layer[] = [
   {
     path: 'operator/observe',
     values: ['operator/desired/names.ts'],
-    types: ['operator/kube/objects.ts', 'operator/rollout'],
+    types: ['operator/kube/objects.ts', 'operator/resources', 'operator/rollout'],
   },
   // The planning code that it shares with the client is pure too.
   {
@@ -58,7 +58,7 @@ export const operator: readonly Layer[] = [
   // The same Kafka client as the `samsa` command uses.
   {
     path: 'operator/cluster',
-    values: ['kafka-client', 'proto/kafka', 'proto/timers.ts'],
+    values: ['kafka-client', 'proto/kafka', 'proto/timers.ts', 'controller/topic-names.ts'],
     types: ['operator/rollout'],
   },
   {

@@ -414,6 +414,9 @@ spec:
                           x-kubernetes-int-or-string: true
                         maxProperties: 200
                         description: "Topic configs under Kafka's names."
+                      pruneAdopted:
+                        type: boolean
+                        description: "Removes the configs that the topic had before and `config` does not name."
                     required:
                       - name
                     x-kubernetes-validations:
@@ -845,6 +848,33 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                   description: "How clients reach the cluster."
+                topics:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 253
+                        description: "Its name."
+                      topicId:
+                        type: string
+                        maxLength: 22
+                        description: "The topic's id in Kafka."
+                      adoptedConfigs:
+                        type: object
+                        additionalProperties:
+                          type: string
+                          maxLength: 253
+                        maxProperties: 200
+                        description: "Configs that the topic had before. They stay until the spec names or prunes them."
+                    required:
+                      - name
+                  maxItems: 200
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  description: "The topics of the spec."
                 console:
                   type: object
                   properties:

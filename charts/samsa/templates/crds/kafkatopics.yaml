@@ -113,6 +113,9 @@ spec:
                     x-kubernetes-int-or-string: true
                   maxProperties: 200
                   description: "Topic configs under Kafka's names."
+                pruneAdopted:
+                  type: boolean
+                  description: "Removes the configs that the topic had before and `config` does not name."
                 groups:
                   type: array
                   items:
@@ -216,6 +219,13 @@ spec:
                   type: string
                   maxLength: 22
                   description: "The topic's id in Kafka."
+                adoptedConfigs:
+                  type: object
+                  additionalProperties:
+                    type: string
+                    maxLength: 253
+                  maxProperties: 200
+                  description: "Configs that the topic had before. They stay until the spec names or prunes them."
                 partitions:
                   type: integer
                   format: int32

@@ -229,6 +229,9 @@ spec:
                       minimum: 1
                       description: "Partitions per second."
                   description: "Limits of the user on each broker."
+                pruneAdopted:
+                  type: boolean
+                  description: "Removes what the user had before and this spec does not name."
                 secretName:
                   type: string
                   maxLength: 253
@@ -297,6 +300,14 @@ spec:
                   type: string
                   maxLength: 253
                   description: "Name of the Secret with the credentials."
+                adopted:
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 253
+                  maxItems: 2000
+                  x-kubernetes-list-type: atomic
+                  description: "Rights, quotas and passwords that the user had before. They stay until the spec names or prunes them."
                 certificateNotAfter:
                   type: string
                   maxLength: 253

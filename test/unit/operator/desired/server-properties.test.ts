@@ -53,6 +53,9 @@ describe.each([[['broker', 'controller']], [['broker']], [['controller']]])(
       })
       const { config, warnings } = loadBrokerConfig({ text })
       expect(warnings).toEqual([])
+      expect(config.controllerQuorumVoters).toHaveLength(
+        clusterId && controllerIds[0] === 0 ? 0 : 3,
+      )
       expect(config.nodeId).toBe(0)
       expect(config.isAuthorized).toBe(true)
       // The operator is a super user, because it manages everything.
