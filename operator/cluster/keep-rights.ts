@@ -29,10 +29,10 @@ export async function otherRights(
 export async function keepRights(
   admin: ClusterAdmin,
   username: string,
-  wanted: WantedRights & { readonly adopted: ReadonlySet<string> },
+  wanted: WantedRights & { readonly adopted?: ReadonlySet<string> },
   signal: AbortSignal,
 ): Promise<string[]> {
-  const { adopted } = wanted
+  const { adopted = new Set() } = wanted
   const { add, otherAcls, set, otherQuotas } = await compare(admin, username, wanted, signal)
   const unset = otherQuotas.filter((key) => !adopted.has(quotaText(key)))
   const quotas = { ...Object.fromEntries(unset.map((key) => [key, null])), ...set }

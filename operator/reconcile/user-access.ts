@@ -214,8 +214,8 @@ function withoutListener({ spec }: KafkaUser, cluster: KafkaCluster): Finding | 
 }
 
 /**
- * Records the user before the brokers are changed, so that cleanup can always find it. The finalizer
- * comes last: with it, what is not recorded as adopted may be removed.
+ * Records the user before the brokers are changed, so that cleanup can always find it. The
+ * finalizer comes last: with it, what is not recorded as adopted may be removed.
  */
 async function noteAccess(
   { client }: UserReconcilerOptions,

@@ -115,7 +115,7 @@ export async function dropRights(
   { admin, cluster, signal }: Place,
   username: string,
 ): Promise<void> {
-  await keepRights(admin, username, { ...rightsIn(cluster, [], {}), adopted: new Set() }, signal)
+  await keepRights(admin, username, rightsIn(cluster, [], {}), signal)
 }
 
 function rightsIn(

@@ -76,7 +76,7 @@ function warn({ events, cluster }: Pass, reason: string, note: string): Promise<
   return events.record(cluster, { type: 'Warning', reason, action: 'KeepVolumes', note })
 }
 
-/** The cluster's id if the node's volumes hold its data: they saw the founding, or the node runs. */
+/** The cluster's id if the node's volumes hold its data: at the founding, or once it runs. */
 function clusterIdOn({ cluster, clusterId, live, pods }: Pass, node: ClusterNode): string | null {
   if (live?.clusterId !== clusterId) return null
   const isFounding = cluster.status?.clusterId !== clusterId
@@ -119,7 +119,7 @@ async function makeOrAdopt(
     const id = nodeIdOf(wanted) ?? -1
     const hasRun = clusterId !== null && cluster.status?.nodes?.some((node) => node.id === id)
     if (hasRun === true && !pass.pods.has(id)) {
-      const note = `claim ${name} was gone and is made again: unless its volume was kept, it is empty`
+      const note = `claim ${name} was gone: the new one is empty, unless its volume was kept`
       await warn(pass, 'ClaimReplaced', note)
     }
     return
