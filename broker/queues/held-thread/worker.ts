@@ -1,22 +1,11 @@
 // Entry point of the thread that keeps the indexes of undelivered records (held/hold-indexes.ts).
 // Handles one request at a time.
 
-import { randomUUID } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { parentPort } from 'node:worker_threads'
 import { HoldIndexes, type IndexRequest } from '../held/hold-indexes.ts'
 import { bytesOf, type FromHeldThread, movable, outOfPool } from './messages.ts'
 
-/** Outside Linux the id is random, so an index is rebuilt after its process was killed. */
-function bootId(): string {
-  try {
-    return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
-  } catch {
-    return randomUUID()
-  }
-}
-
-const indexes = new HoldIndexes(bootId())
+const indexes = new HoldIndexes()
 
 function answered(request: IndexRequest): FromHeldThread {
   try {

@@ -38,9 +38,9 @@ export class HoldIndex {
   readonly #records = new DueSearch('asked is null', (sql) => this.#file.statement(sql))
   readonly #questions = new DueSearch('asked is not null', (sql) => this.#file.statement(sql))
 
-  /** Throws if the file cannot be trusted (index-file.ts); the caller must then delete it. */
-  constructor(path: string, boot: string) {
-    this.#file = new IndexFile(path, boot)
+  /** Throws if the file cannot be read; the caller must then delete it. */
+  constructor(path: string) {
+    this.#file = new IndexFile(path)
     this.#pending = this.#file.state.pending
   }
 

@@ -91,16 +91,10 @@ const shortFoldBytesMax = 32 * 1024
 
 export class HoldIndexes {
   readonly #open = new Map<string, HoldIndex>()
-  readonly #boot: string
   /** Batches under construction, by index path and target partition. */
   readonly #outgoing = new Map<string, Map<string, Outgoing>>()
   /** Paths of the indexes whose last plan could not take all due records. */
   readonly #bursting = new Set<string>()
-
-  /** `boot` is the machine's boot id. */
-  constructor(boot: string) {
-    this.#boot = boot
-  }
 
   answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
     const isBulk = request.type === 'fold' && (request.batches?.length ?? 0) > shortFoldBytesMax
@@ -222,24 +216,24 @@ export class HoldIndexes {
     const known = this.#open.get(path)
     if (known !== undefined && !isNew) return known
     this.#close(path)
-    const opened = isNew ? newIndex(path, this.#boot) : openedIndex(path, this.#boot)
+    const opened = isNew ? newIndex(path) : openedIndex(path)
     this.#open.set(path, opened)
     return opened
   }
 }
 
-/** An unreadable or untrusted index is replaced with an empty one, and rebuilt from the log. */
-function openedIndex(path: string, boot: string): HoldIndex {
+/** An unreadable index is replaced with an empty one, and rebuilt from the log. */
+function openedIndex(path: string): HoldIndex {
   try {
-    return new HoldIndex(path, boot)
+    return new HoldIndex(path)
   } catch {
-    return newIndex(path, boot)
+    return newIndex(path)
   }
 }
 
-function newIndex(path: string, boot: string): HoldIndex {
+function newIndex(path: string): HoldIndex {
   removeIndex(path)
-  return new HoldIndex(path, boot)
+  return new HoldIndex(path)
 }
 
 function removeIndex(path: string): void {

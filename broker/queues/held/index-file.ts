@@ -1,5 +1,6 @@
-// The SQLite file of the index of undelivered records (hold-index.ts). Writes are not synced, so it
-// knows whether it can be trusted after a restart. Owns the connection and its statements.
+// The SQLite file of the index of undelivered records (hold-index.ts). Only checkpoints are synced:
+// after a power failure, or in a snapshot of the volume, the file may lack its last transactions,
+// which are folded again, but is never torn. Owns the connection and its statements.
 
 import { DatabaseSync, type StatementSync } from 'node:sqlite'
 import { giveWay } from './give-way.ts'
@@ -14,21 +15,14 @@ export interface IndexState {
 
 /** SQLite's own cache; the rest is left to the operating system's page cache. */
 const cacheKiB = 2048
-/** Stored as the boot id by a clean close: the file is synced, and valid after a reboot. */
-const closedBoot = ''
 
 export class IndexFile {
   readonly #db: DatabaseSync
   readonly #statements = new Map<string, StatementSync>()
-  readonly #boot: string
   #state: IndexState = { position: { offset: 0, leaderEpoch: -1 }, pending: 0 }
 
-  /**
-   * `boot` is the machine's boot id: unsynced writes survive a crash of the process, but not of the
-   * machine. Throws if the file cannot be trusted.
-   */
-  constructor(path: string, boot: string) {
-    this.#boot = boot
+  /** Throws if the file cannot be read. */
+  constructor(path: string) {
     this.#db = new DatabaseSync(path)
     try {
       this.#open()
@@ -40,22 +34,17 @@ export class IndexFile {
 
   #open(): void {
     this.#db.exec(`
-      pragma locking_mode = exclusive; pragma journal_mode = wal; pragma synchronous = full;
+      pragma locking_mode = exclusive; pragma journal_mode = wal; pragma synchronous = normal;
       pragma cache_size = -${cacheKiB}; pragma temp_store = memory;
     `)
     const known = this.get('pragma user_version')?.['user_version']
     if (known !== 0 && known !== formatVersion) throw new Error('the index has another format')
-    this.#db.exec(`${schema} pragma user_version = ${formatVersion};`)
+    this.#db.exec(`begin; ${schema} pragma user_version = ${formatVersion}; commit`)
     const state = this.get('select * from state')
-    if (state !== undefined) {
-      const { boot, position: offset, leader_epoch: leaderEpoch, pending } = state
-      if (boot !== this.#boot && boot !== closedBoot) throw new Error('the machine has restarted')
-      const position = { offset: Number(offset), leaderEpoch: Number(leaderEpoch) }
-      this.#state = { position, pending: Number(pending) }
-    }
-    // Sync the boot id before any unsynced write.
-    this.#save(this.#state, this.#boot)
-    this.#db.exec('pragma wal_checkpoint(truncate); pragma synchronous = off')
+    if (state === undefined) return
+    const { position: offset, leader_epoch: leaderEpoch, pending } = state
+    const position = { offset: Number(offset), leaderEpoch: Number(leaderEpoch) }
+    this.#state = { position, pending: Number(pending) }
   }
 
   /** As of the last transaction. */
@@ -68,7 +57,7 @@ export class IndexFile {
     this.#db.exec('begin')
     try {
       const state = work()
-      this.#save(state, this.#boot)
+      this.#save(state)
       this.#db.exec('commit')
       this.#state = state
     } catch (error) {
@@ -77,20 +66,13 @@ export class IndexFile {
     }
   }
 
-  #save({ position, pending }: IndexState, boot: string): void {
-    const sql = 'insert or replace into state values (1, ?, ?, ?, ?)'
-    this.run(sql, position.offset, position.leaderEpoch, pending, boot)
+  #save({ position, pending }: IndexState): void {
+    const sql = 'insert or replace into state values (1, ?, ?, ?)'
+    this.run(sql, position.offset, position.leaderEpoch, pending)
   }
 
-  /** Syncs the file and marks it as cleanly closed, so that it stays valid after a reboot. */
   close(): void {
-    try {
-      this.#db.exec('pragma synchronous = full')
-      this.#db.exec('pragma wal_checkpoint(truncate)')
-      this.#save(this.#state, closedBoot)
-    } finally {
-      this.#db.close()
-    }
+    this.#db.close()
   }
 
   statement(sql: string): StatementSync {

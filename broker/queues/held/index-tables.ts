@@ -31,12 +31,12 @@ export const schema = `
   ) strict, without rowid;
   create table if not exists state (
     id integer primary key check (id = 1), position integer not null,
-    leader_epoch integer not null, pending integer not null, boot text not null
+    leader_epoch integer not null, pending integer not null
   ) strict;
 `
 
 /** Version of the file format; a file with another version is rebuilt. */
-export const formatVersion = 2
+export const formatVersion = 3
 
 export function listedOf(row: Row): ListedRecord {
   const [offset, due] = [Number(row['offset']), Number(row['due'])]

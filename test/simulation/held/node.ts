@@ -54,7 +54,7 @@ export class HoldNode {
   readonly #root: string
   readonly #skewMs: number
   #starts = 0
-  #indexes = new HoldIndexes('boot 0')
+  #indexes = new HoldIndexes()
   #running: HoldReplica
   #replica: ReplicaModel
 
@@ -86,14 +86,14 @@ export class HoldNode {
     return this.#running.close()
   }
 
-  /** Restarts on a copy of the index files. After a power loss the files are not trusted. */
+  /** Restarts on a copy of the index files. A power loss takes the unsynced write-ahead log. */
   kill(losesPower: boolean): void {
     const before = `${this.#replica.directory}/held.index`
     const dead = this.#running
     this.#starts++
-    this.#indexes = new HoldIndexes(losesPower ? `boot ${this.#starts}` : 'boot 0')
+    this.#indexes = new HoldIndexes()
     this.#replica = this.#newReplica()
-    for (const end of ['', '-wal']) {
+    for (const end of losesPower ? [''] : ['', '-wal']) {
       const path = `${this.#replica.directory}/held.index${end}`
       if (existsSync(before + end)) copyFileSync(before + end, path)
     }

@@ -33,7 +33,7 @@ const step = fc.record({
 
 it('finds the same due records as a full index scan', () => {
   const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
-    const index = new HoldIndex(':memory:', 'boot')
+    const index = new HoldIndex(':memory:')
     const keyHashes: (number | null)[] = []
     for (const { entries, endsTransaction, query, sends, postponedMs } of steps) {
       for (const { isInTransaction, name, ...given } of entries) {

@@ -17,7 +17,7 @@ const partOffsets = fc.array(run, { maxLength: 4 }).map((runs) => {
 
 it('locates, marks and removes exactly the records of a part', () => {
   const property = fc.property(partOffsets, (offsets) => {
-    const index = new HoldIndex(':memory:', 'boot')
+    const index = new HoldIndex(':memory:')
     const location = { lastOffset: all.length, start: 0, end: 1, checksum: 1 }
     const facts = { dueMs: 1, sizeBytes: 1, keyHash: null, name: null, location }
     for (const offset of all) index.add({ ...facts, kind: 'record', offset })

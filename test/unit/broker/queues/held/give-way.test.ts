@@ -41,7 +41,7 @@ it('does not yield while it is disabled', () => {
 
 it('gives way while it indexes in bulk or has a backlog, and not while it keeps up', () => {
   const path = ':memory:'
-  const indexes = new HoldIndexes('boot')
+  const indexes = new HoldIndexes()
   const givesWay = () => vi.mocked(setGivingWay).mock.lastCall?.[0]
   indexes.answer({ type: 'open', path, isNew: false })
   const records = Array.from({ length: 100 }, () => ({ key: null, value: Buffer.alloc(1_000) }))

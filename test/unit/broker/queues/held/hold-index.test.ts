@@ -7,6 +7,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { fold, nameDigest } from '@samsa/broker/queues/held/fold'
 import { HoldIndex } from '@samsa/broker/queues/held/hold-index'
 import { HoldIndexes } from '@samsa/broker/queues/held/hold-indexes'
+import { IndexFile } from '@samsa/broker/queues/held/index-file'
 import { dueAsBefore, journalBatch, type Part } from '@samsa/broker/queues/held/journal'
 import { setBaseOffset } from '@samsa/proto/record/batch'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -21,7 +22,7 @@ let index: HoldIndex
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'samsa-held-'))
-  index = new HoldIndex(join(directory, 'held.index'), 'one')
+  index = new HoldIndex(join(directory, 'held.index'))
 })
 afterEach(() => {
   index.close()
@@ -146,20 +147,37 @@ describe('the index of a hold log', () => {
     expect(due(1)).toHaveLength(5)
   })
 
-  it('survives a killed process, but not a machine restart without a clean close', () => {
+  it('survives a killed process, and is merely behind without its unsynced writes', () => {
     add([{ 'x-delay-ms': 5 }])
-    const { position } = index
-    // The files that a killed process leaves: the index and its write-ahead log.
-    const killed = join(directory, 'killed')
-    for (const end of ['', '-wal']) copyFileSync(`${directory}/held.index${end}`, killed + end)
-    expect(() => new HoldIndex(killed, 'two')).toThrow('the machine has restarted')
-    const found = new HoldIndex(killed, 'one')
-    expect(found).toMatchObject({ position, pending: 1 })
-    found.close()
-    // After a clean close the index is intact, whatever happened since.
-    const next = new HoldIndex(killed, 'two')
-    expect(next).toMatchObject({ position, pending: 1 })
-    next.close()
+    const synced = index.position
+    index.close()
+    index = new HoldIndex(join(directory, 'held.index'))
+    add([{ 'x-delay-ms': 5 }])
+    const opened = (name: string, ends: readonly string[]) => {
+      const path = join(directory, name)
+      for (const end of ends) copyFileSync(`${directory}/held.index${end}`, path + end)
+      const found = new HoldIndex(path)
+      found.close()
+      return [found.position, found.pending]
+    }
+    expect(opened('killed', ['', '-wal'])).toEqual([index.position, 2])
+    expect(opened('snapshot', [''])).toEqual([synced, 1])
+  })
+
+  it('syncs its checkpoints, so that no snapshot of the volume has a torn file', () => {
+    const file = new IndexFile(join(directory, 'other.index'))
+    const normal = 1
+    expect(file.get('pragma journal_mode')).toEqual({ journal_mode: 'wal' })
+    expect(file.get('pragma synchronous')).toEqual({ synchronous: normal })
+    file.close()
+  })
+
+  it('does not trust a file in the format whose writes were never synced', () => {
+    const path = join(directory, 'earlier.index')
+    const earlier = new DatabaseSync(path)
+    earlier.exec('pragma user_version = 2')
+    earlier.close()
+    expect(() => new HoldIndex(path)).toThrow('another format')
   })
 
   it('schedules a limited number of checks for undecided half messages', () => {
@@ -222,21 +240,21 @@ describe('the index of a hold log', () => {
     index.forgetBefore(1)
     const killed = join(directory, 'killed')
     for (const end of ['', '-wal']) copyFileSync(`${directory}/held.index${end}`, killed + end)
-    const found = new HoldIndex(killed, 'one')
+    const found = new HoldIndex(killed)
     expect([found.pending, found.firstOffset]).toEqual([1, 1])
     found.close()
   })
 
   it('is recreated once it turns out to be damaged', () => {
     const path = join(directory, 'damaged.index')
-    const made = new HoldIndex(path, 'one')
+    const made = new HoldIndex(path)
     const records = Array.from({ length: 2_000 }, () => ({ key: null, value: null }))
     fold(made, encodeBatch(records), folding)
     made.close()
     // The first pages, which are read on opening, stay intact.
     const bytes = readFileSync(path)
     writeFileSync(path, bytes.fill(0xff, 9 * 4096))
-    const indexes = new HoldIndexes('one')
+    const indexes = new HoldIndexes()
     const open = () => indexes.answer({ type: 'open', path, isNew: false })
     const list = () => indexes.answer({ type: 'list', path, name: null, limit: 10_000 })
     expect(() => {
@@ -257,7 +275,7 @@ describe('the backlog of a stalled partition', () => {
   function stalled(dueMs: number) {
     const exec = vi.spyOn(DatabaseSync.prototype, 'exec')
     index.close()
-    index = new HoldIndex(':memory:', 'one')
+    index = new HoldIndex(':memory:')
     const db = exec.mock.contexts.at(-1) as DatabaseSync
     exec.mockRestore()
     let rows = 0

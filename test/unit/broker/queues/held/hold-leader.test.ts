@@ -84,7 +84,7 @@ function lead(indexes: HoldIndexes, commit?: Promise<null>) {
 }
 
 it('delivers a whole part that the previous leadership was still reading', async () => {
-  const indexes = new HoldIndexes('boot')
+  const indexes = new HoldIndexes()
   const before = lead(indexes)
   await before.finishRead(0)
   before.leader.end()
@@ -98,7 +98,7 @@ it('delivers a whole part that the previous leadership was still reading', async
 
 it('begins once the journal entry of an earlier deliverer on this node is committed', async () => {
   const { promise, resolve } = Promise.withResolvers<null>()
-  const { leader, reads } = lead(new HoldIndexes('boot'), promise)
+  const { leader, reads } = lead(new HoldIndexes(), promise)
   await new Promise((next) => setImmediate(next))
   expect(reads.size).toBe(0)
   resolve(null)
@@ -107,7 +107,7 @@ it('begins once the journal entry of an earlier deliverer on this node is commit
 })
 
 it('plans for other targets while the read of one part hangs', async () => {
-  const { leader, finishRead, timers, destinations } = lead(new HoldIndexes('boot'))
+  const { leader, finishRead, timers, destinations } = lead(new HoldIndexes())
   await finishRead(0)
   expect(destinations).not.toHaveBeenCalled()
   for (const fire of timers) fire()
@@ -155,7 +155,7 @@ function leadOne() {
   const path = ':memory:'
   const headers = [{ key: 'x-deliver-at', value: Buffer.from('5000') }]
   const batch = () => encodeBatch([{ key: null, value: null, headers, timestampMs: 1 }])
-  const indexes = new HoldIndexes('boot')
+  const indexes = new HoldIndexes()
   indexes.answer({ type: 'open', path, isNew: false })
   const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
   indexes.answer({ type: 'fold', path, batches: batch(), passed: null, ...how })
@@ -232,12 +232,12 @@ it('does not search for due records while the only target partition is busy', as
 
 it('refuses to finish a batch whose first records were lost with a thread', () => {
   const rest = { type: 'build', path: 'held.index', topicId: 'orders', partition: 0 } as const
-  expect(() => new HoldIndexes('boot').answer(rest)).toThrow('a thread that has ended')
+  expect(() => new HoldIndexes().answer(rest)).toThrow('a thread that has ended')
 })
 
 it('drops an unfinished batch when the leadership ends', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-held-'))
-  const indexes = new HoldIndexes('boot')
+  const indexes = new HoldIndexes()
   const read = vi.fn(() => new Promise(() => {}))
   const log = { directory, online: true, logStartOffset: 0, highWatermark: 0, read }
   const leading = { index: 0, log, whenCaughtUp: async () => null }
@@ -265,7 +265,7 @@ it('drops an unfinished batch when the leadership ends', async () => {
 })
 
 it('drops an unfinished batch when its index is closed', () => {
-  const indexes = new HoldIndexes('boot')
+  const indexes = new HoldIndexes()
   const place = { path: 'held.index', topicId: 'orders', partition: 0 }
   indexes.answer({ type: 'begin', ...place, part: underWay, index: 0, nowMs: 0 })
   indexes.answer({ type: 'close', path: place.path })

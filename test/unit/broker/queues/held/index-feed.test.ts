@@ -10,7 +10,7 @@ it('catches up with a log whose records were all deleted', async () => {
   const log = await openLog(await openManager(new MemoryDisk()))
   await appendAll(log, [batchOf(['a', 'b'])])
   await log.deleteRecords(2)
-  const indexes = new HoldIndexes('boot')
+  const indexes = new HoldIndexes()
   const ask = async (request: Parameters<Indexes['ask']>[0]) =>
     indexes.answer({ ...request, path: ':memory:' })
   const feed = new IndexFeed({

@@ -40,7 +40,7 @@ async function openHoldLog() {
   const log = await openLog(await openManager(new MemoryDisk(), { time }))
   const target = new Target()
   const append = vi.fn(async (request: AppendOnceRequest) => target.append(request))
-  const indexes = new HoldIndexes('boot')
+  const indexes = new HoldIndexes()
   const feed = new IndexFeed({
     partition: { log },
     indexes: { ask: async (request) => indexes.answer({ ...request, path: ':memory:' }) as never },

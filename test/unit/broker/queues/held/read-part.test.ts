@@ -26,7 +26,7 @@ async function holdLog(sizes: readonly (readonly [count: number, compression: 'n
   }
   const upTo = log.logEndOffset
   log.updateHighWatermark(upTo)
-  const indexes = new HoldIndexes('boot')
+  const indexes = new HoldIndexes()
   indexes.answer({ type: 'open', path, isNew: false })
   const all = { offset: 0, upTo, maxBytes: 1 << 24, minOneBatch: true, abortedTransactions: false }
   const { records: batches } = await log.read(all)
