@@ -24,12 +24,27 @@ export function checkDeliveryTarget(
   if (questions !== '' && questions === targets) {
     throw new Refusal('INVALID_CONFIG', `${configNames.join(' and ')} name the same topic`)
   }
+  if (targets !== '' && (before.get(targetConfig) ?? '') === '')
+    checkHistory(configs, topic, before)
   for (const name of configNames) {
     const target = after.get(name) ?? ''
     if (target === '' || target === before.get(name)) continue
     const fault = faultOf(configs, topic, target)
     if (fault !== null) throw new Refusal('INVALID_CONFIG', `${name} ${fault}`)
   }
+}
+
+/** Brokers tell a topic's history from the records to deliver by their type of timestamp. */
+function checkHistory({ image }: TopicConfigs, topic: string, before: ConfigOverrides): void {
+  const type =
+    before.get('message.timestamp.type') ??
+    configOverrides(image, 'broker', '').get('log.message.timestamp.type')
+  if (type !== 'LogAppendTime' || !image.topicsByName.has(topic)) return
+  throw new Refusal(
+    'INVALID_CONFIG',
+    `${targetConfig} would deliver all that '${topic}' has stored with LogAppendTime: ` +
+      'create a new topic with it',
+  )
 }
 
 function faultOf(configs: TopicConfigs, topic: string, target: string): string | null {

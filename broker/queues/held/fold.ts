@@ -6,6 +6,7 @@
 import { hash } from 'node:crypto'
 import {
   baseOffset,
+  hasLogAppendTime,
   isControl,
   isHolding,
   isTransactional,
@@ -73,9 +74,12 @@ function foldRecords(index: HoldIndex, batches: Buffer, at: number, options: Fol
   const firstOffset = baseOffset(batches, at)
   const locate = locator(batches, at)
   const { firstMs } = options.questions
+  // With delivery.target every batch gets its append time and none hides records, so the others
+  // are the topic's history.
+  const onlyHeld = options.isOwn || isHolding(batches, at) || !hasLogAppendTime(batches, at)
   for (const cursor of readable(batches, at)) {
     const delay = cursor.headerCount === 0 ? null : knownDelay(cursor)
-    if (options.isOwn && (delay === null || !isHeldBack(delay, appendedMs))) continue
+    if (onlyHeld && (delay === null || !isHeldBack(delay, appendedMs))) continue
     const offset = firstOffset + cursor.offsetDelta
     const entry = entryOf(cursor, delay, { offset, appendedMs, firstMs, location: locate(cursor) })
     if (producer === null) index.add(entry)

@@ -67,3 +67,16 @@ it('refuses a delivery.target that leads into an already stored cycle', () => {
     { error: 'INVALID_CONFIG', message: 'delivery.target makes a loop: c -> a -> b -> a' },
   ])
 })
+
+it('refuses a delivery.target for an existing topic with LogAppendTime', () => {
+  const configs = [{ name: 'message.timestamp.type', value: 'LogAppendTime' }]
+  const topics = [
+    newTopic('used', { configs }),
+    newTopic('new', { configs: [...configs, { name, value: 'a' }] }),
+  ]
+  const image = applied(four, createTopics(four, { topics, validateOnly: false }, context).records)
+  expect(alter(image, { used: 'b', new: 'b' }).response).toMatchObject([
+    { error: 'INVALID_CONFIG', message: expect.stringContaining('create a new topic') },
+    { error: 'NONE' },
+  ])
+})

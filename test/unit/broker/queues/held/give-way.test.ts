@@ -46,7 +46,13 @@ it('gives way while it indexes in bulk or has a backlog, and not while it keeps 
   indexes.answer({ type: 'open', path, isNew: false })
   const records = Array.from({ length: 100 }, () => ({ key: null, value: Buffer.alloc(1_000) }))
   const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
-  indexes.answer({ type: 'fold', path, batches: encodeBatch(records), passed: null, ...how })
+  indexes.answer({
+    type: 'fold',
+    path,
+    batches: encodeBatch(records, { logAppendTimeMs: 1 }),
+    passed: null,
+    ...how,
+  })
   expect(givesWay()).toBe(true)
   const afterPlan = (bytesMax: number, busy: number[] = []) => {
     const room = { partitionCount: 2, only: 0, busy, first: 0, bytesMax, limits: new Map() }

@@ -140,7 +140,7 @@ describe('the index of a hold log', () => {
 
   it('omits records for a busy partition', () => {
     const records = ['a', 'b', 'c', 'd', 'e'].map((key) => ({ key: Buffer.from(key), value: null }))
-    fold(index, encodeBatch(records), folding)
+    fold(index, encodeBatch(records, { logAppendTimeMs: appendedMs }), folding)
     const [even, odd] = [due(1, [1]), due(1, [0])]
     expect(even.length + odd.length).toBe(5)
     expect(even.length * odd.length).toBeGreaterThan(0)
@@ -249,7 +249,7 @@ describe('the index of a hold log', () => {
     const path = join(directory, 'damaged.index')
     const made = new HoldIndex(path)
     const records = Array.from({ length: 2_000 }, () => ({ key: null, value: null }))
-    fold(made, encodeBatch(records), folding)
+    fold(made, encodeBatch(records, { logAppendTimeMs: appendedMs }), folding)
     made.close()
     // The first pages, which are read on opening, stay intact.
     const bytes = readFileSync(path)

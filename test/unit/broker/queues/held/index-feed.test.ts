@@ -7,7 +7,9 @@ import { appendAll, batchOf, openLog, openManager } from '../../../../support/di
 import { MemoryDisk } from '../../../../support/disk/memory-disk.ts'
 
 it('catches up with a log whose records were all deleted', async () => {
-  const log = await openLog(await openManager(new MemoryDisk()))
+  const log = await openLog(await openManager(new MemoryDisk()), {
+    messageTimestampType: 'LogAppendTime',
+  })
   await appendAll(log, [batchOf(['a', 'b'])])
   await log.deleteRecords(2)
   const indexes = new HoldIndexes()

@@ -37,7 +37,9 @@ class Target {
 
 async function openHoldLog() {
   const time = new FakeTime()
-  const log = await openLog(await openManager(new MemoryDisk(), { time }))
+  const log = await openLog(await openManager(new MemoryDisk(), { time }), {
+    messageTimestampType: 'LogAppendTime',
+  })
   const target = new Target()
   const append = vi.fn(async (request: AppendOnceRequest) => target.append(request))
   const indexes = new HoldIndexes()

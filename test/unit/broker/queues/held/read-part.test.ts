@@ -14,7 +14,9 @@ const path = ':memory:'
 const valueAt = (offset: number) => `<${offset}>`.padEnd(500, 'x')
 
 async function holdLog(sizes: readonly (readonly [count: number, compression: 'none' | 'lz4'])[]) {
-  const log = await openLog(await openManager(new MemoryDisk()), {})
+  const log = await openLog(await openManager(new MemoryDisk()), {
+    messageTimestampType: 'LogAppendTime',
+  })
   for (const [count, compression] of sizes) {
     const records = Array.from({ length: count }, (_, at) => ({
       // Random, so that compressed batches are large, too.
