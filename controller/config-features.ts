@@ -54,3 +54,13 @@ export function holderOfFeature(image: MetadataImage, feature: string): string |
   }
   return null
 }
+
+/** A topic that can have held records, as text; null if there is none. */
+export function holderOfRecords(image: MetadataImage): string | null {
+  for (const [key, overrides] of image.configs) {
+    if (overrides.has('delivery.target') || overrides.has('queue.enable')) {
+      return key.replace(':', ' ')
+    }
+  }
+  return null
+}

@@ -3,12 +3,13 @@
 // supports it, and lowered only if no metadata depends on it.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { holderOfFeature } from './config-features.ts'
+import { holderOfFeature, holderOfRecords } from './config-features.ts'
 import { configRecord } from './configs.ts'
 import { type DecideContext, type Decision, duplicatesOf, outcomeOf, Refusal } from './decision.ts'
 import {
   eligibleLeaders,
   featureRecord,
+  heldVersion,
   kafkaMetadataVersion,
   metadataLevelFeature,
   minInsyncReplicasUnset,
@@ -83,6 +84,14 @@ function checkUpdate(
   if (name === kafkaMetadataVersion.name) checkMetadataVersion(level, present, upgradeType, refuse)
   const holder = level === 0 && present > 0 ? holderOfFeature(image, name) : null
   if (holder !== null) refuse(`Remove the config that needs it first: ${holder}.`)
+  const mayLoseRecords = name === heldVersion.name && level < present
+  const topic = mayLoseRecords && upgradeType !== 'unsafe-downgrade' ? holderOfRecords(image) : null
+  if (topic !== null) {
+    refuse(
+      `Earlier releases may lose the records that wait in ${topic}, or deliver them wrongly. ` +
+        'Delete such topics first, or accept that with an unsafe downgrade.',
+    )
+  }
   if (name === metadataLevelFeature && level < present) {
     refuse(
       'Refusing to perform the requested downgrade because it might delete metadata information.',

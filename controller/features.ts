@@ -34,6 +34,16 @@ export const groupVersion = { name: 'group.version', min: 0, max: 1 } as const
 export const streamsVersion = { name: 'streams.version', min: 0, max: 1 } as const
 /** Share groups (KIP-932). */
 export const shareVersion = { name: 'share.version', min: 0, max: 1 } as const
+/**
+ * Held records (docs/DELAYS.md): names count per key, and waiting records are carried forward.
+ * Nodes without this feature would read such a log wrongly, and lose records.
+ */
+export const heldVersion = { name: 'samsa.held.version', min: 0, max: 1 } as const
+
+export function hasHeldVersion({ features }: MetadataImage): boolean {
+  return (features.get(heldVersion.name) ?? 0) >= 1
+}
+
 /** The feature levels that this version supports, as ApiVersions and registrations report them. */
 export const supportedFeatures: readonly FeatureRange[] = [
   {
@@ -55,6 +65,7 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: groupVersion.name, minVersion: groupVersion.min, maxVersion: groupVersion.max },
   { name: streamsVersion.name, minVersion: streamsVersion.min, maxVersion: streamsVersion.max },
   { name: shareVersion.name, minVersion: shareVersion.min, maxVersion: shareVersion.max },
+  { name: heldVersion.name, minVersion: heldVersion.min, maxVersion: heldVersion.max },
 ]
 
 /** Kafka's resource type code for brokers; the name '' is the cluster-wide default. */
@@ -87,6 +98,7 @@ export function bootstrapRecords(
     { type: 'featureLevel', name: groupVersion.name, featureLevel: groupVersion.max },
     { type: 'featureLevel', name: streamsVersion.name, featureLevel: streamsVersion.max },
     { type: 'featureLevel', name: shareVersion.name, featureLevel: shareVersion.max },
+    { type: 'featureLevel', name: heldVersion.name, featureLevel: heldVersion.max },
     ...users.map(scramCredentialRecord),
   ]
   // The founder's configured value becomes the cluster's: see replication/topic-rules.ts.

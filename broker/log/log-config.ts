@@ -33,3 +33,11 @@ export type LogConfig = Pick<
   | 'segmentJitterMs'
   | 'segmentMs'
 >
+
+/** What a log with delivery.target or queue.enable must know of the cluster to take a batch. */
+export interface HoldTerms {
+  /** The configs of the topic that delivery.target names; null without one. */
+  readonly target: LogConfig | null
+  /** Whether all nodes know that names count per key (samsa.held.version). */
+  readonly hasKeyedNames: boolean
+}

@@ -5,7 +5,7 @@
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import type { FileRange } from '../runtime/file-range.ts'
 import type { PendingWrite } from './append/pending-write.ts'
-import type { LogConfig } from './log-config.ts'
+import type { HoldTerms, LogConfig } from './log-config.ts'
 import type { ProducedBatch } from './producer/producer-entry.ts'
 import type { CheckOptions } from './producer/producer-state.ts'
 import type { GuardedBatch, TransactionGuard } from './producer/transaction-guards.ts'
@@ -33,6 +33,8 @@ export interface AppendOptions extends CheckOptions {
    * that is slower but disturbs less; the memory limit for producers does not apply.
    */
   readonly isBackground?: boolean
+  /** For a client's batch in a topic with delivery.target or queue.enable. */
+  readonly hold?: HoldTerms | undefined
 }
 
 /** An append with its offsets assigned. */

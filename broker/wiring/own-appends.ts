@@ -1,8 +1,10 @@
 // Appends to partitions: batches of clients to those led here, and batches of the node itself to
 // any partition, through its leader.
 
+import { hasHeldVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { isInternalTopic, traceTopic } from '@samsa/controller/topic-names'
+import type { LogConfig } from '../log/log-config.ts'
 import {
   type AppendedOnce,
   type AppendOnceOptions,
@@ -22,6 +24,7 @@ import { YoungMemory } from '../runtime/young-memory.ts'
 export interface AppendsOptions {
   readonly nodeId: number
   readonly image: () => MetadataImage
+  readonly topicConfig: (topic: string) => LogConfig
   readonly replicas: ReplicaManager
   readonly brokers: BrokerClients
   readonly grpc: GrpcServer
@@ -31,11 +34,15 @@ export interface AppendsOptions {
 
 /** Also serves the appends of other nodes. */
 export function makeAppends(options: AppendsOptions) {
-  const { replicas, largeBatches, metrics, grpc } = options
+  const { replicas, largeBatches, metrics, grpc, image, topicConfig } = options
   const appends = new ClientAppends({
     largeBatches,
     mayWrite: (leading) => replicas.mayWrite({ leading }),
     onProduced: (topic, bytes, records) => metrics.onProduced(topic, bytes, records),
+    holdTerms: ({ deliveryTarget }) => ({
+      target: deliveryTarget === '' ? null : topicConfig(deliveryTarget),
+      hasKeyedNames: hasHeldVersion(image()),
+    }),
   })
   const ownAppends = new OwnAppends(options, appends)
   serveAppends(grpc, ownAppends.appendForPeer)

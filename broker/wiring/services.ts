@@ -33,6 +33,7 @@ export function makeServices(
   const appends = makeAppends({
     nodeId,
     image,
+    topicConfig: (topic) => config.topic(topic),
     replicas,
     brokers,
     grpc: parts.grpc,

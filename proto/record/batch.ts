@@ -39,6 +39,8 @@ export const batchAttribute = {
    * (delay.ts). Only in stored batches.
    */
   holding: 0x2000,
+  /** Samsa's own, in stored batches: the names of its held records count per key. */
+  keyedNames: 0x1000,
 } as const
 
 export const noProducerId = -1
@@ -136,9 +138,19 @@ export function isHolding(buffer: Buffer, position: number): boolean {
 
 /** Leaves the checksum to the caller. */
 export function setHolding(buffer: Buffer, position: number, holds: boolean): void {
-  const others = attributes(buffer, position) & ~batchAttribute.holding
-  const value = holds ? others | batchAttribute.holding : others
-  buffer.writeInt16BE(value, position + batchField.attributes)
+  setHoldBits(buffer, position, holds ? batchAttribute.holding : 0)
+}
+
+const holdBits = batchAttribute.holding | batchAttribute.keyedNames
+
+/** Sets these of Samsa's own attributes, and clears the others. Leaves the checksum to the caller. */
+export function setHoldBits(buffer: Buffer, position: number, bits: number): void {
+  const others = attributes(buffer, position) & ~holdBits
+  buffer.writeInt16BE(others | bits, position + batchField.attributes)
+}
+
+export function hasKeyedNames(buffer: Buffer, position: number): boolean {
+  return (attributes(buffer, position) & batchAttribute.keyedNames) !== 0
 }
 
 export function lastOffsetDelta(buffer: Buffer, position: number): number {

@@ -5,6 +5,7 @@
 // with one name the last counts, as with Kafka's lastHeader.
 
 import { RecordError } from './record-error.ts'
+import type { Timestamp } from './timestamp.ts'
 
 export const delayHeaders = {
   /** Milliseconds since 1970. */
@@ -102,6 +103,38 @@ export function isHeldBack(delay: Delay, appendedMs: number): boolean {
   const { isCancel, half, id, deliverAtMs, isDelivered } = delay
   if (isCancel || half !== null || dueMs(delay, appendedMs) > appendedMs) return true
   return (id !== null || deliverAtMs !== null) && !isDelivered
+}
+
+const timeHeaders: readonly string[] = [delayHeaders.delayMs, delayHeaders.deliverAt]
+
+/** The headers of a delivered record: none would delay it again, here or in a mirror. */
+export function deliveredHeaders(
+  given: readonly Header[],
+  { appendedMs, createdMs }: { readonly appendedMs: number; readonly createdMs: Timestamp },
+): Header[] {
+  const isRelative = given.some(({ key }) => key === delayHeaders.delayMs)
+  const headers = given.filter(
+    ({ key }) => key !== delayHeaders.half && (!isRelative || !timeHeaders.includes(key)),
+  )
+  if (isRelative) headers.push(textHeader(delayHeaders.deliverAt, dueMsOf(given, appendedMs)))
+  // A record that went through several topics keeps its first time.
+  if (!headers.some(({ key }) => key === delayHeaders.createdAt)) {
+    headers.push(textHeader(delayHeaders.createdAt, createdMs))
+  }
+  return headers
+}
+
+function dueMsOf(headers: readonly Header[], appendedMs: number): number {
+  try {
+    return dueMs(delayOf(headers), appendedMs)
+  } catch {
+    // Invalid headers: the record was written before the topic had a target, and was due at once.
+    return appendedMs
+  }
+}
+
+export function textHeader(key: string, value: Timestamp): Header {
+  return { key, value: Buffer.from(String(value)) }
 }
 
 function msOf(key: string, value: Buffer | null): number {

@@ -3,20 +3,16 @@
 // one is new.
 
 import {
+  batchAttribute,
   batchHeaderBytes,
   batchSize,
   compressionId,
   isControl,
   isHolding,
-  setHolding,
+  setHoldBits,
   setLogAppendTime,
 } from '@samsa/proto/record/batch'
-import {
-  type CompressionType,
-  compressionIds,
-  compressionType,
-  decompress,
-} from '@samsa/proto/record/compression/codecs'
+import { compressionIds, compressionType, decompress } from '@samsa/proto/record/compression/codecs'
 import { UnpackLimitError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import { type Packing, repacked } from '@samsa/proto/record/repack'
@@ -36,6 +32,7 @@ import {
 import type { LogConfig } from '../log-config.ts'
 import { throwAsBrokerError } from '../log-errors.ts'
 import type { AppendOrigin } from '../partition-log.ts'
+import { packingFor } from './packing.ts'
 import {
   type CheckedRecords,
   checkQueueRecords,
@@ -154,8 +151,9 @@ function queueBatch(batch: Buffer, unpacked: Buffer, check: BatchCheck): Buffer 
   } catch (error) {
     return throwAsBrokerError(error)
   }
-  const isHiding = found.isAnyHeld && config.deliveryTarget === ''
-  if (!isHiding && found.rewritten === null) return null
+  const isForwarded = config.deliveryTarget !== ''
+  const isHiding = found.isAnyHeld && !isForwarded
+  if (!isForwarded && !isHiding && found.rewritten === null) return null
   // Uncompressed, consumers can be given the other records without decompression (held-records.ts).
   const compression = isHiding ? 'none' : (compressionType(compressionId(batch, 0)) ?? 'none')
   const packing = (isHiding ? null : packingOf(batch, config)) ?? { compression, level: undefined }
@@ -164,7 +162,10 @@ function queueBatch(batch: Buffer, unpacked: Buffer, check: BatchCheck): Buffer 
   const isReady = compressionId(source, 0) === compressionIds[packing.compression]
   const stored = isReady ? source : repacked(source, content, packing)
   requireSize(stored, config.maxMessageBytes)
-  if (isHiding) setHolding(stored, 0, true)
+  const isKeyed = found.isAnyNamed && check.hold?.hasKeyedNames === true
+  const bits = (isHiding ? batchAttribute.holding : 0) | (isKeyed ? batchAttribute.keyedNames : 0)
+  // Both kinds of batches get their append time next, and with it a new checksum.
+  if (isForwarded || isHiding) setHoldBits(stored, 0, bits)
   return stored
 }
 
@@ -199,14 +200,5 @@ export function unpackedMax({ maxMessageBytes }: LogConfig): number {
 
 /** The compression that the topic requires; null if the batch needs no change. */
 function packingOf(batch: Buffer, config: LogConfig): Packing | null {
-  if (config.compressionType === 'producer' || isControl(batch, 0)) return null
-  const compression = config.compressionType === 'uncompressed' ? 'none' : config.compressionType
-  if (compressionId(batch, 0) === compressionIds[compression]) return null
-  return { compression, level: levelOf(compression, config) }
-}
-
-function levelOf(compression: CompressionType, config: LogConfig): number | undefined {
-  if (compression === 'gzip') return config.compressionGzipLevel
-  if (compression === 'lz4') return config.compressionLz4Level
-  return compression === 'zstd' ? config.compressionZstdLevel : undefined
+  return isControl(batch, 0) ? null : packingFor(compressionType(compressionId(batch, 0)), config)
 }

@@ -67,7 +67,8 @@ export class LogAppender implements WriteHost {
     const { origin, leaderEpoch: epoch } = options
     const state = this.#state
     const nowMs = this.#appendMs()
-    const check = { origin, config: state.config, nowMs, isCopy: options.isBackground === true }
+    const isCopy = options.isBackground === true
+    const check = { origin, config: state.config, nowMs, isCopy, hold: options.hold }
     const batch = checked(given, check, options.check)
     // The cluster's own producers are exempt from the memory limit: they are few and must not
     // stall.

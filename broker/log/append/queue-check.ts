@@ -2,15 +2,29 @@
 // (docs/DELAYS.md), and rewrites the batch if they are not in their plain form. A refusal names the
 // records and the reasons (KIP-467).
 
-import { baseSequence, isTransactional, producerEpoch, producerId } from '@samsa/proto/record/batch'
+import {
+  baseSequence,
+  compressionId,
+  isTransactional,
+  producerEpoch,
+  producerId,
+} from '@samsa/proto/record/batch'
 import { BatchBuilder } from '@samsa/proto/record/batch-builder'
-import { delayOf, dueMs, isHeldBack } from '@samsa/proto/record/delay'
+import { compressionType } from '@samsa/proto/record/compression/codecs'
+import { type Delay, delayOf, dueMs, isHeldBack } from '@samsa/proto/record/delay'
 import { badRecordsMax } from '@samsa/proto/record/limits'
 import { plainHeaders, replacing } from '@samsa/proto/record/queue-headers'
 import { RecordCursor, type RecordHeader } from '@samsa/proto/record/record-cursor'
-import { type BadRecord, BadRecordsError, RecordError } from '@samsa/proto/record/record-error'
+import {
+  type BadRecord,
+  BadRecordsError,
+  RecordError,
+  type RecordErrorCode,
+} from '@samsa/proto/record/record-error'
 import { recordTimestamp } from '@samsa/proto/record/records'
-import type { LogConfig } from '../log-config.ts'
+import type { HoldTerms, LogConfig } from '../log-config.ts'
+import { checkDelivery, type Delivery } from './delivery-check.ts'
+import { packingFor } from './packing.ts'
 
 export interface QueueCheck {
   readonly config: LogConfig
@@ -20,14 +34,18 @@ export interface QueueCheck {
    * and so the meaning, that they were stored with.
    */
   readonly isCopy?: boolean
+  readonly hold?: HoldTerms | undefined
 }
 
 export interface CheckedRecords {
   /** Whether consumers must not see some of the records where they are written. */
   readonly isAnyHeld: boolean
+  readonly isAnyNamed: boolean
   /** The batch with plain headers, uncompressed; null if it needs no change. */
   readonly rewritten: Buffer | null
 }
+
+const noHeaders: readonly RecordHeader[] = []
 
 /** Whether batches of this topic need `checkQueueRecords`. */
 export function hasQueueRules({ config, isCopy }: QueueCheck): boolean {
@@ -47,26 +65,38 @@ export function checkQueueRecords(
 ): CheckedRecords {
   const cursor = new RecordCursor(payload)
   const bad: BadRecord[] = []
-  let [isAnyHeld, isPlain, badCount] = [false, true, 0]
+  let [isAnyHeld, isAnyNamed, isPlain, badCount] = [false, false, true, 0]
+  let code: RecordErrorCode | null = null
+  const delivery = deliveryOf(batch, check)
+  const isForwarded = check.config.deliveryTarget !== ''
   while (cursor.next()) {
-    if (cursor.headerCount === 0) continue
     try {
+      if (cursor.headerCount === 0) {
+        if (isForwarded && delivery !== null) checkDelivery(cursor, noHeaders, delivery)
+        continue
+      }
       const given = cursor.headers()
       const headers = storedHeaders(given, check)
       isPlain &&= headers === given
-      isAnyHeld = checkDelay(headers, check) || isAnyHeld
+      const delay = checkedDelay(headers, check)
+      const isHeld = isHeldBack(delay, check.nowMs)
+      isAnyHeld ||= isHeld
+      isAnyNamed ||= delay.id !== null || delay.half !== null
+      const isDelivered = (isHeld || isForwarded) && isMessage(delay)
+      if (isDelivered && delivery !== null) checkDelivery(cursor, headers, delivery)
     } catch (error) {
       if (!(error instanceof RecordError)) throw error
+      code ??= error.kafkaError
       if (badCount++ < badRecordsMax) bad.push({ index: cursor.count - 1, message: error.message })
     }
   }
   const [first] = bad
-  if (first !== undefined) {
+  if (first !== undefined && code !== null) {
     const others = badCount === 1 ? '' : ` (and ${badCount - 1} more records are refused)`
     const text = `record ${first.index} of the batch: ${first.message}${others}`
-    throw new BadRecordsError('INVALID_RECORD', text, bad)
+    throw new BadRecordsError(code, text, bad)
   }
-  return { isAnyHeld, rewritten: isPlain ? null : rewritten(batch, payload, check) }
+  return { isAnyHeld, isAnyNamed, rewritten: isPlain ? null : rewritten(batch, payload, check) }
 }
 
 function storedHeaders(
@@ -78,8 +108,7 @@ function storedHeaders(
   return config.deliveryTarget === '' && config.queue.isEnabled ? replacing(plain) : plain
 }
 
-/** Returns whether the record is held back. */
-function checkDelay(headers: readonly RecordHeader[], { config, nowMs }: QueueCheck): boolean {
+function checkedDelay(headers: readonly RecordHeader[], { config, nowMs }: QueueCheck): Delay {
   const delay = delayOf(headers)
   const waitMs = dueMs(delay, nowMs) - nowMs
   if (!takesDelays(config) && ((waitMs > 0 && !delay.isCancel) || delay.half?.kind === 'half')) {
@@ -90,7 +119,21 @@ function checkDelay(headers: readonly RecordHeader[], { config, nowMs }: QueueCh
     const limit = `delivery.delay.max.ms, which is ${config.deliveryDelayMaxMs}`
     throw new RecordError('INVALID_RECORD', `it is delayed beyond ${limit}`)
   }
-  return isHeldBack(delay, nowMs)
+  return delay
+}
+
+/** Not a cancel or a decision, which are never delivered. */
+function isMessage({ isCancel, half }: Delay): boolean {
+  return !isCancel && (half === null || half.kind === 'half')
+}
+
+/** Null if nothing is known of the target, or no producer waits to be told. */
+function deliveryOf(batch: Buffer, { config, nowMs, isCopy, hold }: QueueCheck): Delivery | null {
+  if (isCopy === true) return null
+  if (config.deliveryTarget === '') return { batch, nowMs, compression: 'none', target: config }
+  const given = compressionType(compressionId(batch, 0)) ?? 'none'
+  const compression = packingFor(given, config)?.compression ?? given
+  return hold?.target ? { batch, nowMs, compression, target: hold.target } : null
 }
 
 function rewritten(batch: Buffer, payload: Buffer, check: QueueCheck): Buffer {

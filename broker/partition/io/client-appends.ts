@@ -4,6 +4,7 @@
 
 import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
 import { type BatchCheck, LargeBatchError } from '../../log/append/batch-check.ts'
+import type { HoldTerms, LogConfig } from '../../log/log-config.ts'
 import type { Append, AppendOptions } from '../../log/partition-log.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import type { Leading } from '../replica/leading.ts'
@@ -16,6 +17,8 @@ export interface ClientAppendsOptions {
   /** False if another node may have become the leader. */
   readonly mayWrite: (leading: Leading) => boolean
   readonly onProduced: (topic: string, bytes: number, records: number) => void
+  /** Called only for topics that hold records. */
+  readonly holdTerms?: (config: LogConfig) => HoldTerms
 }
 
 export interface ClientAppend extends Pick<AppendRequest, 'batch' | 'acks'> {
@@ -83,11 +86,13 @@ export class ClientAppends {
     if (!this.#options.mayWrite(leading)) {
       throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'this broker has lost the controllers')
     }
+    const { config } = leading.log
+    const hold = config.holdsRecords ? this.#options.holdTerms?.(config) : undefined
     const append = appendTo(leading, {
       batch: sound,
       origin: 'client',
       acks,
-      checks: { ...checks, check },
+      checks: { ...checks, check, hold },
     })
     if (!append.duplicate) {
       const recordCount = batch.readInt32BE(batchField.recordCount)

@@ -3,9 +3,9 @@
 // (docs/DELAYS.md), transactions, and the journal of deliveries (journal.ts). The same log and
 // options always give the same index.
 
-import { hash } from 'node:crypto'
 import {
   baseOffset,
+  hasKeyedNames,
   hasLogAppendTime,
   isControl,
   isHolding,
@@ -26,6 +26,7 @@ import type { HoldIndex } from './hold-index.ts'
 import type { HeldEntry, QuestionTimes } from './index-entries.ts'
 import { journalParts } from './journal.ts'
 import { type Location, locator } from './locations.ts'
+import { keyedName } from './names.ts'
 
 export interface FoldOptions {
   /**
@@ -74,6 +75,7 @@ function foldRecords(index: HoldIndex, batches: Buffer, at: number, options: Fol
   const firstOffset = baseOffset(batches, at)
   const locate = locator(batches, at)
   const { firstMs } = options.questions
+  const isKeyed = hasKeyedNames(batches, at)
   // With delivery.target every batch gets its append time and none hides records, so the others
   // are the topic's history.
   const onlyHeld = options.isOwn || isHolding(batches, at) || !hasLogAppendTime(batches, at)
@@ -81,7 +83,8 @@ function foldRecords(index: HoldIndex, batches: Buffer, at: number, options: Fol
     const delay = cursor.headerCount === 0 ? null : knownDelay(cursor)
     if (onlyHeld && (delay === null || !isHeldBack(delay, appendedMs))) continue
     const offset = firstOffset + cursor.offsetDelta
-    const entry = entryOf(cursor, delay, { offset, appendedMs, firstMs, location: locate(cursor) })
+    const place = { offset, appendedMs, firstMs, isKeyed, location: locate(cursor) }
+    const entry = entryOf(cursor, delay, place)
     if (producer === null) index.add(entry)
     else index.addOpen(producer, entry)
   }
@@ -101,13 +104,15 @@ interface Place {
   readonly offset: number
   readonly appendedMs: number
   readonly firstMs: number
+  /** Names count per key. The batch says so, because all replicas and releases must agree. */
+  readonly isKeyed: boolean
   readonly location: Location | null
 }
 
 function entryOf(
   cursor: RecordCursor,
   delay: Delay | null,
-  { offset, appendedMs, firstMs, location }: Place,
+  { offset, appendedMs, firstMs, isKeyed, location }: Place,
 ): HeldEntry {
   const key = cursor.key()
   const facts = {
@@ -118,24 +123,20 @@ function entryOf(
   }
   if (delay === null) return { ...facts, dueMs: 0, name: null, kind: 'record' }
   const { half, id, isCancel } = delay
-  if (half !== null) {
-    const name = nameDigest(Buffer.concat([halfNames, half.id]))
+  const kind = half?.kind ?? (isCancel ? 'cancel' : 'record')
+  const given = half === null ? id : Buffer.concat([halfNames, half.id])
+  return {
+    ...facts,
     // For a half message this is the time of the first question; a decision applies at once.
-    return { ...facts, dueMs: appendedMs + firstMs, name, kind: half.kind }
+    dueMs: half === null ? dueMs(delay, appendedMs) : appendedMs + firstMs,
+    name: given === null ? null : keyedName(given, key),
+    matchesAnyKey: !isKeyed || (key === null && kind !== 'record' && kind !== 'half'),
+    kind,
   }
-  const name = id === null ? null : nameDigest(id)
-  return { ...facts, dueMs: dueMs(delay, appendedMs), name, kind: isCancel ? 'cancel' : 'record' }
 }
 
 /** Stored indexes have this prefix in the names of half messages. A delay id may have it, too. */
 const halfNames = Buffer.from('half message ')
-
-/** Long enough to rule out collisions, even between deliberately chosen names. */
-const nameBytes = 16
-
-export function nameDigest(name: Buffer | string): Buffer {
-  return hash('sha256', name, 'buffer').subarray(0, nameBytes)
-}
 
 /**
  * Returns null (no delay) for invalid headers, which records from before the topic had a target may

@@ -16,6 +16,7 @@ import type {
 import { IndexFile } from './index-file.ts'
 import { entryOf, listedOf, partOf, type Value, valuesOf } from './index-tables.ts'
 import type { Location } from './locations.ts'
+import { withAnyKey } from './names.ts'
 
 /**
  * Most offsets in one statement, which is far cheaper than one for each: about 0.2 ms, during which
@@ -25,6 +26,9 @@ const selectedOffsetsMax = 200
 
 /** The due time of a half message after its last question: later than any real time. */
 const neverMs = Number.MAX_SAFE_INTEGER
+
+/** Left to itself, SQLite may scan the due times for a range of names. */
+const byName = 'held indexed by held_name where name between ? and ?'
 
 const never = Number.POSITIVE_INFINITY
 
@@ -56,6 +60,13 @@ export class HoldIndex {
   /** Records that were cancelled, replaced or rolled back since the file was opened. */
   get cancelled(): number {
     return this.#cancelled
+  }
+
+  /** Number of records that a later one can replace, cancel or decide. */
+  countNamed(): number {
+    const held = 'select count(*) from held where name is not null'
+    const open = "select count(*) from open where name is not null and kind in ('record', 'half')"
+    return Number(this.#file.get(`select (${held}) + (${open}) as count`)?.['count'])
   }
 
   /** The oldest record that the log must keep; null if there is none. */
@@ -99,21 +110,22 @@ export class HoldIndex {
   }
 
   /**
-   * Adds a record, or applies a cancel, commit or rollback. An earlier record with the same name is
-   * replaced or cancelled, unless it is being delivered.
+   * Adds a record, or applies a cancel, commit or rollback. Earlier records with a matching name
+   * are replaced or cancelled, unless they are being delivered.
    */
   add(entry: HeldEntry): void {
     const { offset, dueMs, sizeBytes, keyHash, name, kind, location } = entry
-    if (kind === 'commit') return this.#commit(name)
     const isHalf = kind === 'half' || kind === 'rollback'
     if (name !== null) {
+      const names = entry.matchesAnyKey === true ? withAnyKey(name) : [name, name]
+      if (kind === 'commit') return this.#commit(names)
       // A half message can always be removed: only its question can be in flight.
-      const which = isHalf ? 'asked is not null' : 'asked is null and due >= 0'
+      const which = `${byName} and ${isHalf ? 'asked is not null' : 'asked is null and due >= 0'}`
       if (this.watcher !== null) {
-        const rows = this.#file.all(`select offset from held where name = ? and ${which}`, name)
+        const rows = this.#file.all(`select offset from ${which}`, ...names)
         for (const row of rows) this.watcher.onRemoved(Number(row['offset']), entry)
       }
-      const gone = this.#file.run(`delete from held where name = ? and ${which}`, name)
+      const gone = this.#file.run(`delete from ${which}`, ...names)
       this.#pending -= gone
       this.#cancelled += gone
     }
@@ -134,15 +146,14 @@ export class HoldIndex {
     this.watcher?.onAdded(entry)
   }
 
-  /** Turns a half message into a due record, and clears its name so that nothing can undo that. */
-  #commit(name: Buffer | null): void {
-    const which = 'where name = ? and asked is not null'
-    const row = this.#file.get(`select offset from held ${which}`, name)
-    if (row === undefined) return
-    const offset = Number(row['offset'])
+  /** Turns half messages into due records, and clears their names: nothing can undo that. */
+  #commit(names: readonly Buffer[]): void {
     const changes = 'asked = iif(due < 0, -1, null), name = null, due = min(due, 0)'
-    this.#file.run(`update held set ${changes} where offset = ?`, offset)
-    this.#records.add({ offset, dueMs: 0 })
+    const rows = this.#file.all(`select offset from ${byName} and asked is not null`, ...names)
+    for (const offset of rows.map((row) => Number(row['offset']))) {
+      this.#file.run(`update held set ${changes} where offset = ?`, offset)
+      this.#records.add({ offset, dueMs: 0 })
+    }
   }
 
   /** Runs an update that makes records wait again; returns whether it matched any. */
@@ -161,7 +172,7 @@ export class HoldIndex {
   /** Adds a record of an open transaction; it takes effect when the transaction commits. */
   addOpen(producerId: number, entry: HeldEntry): void {
     const { offset, dueMs, sizeBytes, keyHash, name, kind, location } = entry
-    const sql = 'insert or replace into open values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)'
+    const sql = 'insert or replace into open values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)'
     this.#file.run(
       sql,
       producerId,
@@ -171,6 +182,7 @@ export class HoldIndex {
       keyHash,
       name,
       kind,
+      Number(entry.matchesAnyKey === true),
       ...valuesOf(location),
     )
   }
@@ -285,17 +297,17 @@ export class HoldIndex {
    * delayed records that have it.
    */
   list(name: Buffer | null, limit: number): ListedRecord[] {
-    const named = name === null ? '' : 'and name = ?'
-    const values = name === null ? [limit] : [name, limit]
+    const named = name === null ? 'held where' : `${byName} and`
+    const values = name === null ? [limit] : [...withAnyKey(name), limit]
     const kinds = name === null ? ['asked is null', 'asked is not null'] : ['asked is null']
     // Separate queries, so that each can use an index for its order.
     const found = kinds.flatMap((which) => [
       ...this.#file.all(
-        `select * from held where due < 0 and ${which} ${named} order by due desc, offset limit ?`,
+        `select * from ${named} due < 0 and ${which} order by due desc, offset limit ?`,
         ...values,
       ),
       ...this.#file.all(
-        `select * from held where due >= 0 and ${which} ${named} order by due, offset limit ?`,
+        `select * from ${named} due >= 0 and ${which} order by due, offset limit ?`,
         ...values,
       ),
     ])

@@ -6,12 +6,13 @@ import { rmSync } from 'node:fs'
 import { assertNever } from '../../runtime/assert.ts'
 import type { TraceEvent } from '../trace/event.ts'
 import type { DueQuery } from './due-search.ts'
-import { type FoldOptions, fold, nameDigest } from './fold.ts'
+import { type FoldOptions, fold } from './fold.ts'
 import { giveWay, setGivingWay } from './give-way.ts'
 import { HoldIndex } from './hold-index.ts'
 import { HoldTrace, type Traced } from './hold-trace.ts'
 import type { HoldPosition, ListedRecord, SentPart } from './index-entries.ts'
 import { type Location, planReads, type Read } from './locations.ts'
+import { nameDigest } from './names.ts'
 import { Outgoing } from './outgoing.ts'
 import { isFull, type PlannedPart, planParts, type Room } from './plan-parts.ts'
 
@@ -44,6 +45,7 @@ interface Answers {
   build: Uint8Array | null
   drop: null
   list: readonly ListedRecord[]
+  named: number
   close: null
 }
 
@@ -80,6 +82,7 @@ export type IndexRequest =
   /** Drops the batches that were begun and not built. */
   | { readonly type: 'drop'; readonly path: string }
   | ({ readonly type: 'list'; readonly path: string } & ListQuery)
+  | { readonly type: 'named'; readonly path: string }
   | { readonly type: 'close'; readonly path: string }
 
 export type IndexAnswer<Type extends IndexRequest['type']> = Answers[Type]
@@ -143,6 +146,8 @@ export class HoldIndexes {
         const { path, name, limit } = request
         return this.#of(path).list(name === null ? null : nameDigest(name), limit)
       }
+      case 'named':
+        return this.#of(request.path).countNamed()
       case 'close':
         this.#close(request.path)
         return null

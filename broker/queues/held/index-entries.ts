@@ -19,10 +19,12 @@ export interface ListedRecord extends HeldRecord {
 export interface HeldEntry extends DueRecord {
   readonly location: Location | null
   /**
-   * A digest of x-delay-id, or of the id of a half message. One of each may be equal, so a look-up
-   * by name must also say which it means.
+   * The digests of x-delay-id, or of the id of a half message, and of the key (names.ts). One of
+   * each kind may be equal, so a look-up by name must also say which it means.
    */
   readonly name: Buffer | null
+  /** It replaces, cancels or decides the records of its name whatever their keys. */
+  readonly matchesAnyKey?: boolean
   /** A cancel, commit or rollback applies to records with the same name, and is never delivered. */
   readonly kind: 'record' | 'cancel' | 'half' | 'commit' | 'rollback'
 }

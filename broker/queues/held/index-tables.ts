@@ -21,7 +21,8 @@ export const schema = `
   create index if not exists held_name on held (name) where name is not null;
   create table if not exists open (
     producer integer not null, offset integer not null, due integer not null,
-    size integer not null, key_hash integer, name blob, kind text not null, ${locationColumns},
+    size integer not null, key_hash integer, name blob, kind text not null,
+    any_key integer not null, ${locationColumns},
     primary key (producer, offset)
   ) strict, without rowid;
   create table if not exists part (
@@ -54,6 +55,7 @@ export function entryOf(row: Row): HeldEntry {
     sizeBytes: Number(size),
     keyHash: keyHash === null ? null : Number(keyHash),
     name: name instanceof Uint8Array ? Buffer.from(name) : null,
+    matchesAnyKey: row['any_key'] === 1,
     kind: kind as HeldEntry['kind'],
     location: batch === null ? null : { ...range, checksum: Number(checksum) },
   }

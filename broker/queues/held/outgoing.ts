@@ -17,11 +17,11 @@ import {
   compressionIds,
   compressionType,
 } from '@samsa/proto/record/compression/codecs'
-import { delayHeaders, delayOf, dueMs } from '@samsa/proto/record/delay'
+import { delayHeaders, deliveredHeaders, textHeader } from '@samsa/proto/record/delay'
 import type { RecordCursor, RecordHeader } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
-import { addToTimestamp, type Timestamp } from '@samsa/proto/record/timestamp'
+import { addToTimestamp } from '@samsa/proto/record/timestamp'
 import { giveWay } from './give-way.ts'
 import type { SentPart } from './index-entries.ts'
 import { checksummer, isIntact, type Location } from './locations.ts'
@@ -99,7 +99,7 @@ export class Outgoing {
       const createdMs = addToTimestamp(base, cursor.timestampDelta)
       const headers = this.#part.isQuestion
         ? questionHeaders(cursor, this.#from)
-        : deliveredHeaders(cursor, { appendedMs, createdMs })
+        : deliveredHeaders(cursor.headers(), { appendedMs, createdMs })
       const [key, value] = [cursor.key(), cursor.value()]
       this.#add(offset, { key, value, headers, timestampMs: this.#from.nowMs }, compression)
     }
@@ -163,23 +163,6 @@ function copyOf(bytes: Buffer | null): Buffer | null {
   return bytes === null ? null : Buffer.from(bytes)
 }
 
-function deliveredHeaders(
-  cursor: RecordCursor,
-  { appendedMs, createdMs }: { readonly appendedMs: number; readonly createdMs: Timestamp },
-): RecordHeader[] {
-  const given = cursor.headerCount === 0 ? [] : cursor.headers()
-  const isRelative = given.some(({ key }) => key === delayHeaders.delayMs)
-  const headers = given.filter(
-    ({ key }) => key !== delayHeaders.half && (!isRelative || !timeHeaders.includes(key)),
-  )
-  if (isRelative) headers.push(textHeader(delayHeaders.deliverAt, dueMsOf(given, appendedMs)))
-  // A record that went through several topics keeps its first time.
-  if (!headers.some(({ key }) => key === delayHeaders.createdAt)) {
-    headers.push(textHeader(delayHeaders.createdAt, createdMs))
-  }
-  return headers
-}
-
 /**
  * A question asks a producer to commit or roll back its half message (docs/DELAYS.md). It is a copy
  * of the message, so that the producer can identify it.
@@ -189,19 +172,4 @@ function questionHeaders(cursor: RecordCursor, { index }: Origin): RecordHeader[
     return { key: key === delayHeaders.half ? delayHeaders.question : key, value }
   })
   return [...headers, textHeader(delayHeaders.questionPartition, index)]
-}
-
-const timeHeaders: readonly string[] = [delayHeaders.delayMs, delayHeaders.deliverAt]
-
-function dueMsOf(headers: readonly RecordHeader[], appendedMs: number): number {
-  try {
-    return dueMs(delayOf(headers), appendedMs)
-  } catch {
-    // Invalid headers: the record was written before the topic had a target, and was due at once.
-    return appendedMs
-  }
-}
-
-function textHeader(key: string, value: Timestamp): RecordHeader {
-  return { key, value: Buffer.from(String(value)) }
 }

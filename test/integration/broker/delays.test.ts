@@ -263,6 +263,59 @@ describe('a topic with delivery.target', () => {
   })
 })
 
+describe('held records and their topic', () => {
+  const samsa = (...args: string[]) =>
+    runSamsa(args, { env: { SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${node.port}` } })
+  const keyed = (key: string, one: RecordInput) => ({ ...one, key: Buffer.from(key) })
+
+  it('delivers one name for each key', async () => {
+    const { target, later } = await createPair()
+    const half = (key: string) => keyed(key, record(key, { 'x-half-id': 'order' }))
+    await produce(later, [half('a'), half('b'), half('c')])
+    await produce(later, [keyed('b', record('', { 'x-half-rollback': 'order' }))])
+    await produce(later, [record('', { 'x-half-commit': 'order' })])
+    await vi.waitFor(async () => expect(await values(target)).toEqual(['a', 'c']), until)
+  })
+
+  it('does not deliver what a topic had before its delivery.target', async () => {
+    const { target } = await createPair()
+    const used = `${target}.used`
+    await create(used)
+    await produce(used, [record('history'), record('delayed', { 'x-delay-ms': 1 })])
+    await samsa('config', 'set', `delivery.target=${target}`, '--topic', used)
+    await vi.waitFor(async () => expect(await values(target)).toContain('delayed'), until)
+    await produce(used, [record('new')])
+    await vi.waitFor(async () => expect(await values(target)).toEqual(['delayed', 'new']), until)
+  })
+
+  it('refuses a record that its target would refuse', async () => {
+    await create('small', { 'max.message.bytes': '1000' })
+    await create('small.later', { 'delivery.target': 'small' })
+    expect(await produce('small.later', [record('a'), record('x'.repeat(920))])).toMatchObject({
+      errorCode: errorCodes.MESSAGE_TOO_LARGE,
+      recordErrors: [{ batchIndex: 1 }],
+    })
+  })
+
+  it('adds partitions only while no named record waits', async () => {
+    const { later } = await createPair()
+    const grow = async (count: number) => {
+      const topics = [{ name: later, count, assignments: null }]
+      const request = { topics, timeoutMs: 10_000, validateOnly: false }
+      return (await client.send('createPartitions', 3, request)).results[0]
+    }
+    await produce(later, [record('a', { 'x-delay-ms': 3_600_000 })])
+    expect(await grow(2)).toMatchObject({ errorCode: 0 })
+    await produce(later, [record('b', { 'x-delay-ms': 3_600_000, 'x-delay-id': 'b' })])
+    expect(await grow(3)).toMatchObject({
+      errorCode: errorCodes.POLICY_VIOLATION,
+      errorMessage: expect.stringContaining(`samsa topic held ${later}`),
+    })
+    await samsa('topic', 'held', later, '--cancel', 'b')
+    expect(await grow(3)).toMatchObject({ errorCode: 0 })
+  })
+})
+
 describe('a topic with queue.enable', () => {
   it('traces a delayed record to the copy that is delivered', async () => {
     const topic = `queue-${topicCount++}`

@@ -64,3 +64,16 @@ it('share.version cannot be downgraded while a topic has queue.enable', () => {
   const removed = applied(holding, alter(holding, 'topic', 'queue.enable', null).records)
   expect(lower(removed)?.error).toBe('NONE')
 })
+
+it('samsa.held.version is lowered only unsafely while a topic can hold records', () => {
+  const name = 'samsa.held.version'
+  const raised = applied(upgraded, [{ type: 'featureLevel', name, featureLevel: 1 }])
+  const holding = applied(raised, alter(raised, 'topic', 'queue.enable', 'false').records)
+  const lower = (image: MetadataImage, upgradeType: 'safe-downgrade' | 'unsafe-downgrade') => {
+    const updates = [{ name, maxVersionLevel: 0, upgradeType }]
+    return updateFeatures(image, { updates, validateOnly: false }, context).response[0]
+  }
+  expect(lower(holding, 'safe-downgrade')?.message).toContain('records that wait in topic t')
+  expect(lower(holding, 'unsafe-downgrade')?.error).toBe('NONE')
+  expect(lower(raised, 'safe-downgrade')?.error).toBe('NONE')
+})

@@ -54,6 +54,7 @@ describe('the start of a controller', () => {
       'group.version': 1,
       'streams.version': 1,
       'share.version': 1,
+      'samsa.held.version': 1,
       'metadata.version': 30,
       'samsa.metadata.version': 1,
     })

@@ -6,6 +6,7 @@ import { withoutHeld } from '@samsa/broker/log/read/held-records'
 import {
   baseSequence,
   compressionId,
+  hasKeyedNames,
   isHolding,
   isTransactional,
   producerId,
@@ -23,6 +24,7 @@ const later: LogConfig = { ...off, deliveryTarget: 'jobs', messageTimestampType:
 
 const check = (config: LogConfig, batch: Buffer, more: Partial<BatchCheck> = {}) =>
   checkBatch(batch, { origin: 'client', config, nowMs: startMs, ...more })
+const terms = (target: LogConfig | null) => ({ target, hasKeyedNames: true })
 const batchWith = (...all: NonNullable<QueueRecord['headers']>[]) =>
   queueBatch(all.map((headers) => ({ headers })))
 const headersIn = (batch: Buffer) =>
@@ -104,4 +106,47 @@ describe('queue.enable=false', () => {
     })
     expect(headersIn(withoutHeld(check(off, batch)))).toEqual([other])
   })
+})
+
+describe('a record that is accepted for later', () => {
+  const delayed = (bytes: number) => ({ value: 'x'.repeat(bytes), headers: { 'x-delay-ms': '5' } })
+  const tooLarge = { kafkaError: 'MESSAGE_TOO_LARGE', cause: { records: [{ index: 0 }] } }
+
+  it('fits its own topic with the headers of its delivery, to the byte', () => {
+    const headers = { 'x-deliver-at': String(startMs + 5), 'x-created-at': String(startMs) }
+    const maxMessageBytes = queueBatch([{ ...delayed(900), headers }]).length
+    const small = { ...queue, maxMessageBytes }
+    expect(isHolding(check(small, queueBatch([delayed(900)])), 0)).toBe(true)
+    expect(refusalOf(small, queueBatch([delayed(901)]))).toMatchObject(tooLarge)
+  })
+
+  it('fits its target, in the compression that it is stored with there', () => {
+    const target = { ...logConfig, maxMessageBytes: 1_000 }
+    const packed = () => queueBatch([delayed(5_000)], { compression: 'gzip' })
+    const undelayed = queueBatch([{ value: 'x'.repeat(920) }])
+    expect(refusalOf(later, undelayed, { hold: terms(target) })).toMatchObject(tooLarge)
+    expect(refusalOf(later, packed(), { hold: terms(target) })).toBeInstanceOf(Buffer)
+    const unpacking = terms({ ...target, compressionType: 'uncompressed' })
+    expect(refusalOf(later, packed(), { hold: unpacking })).toMatchObject(tooLarge)
+  })
+
+  it('has a key if its target is compacted; a cancel needs none', () => {
+    const hold = terms({ ...logConfig, cleanupPolicy: { compact: true, delete: false } })
+    const batch = batchWith({ 'x-delay-id': 'a', 'x-delay-cancel': '1' }, {})
+    expect(refusalOf(later, batch, { hold })).toMatchObject({
+      cause: { records: [{ index: 1, message: expect.stringContaining('needs a key') }] },
+    })
+  })
+})
+
+it('marks names as counting per key only once all nodes know that rule', () => {
+  const named = () => batchWith({ 'x-half-id': 'a' })
+  for (const config of [queue, later]) {
+    const stored = check(config, named(), { hold: terms(null) })
+    checkCrc(stored, 0)
+    expect(hasKeyedNames(stored, 0)).toBe(true)
+    expect(hasKeyedNames(withoutHeld(stored), 0)).toBe(config === later)
+    const hold = { target: null, hasKeyedNames: false }
+    expect(hasKeyedNames(check(config, named(), { hold }), 0)).toBe(false)
+  }
 })

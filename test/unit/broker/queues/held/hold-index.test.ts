@@ -4,12 +4,13 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { fold, nameDigest } from '@samsa/broker/queues/held/fold'
+import { fold } from '@samsa/broker/queues/held/fold'
 import { HoldIndex } from '@samsa/broker/queues/held/hold-index'
 import { HoldIndexes } from '@samsa/broker/queues/held/hold-indexes'
 import { IndexFile } from '@samsa/broker/queues/held/index-file'
 import { dueAsBefore, journalBatch, type Part } from '@samsa/broker/queues/held/journal'
-import { setBaseOffset } from '@samsa/proto/record/batch'
+import { nameDigest } from '@samsa/broker/queues/held/names'
+import { batchAttribute, setBaseOffset, setHoldBits } from '@samsa/proto/record/batch'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -264,6 +265,49 @@ describe('the index of a hold log', () => {
     expect(open()).toMatchObject({ position: { offset: 0 }, pending: 0 })
     expect(list()).toEqual([])
     indexes.answer({ type: 'close', path })
+  })
+})
+
+describe('names', () => {
+  const delayed = { 'x-delay-ms': 5, 'x-delay-id': 'a' }
+  const cancel = { 'x-delay-cancel': 1, 'x-delay-id': 'a' }
+  const waiting = () => index.list(null, 99).map(({ offset }) => offset)
+
+  function send(key: string | null, given: Headers, bits: number = batchAttribute.keyedNames) {
+    const headers = Object.entries(given).map(([name, value]) => {
+      return { key: name, value: Buffer.from(`${value}`) }
+    })
+    const record = { key: key === null ? null : Buffer.from(key), value: null, headers }
+    const batch = encodeBatch([record], { logAppendTimeMs: appendedMs })
+    setHoldBits(batch, 0, bits)
+    addControl(batch)
+  }
+
+  it('replace and cancel only records of the same key; a cancel without a key matches any', () => {
+    for (const key of ['k', 'l', '', null, 'k', null]) send(key, delayed)
+    expect(waiting()).toEqual([1, 2, 4, 5])
+    send('l', cancel)
+    expect(index.list(nameDigest('a'), 99).map(({ offset }) => offset)).toEqual([2, 4, 5])
+    send(null, cancel)
+    expect(waiting()).toEqual([])
+  })
+
+  it('decide only half messages of the same key; a decision without a key matches any', () => {
+    for (const key of ['k', 'l', 'm', 'n']) send(key, { 'x-half-id': 'a' })
+    send('l', { 'x-half-commit': 'a' })
+    send('m', { 'x-half-rollback': 'a' })
+    expect(due(0)).toEqual([[1, 0]])
+    send(null, { 'x-half-commit': 'a' })
+    expect(due(0).map(([offset]) => offset)).toEqual([0, 1, 3])
+  })
+
+  it('count for all keys in batches that an earlier release may have read', () => {
+    for (const key of ['k', 'l']) send(key, delayed, 0)
+    expect(waiting()).toEqual([1])
+    send('m', delayed)
+    expect(waiting()).toEqual([1, 2])
+    send('l', cancel)
+    expect(waiting()).toEqual([2])
   })
 })
 

@@ -1,0 +1,24 @@
+// The names of held records in their index (hold-index.ts): a digest of the name, then one of the
+// key. So the records of one name, whatever their keys, are a range. Pure.
+
+import { hash } from 'node:crypto'
+
+/** Long enough to rule out collisions, even between deliberately chosen names. */
+const digestBytes = 16
+
+const noKey = Buffer.alloc(digestBytes)
+const lastKey = Buffer.alloc(digestBytes, 0xff)
+
+export function nameDigest(name: Buffer | string): Buffer {
+  return hash('sha256', name, 'buffer').subarray(0, digestBytes)
+}
+
+export function keyedName(name: Buffer, key: Buffer | null): Buffer {
+  return Buffer.concat([nameDigest(name), key === null ? noKey : nameDigest(key)])
+}
+
+/** The first and last of this name with any key. `name` is a keyed name, or a name's digest. */
+export function withAnyKey(name: Uint8Array): [first: Buffer, last: Buffer] {
+  const digest = name.subarray(0, digestBytes)
+  return [Buffer.concat([digest, noKey]), Buffer.concat([digest, lastKey])]
+}
