@@ -3,8 +3,11 @@
 // to, and the other brokers.
 
 import type { Logger } from '@samsa/proto/logger'
+import type { BrokerClients } from '../peer/broker-clients.ts'
 import type { ClusterTime } from '../peer/cluster-time.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
+import type { GrpcServer } from '../peer/grpc-server.ts'
+import { countNamed, serveHeldLeaders } from '../peer/held-leaders.ts'
 import { HeldTopics } from '../queues/held/held-topics.ts'
 import { registerHeldMetrics } from '../queues/held/metrics.ts'
 import { Targets } from '../queues/held/targets.ts'
@@ -16,6 +19,8 @@ import type { NodeServices } from './services.ts'
 export interface HeldWiring {
   readonly client: Pick<ControllerClient, 'subscribe'>
   readonly time: Pick<ClusterTime, 'reachedMs'>
+  readonly brokers: BrokerClients
+  readonly grpc: GrpcServer
   readonly registry: MetricsRegistry
   readonly events: Logger
   readonly tellTrace: (event: TraceEvent) => void
@@ -24,9 +29,9 @@ export interface HeldWiring {
 /** Runs until the returned `close` is called. */
 export function holdRecords(
   services: NodeServices,
-  { client, time, registry, events, tellTrace }: HeldWiring,
+  { client, time, brokers, grpc, registry, events, tellTrace }: HeldWiring,
 ): { readonly held: HeldTopics; readonly close: () => Promise<void> } {
-  const { timers, replicas, ownAppends, producerIds } = services
+  const { nodeId, timers, replicas, ownAppends, producerIds } = services
   const image = () => services.metadata()
   const targets = new Targets({
     timers,
@@ -36,6 +41,8 @@ export function holdRecords(
     },
   })
   const thread = new HeldThread(timers)
+  const here = (topicId: string, partitions: readonly number[]): Promise<number> =>
+    held.countNamed(topicId, partitions)
   const held = new HeldTopics({
     timers,
     image,
@@ -43,6 +50,7 @@ export function holdRecords(
     indexes: thread,
     targets,
     tellTrace,
+    countNamed: (topic) => countNamed(topic, { nodeId, brokers, here }),
     topicConfig: (topic) => services.topicConfig(topic),
     nextProducerId: () => producerIds.next(),
     reachedMs: () => time.reachedMs(),
@@ -53,6 +61,7 @@ export function holdRecords(
       events.warn({ topic, partition, error }, 'a target refuses a record: it is offered again')
     },
   })
+  serveHeldLeaders(grpc, here)
   registerHeldMetrics(registry, held)
   held.start(image())
   const unsubscribe = client.subscribe((changed, delta) => held.onMetadata(changed, delta))

@@ -9,10 +9,12 @@ import {
   type MetadataImage,
   type TopicImage,
 } from '@samsa/controller/image'
+import type { Outcome } from '@samsa/controller/requests'
 import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { TraceEvent } from '../trace/event.ts'
+import { type GrowthOptions, growthRefusal } from './growth.ts'
 import type { Destination } from './hold-leader.ts'
 import { HoldReplica, type HoldReplicaOptions } from './hold-replica.ts'
 
@@ -25,6 +27,7 @@ export interface HeldTopicsOptions
   readonly replicas: Pick<ReplicaManager, 'find'>
   readonly topicConfig: (topic: string) => TopicConfig
   readonly tellTrace: (event: TraceEvent) => void
+  readonly countNamed: GrowthOptions['countNamed']
 }
 
 const targetConfig = 'delivery.target'
@@ -46,6 +49,27 @@ export class HeldTopics {
 
   find(topicId: string, index: number): HoldReplica | undefined {
     return this.#topics.get(topicId)?.get(index)
+  }
+
+  /** Records that wait under a name in these partitions. Rejects unless this node leads them. */
+  async countNamed(topicId: string, partitions: readonly number[]): Promise<number> {
+    let count = 0
+    for (const index of partitions) {
+      const replica = this.find(topicId, index)
+      if (replica === undefined) throw new Error(`partition ${index} is not open at its leader`)
+      count += await replica.countNamed()
+    }
+    return count
+  }
+
+  /** Why the topic must not get more partitions; null if it may. */
+  async growthRefusal(name: string): Promise<Outcome | null> {
+    const { image, topicConfig } = this.#options
+    const current = () => {
+      const topic = image().topicsByName.get(name)
+      return topic !== undefined && topicConfig(name).holdsRecords ? topic : undefined
+    }
+    return growthRefusal(current, this.#options)
   }
 
   start(image: MetadataImage): void {

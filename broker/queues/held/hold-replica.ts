@@ -115,6 +115,17 @@ export class HoldReplica implements AdvanceListener {
     return { count: feed.status?.pending ?? 0, nowMs: this.#options.reachedMs(), records }
   }
 
+  /** Number of records that wait under a name. Rejects unless this node leads. */
+  async countNamed(): Promise<number> {
+    const { feed, partition } = this
+    // A new leader's high watermark may not have reached the acknowledged records yet.
+    if ((await partition.leading?.whenCaughtUp()) !== null) {
+      throw new Error(`partition ${partition.index} has another leader`)
+    }
+    await feed.catchUp()
+    return feed.ask({ type: 'named', path: feed.path })
+  }
+
   #endLeadership(): void {
     if (this.#leader === null) return
     this.#leader.end()

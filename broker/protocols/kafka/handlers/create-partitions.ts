@@ -1,6 +1,8 @@
 // CreatePartitions (key 37), versions 0-3: adds partitions to topics (KIP-195).
 // Differs from Kafka: controller_mutation_rate (KIP-599) applies per broker, not at the controller.
+// A topic in which named delayed records or half messages wait does not grow (DELAYS.md).
 
+import type { Outcome } from '@samsa/controller/requests'
 import { askController, errorFields } from '../../shared/ask-controller.ts'
 import type { Handler } from './handler.ts'
 import { MutationQuota, quotaExceeded } from './shared/mutation-quota.ts'
@@ -16,19 +18,26 @@ export const createPartitions: Handler<'createPartitions'> = async (request, ser
     const before = known.get(name)?.partitions.length
     return before === undefined || validateOnly ? 0 : count - before
   }
-  const isAllowed = new Map(
-    request.topics.map((topic) => [topic, quota.allows(added(topic.name, topic.count))]),
-  )
+  const refusals = new Map<{ readonly name: string }, Outcome>()
+  const held = new Map<string, Outcome | null>()
+  for (const topic of request.topics) {
+    const { name, count } = topic
+    const grows = count > (known.get(name)?.partitions.length ?? count)
+    if (grows && !held.has(name) && services.topicConfig(name).holdsRecords) {
+      held.set(name, (await services.held()?.growthRefusal(name)) ?? null)
+    }
+    const refusal = held.get(name)
+    if (refusal) refusals.set(topic, refusal)
+    else if (!quota.allows(added(name, count))) refusals.set(topic, quotaExceeded)
+  }
   const topics = request.topics
-    .filter((topic) => isAllowed.get(topic))
+    .filter((topic) => !refusals.has(topic))
     .map(({ name, count, assignments }) => ({
       name,
       count,
       assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null,
     }))
-  const refused = request.topics
-    .filter((topic) => !isAllowed.get(topic))
-    .map(({ name }) => ({ name, ...errorFields(quotaExceeded) }))
+  const refused = Array.from(refusals, ([{ name }, why]) => ({ name, ...errorFields(why) }))
   const asked = await askController(services, timeoutMs, () =>
     services.controller.createPartitions({ topics, validateOnly }),
   )
