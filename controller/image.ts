@@ -132,6 +132,19 @@ export interface DelegationToken {
   readonly expiryTimestampMs: number
 }
 
+/** The `partition` of the removal of a topic. */
+export const wholeTopic = -1
+
+/** A deleted topic, or a replica that was taken from a broker: the permission to delete its logs. */
+export interface Removal {
+  readonly topicId: TopicId
+  readonly partition: number
+  /** -1 for a topic, like `leaderEpoch`. */
+  readonly brokerId: BrokerId
+  /** The last epoch in which the broker had the replica. */
+  readonly leaderEpoch: number
+}
+
 export interface MetadataImage {
   /** Offset of the last metadata record in this image; -1 for the empty image. */
   readonly offset: number
@@ -146,6 +159,8 @@ export interface MetadataImage {
    * How many replicas of each topic a broker has; brokers and topics without replicas are left out.
    */
   readonly replicaCounts: ReadonlyMap<BrokerId, ReadonlyMap<TopicId, number>>
+  /** The latest removals, oldest first, for brokers that were down at the time. */
+  readonly removals: readonly Removal[]
   /** Keyed by configKey(type, name). */
   readonly configs: ReadonlyMap<string, ConfigOverrides>
   /** Keyed by quotaEntityKey. */

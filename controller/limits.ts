@@ -28,3 +28,9 @@ export const electionsPerRebalanceMax = 1000
 
 /** Deleted topics whose leader epochs are kept: a few hundred kB with typical names. */
 export const formerTopicsMax = 10_000
+
+/**
+ * Removals of topics and replicas that the metadata remembers: under 600 kB of a snapshot. A broker
+ * that misses more keeps the logs of the earlier ones as strays.
+ */
+export const removalsMax = 20_000

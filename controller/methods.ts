@@ -149,6 +149,19 @@ const declared = {
       configs: configOverrides,
     }),
   ),
+  adoptTopic: method<[requests.AdoptTopic], requests.AdoptTopicResult>(
+    singleArgument(
+      struct({
+        name: string,
+        topicId: uuid,
+        leaderEpoch: int32,
+        replicas: array(brokerIds),
+        configs: configEntries,
+        validateOnly: boolean,
+      }),
+    ),
+    struct({ ...outcome, topicId: uuid }),
+  ),
   deleteTopics: method<[requests.DeleteTopics], requests.DeleteTopicResult[]>(
     singleArgument(struct({ topics: array(topicReference) })),
     array({

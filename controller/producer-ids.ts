@@ -6,7 +6,7 @@ import { ControllerError, MetadataRecordError } from './errors.ts'
 import type { MetadataDraft } from './image/draft.ts'
 import type { BrokerId, MetadataImage } from './image.ts'
 import { producerIdBlockSize, producerIdMax } from './limits.ts'
-import type { RecordOf } from './records/record.ts'
+import type { NewRecord, RecordOf } from './records/record.ts'
 import type { ProducerIdBlock } from './requests.ts'
 
 export function allocateProducerIds(
@@ -27,6 +27,15 @@ export function allocateProducerIds(
     records: [{ type: 'producerIds', brokerId, brokerEpoch: epoch, nextProducerId: first + count }],
     response: { first, count },
   }
+}
+
+/**
+ * For a cluster that is founded again, after its metadata was lost. Logs that are adopted remember
+ * their producers, and would drop the records of a new one with the same id as duplicates. No
+ * cluster uses up a thousand ids a millisecond.
+ */
+export function skipUsedProducerIds(nowMs: number): NewRecord {
+  return { type: 'producerIds', brokerId: -1, nextProducerId: Math.floor(nowMs) * 1000 }
 }
 
 export function replayProducerIds(draft: MetadataDraft, record: RecordOf<'producerIds'>): void {

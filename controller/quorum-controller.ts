@@ -4,6 +4,7 @@
 
 import { randomInt } from 'node:crypto'
 import { createAcls, deleteAcls } from './acls.ts'
+import { adoptTopic } from './adoption.ts'
 import { assert } from './assert.ts'
 import { alterClientQuotas } from './client-quota-changes.ts'
 import {
@@ -43,7 +44,7 @@ import {
   type QuorumStatus,
 } from './metadata-log.ts'
 import { createPartitions } from './partitions.ts'
-import { allocateProducerIds } from './producer-ids.ts'
+import { allocateProducerIds, skipUsedProducerIds } from './producer-ids.ts'
 import { decodeRecord, encodeRecord } from './records/record.ts'
 import { replay } from './replay.ts'
 import { alterPartition } from './replication/alter-partition.ts'
@@ -54,6 +55,8 @@ import { growInternalTopics, type InternalTopicCopies } from './replication/inte
 import { alterReassignments } from './replication/reassignments.ts'
 import type {
   AddVoter,
+  AdoptTopic,
+  AdoptTopicResult,
   AlterClientQuotas,
   AlterClientQuotasResult,
   AlterConfigs,
@@ -173,10 +176,9 @@ export class QuorumController implements Controller, MetadataLogListener {
   async #found(): Promise<void> {
     const { topicDefaults, firstUsers, newUuid } = this.#options
     const clusterId = this.#options.clusterId ?? newUuid()
-    await this.#decide(() => ({
-      records: bootstrapRecords(clusterId, topicDefaults, firstUsers?.()),
-      response: undefined,
-    }))
+    const records = bootstrapRecords(clusterId, topicDefaults, firstUsers?.())
+    if (this.#options.clusterId !== null) records.push(skipUsedProducerIds(this.#options.nowMs()))
+    await this.#decide(() => ({ records, response: undefined }))
   }
 
   #checkCluster({ clusterId }: MetadataImage): void {
@@ -223,6 +225,10 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   createTopics(request: CreateTopics): Promise<CreateTopicResult[]> {
     return this.#decide((image) => createTopics(image, request, this.#context))
+  }
+
+  adoptTopic(request: AdoptTopic): Promise<AdoptTopicResult> {
+    return this.#decide((image) => adoptTopic(image, request, this.#context))
   }
 
   deleteTopics(request: DeleteTopics): Promise<DeleteTopicResult[]> {

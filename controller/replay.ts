@@ -68,6 +68,7 @@ export function replay(draft: MetadataDraft, record: MetadataRecord): void {
     case 'removeDelegationToken':
       return replayRemoveDelegationToken(draft, record)
     case 'noOp':
+      draft.removals.push(...record.removals)
       return undefined
     default:
       return assertNever(record)

@@ -58,6 +58,23 @@ export interface CreateTopicResult extends Outcome {
   readonly configs: ConfigOverrides
 }
 
+/** A topic for logs that brokers have already. */
+export interface AdoptTopic {
+  readonly name: string
+  readonly topicId: TopicId
+  /** Above every epoch in those logs. */
+  readonly leaderEpoch: number
+  /** By partition. The first broker has the log that reaches furthest. */
+  readonly replicas: readonly (readonly BrokerId[])[]
+  readonly configs: readonly ConfigEntry[]
+  readonly validateOnly: boolean
+}
+
+export interface AdoptTopicResult extends Outcome {
+  /** With `validateOnly`, another id if the requested one is or was in use. */
+  readonly topicId: TopicId
+}
+
 /** A topic by name or by id; the other one is null. */
 export type TopicReference =
   | { readonly name: string; readonly topicId: null }

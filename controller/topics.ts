@@ -88,7 +88,7 @@ function topicResult(
   }
 }
 
-function checkName(image: MetadataImage, name: string): void {
+export function checkName(image: MetadataImage, name: string): void {
   if (name === clusterMetadataTopic) {
     throw new Refusal('INVALID_REQUEST', `Creation of internal topic ${name} is prohibited.`)
   }
@@ -115,8 +115,7 @@ function createTopic(
   recordCount: number,
 ): Created {
   refuseExcess(recordCount + Math.max(topic.assignments.length, topic.numPartitions))
-  const configs = checkedConfigs(image, topic, context)
-  checkDeliveryTarget({ image, pending }, topic.name, { before: noConfigs, after: configs })
+  const configs = checkedConfigs({ image, pending }, topic, context)
   const replicas =
     topic.assignments.length > 0 ? assigned(image, topic) : placed(image, topic, context)
   refuseExcess(replicas.length)
@@ -139,9 +138,9 @@ function createTopic(
   }
 }
 
-function checkedConfigs(
-  image: MetadataImage,
-  topic: NewTopic,
+export function checkedConfigs(
+  { image, pending }: TopicConfigs,
+  topic: Pick<NewTopic, 'name' | 'configs'>,
   { configRules }: DecideContext,
 ): ConfigOverrides {
   const nulls = topic.configs.filter(({ value }) => value === null).map(({ name }) => name)
@@ -155,6 +154,7 @@ function checkedConfigs(
   const resource = { type: 'topic', name: topic.name } as const
   const configs = accepted(configRules.replace(resource, topic.configs))
   checkConfigFeatures(image, resource, { before: noConfigs, after: configs })
+  checkDeliveryTarget({ image, pending }, topic.name, { before: noConfigs, after: configs })
   return configs
 }
 

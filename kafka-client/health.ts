@@ -23,6 +23,8 @@ export interface NodeView {
   readonly outOfSync: number
   readonly usedBytes: number | null
   readonly failedDirs: readonly string[]
+  /** As 'orders-3'. */
+  readonly strayLogs: readonly string[]
   /** Feature levels that its software supports; null if it did not answer or was not asked. */
   readonly supports: readonly SupportedFeature[] | null
 }
@@ -92,6 +94,7 @@ export function nodesOf({ state, quorum, partitions, sizes, supports }: Found): 
       ...(loads.get(id) ?? { leaders: 0, replicas: 0, outOfSync: 0 }),
       usedBytes: disk?.usedBytes ?? null,
       failedDirs: disk?.failedDirs ?? [],
+      strayLogs: disk?.strays.map(({ topic, partition }) => `${topic}-${partition}`).sort() ?? [],
       supports: supports.get(id) ?? null,
     }
   })
@@ -136,6 +139,9 @@ const fixes = {
   directory:
     'The broker goes on without this disk. Replace the disk and restart the broker; the others ' +
     'send it the replicas again.',
+  strays:
+    'Their records are kept, but not served. samsa log strays says why; samsa log adopt serves ' +
+    'them again, and samsa log remove deletes them for good.',
   leaderless:
     'Bring back a broker that has these partitions. If none comes back, samsa partition elect ' +
     '--unclean elects an out-of-sync replica, which loses records.',
@@ -154,13 +160,14 @@ export function problemsOf(nodes: readonly NodeView[], health: Health): Problem[
   if (!nodes.some(({ roles }) => roles.includes('broker'))) {
     add('no-broker', 'there is no broker', fixes.noBroker)
   }
-  for (const { id, state, failedDirs } of nodes) {
+  for (const { id, state, failedDirs, strayLogs } of nodes) {
     if (state === 'fenced' || state === 'down') {
       add(`broker-${id}`, `broker ${id} is ${state}`, fixes.broker)
     }
     for (const dir of failedDirs) {
       add(`broker-${id}-${dir}`, `broker ${id}: ${dir} has failed`, fixes.directory)
     }
+    if (strayLogs.length > 0) add(`strays-${id}`, straysText(id, strayLogs), fixes.strays)
   }
   const { leaderless, offline, belowMinInsync, underReplicated } = health
   const say = (key: keyof typeof fixes, count: number, what: string) => {
@@ -171,6 +178,15 @@ export function problemsOf(nodes: readonly NodeView[], health: Health): Problem[
   say('belowMinInsync', belowMinInsync, 'with fewer replicas in sync than min.insync.replicas')
   say('underReplicated', underReplicated, 'with replicas out of sync')
   return problems
+}
+
+/** Further logs are only counted. */
+const straysNamedMax = 5
+
+function straysText(broker: number, names: readonly string[]): string {
+  const more = names.length > straysNamedMax ? `, and ${names.length - straysNamedMax} more` : ''
+  const named = names.slice(0, straysNamedMax).join(', ') + more
+  return `broker ${broker} has ${counted(names.length, 'stray log')} (samsa log strays): ${named}`
 }
 
 /** Topics with a partition that has fewer replicas than this. */

@@ -1,4 +1,4 @@
-// Sizes of replicas and free disk space, from each broker (DescribeLogDirs).
+// Sizes of replicas, stray logs and free disk space, from each broker (DescribeLogDirs).
 
 import type { Cluster } from './cluster.ts'
 import { ConnectionError, throwIfError } from './errors.ts'
@@ -6,12 +6,28 @@ import { ConnectionError, throwIfError } from './errors.ts'
 /** Replica sizes in bytes on one broker, by partition, such as 'orders-3'. */
 export type ReplicaSizes = ReadonlyMap<string, number>
 
+/** A log that a broker keeps but does not serve; see docs/DISKS.md. */
+export interface StrayLog {
+  readonly broker: number
+  readonly path: string
+  readonly topic: string
+  readonly partition: number
+  readonly topicId: string
+  readonly reason: string
+  readonly sizeBytes: number
+  readonly logStartOffset: number
+  /** -1 if unknown, like the epoch. */
+  readonly logEndOffset: number
+  readonly latestEpoch: number
+}
+
 export interface BrokerSizes {
   readonly sizes: ReplicaSizes
   readonly usedBytes: number
   /** Free bytes of all disks together; null when the broker does not report it. */
   readonly usableBytes: number | null
   readonly failedDirs: readonly string[]
+  readonly strays: readonly StrayLog[]
 }
 
 export interface TopicPartitions {
@@ -64,5 +80,8 @@ async function sizesOf(
       }
     }
   }
-  return { sizes, usedBytes, usableBytes, failedDirs }
+  const strays = response.results.flatMap(({ samsaStrays }) =>
+    samsaStrays.map((log) => ({ broker, ...log })),
+  )
+  return { sizes, usedBytes, usableBytes, failedDirs, strays }
 }

@@ -31,6 +31,8 @@ export const leaderEpochFile = 'leader-epoch-checkpoint'
 export const partitionMetadataFile = 'partition.metadata'
 /** Kafka has no such file. */
 export const recoverySnapshotFile = 'recovery-snapshot'
+/** Only in the folder of a stray log. */
+export const strayNoteFile = 'stray.json'
 export const recoveryPointFile = 'recovery-point-offset-checkpoint'
 export const logStartOffsetFile = 'log-start-offset-checkpoint'
 export const highWatermarkFile = 'replication-offset-checkpoint'
@@ -97,6 +99,13 @@ export function strayDirectoryName(topic: string, partition: number, unique: str
   return topic.slice(0, directoryNameMax - end.length) + end
 }
 
+/** Null for other folders. A very long topic name is cut short. */
+export function parseStrayDirectory(name: string): { topic: string; partition: number } | null {
+  const match = /^(.+)\.[^.]+-stray$/.exec(name)
+  return match?.[1] === undefined ? null : parsePartitionDirectory(match[1])
+}
+
+/** Only names that `deletedDirectoryName` makes: a folder `backup.to-delete` is not ours. */
 export function isDeletedDirectory(name: string): boolean {
-  return name.endsWith(deletedDirectorySuffix) && name.includes('.')
+  return /-\d+\.[0-9a-f]+-delete$/.test(name)
 }

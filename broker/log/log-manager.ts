@@ -11,6 +11,7 @@ import type { LogConfig } from './log-config.ts'
 import type { PartitionLog, TopicId } from './partition-log.ts'
 import type { RecoverySnapshotConfig } from './recovery/take-snapshot.ts'
 import type { OpenFiles } from './segment/open-files.ts'
+import type { StrayNote, StrayReason } from './stray/stray-note.ts'
 
 /** Broker configs used by logs; read at each use, so that dynamic changes take effect. */
 export interface LogManagerConfig {
@@ -49,6 +50,11 @@ export interface LogManagerOptions {
   readonly config: () => LogManagerConfig
   /** A topic's configs, for the logs found at start. */
   readonly topicConfig: (topic: string) => LogConfig
+  /**
+   * Whether the metadata has the log's topic. Retention and compaction leave other logs alone, as
+   * their configs are unknown. Default: all are known.
+   */
+  readonly isKnown?: (log: PartitionLog) => boolean
   readonly clock: Clock
   readonly timers: Timers
   readonly random: () => number
@@ -80,6 +86,33 @@ export interface DamagedLog {
   readonly isLocked: boolean
 }
 
+/** A log on the disk; a damaged one has no epoch. */
+export interface StoredLog {
+  readonly topic: string
+  readonly partition: number
+  readonly topicId: TopicId | null
+  readonly latestEpoch?: number
+}
+
+/** Whether a log stays in service, is deleted, or is set aside for that reason. */
+export type FateOf = (log: StoredLog) => 'keep' | 'delete' | StrayReason
+
+export interface StrayLog extends StrayNote {
+  readonly path: string
+  readonly sizeBytes: number
+}
+
+/** The methods reject with LOG_DIR_NOT_FOUND or KAFKA_STORAGE_ERROR. */
+export interface Strays {
+  readonly count: number
+  remove(path: string): Promise<void>
+  /**
+   * Checks that the log can be loaded, and lets it wait for its partition of this topic. Resolves
+   * with its latest leader epoch.
+   */
+  offer(path: string, topicId: TopicId): Promise<number>
+}
+
 export interface LogDirectoryDescription {
   readonly path: string
   readonly directoryId: string
@@ -89,6 +122,7 @@ export interface LogDirectoryDescription {
   readonly totalBytes: number
   readonly usableBytes: number
   readonly logs: readonly LogDescription[]
+  readonly strays: readonly StrayLog[]
 }
 
 export interface LogDescription {
@@ -103,6 +137,7 @@ export interface LogManager {
   /** Ids of the online directories. */
   readonly onlineDirectoryIds: readonly string[]
   readonly damaged: readonly DamagedLog[]
+  readonly strays: Strays
   /** Total of all logs, for back-pressure. */
   readonly pendingBytes: number
   /** Whether a directory is below its reserve and refuses appends. */
@@ -116,10 +151,10 @@ export interface LogManager {
   get(topic: string, partition: number): PartitionLog | undefined
   all(): Iterable<PartitionLog>
   /**
-   * The partition's log; a new one is created in the directory that `moveTo` named, or else in the
-   * online one with the fewest logs. A log of the same name with another topic id belongs to a
-   * deleted topic, and is deleted first. Rejects with KAFKA_STORAGE_ERROR if the log is damaged or
-   * offline, or no directory is online.
+   * The partition's log, or the stray log that waits for it. A new one is created in the directory
+   * that `moveTo` named, or else in the online one with the fewest logs. A log of the same name
+   * with another topic id is set aside first. Rejects with KAFKA_STORAGE_ERROR if the log is
+   * damaged or offline, or no directory is online.
    */
   getOrCreate(
     topic: string,
@@ -137,10 +172,10 @@ export interface LogManager {
   /** Called after each move to another directory. */
   onMoved(listener: () => void): void
   /**
-   * Takes the log, or a damaged one, out of service at once; its files are removed after
-   * file.delete.delay.ms.
+   * Carries out the fate of each log of that name, damaged ones included, after earlier creations
+   * and releases. The files of a deleted log are removed after file.delete.delay.ms.
    */
-  delete(topic: string, partition: number): Promise<void>
+  release(topic: string, partition: number, fateOf: FateOf): Promise<void>
   /** By topic; also for logs that are being created. Each call visits all logs. */
   updateConfigs(configs: ReadonlyMap<string, LogConfig>): void
   describe(): Promise<LogDirectoryDescription[]>

@@ -10,5 +10,6 @@ export function registerLogMetrics(registry: MetricsRegistry, logs: LogManager):
   gauge('samsa_log_directory_full', '1 while appends are refused for lack of disk space.', () =>
     logs.full ? 1 : 0,
   )
+  gauge('samsa_stray_logs', 'Logs that are kept but not served.', () => logs.strays.count)
   if (logs.cleaner !== null) registerCleanerMetrics(registry, logs.cleaner)
 }

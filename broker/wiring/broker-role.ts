@@ -171,11 +171,11 @@ export class BrokerRole {
   }
 
   async #openLogs(openFilesMax: number): Promise<LogManager> {
-    const { clusterId } = this.#parts.image()
+    const image = () => this.#parts.image()
     const { file, config: current, events } = this.#parts
     const clock = { ...systemClock, latestMs: () => this.#parts.time.latestMs() }
     const limits = { heapBytesMax: this.#options.heapBytesMax, openFilesMax }
-    const logs = await openNodeLogs({ file, current, clusterId, clock, ...limits, events })
+    const logs = await openNodeLogs({ file, current, image, clock, ...limits, events })
     await this.#opened.add(() => logs.close({ brokerEpoch: this.#session.epoch }))
     this.#logs = logs
     logs.onDirectoryFailure((directoryId, error) => {

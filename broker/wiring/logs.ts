@@ -1,5 +1,6 @@
 // Opens the log manager of a node with the node's configuration, disk and clocks.
 
+import type { MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { CurrentConfig } from '../config/current-config.ts'
@@ -18,7 +19,7 @@ import { openNamed } from './named-files.ts'
 export interface NodeLogsOptions {
   readonly file: BrokerConfig
   readonly current: CurrentConfig
-  readonly clusterId: string
+  readonly image: () => MetadataImage
   readonly clock: Clock
   readonly heapBytesMax: number
   readonly openFilesMax: number
@@ -26,7 +27,7 @@ export interface NodeLogsOptions {
 }
 
 export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager> {
-  const { file, current, clusterId, clock, events } = options
+  const { file, current, image, clock, events } = options
   const encryption = await openEncryption(file, events)
   const thread = new CleanerThread(systemTimers, encryption)
   const disk = new LeasedDisk(nodeDisk, {
@@ -36,7 +37,7 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
     openLogManager(new EncryptedDisk(disk, encryption), {
       logDirs: file.logDirs,
       nodeId: file.nodeId,
-      clusterId,
+      clusterId: image().clusterId,
       config: () => {
         const { broker } = current
         return {
@@ -58,6 +59,7 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
         }
       },
       topicConfig: (topic) => current.topic(topic),
+      isKnown: ({ topic, topicId }) => image().topicsByName.get(topic)?.id === topicId,
       clock,
       timers: systemTimers,
       random: Math.random,

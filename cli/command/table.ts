@@ -311,6 +311,23 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('../commands/certs-show.ts')).certsShow,
   },
   {
+    name: 'log strays',
+    summary: 'List the logs that brokers keep but do not serve.',
+    load: async () => (await import('../commands/log-strays.ts')).logStrays,
+  },
+  {
+    name: 'log adopt',
+    summary: 'Serve the records of stray logs again, as a topic.',
+    outlivesReader: true,
+    load: async () => (await import('../commands/log-adopt.ts')).logAdopt,
+  },
+  {
+    name: 'log remove',
+    summary: 'Delete stray logs with their records.',
+    outlivesReader: true,
+    load: async () => (await import('../commands/log-strays.ts')).logRemove,
+  },
+  {
     name: 'log keys',
     summary: 'Show which keys encrypted segments need.',
     load: async () => (await import('../commands/log-keys.ts')).logKeys,

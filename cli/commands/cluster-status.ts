@@ -39,8 +39,9 @@ export const clusterStatus = defineClientCommand({
   notes: `VERSIONS are the levels of metadata.version that a node's software supports; they differ
 during an upgrade.
 All is well when every broker is up, every partition has a working leader and all its replicas in
-sync, and no disk has failed. Topics with fewer replicas than default.replication.factor are also
-named, as a failed broker could make them unavailable; --check does not fail for them.`,
+sync, no disk has failed, and no log is a stray. Topics with fewer replicas than
+default.replication.factor are also named, as a failed broker could make them unavailable; --check
+does not fail for them.`,
   async run({ options, cluster, io, json }) {
     const state = await describeCluster(cluster)
     const quorum = await describeQuorum(cluster)

@@ -13,11 +13,13 @@ import type {
   MetadataDelta,
   MetadataImage,
   PartitionImage,
+  Removal,
   ScramCredential,
   TopicId,
   TopicImage,
 } from '../image.ts'
-import { configKey } from '../image.ts'
+import { configKey, wholeTopic } from '../image.ts'
+import { removalsMax } from '../limits.ts'
 import { hasCollisionChars, unifiedName } from '../topic-names.ts'
 import { type BrokerIndex, BrokerIndexDraft } from './broker-index.ts'
 import { MapDraft, PersistentMap } from './persistent-map.ts'
@@ -46,6 +48,7 @@ export const emptyImage: MetadataImage = {
   topicsByName: PersistentMap.empty(),
   topicsById: PersistentMap.empty(),
   replicaCounts: PersistentMap.empty(),
+  removals: [],
   configs: PersistentMap.empty(),
   features: PersistentMap.empty(),
   clientQuotas: PersistentMap.empty(),
@@ -77,6 +80,8 @@ export class MetadataDraft {
   readonly accessControlEntries: MapDraft<string, AccessControlEntry>
   readonly scramCredentials: MapDraft<string, ScramCredential>
   readonly delegationTokens: MapDraft<string, DelegationToken>
+  /** Those of this draft, without the base image's. */
+  readonly removals: Removal[] = []
   clusterId: string
   nextProducerId: number
   nextBrokerEpoch: number
@@ -133,6 +138,7 @@ export class MetadataDraft {
     const before = this.base.topicsById.get(topic.id)
     if (before !== undefined) this.#deletedTopics.set(topic.id, before)
     this.#brokerIndex.deleted(topic)
+    this.removals.push({ topicId: topic.id, partition: wholeTopic, brokerId: -1, leaderEpoch: -1 })
     this.#openTopics.delete(topic.id)
     this.#topicsByName.delete(topic.name)
     this.#topicsById.delete(topic.id)
@@ -155,9 +161,23 @@ export class MetadataDraft {
       open = { name: topic.name, id: topic.id, partitions: [...topic.partitions] }
       this.#openTopics.set(topic.id, open)
     }
-    const before = open.partitions[partition.index]?.replicas
-    this.#brokerIndex.moved(topic.id, before, partition.replicas)
+    const before = open.partitions[partition.index]
+    this.#brokerIndex.moved(topic.id, before?.replicas, partition.replicas)
     open.partitions[partition.index] = partition
+    if (before === undefined || before.replicas === partition.replicas) return
+    const { index, leaderEpoch } = before
+    for (const brokerId of before.replicas) {
+      if (partition.replicas.includes(brokerId)) continue
+      this.removals.push({ topicId: topic.id, partition: index, brokerId, leaderEpoch })
+    }
+  }
+
+  /** Never drops a removal of this draft: brokers have yet to act on it. */
+  #allRemovals(): readonly Removal[] {
+    if (this.removals.length === 0) return this.base.removals
+    return [...this.base.removals, ...this.removals].slice(
+      -Math.max(removalsMax, this.removals.length),
+    )
   }
 
   configs(resource: ConfigResource): ConfigOverrides | undefined {
@@ -203,6 +223,7 @@ export class MetadataDraft {
       topicsByName: this.#topicsByName.finish(),
       topicsById: this.#topicsById.finish(),
       replicaCounts: this.#brokerIndex.finish(),
+      removals: this.#allRemovals(),
       configs: this.#configs.finish(),
       features: this.features.finish(),
       clientQuotas: this.clientQuotas.finish(),

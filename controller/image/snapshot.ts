@@ -14,6 +14,8 @@ import { replay } from '../replay.ts'
 import { accessControlRecord, scramCredentialRecord } from '../security.ts'
 import { emptyImage, MetadataDraft } from './draft.ts'
 
+const removalsPerRecord = 1_000
+
 /**
  * In an order that can be replayed; the metadata level comes first, as it is needed to read the
  * rest.
@@ -31,6 +33,9 @@ export function* snapshotRecords(image: MetadataImage): Generator<NewRecord, und
   for (const topic of image.topicsById.values()) {
     yield { type: 'topic', name: topic.name, topicId: topic.id }
     for (const partition of topic.partitions) yield partitionRecord(topic.id, partition)
+  }
+  for (let at = 0; at < image.removals.length; at += removalsPerRecord) {
+    yield { type: 'noOp', removals: image.removals.slice(at, at + removalsPerRecord) }
   }
   for (const [key, overrides] of image.configs) {
     for (const [name, value] of overrides) yield configRecord(resourceOf(key), name, value)

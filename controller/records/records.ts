@@ -209,7 +209,16 @@ const registerController = message(
   },
 )
 
-const noOp = message({ name: 'NoOpRecord', versions: '0', flexible: '0+' }, {})
+const noOp = message(
+  { name: 'NoOpRecord', versions: '0', flexible: '0+' },
+  {
+    // Samsa's own field, only in snapshots. It is no record type, so that 0.1.0 and 0.2.0 skip it.
+    removals: tagged(
+      10_000,
+      array({ topicId: uuid, partition: int32, brokerId: int32, leaderEpoch: int32 }),
+    ),
+  },
+)
 
 /** The cluster id; written in the first batch of a log. */
 const cluster = message(

@@ -1,7 +1,21 @@
 // AlterReplicaLogDirs (key 34): moves replicas between the log directories of one broker. KIP-113.
+// Samsa's own tagged fields remove or adopt stray logs, which needs the same right.
 
 import { message } from '../wire/message.ts'
-import { array, field, int16, int32, string } from '../wire/types.ts'
+import {
+  array,
+  boolean,
+  errorText,
+  field,
+  int16,
+  int32,
+  nullable,
+  string,
+  tagged,
+  taggedStruct,
+  uuid,
+} from '../wire/types.ts'
+import { straysTag } from './describe-log-dirs.ts'
 
 export const alterReplicaLogDirsRequest = message(
   { name: 'AlterReplicaLogDirsRequest', versions: '1-2', flexible: '2+' },
@@ -13,6 +27,29 @@ export const alterReplicaLogDirsRequest = message(
         partitions: array(int32),
       }),
     }),
+    samsaStrays: tagged(
+      straysTag,
+      nullable(
+        taggedStruct({
+          /** Paths of logs to delete. */
+          remove: array(string),
+          /** Paths of logs that shall wait for the topic with `topicId`. */
+          offer: array(string),
+          topicId: uuid,
+          /** Creates the topic with `topicId`. */
+          adopt: nullable(
+            taggedStruct({
+              name: string,
+              leaderEpoch: int32,
+              replicas: array(array(int32)),
+              configs: array({ name: string, value: nullable(string) }),
+              validateOnly: boolean,
+            }),
+          ),
+        }),
+      ),
+      { since: 2, default: null },
+    ),
   },
 )
 
@@ -27,5 +64,19 @@ export const alterReplicaLogDirsResponse = message(
         errorCode: int16,
       }),
     }),
+    samsaStrays: tagged(
+      straysTag,
+      nullable(
+        taggedStruct({
+          errorCode: int16,
+          errorMessage: nullable(errorText),
+          /** After a validation: the id that the topic can have. */
+          topicId: uuid,
+          /** The latest leader epoch in the offered logs. */
+          latestEpoch: int32,
+        }),
+      ),
+      { since: 2, default: null },
+    ),
   },
 )

@@ -1,8 +1,23 @@
 // DescribeLogDirs (key 35): the log directories of a broker and the replicas in them. KIP-113,
 // KIP-784 top-level error (v3), KIP-827 size of the volume (v4), cordoned directories (v5).
+// Samsa's own tagged field, which other implementations skip, lists stray logs (docs/DISKS.md).
 
 import { message } from '../wire/message.ts'
-import { array, boolean, field, int16, int32, int64, nullable, string } from '../wire/types.ts'
+import {
+  array,
+  boolean,
+  field,
+  int16,
+  int32,
+  int64,
+  nullable,
+  string,
+  tagged,
+  uuid,
+} from '../wire/types.ts'
+
+/** Far above Kafka's own tags, which begin at 0. */
+export const straysTag = 21_314
 
 export const describeLogDirsRequest = message(
   { name: 'DescribeLogDirsRequest', versions: '1-5', flexible: '2+' },
@@ -36,6 +51,23 @@ export const describeLogDirsResponse = message(
       totalBytes: field(int64, { since: 4, default: -1, ignorable: true }),
       usableBytes: field(int64, { since: 4, default: -1, ignorable: true }),
       isCordoned: field(boolean, { since: 5, ignorable: true }),
+      samsaStrays: tagged(
+        straysTag,
+        array({
+          path: string,
+          topic: string,
+          partition: int32,
+          /** Zero if the log has lost it. */
+          topicId: uuid,
+          reason: string,
+          sizeBytes: int64,
+          logStartOffset: int64,
+          /** -1 if unknown, like the epoch. */
+          logEndOffset: int64,
+          latestEpoch: int32,
+        }),
+        { since: 2, ignorable: true },
+      ),
     }),
   },
 )

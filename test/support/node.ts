@@ -21,7 +21,7 @@ export interface TestNode {
   readonly dataDir: string
   connect(): Promise<KafkaClient>
   /** Shuts down cleanly and starts again with the same data. */
-  restart(): Promise<void>
+  restart(whileDown?: () => void): Promise<void>
   close(): Promise<void>
 }
 
@@ -68,8 +68,9 @@ export async function startTestNode(
       clients.push(client)
       return client
     },
-    async restart() {
+    async restart(whileDown) {
       await node.close()
+      whileDown?.()
       node = await startNode({ config, events })
     },
     async close() {

@@ -7,7 +7,7 @@ import { replaceFile } from '../../disk/atomic-file.ts'
 import { encodeCleanMark } from '../checkpoint/clean-mark.ts'
 import { cleanShutdownFile } from '../file-names.ts'
 import { closeLogsAtOnce } from '../limits.ts'
-import type { LogDirectoryDescription } from '../log-manager.ts'
+import type { LogDirectoryDescription, StrayLog } from '../log-manager.ts'
 import type { ReplicaMove } from '../move/replica-move.ts'
 import type { LogDirectory } from './log-directory.ts'
 
@@ -42,6 +42,7 @@ export async function closeDirectory(directory: LogDirectory, brokerEpoch: numbe
 export async function describeDirectory(
   directory: LogDirectory,
   arriving: readonly ReplicaMove[],
+  strays: readonly StrayLog[],
 ): Promise<LogDirectoryDescription> {
   const space = directory.online
     ? await directory.disk.space(directory.path).catch(() => null)
@@ -53,6 +54,7 @@ export async function describeDirectory(
     isCordoned: directory.isCordoned,
     totalBytes: space?.totalBytes ?? -1,
     usableBytes: space?.usableBytes ?? -1,
+    strays,
     logs: [
       ...Array.from(directory.logs.values(), ({ topic, partition, sizeBytes }) => {
         return { topic, partition, sizeBytes, future: null }

@@ -16,7 +16,9 @@ import {
   isDeletedDirectory,
   metadataLogFolder,
   parseFutureDirectory,
+  parseOffsetFileName,
   parsePartitionDirectory,
+  parseStrayDirectory,
   partitionDirectoryName,
   partitionMetadataFile,
 } from '../file-names.ts'
@@ -33,6 +35,7 @@ export interface OpenedDirectory {
   readonly damaged: readonly DamagedLog[]
   /** Folders of replicas that were moving to this directory. */
   readonly futures: readonly string[]
+  readonly strays: readonly string[]
 }
 
 export interface LockedDirectory {
@@ -61,7 +64,7 @@ export async function openDirectory(
     const opener = new DirectoryOpener(directory, options)
     const damaged = await opener.open()
     void lock.lost.then((error) => directory.fail(error))
-    return { directory, damaged, futures: opener.futures }
+    return { directory, damaged, futures: opener.futures, strays: opener.strays }
   } catch (error) {
     await lock.release()
     throw error
@@ -73,6 +76,7 @@ class DirectoryOpener {
   readonly #options: LogManagerOptions
   readonly #damaged: DamagedLog[] = []
   futures: readonly string[] = []
+  strays: readonly string[] = []
   #clean = false
   #unrecovered: ReadonlySet<string> = new Set()
   #recoveryPoints: ReadonlyMap<string, number> = new Map()
@@ -107,6 +111,7 @@ class DirectoryOpener {
     this.#shared = await findSharedSegments(disk, path, partitions, formerMayWrite)
     this.#directory.lock.settled()
     this.futures = names.filter((name) => parseFutureDirectory(name) !== null)
+    this.strays = names.filter((name) => parseStrayDirectory(name) !== null)
     await this.#removeDeleted(names)
     // Not `join` for each: its result is a dozen linked strings, which a log would keep.
     const prefix = join(path, sep)
@@ -149,6 +154,8 @@ class DirectoryOpener {
     const topicId = await readPartitionMetadata(disk, directory, metadata)
     if (topicId === null) {
       if (isUnfinished(folder)) return disk.remove(directory)
+      // Not a log, although it is named like one.
+      if (!folder.names.some(parseOffsetFileName)) return
       const error = new Error(`${directory} has files but no partition.metadata`)
       this.#keepApart(parsed, null, directory, error)
       return

@@ -1,7 +1,7 @@
 // Handles partitions with logs in two log directories at start: a crash interrupted the end of a
 // move, or a missing directory has returned. Two logs of a partition are equal up to where the last
 // epoch of one ends (KIP-101). The log that reaches further is used; the other is deleted if it is
-// a part of it, and otherwise renamed and kept.
+// a part of it, and otherwise kept as a stray.
 
 import { join } from 'node:path'
 import type { Logger } from '@samsa/proto/logger'
@@ -10,7 +10,6 @@ import {
   deletedDirectoryName,
   partitionDirectoryName,
   partitionMetadataFile,
-  strayDirectoryName,
 } from '../file-names.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LogDirectory } from './log-directory.ts'
@@ -30,6 +29,7 @@ export interface DuplicateOptions {
   readonly newUnique: () => string
   /** Removes a folder in the background. */
   readonly remove: (path: string) => void
+  readonly setAside: (directory: LogDirectory, log: DiskPartitionLog) => Promise<void>
 }
 
 type LogFacts = Pick<
@@ -61,7 +61,7 @@ export async function settleDuplicates(
   const seen = new Map<string, Found>()
   for (const directory of directories) {
     for (const log of Array.from(directory.logs.values())) {
-      const key = `${log.topicId} ${log.partition}`
+      const key = `${log.topicId} ${log.topic} ${log.partition}`
       const before = seen.get(key)
       if (before === undefined) {
         seen.set(key, { log, directory, madeMs: 0 })
@@ -89,14 +89,17 @@ async function withAge({ log, directory }: Found): Promise<Found> {
 async function putAside(
   { log, directory }: Found,
   kept: Found,
-  { events, newUnique, remove }: DuplicateOptions,
+  { events, newUnique, remove, setAside }: DuplicateOptions,
 ): Promise<void> {
   const { topic, partition } = log
-  const isKnown = isPartOf(log, kept.log)
-  const newName = isKnown ? deletedDirectoryName : strayDirectoryName
-  const path = join(directory.path, newName(topic, partition, newUnique()))
+  const fields = { topic, partition, directory: kept.log.directory, other: log.directory }
+  const path = join(directory.path, deletedDirectoryName(topic, partition, newUnique()))
   directory.logs.delete(partitionDirectoryName(topic, partition))
   try {
+    if (!isPartOf(log, kept.log)) {
+      events.warn(fields, 'a partition has two logs that differ: one is served, the other is kept')
+      return await setAside(directory, log)
+    }
     await log.retire()
     await directory.disk.rename(log.directory, path)
     // If it came back after a truncation of the kept log, it would reach further, and be chosen.
@@ -104,11 +107,6 @@ async function putAside(
   } catch (error) {
     return directory.fail(error)
   }
-  const fields = { topic, partition, directory: kept.log.directory, other: path }
-  if (isKnown) {
-    events.info(fields, 'a partition had a second log, which is removed: the other has all of it')
-    remove(path)
-  } else {
-    events.warn(fields, 'a partition has two logs that differ: one is served, the other is kept')
-  }
+  events.info(fields, 'a partition had a second log, which is removed: the other has all of it')
+  remove(path)
 }

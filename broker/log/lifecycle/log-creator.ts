@@ -23,8 +23,8 @@ export interface NewLog {
 }
 
 export interface LogCreatorOptions {
-  /** Moves a folder out of the way, to be deleted. */
-  readonly discard: (path: string, log: NewLog) => Promise<void>
+  /** Moves a folder that is no open log out of the way. */
+  readonly clear: (home: LogDirectory, path: string, log: NewLog) => Promise<void>
   readonly refuseWhenClosing: () => void
 }
 
@@ -85,13 +85,14 @@ export class LogCreator {
   }
 
   /** Durable before a segment exists: a start takes a segment without a topic id for damage. */
-  async #makeFolder({ disk }: LogDirectory, path: string, log: NewLog): Promise<void> {
+  async #makeFolder(home: LogDirectory, path: string, log: NewLog): Promise<void> {
+    const { disk } = home
     this.#options.refuseWhenClosing()
     // The steps below are a dozen operations, and on a busy node each waits for the event loop.
     const text = partitionMetadataText(log.topicId)
     if (await disk.makeFolderWith(path, partitionMetadataFile, text)) return
-    // A folder left by a failed deletion does not belong to the new log.
-    if ((await disk.status(path)) !== null) await this.#options.discard(path, log)
+    // A folder left by a failed creation or deletion does not belong to the new log.
+    if ((await disk.status(path)) !== null) await this.#options.clear(home, path, log)
     await disk.makeDirectory(path)
     await writePartitionMetadata(disk, path, log.topicId)
   }

@@ -1,21 +1,27 @@
-// The log manager on real log directories: the table of logs, and their deletion. A directory's
-// failure does not affect logs in others.
+// The log manager on real log directories: the table of logs, and their deletion, which only
+// `release` can ask for. A directory's failure does not affect logs in others.
 
 import { dirname, join } from 'node:path'
 import { LimitedTasks, SerialTasks } from '@samsa/proto/limited-tasks'
 import { DirectoryLockedError } from '../../disk/directory-lock.ts'
 import type { Disk } from '../../disk/disk.ts'
+import { assert } from '../../runtime/assert.ts'
 import { randomUuid } from '../../runtime/uuid.ts'
 import { ForeignDirectoryError } from '../checkpoint/meta-properties.ts'
 import { LogCleaner } from '../cleaner/log-cleaner.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
-import { deletedDirectoryName, partitionDirectoryName } from '../file-names.ts'
+import {
+  deletedDirectoryName,
+  parseFutureDirectory,
+  partitionDirectoryName,
+} from '../file-names.ts'
 import { IndexPages } from '../index/index-pages.ts'
 import { logChangesAtOnce, openFilesReserved } from '../limits.ts'
 import type { LogConfig } from '../log-config.ts'
 import { storageError } from '../log-errors.ts'
 import type {
   DamagedLog,
+  FateOf,
   LogDirectoryDescription,
   LogManager,
   LogManagerOptions,
@@ -25,6 +31,7 @@ import { ReplicaMoves } from '../move/replica-moves.ts'
 import type { PartitionLog, TopicId } from '../partition-log.ts'
 import { ProducerMemory } from '../producer/producer-memory.ts'
 import { OpenFiles } from '../segment/open-files.ts'
+import { StrayLogs } from '../stray/stray-logs.ts'
 import { Background } from '../upkeep/background.ts'
 import { startRecurringTasks } from '../upkeep/recurring-tasks.ts'
 import { closeDirectory, describeDirectory } from './directory-closer.ts'
@@ -86,8 +93,13 @@ class DiskLogManager implements LogManager {
   /** Logs that `getOrCreate` has not returned yet. */
   readonly #asked = new Set<NewLog>()
   readonly #creator = new LogCreator({
-    discard: (path, log) => this.#discard(path, log, 0),
+    clear: (home, path, log) => this.strays.clear(home, path, log),
     refuseWhenClosing: () => this.#refuseWhenClosing(),
+  })
+  readonly strays = new StrayLogs({
+    topicConfig: (topic) => this.#options.topicConfig(topic),
+    newUnique,
+    discard: (path, log) => this.#discard(path, log, 0),
   })
   readonly #failureListeners: ((directoryId: string, error: Error) => void)[] = []
   readonly #moveListeners: (() => void)[] = []
@@ -132,7 +144,7 @@ class DiskLogManager implements LogManager {
     })
     this.cleaner = new LogCleaner({
       ...options,
-      logs: () => this.all(),
+      logs: () => this.#known(),
       isMoving: (log) => this.#moves.isMoving(log),
       worker: options.cleanWorker,
       config: () => options.config().cleaner,
@@ -151,6 +163,7 @@ class DiskLogManager implements LogManager {
     const shared = { context, config, clock, timers, random, events, admitProducer }
     const onFailure = (directory: LogDirectory, error: Error) => this.#onFailure(directory, error)
     const futures: { readonly directory: LogDirectory; readonly name: string }[] = []
+    const strays: typeof futures = []
     const locked = await lockAll(this.#disk, logDirs)
     for (const [index, outcome] of locked.entries()) {
       const path = logDirs[index] ?? ''
@@ -161,6 +174,7 @@ class DiskLogManager implements LogManager {
         const { directory } = opened
         this.#directories.push(directory)
         futures.push(...opened.futures.map((name) => ({ directory, name })))
+        strays.push(...opened.strays.map((name) => ({ directory, name })))
         for (const damaged of opened.damaged) {
           this.#damaged.set(partitionDirectoryName(damaged.topic, damaged.partition), damaged)
         }
@@ -176,12 +190,20 @@ class DiskLogManager implements LogManager {
     const [firstFailure] = this.#unopened
     if (this.#directories.length === 0 && firstFailure !== undefined) throw firstFailure.error
     const remove = (path: string) => this.#removeLater(path, 0)
-    await settleDuplicates(this.#directories, { events, newUnique, remove })
+    for (const { directory, name } of strays) {
+      await this.strays.found(directory, name).catch((error: unknown) => directory.fail(error))
+    }
+    await settleDuplicates(this.#directories, {
+      events,
+      newUnique,
+      remove,
+      setAside: (directory, log) => this.strays.setAside(directory, log, 'diverged'),
+    })
     for (const { directory, name } of futures) await this.#goOnMoving(directory, name)
     startRecurringTasks(this.#background, {
       config,
       online: () => this.#online,
-      logs: () => this.all(),
+      logs: () => this.#known(),
       isWanted: () => this.#closing === null,
     })
     this.cleaner.start()
@@ -189,8 +211,12 @@ class DiskLogManager implements LogManager {
 
   async #goOnMoving(directory: LogDirectory, folder: string): Promise<void> {
     try {
-      const isOfUse = await this.#moveRequests.goOn(directory, folder)
-      if (!isOfUse) this.#removeLater(join(directory.path, folder), 0)
+      const path = join(directory.path, folder)
+      const named = parseFutureDirectory(folder)
+      const state = await this.#moveRequests.goOn(directory, folder)
+      if (state === 'obsolete') this.#removeLater(path, 0)
+      // It may have all that is left of the records.
+      if (state === 'orphaned' && named !== null) await this.strays.clear(directory, path, named)
     } catch (error) {
       directory.fail(error)
     }
@@ -248,6 +274,10 @@ class DiskLogManager implements LogManager {
     for (const directory of this.#directories) yield* directory.logs.values()
   }
 
+  *#known(): Generator<DiskPartitionLog> {
+    for (const log of this.all()) if (this.#options.isKnown?.(log) !== false) yield log
+  }
+
   async getOrCreate(
     topic: string,
     topicId: TopicId,
@@ -269,13 +299,15 @@ class DiskLogManager implements LogManager {
   }
 
   async #findOrCreate(name: string, asked: NewLog): Promise<DiskPartitionLog> {
-    const { topic, topicId, partition } = asked
+    const { topicId } = asked
     const found = this.#existing(name, topicId, asked.config)
     if (found !== null) return found
     const damaged = this.#damaged.get(name)
     const isOurs = damaged?.topicId === topicId || damaged?.topicId === null
     if (damaged !== undefined && isOurs) throw storageError(damaged.error.message, damaged.error)
-    await this.#remove(topic, partition)
+    await this.#release(name, () => 'unknown-topic')
+    const stray = this.strays.waitingFor(asked)
+    if (stray !== undefined) return this.strays.takeBack(stray, asked)
     const home = this.#moveRequests.environmentOf(name) ?? this.#creator.emptiest(this.#online)
     return this.#creator.create(home, asked)
   }
@@ -288,24 +320,42 @@ class DiskLogManager implements LogManager {
     return log
   }
 
-  delete(topic: string, partition: number): Promise<void> {
+  release(topic: string, partition: number, fateOf: FateOf): Promise<void> {
     const name = partitionDirectoryName(topic, partition)
-    return this.#change(name, () => this.#remove(topic, partition))
+    return this.#change(name, () => this.#release(name, fateOf))
   }
 
-  async #remove(topic: string, partition: number): Promise<void> {
-    const name = partitionDirectoryName(topic, partition)
-    await this.#moves.end(name)
+  async #release(name: string, fateOf: FateOf): Promise<void> {
+    if (this.#findAll(name).some(({ log }) => fateOf(log) !== 'keep')) await this.#moves.end(name)
     for (const { log, directory } of this.#findAll(name)) {
+      const fate = fateOf(log)
+      if (fate === 'keep') continue
       directory.logs.delete(name)
-      await log.retire()
-      const { fileDeleteDelayMs } = log.config
-      if (log.online) await this.#discard(log.directory, { topic, partition }, fileDeleteDelayMs)
+      if (fate === 'delete') await this.#delete(log)
+      else await this.#fileWork.run(() => this.strays.setAside(directory, log, fate))
     }
     const damaged = this.#damaged.get(name)
+    if (damaged !== undefined) await this.#releaseDamaged(name, damaged, fateOf(damaged))
+  }
+
+  async #delete(log: DiskPartitionLog): Promise<void> {
+    await log.retire()
+    if (!log.online) return
+    await this.#discard(log.directory, log, log.config.fileDeleteDelayMs)
+    const { topic, partition, topicId, sizeBytes } = log
+    this.#options.events.info({ topic, partition, topicId, sizeBytes }, 'a log is deleted')
+  }
+
+  async #releaseDamaged(name: string, log: DamagedLog, fate: ReturnType<FateOf>): Promise<void> {
+    if (fate === 'keep') return
+    const home = this.#directories.find(({ path }) => join(path, name) === log.directory)
+    const logStartOffset = home?.unloaded.get(name)?.logStartOffset ?? 0
     this.#damaged.delete(name)
     for (const directory of this.#directories) directory.unloaded.delete(name)
-    if (damaged !== undefined) await this.#discard(damaged.directory, damaged, 0)
+    if (fate === 'delete') return this.#discard(log.directory, log, 0)
+    assert(home !== undefined, 'a damaged log is in an open directory')
+    const named = { ...log, reason: fate }
+    await this.strays.setFolderAside(home, log.directory, named, { logStartOffset })
   }
 
   async #discard(
@@ -362,7 +412,10 @@ class DiskLogManager implements LogManager {
 
   async describe(): Promise<LogDirectoryDescription[]> {
     const descriptions = await Promise.all(
-      this.#directories.map((directory) => describeDirectory(directory, this.#moves.to(directory))),
+      this.#directories.map(async (directory) => {
+        const strays = await this.strays.listIn(directory)
+        return describeDirectory(directory, this.#moves.to(directory), strays)
+      }),
     )
     for (const { path } of this.#unopened) {
       const unknown = {
@@ -371,6 +424,7 @@ class DiskLogManager implements LogManager {
         totalBytes: -1,
         usableBytes: -1,
         logs: [],
+        strays: [],
       }
       descriptions.push({ ...unknown, path, online: false })
     }
@@ -392,6 +446,7 @@ class DiskLogManager implements LogManager {
     await this.#background.stop()
     // Wait for creations and deletions: nothing may be written once a directory is unlocked.
     await Promise.all(Array.from(this.#changes.values(), (tasks) => tasks.run(async () => {})))
+    await this.strays.idle()
     for (const directory of this.#directories) await closeDirectory(directory, brokerEpoch)
   }
 }

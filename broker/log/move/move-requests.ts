@@ -87,18 +87,21 @@ export class MoveRequests {
   }
 
   /**
-   * Restarts a move that was interrupted when the node stopped. False if its folder is obsolete.
+   * Restarts a move that was interrupted when the node stopped. Its folder is `obsolete` if the log
+   * does not need it, and `orphaned` if the log is gone.
    */
-  async goOn(to: LogDirectory, folder: string): Promise<boolean> {
+  async goOn(to: LogDirectory, folder: string): Promise<'wanted' | 'obsolete' | 'orphaned'> {
     const path = join(to.path, folder)
     const parsed = parseFutureDirectory(folder)
     const topicId = await readPartitionMetadata(to.disk, path)
     const name = parsed === null ? '' : partitionDirectoryName(parsed.topic, parsed.partition)
     const found = this.#options.find(name).find(({ log }) => log.topicId === topicId)
+    // A power failure can take the id of a copy.
+    if (topicId === null && this.#options.find(name).length > 0) return 'obsolete'
     // The log may be in a directory that is currently offline.
-    if (found === undefined) return this.#options.unopened.length > 0
-    if (found.directory === to) return false
+    if (found === undefined) return this.#options.unopened.length > 0 ? 'wanted' : 'orphaned'
+    if (found.directory === to) return 'obsolete'
     await this.#options.moves.goOn({ log: found.log, from: found.directory, to, folder: path })
-    return true
+    return 'wanted'
   }
 }

@@ -212,6 +212,12 @@ export class Following implements LinkSubscriber {
     const fields = { topic, partition, leaderEpoch, from: logEndOffset, to: offset, highWatermark }
     context.metrics.truncations++
     const firstDropped = type === 'restart' ? logStartOffset : Math.max(offset, logStartOffset)
+    if (firstDropped === logStartOffset && Math.max(offset, logStartOffset) < highWatermark) {
+      // The leader has lost its log, or the metadata is older than the logs: this may be the only
+      // copy, and keeping it costs no more fetching than cutting it.
+      context.events.warn(fields, 'the log is kept as a stray: the leader lacks what was committed')
+      return context.setAside(this.topicId, this.index)
+    }
     if (firstDropped < highWatermark) {
       // After an unclean election, or when the replica was offline longer than the retention time.
       context.events.warn(fields, 'the log is cut below what was committed: the leader lacks it')

@@ -3,7 +3,7 @@
 // far their repair is. Never deletes the log of a replica that may be elected.
 
 import { type BrokerId, lostDirectoryId, type PartitionImage } from '@samsa/controller/image'
-import type { LogManager } from '../../log/log-manager.ts'
+import type { FateOf, LogManager } from '../../log/log-manager.ts'
 import type { Partition } from './partition.ts'
 import type { PartitionContext } from './partition-context.ts'
 
@@ -81,7 +81,10 @@ export class Repairs {
     this.#blockingFollowers.delete(partition)
     if (damage !== undefined) partition.closeLog(damage)
     const fields = { topic, partition: index, leader: image.leader }
-    void this.#logs.delete(topic, index).then(
+    // Without its id, nothing shows that the leader's log is a copy of this one.
+    const fateOf: FateOf = ({ topicId }) =>
+      topicId === partition.topicId ? 'delete' : 'unknown-topic'
+    void this.#logs.release(topic, index, fateOf).then(
       () => {
         this.#repairing.delete(partition)
         if (partition.isGone) return
@@ -97,6 +100,18 @@ export class Repairs {
         events.error({ ...fields, error }, 'a damaged log could not be removed')
       },
     )
+  }
+
+  /** Keeps a follower's log as a stray, and gives the follower a new one. */
+  setAside(partition: Partition): void {
+    const { topic, index } = partition
+    const failed = (error: unknown) =>
+      this.#context.events.error({ topic, partition: index, error }, 'a log could not be set aside')
+    this.forget(partition)
+    partition.closeLog(new Error('its leader lacks its records, and it is being set aside'))
+    void this.#logs
+      .release(topic, index, () => 'diverged')
+      .then(() => partition.isGone || this.#reopen(partition), failed)
   }
 
   #wasDamagedAtStart({ topic, index }: Partition): boolean {

@@ -1,6 +1,6 @@
 // The partition replicas on this node. Owns their table and keeps it equal to the metadata image:
-// opens logs, deletes removed replicas, and passes each partition its role. Decides neither
-// placement nor leadership, and leaves damaged logs to repairs.ts.
+// opens logs, releases those without a replica (log-fates.ts), and passes each partition its role.
+// Decides neither placement nor leadership, and leaves damaged logs to repairs.ts.
 
 import {
   type BrokerId,
@@ -15,11 +15,12 @@ import type { AlterPartition, AlterPartitionResult } from '@samsa/controller/req
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
 import type { LogConfig } from '../../log/log-config.ts'
-import type { LogManager } from '../../log/log-manager.ts'
+import type { FateOf, LogManager } from '../../log/log-manager.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { CommitTimeouts } from './commit-waits.ts'
 import { IsrChanges } from './isr-changes.ts'
+import { fatesIn } from './log-fates.ts'
 import { Partition } from './partition.ts'
 import type { PartitionContext } from './partition-context.ts'
 import type { PeerLinks } from './peer-link.ts'
@@ -84,18 +85,15 @@ export class ReplicaManager {
   readonly #partitions = new Map<TopicId, (Partition | undefined)[]>()
   /** Replicas in a log directory that is offline. */
   readonly #inOfflineDirectory = new Set<Partition>()
-  /** Replicas removed by metadata older than this process's registration: see #deferDeletion. */
-  readonly #deferredDeletions = new Set<Partition>()
+  /** Replicas removed by metadata older than this process's registration; judged again after it. */
+  readonly #deferredReleases = new Set<Partition>()
   /** Replicas that wait for this process's registration to open their log: see #mayReplaceLog. */
   readonly #deferredOpenings = new Set<Partition>()
   /** Replicas whose log could not be created, as on a full disk; tried again with each tick. */
   readonly #notCreated = new Set<Partition>()
   #tick: { cancel(): void } | null = null
   #isClosed = false
-  /**
-   * Whether the metadata contains this process's registration. Before that, only replicas of
-   * deleted topics are deleted.
-   */
+  /** Whether the metadata contains this process's registration. */
   #mayBegin = false
   #logChangeCount = 0
 
@@ -133,6 +131,10 @@ export class ReplicaManager {
           const broker = image().brokers.get(brokerId)
           return broker !== undefined && !broker.fenced && !broker.inControlledShutdown
         },
+      },
+      setAside: (topicId, index) => {
+        const partition = this.find(topicId, index)
+        if (partition !== undefined) this.#repairs.setAside(partition)
       },
       askForIsr: (leading, proposal) => {
         const { topicId, index: partitionIndex } = leading
@@ -209,10 +211,11 @@ export class ReplicaManager {
    */
   async start(image: MetadataImage): Promise<void> {
     this.#mayBegin = this.#options.isRegistered()
-    for (const topic of image.topicsById.values()) this.#applyTopic(topic)
+    const fateOf = this.#fatesIn(image)
+    this.#releaseUnassigned(fateOf)
+    for (const topic of image.topicsById.values()) this.#applyTopic(topic, fateOf)
     await Promise.all([...this.all()].map(({ ready }) => ready))
     if (this.#isClosed) return
-    this.#reportStrays(image)
     this.#scheduleTick()
   }
 
@@ -238,16 +241,15 @@ export class ReplicaManager {
   }
 
   apply(image: MetadataImage, delta: MetadataDelta): void {
-    for (const topic of delta.deletedTopics) this.#dropTopic(topic)
+    const fateOf = this.#fatesIn(image)
+    for (const topic of delta.deletedTopics) this.#dropTopic(topic, fateOf)
     for (const topicId of delta.changedTopics) {
       const topic = image.topicsById.get(topicId)
-      if (topic !== undefined) this.#applyTopic(topic)
+      if (topic !== undefined) this.#applyTopic(topic, fateOf)
     }
     if (this.#mayBegin || !this.#options.isRegistered()) return
     this.#mayBegin = true
-    for (const partition of this.#deferredDeletions)
-      if (this.#isAbsent(partition)) this.#delete(partition)
-    this.#deferredDeletions.clear()
+    this.#releaseUnassigned(this.#fatesIn(image))
     for (const partition of this.#deferredOpenings) this.#open(partition)
     this.#deferredOpenings.clear()
     for (const partition of this.all()) {
@@ -256,7 +258,7 @@ export class ReplicaManager {
     }
   }
 
-  #applyTopic(topic: TopicImage): void {
+  #applyTopic(topic: TopicImage, fateOf: FateOf): void {
     const { nodeId } = this.#options
     const held = this.#partitions.get(topic.id) ?? []
     this.#partitions.set(topic.id, held)
@@ -270,8 +272,7 @@ export class ReplicaManager {
         if (known.openError !== null || this.#repairs.isDamaged(known)) this.#recover(known)
       } else {
         held[image.index] = undefined
-        if (this.#mayBegin) this.#drop(known)
-        else this.#deferDeletion(known)
+        this.#drop(known, fateOf)
       }
     }
   }
@@ -285,8 +286,8 @@ export class ReplicaManager {
   }
 
   /**
-   * Opening or deleting a replica removes any other log of its name. With metadata older than this
-   * process's registration, that may be the log of a later topic.
+   * Opening a replica sets any other log of its name aside. With metadata older than this process's
+   * registration, that may be the log of a later topic.
    */
   #mayReplaceLog({ topic, topicId, index }: Partition): boolean {
     if (this.#mayBegin) return true
@@ -355,54 +356,43 @@ export class ReplicaManager {
     if (this.#repairs.noteDamage(partition, error, { blocksFollowers })) this.#recover(partition)
   }
 
-  #dropTopic(topic: TopicImage): void {
+  #dropTopic(topic: TopicImage, fateOf: FateOf): void {
     for (const partition of this.#partitions.get(topic.id) ?? []) {
-      if (partition !== undefined) this.#drop(partition)
+      if (partition !== undefined) this.#drop(partition, fateOf)
     }
     this.#partitions.delete(topic.id)
-    // Topic ids are never reused, so the deferred deletions can proceed.
-    for (const partition of this.#deferredDeletions) {
-      if (partition.topicId !== topic.id) continue
-      this.#deferredDeletions.delete(partition)
-      if (this.#isAbsent(partition)) this.#delete(partition)
-    }
   }
 
-  /** Deletes the replica: its topic was deleted, or the replica was moved. */
-  #drop(partition: Partition): void {
-    this.#forget(partition)
-    this.#delete(partition)
-  }
-
-  #forget(partition: Partition): void {
+  /** Its topic is gone from the metadata, or the replica was moved. */
+  #drop(partition: Partition, fateOf: FateOf): void {
     this.#inOfflineDirectory.delete(partition)
     this.#deferredOpenings.delete(partition)
     this.#notCreated.delete(partition)
     this.#repairs.forget(partition)
     partition.drop()
+    this.#release(partition.topic, partition.index, fateOf)
+    if (!this.#mayBegin) this.#deferredReleases.add(partition)
   }
 
-  /**
-   * Defers deleting a replica that was removed by metadata older than this process's registration:
-   * it may have been added again since, and be needed for its data.
-   */
-  #deferDeletion(partition: Partition): void {
-    this.#forget(partition)
-    this.#deferredDeletions.add(partition)
+  #fatesIn(image: MetadataImage): FateOf {
+    return fatesIn(image, { nodeId: this.#options.nodeId, isCurrent: this.#mayBegin })
   }
 
-  #isAbsent({ topicId, index }: Partition): boolean {
-    return this.find(topicId, index) === undefined
+  /** For what has happened while this broker was down. */
+  #releaseUnassigned(fateOf: FateOf): void {
+    for (const log of [...this.logs.all(), ...this.logs.damaged]) {
+      if (fateOf(log) !== 'keep') this.#release(log.topic, log.partition, fateOf)
+    }
+    // Their logs may still be being created.
+    for (const { topic, index } of this.#deferredReleases) this.#release(topic, index, fateOf)
+    this.#deferredReleases.clear()
   }
 
-  #delete(partition: Partition): void {
-    if (!this.#mayReplaceLog(partition)) return
-    const { topic, index } = partition
-    // Started synchronously: if the replica is added again right away, its log must be created
-    // after this deletion.
-    this.logs.delete(topic, index).catch((error: unknown) => {
-      const fields = { topic, partition: index, error }
-      this.#options.events.error(fields, 'a deleted partition could not be removed')
+  /** Starts synchronously: a replica that is added again right away gets its log afterwards. */
+  #release(topic: string, partition: number, fateOf: FateOf): void {
+    this.logs.release(topic, partition, fateOf).catch((error: unknown) => {
+      const fields = { topic, partition, error }
+      this.#options.events.error(fields, 'a log could not be removed or set aside')
     })
   }
 
@@ -411,15 +401,5 @@ export class ReplicaManager {
       { topic, partition: index, error: openError },
       'partition is offline: its log is unusable',
     )
-  }
-
-  /** Logs that belong to no topic are kept, never deleted on a guess. */
-  #reportStrays(image: MetadataImage): void {
-    for (const log of this.logs.all()) {
-      const held = this.find(log.topicId, log.partition)
-      if (held !== undefined && image.topicsById.has(log.topicId)) continue
-      const { topic, partition, directory } = log
-      this.#options.events.warn({ topic, partition, directory }, 'a log belongs to no topic')
-    }
   }
 }

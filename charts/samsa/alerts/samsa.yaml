@@ -31,6 +31,14 @@
       annotations:
         summary: A disk of {{ $labels.pod }} is full
         description: Writes to its partitions are refused. Enlarge the volume, or shorten retention.
+    - alert: SamsaStrayLogs
+      expr: max by (namespace, cluster, pod) (samsa_stray_logs) > 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: A disk of {{ $labels.pod }} has logs that are not served
+        description: Their records are kept, and may be the only copy. `samsa log strays` lists them.
     - alert: SamsaNoActiveController
       expr: sum by (namespace, cluster) (samsa_active_controller_count) < 1
       for: 1m

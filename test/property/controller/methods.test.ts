@@ -99,6 +99,19 @@ const cases: {
       observers: list(replica),
     }),
   ],
+  adoptTopic: [
+    only(
+      fc.record({
+        name: text,
+        topicId: uuid,
+        leaderEpoch: int32,
+        replicas: list(list(int32)),
+        configs: list(entry),
+        validateOnly: fc.boolean(),
+      }),
+    ),
+    fc.record({ ...outcome, topicId: uuid }),
+  ],
   createTopics: [
     only(
       fc.record({

@@ -152,7 +152,13 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
     permissionType: int8,
   }),
   fc.record({ type: fc.constant('removeAccessControlEntry' as const), id: uuid }),
-  fc.record({ type: fc.constant('noOp' as const) }),
+  fc.record({
+    type: fc.constant('noOp' as const),
+    removals: fc.array(
+      fc.record({ topicId: uuid, partition: int32, brokerId: int32, leaderEpoch: int32 }),
+      { maxLength: 3 },
+    ),
+  }),
   fc.record({
     type: fc.constant('registerController' as const),
     controllerId: int32,

@@ -1,16 +1,19 @@
 // All logs of a simulated broker: opens those on its disk and creates others on request.
 
 import type { LogConfig } from '@samsa/broker/log/log-config'
-import type { LogDirectoryDescription, LogManager } from '@samsa/broker/log/log-manager'
+import type { FateOf, LogDirectoryDescription, LogManager } from '@samsa/broker/log/log-manager'
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { type ModelDisk, replicaKey, StoredReplica } from './model-disk.ts'
 import { ModelLog, type ModelLogWorld } from './model-log.ts'
 
 const checkpointEveryMs = 700
 
+const noStrays = () => Promise.reject(new Error('a model keeps no stray logs'))
+
 export class ModelLogs implements LogManager {
   readonly onlineDirectoryIds: readonly string[]
   readonly damaged = []
+  readonly strays = { count: 0, remove: noStrays, offer: noStrays }
   readonly pendingBytes = 0
   readonly full = false
   readonly cleaner = null
@@ -78,10 +81,11 @@ export class ModelLogs implements LogManager {
     })
   }
 
-  delete(topic: string, index: number): Promise<void> {
+  release(topic: string, index: number, fateOf: FateOf): Promise<void> {
     return this.#change(topic, index, async () => {
       const log = this.get(topic, index)
-      if (log !== undefined) this.#disk.replicas.delete(replicaKey(log.topicId, index))
+      if (log === undefined || fateOf(log) === 'keep') return
+      this.#disk.replicas.delete(replicaKey(log.topicId, index))
       this.#logs.delete(replicaKey(topic, index))
     })
   }

@@ -147,6 +147,7 @@ export interface OpenOptions {
   readonly nodeId?: number
   readonly clusterId?: string
   readonly heapBytesMax?: number
+  readonly isKnown?: () => boolean
 }
 
 export async function openManager(given: Disk, options: OpenOptions = {}): Promise<LogManager> {
@@ -158,6 +159,7 @@ export async function openManager(given: Disk, options: OpenOptions = {}): Promi
     clusterId: options.clusterId ?? 'test-cluster-0000000000',
     config: () => ({ ...managerConfig, ...options.config }),
     topicConfig: () => ({ ...logConfig, ...options.topicConfig }),
+    isKnown: options.isKnown ?? (() => true),
     clock: time,
     timers: time,
     random: () => 0.5,

@@ -123,7 +123,7 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
       })),
     )
   },
-  alterReplicaLogDirs: ({ dirs }, { results }) => {
+  alterReplicaLogDirs: ({ dirs, samsaStrays }, { results, samsaStrays: answer }) => {
     const paths = new Map(
       dirs.flatMap(({ path, topics }) =>
         topics.flatMap(({ name, partitions }) =>
@@ -131,13 +131,14 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
         ),
       ),
     )
-    return results.flatMap(({ topicName, partitions }) =>
+    const moves = results.flatMap(({ topicName, partitions }) =>
       partitions.map(({ partitionIndex, errorCode }) => {
         const path = paths.get(`${topicName}-${partitionIndex}`)
         const change = `replica of partition ${partitionIndex} moves to ${path}`
         return { resource: `TOPIC:${topicName}`, change, errorCode }
       }),
     )
+    return [...moves, ...changesOfStrays(samsaStrays, answer?.errorCode ?? 0)]
   },
   electLeaders: ({ electionType }, { replicaElectionResults }) =>
     replicaElectionResults.flatMap(({ topic, partitionResult }) =>
@@ -273,4 +274,19 @@ function entityText(
   entity: readonly { readonly entityType: string; readonly entityName: string | null }[],
 ): string {
   return entity.map((one) => `${one.entityType}=${one.entityName ?? '(default)'}`).join(' ')
+}
+
+function changesOfStrays(
+  asked: RequestOf<'alterReplicaLogDirs'>['samsaStrays'],
+  errorCode: number,
+): Change[] {
+  if (asked === null) return []
+  const { remove, offer, adopt, topicId } = asked
+  const made = [
+    ...remove.map((path) => `stray log ${path} deleted`),
+    ...offer.map((path) => `stray log ${path} offered to topic ${topicId}`),
+  ].map((change) => ({ resource: cluster, change, errorCode }))
+  if (adopt === null || adopt.validateOnly) return made
+  const change = [`created from stray logs: id=${topicId}`, ...adopt.configs.map(shownConfig)]
+  return [...made, { resource: `TOPIC:${adopt.name}`, change: change.join(' '), errorCode }]
 }

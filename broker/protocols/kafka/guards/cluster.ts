@@ -42,7 +42,10 @@ export const alterReplicaLogDirs: Guard<'alterReplicaLogDirs'> = (request, right
     topicName: name,
     partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
   }))
-  return { response: { results } }
+  if (request.samsaStrays === null) return { response: { results } }
+  const { topicId } = request.samsaStrays
+  const samsaStrays = { errorCode, errorMessage, topicId, latestEpoch: -1 }
+  return { response: { results, samsaStrays } }
 }
 
 export const electLeaders: Guard<'electLeaders'> = (request, rights) => {

@@ -9,6 +9,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { errorCodeOf } from '../../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Handler } from './handler.ts'
+import { alterStrays } from './shared/stray-logs.ts'
 
 export const alterReplicaLogDirs: Handler<'alterReplicaLogDirs'> = async (request, services) => {
   const { logs } = services.replicas
@@ -31,5 +32,6 @@ export const alterReplicaLogDirs: Handler<'alterReplicaLogDirs'> = async (reques
     topicName,
     partitions: partitions.map(({ partitionIndex, errorCode }) => ({ partitionIndex, errorCode })),
   }))
-  return { results }
+  if (request.samsaStrays === null) return { results }
+  return { results, samsaStrays: await alterStrays(request.samsaStrays, services) }
 }

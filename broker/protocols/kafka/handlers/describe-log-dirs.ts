@@ -4,6 +4,7 @@
 // Differs from Kafka: nothing known.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { zeroUuid } from '@samsa/proto/wire/types'
 import type { LogDescription, LogDirectoryDescription } from '../../../log/log-manager.ts'
 import type { Handler, RequestOf } from './handler.ts'
 
@@ -18,6 +19,7 @@ export const describeLogDirs: Handler<'describeLogDirs'> = async (request, servi
       totalBytes: directory.totalBytes,
       usableBytes: directory.usableBytes,
       isCordoned: directory.isCordoned,
+      samsaStrays: directory.strays.map((log) => ({ ...log, topicId: log.topicId ?? zeroUuid })),
     })),
   }
 }

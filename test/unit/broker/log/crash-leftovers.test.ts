@@ -46,7 +46,7 @@ describe('after kill -9', () => {
     const first = await openLog(manager)
     await put(first, 20)
     await first.deleteRecords(15)
-    await manager.delete('events', 0)
+    await manager.release('events', 0, () => 'delete')
     const between = disk.afterCrash('process', () => 0)
     await put(await recreated(await openManager(between)), 10)
     expect(ends(await recreated(await afterKill(between)))).toEqual([0, 10])

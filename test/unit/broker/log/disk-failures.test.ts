@@ -315,7 +315,7 @@ it('a new topic has no records of a deleted one whose folder could not be rename
   await appendAll(await openLog(manager), [batchOf(['old'])])
   disk.onOperation = ({ kind }) =>
     kind === 'rename' ? { kind: 'error', code: 'ENOSPC' } : undefined
-  await manager.delete('events', 0).catch(() => undefined)
+  await manager.release('events', 0, () => 'delete').catch(() => undefined)
   disk.onOperation = () => undefined
   const log = await manager.getOrCreate('events', otherTopicId, 0, logConfig)
   expect(await readAll(log)).toEqual([])

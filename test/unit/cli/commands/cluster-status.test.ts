@@ -42,7 +42,7 @@ const broker = (id: number, fenced = false) => ({
   rack: null,
   fenced,
 })
-const disk = { sizes: new Map(), usedBytes: 5, usableBytes: null, failedDirs: [] }
+const disk = { sizes: new Map(), usedBytes: 5, usableBytes: null, failedDirs: [], strays: [] }
 
 const textsOf = (...found: Parameters<typeof problemsOf>) =>
   problemsOf(...found).map(({ text }) => text)

@@ -8,7 +8,9 @@ const broker = { id: 1, host: 'h', port: 9092, rack: null, fenced: false }
 const well = {
   ...surveyOf(['orders']),
   state: { clusterId: 'c', features: [], brokers: [broker] },
-  sizes: new Map([[1, { sizes: new Map(), usedBytes: 0, usableBytes: null, failedDirs: [] }]]),
+  sizes: new Map([
+    [1, { sizes: new Map(), usedBytes: 0, usableBytes: null, failedDirs: [], strays: [] }],
+  ]),
 }
 
 it('has a problem when the brokers answer and no controller does', () => {

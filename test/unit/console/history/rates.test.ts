@@ -8,7 +8,13 @@ const broker = (id: number, fenced = false) => {
   return { id, host: 'h', port: 9092, rack: null, fenced }
 }
 const disk = (sizes: Record<string, number>) => {
-  return { sizes: new Map(Object.entries(sizes)), usedBytes: 0, usableBytes: null, failedDirs: [] }
+  return {
+    sizes: new Map(Object.entries(sizes)),
+    usedBytes: 0,
+    usableBytes: null,
+    failedDirs: [],
+    strays: [],
+  }
 }
 const partition = (topic: string, index: number) => {
   const base = { isInternal: false, leader: 1, leaderEpoch: 0, elr: [], offline: [] }

@@ -135,7 +135,7 @@ describe('damage in the middle', () => {
     const { disk, starts } = await killedLog()
     flip(disk, (starts[4] ?? 0) + 70)
     const { manager } = await reopen(disk)
-    await manager.delete('events', 0)
+    await manager.release('events', 0, () => 'delete')
     expect(manager.damaged).toEqual([])
     const log = await openLog(manager)
     expect(log.logEndOffset).toBe(0)

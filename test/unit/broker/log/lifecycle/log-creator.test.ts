@@ -96,7 +96,7 @@ it('a new log does not wait for the deletion of a wide topic', async () => {
   const disk = new MemoryDisk()
   const manager = await openManager(disk)
   const logs = await Promise.all(createWide(manager, 200))
-  const deletions = logs.map(({ partition }) => manager.delete('wide', partition))
+  const deletions = logs.map(({ partition }) => manager.release('wide', partition, () => 'delete'))
   await manager.getOrCreate('small', otherTopicId, 0, logConfig)
   expect(await folderCount(disk)).toBeGreaterThan(100)
   await Promise.all(deletions)

@@ -159,7 +159,7 @@ describe('deleting a partition', () => {
     const manager = await openManager(disk, { time })
     const log = await openLog(manager, { fileDeleteDelayMs: 5000 })
     await appendAll(log, [batchOf(['x'])])
-    await manager.delete('events', 0)
+    await manager.release('events', 0, () => 'delete')
     expect(manager.get('events', 0)).toBeUndefined()
     expect(() => log.append(batchOf(['y']), client)).toThrow(/deleted/)
     await expect(readAll(log)).rejects.toMatchObject({ kafkaError: 'KAFKA_STORAGE_ERROR' })
@@ -178,7 +178,7 @@ describe('deleting a partition', () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
     await appendAll(await openLog(manager), [batchOf(['x'])])
-    await manager.delete('events', 0)
+    await manager.release('events', 0, () => 'delete')
     const again = await openManager(disk.afterCrash('process', () => 0))
     expect([...again.all()]).toEqual([])
     const log = await openLog(again)
@@ -187,7 +187,7 @@ describe('deleting a partition', () => {
 
   it('does nothing if the partition does not exist', async () => {
     const manager = await openManager(new MemoryDisk())
-    await manager.delete('events', 3)
+    await manager.release('events', 3, () => 'delete')
   })
 })
 

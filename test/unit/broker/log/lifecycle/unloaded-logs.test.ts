@@ -84,7 +84,7 @@ describe('a damaged log', () => {
 
   it('does not pass its log start offset on to the log that replaces it', async () => {
     const { disk, refusing } = await damaged()
-    await refusing.delete('events', 0)
+    await refusing.release('events', 0, () => 'delete')
     await appendAll(await openLog(refusing), [batchOf(['a']), batchOf(['b'])])
     const killed = disk.afterCrash('process', () => 0)
     expect((await openLog(await openManager(killed))).logStartOffset).toBe(0)
@@ -92,7 +92,7 @@ describe('a damaged log', () => {
 
   it('that was deleted does not prevent the clean shutdown marker', async () => {
     const { disk, refusing } = await damaged()
-    await refusing.delete('events', 0)
+    await refusing.release('events', 0, () => 'delete')
     await refusing.close()
     expect(disk.files()).toContain('/data/.kafka_cleanshutdown')
   })

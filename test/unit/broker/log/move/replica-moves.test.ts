@@ -250,7 +250,7 @@ describe('a replica that moves', () => {
     const { disk, manager, log, time } = await setUp({ config: { moveBytesPerSecond: 10 } })
     await fill(log, 20)
     await manager.moveTo('events', 0, '/b')
-    await manager.delete('events', 0)
+    await manager.release('events', 0, () => 'delete')
     time.advance(2000)
     await vi.waitFor(() =>
       expect(disk.files('/').filter((file) => /events/.test(file))).toEqual([]),
@@ -346,7 +346,7 @@ describe('a move', () => {
     await vi.waitFor(async () => expect(await homeOf(manager)).toEqual(['/a']))
     disk.onOperation = () => undefined
     expect(await readAll(log)).toEqual(valuesOf(5))
-    await manager.delete('events', 0)
+    await manager.release('events', 0, () => 'delete')
     await openLog(manager, config, 1)
     const later = await manager.getOrCreate('events', otherTopicId, 0, logConfig)
     expect(await readAll(later)).toEqual([])

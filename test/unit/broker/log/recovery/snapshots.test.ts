@@ -243,7 +243,7 @@ describe('a round of snapshots', () => {
       const running = [append(first.slice(0, 10)), round()]
       for (let turn = 0; turn < turns; turn++) await new Promise(setImmediate)
       isOver = disk.files().includes(snapshotPath)
-      await Promise.all([...running, manager.delete('events', 0)])
+      await Promise.all([...running, manager.release('events', 0, () => 'delete')])
       await manager.close()
       expect([...events.messages('warn'), ...events.messages('error')]).toEqual([])
     }

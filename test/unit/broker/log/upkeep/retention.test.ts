@@ -259,7 +259,7 @@ describe('the files of removed segments', () => {
     await append(fixture, 'a')
     fixture.time.advance(2 * hourMs)
     await retain(fixture)
-    await fixture.manager.delete('events', 0)
+    await fixture.manager.release('events', 0, () => 'delete')
     expect(fixture.disk.openFiles, 'open files keep their space').toBe(0)
   })
 

@@ -79,7 +79,7 @@ describe('a follower with three records', () => {
     answer(asked)
     await quiet()
     expect(broker.follows.map(({ logEndOffset }) => logEndOffset)).toEqual([0, end])
-    const cuts = broker.events.all.filter(({ message }) => message.startsWith('the log is cut'))
+    const cuts = broker.events.all.filter(({ message }) => /^the log is (cut|kept)/.test(message))
     expect(cuts).toMatchObject([{ level, fields: { from: 3, to: end, highWatermark } }])
   })
 })

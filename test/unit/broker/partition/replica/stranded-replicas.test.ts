@@ -1,7 +1,7 @@
 // Replicas whose log directory is offline are not recreated elsewhere while they may be the ones
 // that hold acknowledged records.
 
-import type { LogManager } from '@samsa/broker/log/log-manager'
+import type { FateOf, LogManager } from '@samsa/broker/log/log-manager'
 import {
   ReplicaManager,
   type ReplicaManagerOptions,
@@ -34,6 +34,7 @@ function imageOf(changes: Partial<PartitionImage>): MetadataImage {
   const topic = { name: 't', id: topicId, partitions: [{ ...partition, ...changes }] }
   return {
     ...emptyImage,
+    removals: [{ topicId, partition: 0, brokerId: 1, leaderEpoch: 3 }],
     topicsById: new Map([[topicId, topic]]),
     topicsByName: new Map([['t', topic]]),
   }
@@ -52,8 +53,9 @@ function start(changes: Partial<PartitionImage>, { present = false, isRegistered
       opened.push(topic)
       return new Promise(() => undefined)
     },
-    delete: (topic: string) => {
-      deleted.push(topic)
+    all: () => [],
+    release: (topic: string, index: number, fateOf: FateOf) => {
+      if (fateOf({ topic, partition: index, topicId }) === 'delete') deleted.push(topic)
       return Promise.resolve()
     },
     onDirectoryFailure: () => undefined,

@@ -1,0 +1,45 @@
+// Decides from the metadata what becomes of a log on this broker. A log is deleted only if the
+// metadata records the removal of its topic or replica. That the metadata lacks it proves nothing:
+// the metadata may have been lost, or restored from an older copy. Pure.
+
+import { type BrokerId, type MetadataImage, wholeTopic } from '@samsa/controller/image'
+import type { FateOf } from '../../log/log-manager.ts'
+
+export interface FateOptions {
+  readonly nodeId: BrokerId
+  /**
+   * Whether the image has this process's registration. An older one may lack a replica that was
+   * added since; only the deletion of a topic is final, as its id is never used again.
+   */
+  readonly isCurrent: boolean
+}
+
+export function fatesIn(image: MetadataImage, { nodeId, isCurrent }: FateOptions): FateOf {
+  let removed: ReadonlyMap<string, number> | undefined
+  const removedAtEpoch = (topicId: string | null, partition: number) => {
+    removed ??= removalsOf(image, nodeId)
+    return removed.get(`${topicId} ${partition}`)
+  }
+  return ({ topic: name, partition, topicId, latestEpoch = -1 }) => {
+    const topic = image.topicsByName.get(name)
+    const isAssigned = topic?.partitions[partition]?.replicas.includes(nodeId) === true
+    // A log that has lost its id stays offline in its place.
+    if (isAssigned && (topicId === null || topicId === topic?.id)) return 'keep'
+    if (removedAtEpoch(topicId, wholeTopic) !== undefined) return 'delete'
+    if (!isCurrent) return 'keep'
+    if (topicId !== topic?.id) return 'unknown-topic'
+    // A log with a later epoch was a replica again after that removal.
+    const epoch = removedAtEpoch(topicId, partition)
+    return epoch !== undefined && latestEpoch <= epoch ? 'delete' : 'not-assigned'
+  }
+}
+
+/** The leader epoch of the last removal, by topic id and partition. */
+function removalsOf({ removals }: MetadataImage, nodeId: BrokerId): Map<string, number> {
+  const epochs = new Map<string, number>()
+  for (const { topicId, partition, brokerId, leaderEpoch } of removals) {
+    if (partition !== wholeTopic && brokerId !== nodeId) continue
+    epochs.set(`${topicId} ${partition}`, leaderEpoch)
+  }
+  return epochs
+}
