@@ -12,6 +12,7 @@ import type { ClusterTime } from './cluster-time.ts'
 import type { ControllerAddresses } from './controller-addresses.ts'
 import type { SessionStream } from './controller-caller.ts'
 import type { MetadataFollower } from './metadata-follower.ts'
+import { PeerWarnings } from './peer-warnings.ts'
 
 export interface BrokerSessionOptions {
   readonly addresses: ControllerAddresses
@@ -46,6 +47,7 @@ const finalErrors: ReadonlySet<string> = new Set([
 
 export class BrokerSession {
   readonly #options: BrokerSessionOptions
+  readonly #warnings: PeerWarnings
   readonly #unsubscribe: (() => void)[]
   readonly #waiting = new Set<() => void>()
   #stream: SessionStream | null = null
@@ -72,6 +74,11 @@ export class BrokerSession {
 
   constructor(options: BrokerSessionOptions) {
     this.#options = options
+    this.#warnings = new PeerWarnings({
+      ...options,
+      failing: 'the active controller cannot be reached',
+      working: 'the active controller is reached again',
+    })
     const { follower } = options
     this.#unsubscribe = [
       follower.onLeader(() => this.#leaderChanged()),
@@ -209,7 +216,7 @@ export class BrokerSession {
     const ended = (reason: string) => {
       if (stream !== this.#stream) return
       this.#stream = null
-      this.#options.events.debug({ reason }, 'the session stream broke')
+      this.#warnings.failed('controller', { address: addressText(address), reason })
       this.#again(Math.min(backoffMaxMs, backoffMinMs * 2 ** Math.min(this.#failures, 10)))
     }
     stream.on('data', (answer: BrokerAnswer) => {
@@ -242,7 +249,8 @@ export class BrokerSession {
       if (this.#stream === null) return
       // The failure of a host breaks no stream.
       if (++this.#silentIntervals * heartbeatMs >= sessionTimeoutMs) {
-        this.#options.events.debug({}, 'the controller does not answer; it is looked for anew')
+        const address = this.#target === null ? '' : addressText(this.#target)
+        this.#warnings.failed('controller', { address, reason: 'it does not answer' })
         this.#drop()
         if (this.#target !== null) this.#options.addresses.renew(this.#target)
         this.#again(0)
@@ -264,6 +272,7 @@ export class BrokerSession {
   }
 
   #take(answer: BrokerAnswer): void {
+    this.#warnings.worked('controller')
     if (answer.answer === 'refusal') {
       const error = errorOf(answer.refusal)
       const { leader } = answer.refusal

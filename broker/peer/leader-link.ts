@@ -4,7 +4,7 @@
 
 import type { Socket } from 'node:net'
 import { type BrokerId, grpcListenerName, type MetadataImage } from '@samsa/controller/image'
-import type { Address } from '@samsa/proto/address'
+import { type Address, addressText } from '@samsa/proto/address'
 import type {
   FollowerEventInit,
   LeaderEvent,
@@ -15,9 +15,10 @@ import { errorByCode } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
 import type { FollowStart, LinkSubscriber, PeerLink } from '../partition/replica/peer-link.ts'
 import { assertNever } from '../runtime/assert.ts'
-import type { Timers } from '../runtime/clock.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
 import type { YoungMemory } from '../runtime/young-memory.ts'
 import { OutgoingCall } from './follow-call/outgoing-call.ts'
+import { PeerWarnings } from './peer-warnings.ts'
 import { isThrottledReplica } from './throttle.ts'
 
 export interface LeaderLinkOptions {
@@ -30,6 +31,7 @@ export interface LeaderLinkOptions {
   readonly throttledRate: () => number
   /** follower.replication.throttled.replicas of a topic. */
   readonly throttledReplicas: (topic: string) => readonly string[]
+  readonly clock: Clock
   readonly timers: Timers
   readonly events: Logger
   readonly memory: Pick<YoungMemory, 'shortLived'>
@@ -63,6 +65,8 @@ export class LeaderLink implements PeerLink {
   readonly #subscriptions = new Map<LinkSubscriber, Subscription>()
   readonly #bySlot = new Map<number, Subscription>()
   readonly #byChannel = new Map<number, Subscription>()
+  readonly #warnings: PeerWarnings
+  #address = ''
   #nextSlot = 1
   #stream: LeaderStream | null = null
   #brokerEpoch = -1
@@ -80,6 +84,11 @@ export class LeaderLink implements PeerLink {
 
   constructor(options: LeaderLinkOptions) {
     this.#options = options
+    this.#warnings = new PeerWarnings({
+      ...options,
+      failing: 'replication from a leader fails',
+      working: 'replication from a leader works again',
+    })
   }
 
   add(subscriber: LinkSubscriber): void {
@@ -199,7 +208,10 @@ export class LeaderLink implements PeerLink {
     const endpoint = brokers.get(leaderId)?.endpoints.find((e) => e.listener === grpcListenerName)
     // Before this process is registered, the metadata has the epoch of its predecessor (KIP-903).
     const brokerEpoch = this.#options.brokerEpoch()
+    if (endpoint === undefined)
+      this.#warnings.failed(leaderId, { reason: 'it has no samsa.grpc.listener' })
     if (endpoint === undefined || brokerEpoch < 0) return this.#connectLater()
+    this.#address = addressText(endpoint)
     const stream = this.#open(endpoint)
     this.#stream = stream
     this.#isAnswered = false
@@ -237,8 +249,11 @@ export class LeaderLink implements PeerLink {
     this.#events = []
     this.#progressed = []
     stream.cancel()
-    const { leaderId, events } = this.#options
-    events.debug({ leaderId, error }, 'the stream to a leader broke')
+    if (error !== null)
+      this.#warnings.failed(this.#options.leaderId, {
+        address: this.#address,
+        reason: error.message,
+      })
     for (const subscription of this.#bySlot.values()) {
       subscription.slot = 0
       subscription.channel = 0
@@ -284,6 +299,7 @@ export class LeaderLink implements PeerLink {
   #onMessage(stream: LeaderStream, message: LeaderMessage): void {
     if (this.#stream !== stream) return
     this.#reconnectMs = reconnectMsMin
+    if (!this.#isAnswered) this.#warnings.worked(this.#options.leaderId)
     this.#isAnswered = true
     this.#answerDue?.cancel()
     this.#answerDue = null

@@ -20,6 +20,7 @@ import type { Logger } from '@samsa/proto/logger'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import type { ControllerAddresses } from './controller-addresses.ts'
 import type { MetadataStream } from './controller-caller.ts'
+import { PeerWarnings } from './peer-warnings.ts'
 
 export interface KnownLeader {
   /** -1 if none is known. */
@@ -65,6 +66,7 @@ export class MetadataFollower {
   readonly #options: MetadataFollowerOptions
   readonly #listeners = new Set<MetadataListener>()
   readonly #leaderListeners = new Set<() => void>()
+  readonly #warnings: PeerWarnings
   #image: MetadataImage = emptyImage
   /** `address` is the one that a controller reported. */
   #leader: KnownLeader = { nodeId: -1, epoch: -1, address: null }
@@ -88,6 +90,11 @@ export class MetadataFollower {
 
   constructor(options: MetadataFollowerOptions) {
     this.#options = options
+    this.#warnings = new PeerWarnings({
+      ...options,
+      failing: 'the metadata cannot be fetched',
+      working: 'the metadata is fetched again',
+    })
   }
 
   image(): MetadataImage {
@@ -213,8 +220,8 @@ export class MetadataFollower {
     if (this.#closed) return
     const rounds = Math.floor(this.#failures / Math.max(1, this.#addressCount()))
     const delayMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** Math.min(rounds, 10))
-    const controller = this.#following === null ? null : addressText(this.#following)
-    this.#options.events.debug({ controller, reason, delayMs }, 'the metadata stream broke')
+    const address = this.#following === null ? '' : addressText(this.#following)
+    this.#warnings.failed('controllers', { address, reason })
     this.#retry = this.#options.timers.schedule(delayMs, () => this.#connect())
   }
 
@@ -223,6 +230,7 @@ export class MetadataFollower {
   }
 
   #take(update: MetadataUpdate): void {
+    this.#warnings.worked('controllers')
     this.#lastUpdateMs = this.#options.clock.monotonicMs()
     try {
       switch (update.update) {

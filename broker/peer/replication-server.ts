@@ -21,6 +21,7 @@ import { type FollowerCall, FollowerStream, type StreamHost } from './follower-s
 import type { GrpcServer } from './grpc-server.ts'
 import { serializeJoined } from './outbox.ts'
 import { type Feed, PartitionChannel } from './partition-channel.ts'
+import { PeerWarnings } from './peer-warnings.ts'
 import { isThrottledReplica, Throttle } from './throttle.ts'
 
 export interface ReplicationServerOptions {
@@ -44,6 +45,7 @@ export class ReplicationServer implements StreamHost {
   readonly clock: Clock
   readonly timers: Timers
   readonly #options: ReplicationServerOptions
+  readonly #refusals: PeerWarnings
   readonly #channels = new Map<Leading, PartitionChannel>()
   readonly #streams = new Map<FollowerStream, FollowerCall>()
   #nextChannel = 1
@@ -51,6 +53,11 @@ export class ReplicationServer implements StreamHost {
 
   constructor(options: ReplicationServerOptions) {
     this.#options = options
+    this.#refusals = new PeerWarnings({
+      ...options,
+      failing: 'a follower is refused',
+      working: 'a follower is accepted again',
+    })
     this.clock = options.clock
     this.timers = options.timers
     this.throttle = new Throttle(options.throttledRate, options.clock, options.timers)
@@ -97,10 +104,11 @@ export class ReplicationServer implements StreamHost {
   #welcome(call: FollowerCall, hello: Hello): FollowerStream | null {
     const refusal = this.#refusalOf(call, hello)
     if (refusal !== null) {
-      this.#options.events.debug({ brokerId: hello.brokerId, refusal }, 'a follower was refused')
+      this.#refusals.failed(hello.brokerId, { reason: refusal })
       call.emit('error', { code: status.FAILED_PRECONDITION, details: refusal })
       return null
     }
+    this.#refusals.worked(hello.brokerId)
     const { clock, timers } = this.#options
     const rate = hello.throttledRate > 0 ? hello.throttledRate : Number.MAX_SAFE_INTEGER
     const stream = new FollowerStream(call, hello, this, new Throttle(() => rate, clock, timers))

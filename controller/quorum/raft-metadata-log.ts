@@ -69,6 +69,8 @@ export interface QuorumEvents {
   waiting(asks: boolean): void
   /** A peer, or the leader that this node asked to join, refused this node. */
   refused(peer: VoterId | null, reason: string): void
+  /** A connection to a peer was made (`failure` is null), or has failed. */
+  attempted?(peer: VoterId, address: Address, failure: string | null): void
   /** Files were damaged; their contents are restored from the other voters. */
   damaged(what: string): void
   /** The log's disk is full and writes wait, or there is space again. */
@@ -156,6 +158,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
       ownAddress: () => options.ownAddress(),
       clusterId: () => options.clusterId(),
       onRefused: (peer, reason) => options.events.refused(peer, reason),
+      onAttempt: (...attempt) => options.events.attempted?.(...attempt),
     })
     const signal = this.#stop.signal
     this.#peers = new Peers(credentials)

@@ -35,6 +35,8 @@ export interface GrpcTransportSetup {
   clusterId(): string
   /** A peer refused this voter, as the two disagree on node, directory or cluster. */
   onRefused(peer: VoterId, reason: string): void
+  /** A peer was reached (`failure` is null) or not, for another reason than a refusal. */
+  onAttempt?(peer: VoterId, address: Address, failure: string | null): void
 }
 
 type Incoming = ServerDuplexStream<PeerMessage, WelcomeInit>
@@ -145,6 +147,7 @@ export class GrpcTransport implements RaftTransport {
       },
       onDown: () => this.#events?.peerDown(peer),
       onRefused: (reason) => this.#setup.onRefused(peer, reason),
+      onAttempt: (address, failure) => this.#setup.onAttempt?.(peer, address, failure),
     })
     this.#links.set(peer, link)
     return link

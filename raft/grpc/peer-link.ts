@@ -22,6 +22,8 @@ import { probe } from './probe.ts'
 const waitingMessagesMax = 512
 const waitingBytesMax = 16 * 1024 * 1024
 
+const noAnswer = 'it does not answer'
+
 const probeTimeoutMs = 500
 const openTimeoutMs = 1_000
 /**
@@ -40,6 +42,8 @@ export interface PeerLinkSetup {
   onDown(): void
   /** The peer refused this voter. */
   onRefused(reason: string): void
+  /** An attempt to connect has ended: with the reason if it failed otherwise than by a refusal. */
+  onAttempt(address: Address, failure: string | null): void
 }
 
 interface Waiting {
@@ -107,6 +111,7 @@ export class PeerLink {
     if (this.#state !== 'dialing') return
     if (result === 'listens') return this.#open(address)
     this.#failed()
+    this.#setup.onAttempt(address, result === 'refused' ? 'nothing listens there' : noAnswer)
     // A refusal at an address where the peer never was says nothing about the peer.
     const isItsOwn = addresses.length === 1 || isSame(address, this.#reached)
     if (result === 'refused' && isItsOwn) this.#setup.onDown()
@@ -135,9 +140,9 @@ export class PeerLink {
     const stream = openBidiStream(this.#client, Raft.exchange)
     this.#stream = stream
     stream.on('data', () => this.#opened(stream, address))
-    stream.on('error', (error: ServiceError) => this.#broke(stream, error))
-    stream.on('end', () => this.#broke(stream, null))
-    this.#cancelTimeout = clock.after(openTimeoutMs, () => this.#broke(stream, null))
+    stream.on('error', (error: ServiceError) => this.#broke(stream, address, error))
+    stream.on('end', () => this.#broke(stream, address, null))
+    this.#cancelTimeout = clock.after(openTimeoutMs, () => this.#broke(stream, address, null))
     stream.write({ hello: this.#setup.hello() })
   }
 
@@ -146,6 +151,7 @@ export class PeerLink {
     this.#cancelTimeout()
     this.#state = 'open'
     this.#reached = address
+    this.#setup.onAttempt(address, null)
     this.#retryMs = retryMinMs
     const waiting = this.#waiting
     this.#drop()
@@ -161,7 +167,7 @@ export class PeerLink {
     })
   }
 
-  #broke(stream: Stream, error: ServiceError | null): void {
+  #broke(stream: Stream, address: Address, error: ServiceError | null): void {
     if (stream !== this.#stream) return
     const wasThere = this.#state === 'open' || this.#isSuspected
     this.#disconnect()
@@ -171,6 +177,8 @@ export class PeerLink {
     if (isRefused) {
       this.#retryMs = retryMaxMs
       this.#setup.onRefused(error.details)
+    } else {
+      this.#setup.onAttempt(address, error?.message ?? noAnswer)
     }
     this.#failed()
     if (!wasThere || isRefused) return

@@ -20,6 +20,7 @@ import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { CommitTimeouts } from './commit-waits.ts'
 import { IsrChanges } from './isr-changes.ts'
+import { IsrReport } from './isr-report.ts'
 import { fatesIn } from './log-fates.ts'
 import { Partition } from './partition.ts'
 import type { PartitionContext } from './partition-context.ts'
@@ -81,6 +82,7 @@ export class ReplicaManager {
   readonly #context: PartitionContext
   readonly #timeouts: CommitTimeouts
   readonly #repairs: Repairs
+  readonly #isrReport: IsrReport
   /** By topic id, then by partition index; undefined for partitions without a replica here. */
   readonly #partitions = new Map<TopicId, (Partition | undefined)[]>()
   /** Replicas in a log directory that is offline. */
@@ -103,6 +105,7 @@ export class ReplicaManager {
     this.logs = logs
     this.#timeouts = new CommitTimeouts(clock, timers)
     this.#context = this.#makeContext()
+    this.#isrReport = new IsrReport(this.#context)
     this.#repairs = new Repairs(this.#context, logs, (partition) => this.#open(partition))
     logs.onDirectoryFailure(() => {
       for (const partition of this.all()) if (partition.log?.online === false) partition.fail()
@@ -247,6 +250,7 @@ export class ReplicaManager {
       const topic = image.topicsById.get(topicId)
       if (topic !== undefined) this.#applyTopic(topic, fateOf)
     }
+    this.#isrReport.flush()
     if (this.#mayBegin || !this.#options.isRegistered()) return
     this.#mayBegin = true
     this.#releaseUnassigned(this.#fatesIn(image))
@@ -268,6 +272,7 @@ export class ReplicaManager {
       if (known === undefined) {
         if (isHere) held[image.index] = this.#add(topic, image)
       } else if (isHere) {
+        this.#isrReport.note(topic.name, known.image, image)
         known.update(image)
         if (known.openError !== null || this.#repairs.isDamaged(known)) this.#recover(known)
       } else {

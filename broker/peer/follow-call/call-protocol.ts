@@ -1,6 +1,6 @@
 // One end of an HTTP/2 connection with a single gRPC call: answers settings and pings, keeps the
-// peer's window open, and passes on messages and the end of the call. Pure. Received headers are
-// never decoded: both ends know the method, and a call that ends is opened again for any status.
+// peer's window open, and passes on messages and the end of the call. Pure. Of received headers
+// only the HTTP status is read: both ends know the method, and a call that ends is opened again.
 
 import {
   callStreamId,
@@ -15,6 +15,7 @@ import {
   settingsFrame,
   windowUpdateFrame,
 } from './frames.ts'
+import { refusedWith, statusOfHeaders } from './http-status.ts'
 import { FrameSplitter, MessageSplitter, type ReceiveLimits } from './receiving.ts'
 import { MessageSender, type Send } from './sending.ts'
 
@@ -58,11 +59,13 @@ export class CallProtocol {
   #receivedBytes = 0
   #unsentAnswers = 0
   #responseHeaders: Buffer | undefined
+  #awaitsStatus: boolean
   #hasEnded = false
 
   constructor(limits: ReceiveLimits, host: CallHost) {
     this.#host = host
     this.#responseHeaders = host.responseHeaders
+    this.#awaitsStatus = host.responseHeaders === undefined
     this.sender = new MessageSender(host.send)
     this.#frames = new FrameSplitter(limits, (header, payload) => {
       if (!this.#hasEnded) this.#onFrame(header, payload)
@@ -106,7 +109,7 @@ export class CallProtocol {
       case frameTypes.headers:
         checkFrame(type, isOfCall)
         if (type === frameTypes.data) this.#onData(flags, payload)
-        else this.#onHeaders()
+        else this.#onHeaders(payload)
         if ((flags & frameFlags.endStream) !== 0) this.end(null)
         break
       case frameTypes.settings:
@@ -137,7 +140,10 @@ export class CallProtocol {
     }
   }
 
-  #onHeaders(): void {
+  #onHeaders(block: Buffer): void {
+    const status = this.#awaitsStatus ? statusOfHeaders(block) : null
+    this.#awaitsStatus = false
+    if (status !== null && status !== 200) throw new ProtocolError(refusedWith(status))
     if (this.#responseHeaders !== undefined) this.#host.send([this.#responseHeaders])
     this.#responseHeaders = undefined
   }

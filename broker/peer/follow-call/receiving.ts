@@ -2,6 +2,7 @@
 // never written twice, so frames and messages are views that stay valid.
 
 import { type FrameHeader, frameHeaderBytes, ProtocolError } from './frames.ts'
+import { refusedWith, statusOfHttp1 } from './http-status.ts'
 
 /** A byte that says whether the message is compressed, and its size. */
 export const messageHeaderBytes = 5
@@ -50,7 +51,10 @@ export class FrameSplitter {
       const at = this.#start
       const sizeAndType = buffer.readUInt32BE(at)
       const size = sizeAndType >>> 8
-      if (size > this.#limits.frameBytesMax) throw new ProtocolError(`a frame of ${size} bytes`)
+      if (size > this.#limits.frameBytesMax) {
+        const status = statusOfHttp1(buffer.subarray(at, this.#end))
+        throw new ProtocolError(status === null ? `a frame of ${size} bytes` : refusedWith(status))
+      }
       this.#frameBytes = frameHeaderBytes + size
       if (at + this.#frameBytes > this.#end) return
       this.#start = at + this.#frameBytes

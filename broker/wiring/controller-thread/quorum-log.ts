@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import type { MetadataImage } from '@samsa/controller/image'
 import { type QuorumEvents, RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
-import type { Address } from '@samsa/proto/address'
+import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { Logger } from '@samsa/proto/logger'
 import { defaultRaftOptions } from '@samsa/raft/core/options'
@@ -13,6 +13,7 @@ import { systemClock as raftClock } from '@samsa/raft/driver/system-clock'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import { metadataLogFolder } from '../../log/file-names.ts'
 import type { GrpcServer } from '../../peer/grpc-server.ts'
+import { PeerWarnings } from '../../peer/peer-warnings.ts'
 import { bootstrapServers, staticVoters } from '../../peer/quorum-addresses.ts'
 import { systemClock } from '../../runtime/system-time.ts'
 import { LeasedRaftDirectory, type WriteLease } from './leased-raft-directory.ts'
@@ -77,7 +78,17 @@ function timing({ electionTimeoutMinMs, electionTimeoutSpreadMs }: BrokerConfig)
 }
 
 function quorumEvents({ events, onDamage }: QuorumLogOptions): QuorumEvents {
+  const warnings = new PeerWarnings({
+    clock: systemClock,
+    events,
+    failing: 'another controller cannot be reached',
+    working: 'another controller is reached again',
+  })
   return {
+    attempted: (peer, address, reason) =>
+      reason === null
+        ? warnings.worked(peer)
+        : warnings.failed(peer, { address: addressText(address), reason }),
     forming: () => events.info({}, 'waiting for the other controllers, to form a quorum'),
     founding: () => events.info({}, 'founding the controller quorum'),
     waiting: (asks) =>

@@ -25,6 +25,7 @@ function registered() {
   const stream = new Stream()
   const time = new FakeTime()
   const address = { host: '127.0.0.1', port: 14_000 }
+  const warned: object[] = []
   const session = new BrokerSession({
     addresses: { caller: () => ({ session: () => stream }), renew: () => {} },
     follower: {
@@ -40,14 +41,14 @@ function registered() {
     clock: time,
     time: new ClusterTime(time),
     timers: time,
-    events: { debug: () => {}, info: () => {}, warn: () => {} },
+    events: { debug: () => {}, info: () => {}, warn: (fields: object) => warned.push(fields) },
   } as unknown as BrokerSessionOptions)
   session.start()
   const state = { epoch: 1, fenced: false, mayStop: false, heartbeatId: 0, committedOffset: 0 }
   stream.emit('data', { answer: 'state', state })
   const answer = (heartbeatId: number) =>
     stream.emit('data', { answer: 'state', state: { ...state, heartbeatId, nowMs: 0 } })
-  return { session, stream, state, time, answer }
+  return { session, stream, state, time, answer, warned }
 }
 
 it('completes a controlled shutdown when the controller approves it', async () => {
@@ -86,4 +87,10 @@ it('keeps the stream through its own stalls, though late answers do not renew th
   }
   answer(stream.lastHeartbeatId)
   expect(session.isFencedFromCluster()).toBe(false)
+})
+
+it('warns when the controller stays silent', () => {
+  const { time, warned } = registered()
+  time.advance(30_000)
+  expect(warned).toMatchObject([{ address: '127.0.0.1:14000', reason: 'it does not answer' }])
 })

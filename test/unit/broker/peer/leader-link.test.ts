@@ -24,6 +24,7 @@ function following(timers: Timers) {
     brokerEpoch: () => 7,
     throttledRate: () => throttle.rate,
     throttledReplicas: () => throttle.replicas,
+    clock: new FakeTime(),
     timers,
     events: { debug: nothing, info: nothing, warn: nothing, error: nothing },
     memory: { shortLived: nothing },

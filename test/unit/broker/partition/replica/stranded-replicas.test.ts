@@ -64,7 +64,7 @@ function start(changes: Partial<PartitionImage>, { present = false, isRegistered
     nodeId: 1,
     logs,
     topicConfig: () => ({}),
-    events: { error: () => undefined },
+    events: { info: () => undefined, error: () => undefined },
     isRegistered: () => registration.isRegistered,
     timers: { schedule: () => ({ cancel: () => undefined }) },
     leadership: { onElected: () => undefined, onResigned: () => undefined },
