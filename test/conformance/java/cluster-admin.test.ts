@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
 import type { ClusterNode } from '../../support/conformance/cluster-node.ts'
+import { readWithJava } from '../../support/conformance/java.ts'
 import {
   kafkaTools,
   lines,
@@ -15,6 +16,7 @@ import {
 } from '../../support/conformance/kafka-tools.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
+import { KafkaClient } from '../../support/kafka-client.ts'
 
 const waitTimeoutMs = 60_000
 const clusterNodes = 3
@@ -64,6 +66,11 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     await waitFor(allInSync, { what: `all replicas of ${topic}`, timeoutMs: waitTimeoutMs })
   }
 
+  const endpoints = async () =>
+    tableRows(await tools('cluster', ['list-endpoints', '--include-fenced-brokers']))
+  const isFenced = async (id: string) =>
+    (await endpoints()).some((row) => row[0] === id && row[4] === 'fenced')
+
   function jsonFile(name: string, content: unknown): string {
     const file = join(dir, name)
     writeFileSync(file, JSON.stringify(content))
@@ -73,9 +80,9 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
   it('elects the preferred leader once its broker is back', async () => {
     await create('elected', '2:1:3,1:2:3')
     await cluster.node(2).stop()
-    expect((await placesOf('elected'))[0]?.leader).not.toBe('2')
     await cluster.node(2).start()
     await waitForAllInSync('elected')
+    expect((await placesOf('elected'))[0]?.leader).toBe('1')
 
     const preferred = ['--election-type', 'preferred', '--topic', 'elected', '--partition', '0']
     const elected = await tools('leaderElection', preferred)
@@ -94,8 +101,13 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     expect(refused.text).toContain('UnknownTopicOrPartitionException')
   })
 
-  it('reassigns partitions with a throttle, and verifies the reassignment', async () => {
+  it('reassigns partitions with their records, and sets and clears a throttle', async () => {
     await create('moved', '1:2,1:2')
+    const values = Array.from({ length: 100 }, (_, index) => `record ${index}`)
+    const keyed = ['--topic', 'moved', '--reader-property', 'parse.key=true']
+    await tools('consoleProducer', keyed, {
+      input: values.map((one) => `${one}\t${one}\n`).join(''),
+    })
     const topics = jsonFile('topics.json', { version: 1, topics: [{ topic: 'moved' }] })
     const wish = ['--topics-to-move-json-file', topics, '--broker-list', '2,3']
     const generated = lines(await tools('reassignPartitions', ['--generate', ...wish]))
@@ -105,6 +117,8 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     const begun = await tools('reassignPartitions', ['--execute', ...plan, '--throttle', '9999999'])
     expect(begun.text).toContain('The inter-broker throttle limit was set to 9999999 B/s')
     expect(begun.text).toContain('Successfully started partition reassignments for moved-0,moved-1')
+    const configs = async () => (await tools('configs', ['--describe', '--topic', 'moved'])).text
+    expect(await configs()).toContain('follower.replication.throttled.replicas=0:3,1:3')
 
     let verified = ''
     const isDone = async () => {
@@ -118,31 +132,36 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     expect(verified).toContain('Clearing topic-level throttles on topic moved')
     const wanted = proposed.partitions.map(({ replicas }) => replicas.join(','))
     expect((await placesOf('moved')).map(({ replicas }) => replicas)).toEqual(wanted)
-    const described = await tools('configs', ['--describe', '--topic', 'moved'])
-    expect(described.text).not.toContain('throttled')
+    expect(await configs()).not.toContain('throttled')
+    const read = await readWithJava(cluster.bootstrap, 'moved', values.length)
+    expect(read.map(({ value }) => value.toString()).sort()).toEqual(values.sort())
   })
 
-  it('leaves no reassignment to a stopped broker: it is refused or cancelled', async () => {
+  it('refuses a plan with a stopped broker, and lists and cancels a move to it', async () => {
     await create('stuck', '1:2')
     await cluster.node(3).stop()
+    await waitFor(() => isFenced('3'), { what: 'the end of broker 3', timeoutMs: waitTimeoutMs })
     const partitions = [{ topic: 'stuck', partition: 0, replicas: [1, 3] }]
     const plan = ['--reassignment-json-file', jsonFile('stuck.json', { version: 1, partitions })]
-    // The tool itself accepts only live brokers.
     const refused = await tools('reassignPartitions', ['--execute', ...plan], {
       allowFailure: true,
     })
-    expect(refused.text).toMatch(/Unknown broker id 3|Successfully started/)
-    if (refused.text.includes('Successfully started')) {
-      const listed = await tools('reassignPartitions', ['--list'])
-      expect(listed.text).toContain('stuck-0: replicas: 1,3,2. adding: 3. removing: 2.')
-      const cancelled = await tools('reassignPartitions', ['--cancel', ...plan])
-      expect(cancelled.text).toContain(
-        'Successfully cancelled partition reassignments for: stuck-0',
-      )
-    }
-    expect((await tools('reassignPartitions', ['--list'])).text).toContain(
-      'No partition reassignments found.',
-    )
+    expect(refused.text).toContain('Unknown broker id 3')
+
+    // The tool accepts only live brokers; the API also takes fenced ones.
+    const client = await KafkaClient.connect({ port: cluster.port })
+    const topics = [{ name: 'stuck', partitions: [{ partitionIndex: 0, replicas: [1, 3] }] }]
+    const begun = await client
+      .send('alterPartitionReassignments', 0, { topics, timeoutMs: waitTimeoutMs })
+      .finally(() => client.close())
+    expect(begun.responses).toMatchObject([{ partitions: [{ errorCode: 0 }] }])
+    const list = async () => (await tools('reassignPartitions', ['--list'])).text
+    expect(await list()).toContain('stuck-0: replicas: 1,3,2. adding: 3. removing: 2.')
+    // The tool would wait for the stopped broker to clear its throttle.
+    const cancel = ['--cancel', '--preserve-throttles', ...plan]
+    const cancelled = await tools('reassignPartitions', cancel)
+    expect(cancelled.text).toContain('Successfully cancelled partition reassignment for: stuck-0')
+    expect(await list()).toContain('No partition reassignments found.')
     await cluster.node(3).start()
     expect((await placesOf('stuck'))[0]?.replicas).toBe('1,2')
   })
@@ -165,8 +184,8 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
       )
     }
     const rows = tableRows(await tools('metadataQuorum', ['describe', '--replication']))
-    const voters = rows.filter((row) => row.at(-1) === 'Leader' || row.at(-1) === 'Follower')
-    expect(voters).toHaveLength(clusterNodes)
+    const roles = rows.filter(([id = '']) => /^\d+$/.test(id)).map((row) => row.at(-1))
+    expect(roles.sort()).toEqual(['Follower', 'Follower', 'Leader'])
   })
 
   it('adds a fourth controller, and removes it', async () => {
@@ -194,16 +213,12 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
   })
 
   it('lists a stopped broker as fenced, and unregisters it', async () => {
-    const endpoints = async () =>
-      tableRows(await tools('cluster', ['list-endpoints', '--include-fenced-brokers']))
     const { stdout } = await tools('cluster', ['cluster-id'])
     expect(stdout.toString()).toMatch(/^Cluster ID: [\w-]{22}$/m)
     const unfenced = (await endpoints()).filter((row) => row.includes('unfenced'))
     expect(unfenced.map(([id]) => id)).toEqual(['1', '2', '3', '4'])
     await cluster.node(4).stop()
-    const isFenced = async () =>
-      (await endpoints()).some((row) => row[0] === '4' && row[4] === 'fenced')
-    await waitFor(isFenced, { what: 'the end of broker 4', timeoutMs: waitTimeoutMs })
+    await waitFor(() => isFenced('4'), { what: 'the end of broker 4', timeoutMs: waitTimeoutMs })
     const gone = await tools('cluster', ['unregister', '--id', '4'])
     expect(gone.text).toContain('Broker 4 is no longer registered.')
     expect((await endpoints()).map(([id]) => id)).not.toContain('4')
@@ -213,10 +228,9 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
   })
 
   it('describes features, and refuses unknown features and unsupported levels', async () => {
-    const described = lines(await tools('features', ['describe']))
-    expect(described.find((line) => line.startsWith('Feature: metadata.version'))).toMatch(
-      /SupportedMaxVersion: 4\.3-IV0\s+FinalizedVersionLevel: 4\.3-IV0\s/,
-    )
+    const newest =
+      /metadata\.version.*SupportedMaxVersion: 4\.3-IV0\s+FinalizedVersionLevel: 4\.3-IV0\s/
+    expect((await tools('features', ['describe'])).text).toMatch(newest)
     const upgrade = (feature: string) =>
       tools('features', ['upgrade', '--feature', feature], { allowFailure: true })
     const same = await upgrade('metadata.version=30')
@@ -225,7 +239,9 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     expect(unknown.code).toBe(1)
     expect(unknown.text).toContain('no.such.feature')
     const high = await upgrade('metadata.version=99')
-    expect(high.text).toMatch(/Could not upgrade metadata\.version to 99|only supports/)
+    expect(high.code).toBe(1)
+    expect(high.text).toMatch(/Could not upgrade metadata\.version to 99.*only supports/)
+    expect((await tools('features', ['describe'])).text).toMatch(newest)
   })
 })
 

@@ -1,7 +1,7 @@
 // kafka-log-dirs, and kafka-reassign-partitions with log directories in its plan: replicas that
 // move between the disks of one broker.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { errorCodes } from '@samsa/proto/kafka/errors'
@@ -28,6 +28,15 @@ interface Described {
       }[]
     }[]
   }[]
+}
+
+/** Kafka copies a megabyte before it checks the throttle, and again every ten seconds. */
+const throttledValueBytes = 10_000
+const throttle = ['--replica-alter-log-dirs-throttle', '1000']
+const alterBroker = ['--alter', '--entity-type', 'brokers', '--entity-name', '1']
+
+function valuesOf(valueBytes: number): string[] {
+  return Array.from({ length: recordCount }, (_, index) => `${index} ${'x'.repeat(valueBytes)}`)
 }
 
 conformanceSuite('replicas and log directories', ['java'], () => {
@@ -61,10 +70,16 @@ conformanceSuite('replicas and log directories', ['java'], () => {
 
   async function makeTopic(topic: string, valueBytes = 500): Promise<string> {
     await tools('topics', ['--create', '--topic', topic, '--partitions', '1'])
-    const value = 'x'.repeat(valueBytes)
-    const input = Array.from({ length: recordCount }, (_, index) => `${index} ${value}\n`)
-    await tools('consoleProducer', ['--topic', topic], { input: input.join('') })
+    const input = `${valuesOf(valueBytes).join('\n')}\n`
+    await tools('consoleProducer', ['--topic', topic], { input })
     return (await placesOf(topic))[0]?.logDir ?? ''
+  }
+
+  async function expectRecords(topic: string, valueBytes = 500): Promise<void> {
+    const read = await readWithJava(cluster.bootstrap, topic, recordCount)
+    const written = valuesOf(valueBytes)
+    expect(read).toHaveLength(recordCount)
+    expect(read.findIndex(({ value }, index) => value.toString() !== written[index])).toBe(-1)
   }
 
   function planOf(topic: string, logDir: string): string[] {
@@ -73,6 +88,10 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     writeFileSync(file, JSON.stringify({ version: 1, partitions }))
     return ['--reassignment-json-file', file]
   }
+
+  /** The directories that have the topic's replica on disk. */
+  const holdersOf = (topic: string) =>
+    directories.filter((path) => existsSync(join(path, `${topic}-0`)))
 
   const verify = async (plan: string[]) =>
     (await tools('reassignPartitions', ['--verify', ...plan])).text
@@ -95,15 +114,14 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     })
     const places = await placesOf('moved')
     expect(places).toMatchObject([{ logDir: target, isFuture: false, offsetLag: 0 }])
-    expect((await readWithJava(cluster.bootstrap, 'moved', recordCount)).length).toBe(recordCount)
+    expect(holdersOf('moved')).toEqual([target])
+    await expectRecords('moved')
   })
 
   it('throttles a move, shows its progress, and cancels it', async () => {
-    // Kafka copies a megabyte before it checks the throttle, and again every ten seconds.
-    const before = await makeTopic('throttled', 10_000)
+    const before = await makeTopic('throttled', throttledValueBytes)
     const target = directories.find((path) => path !== before) ?? ''
     const plan = planOf('throttled', target)
-    const throttle = ['--replica-alter-log-dirs-throttle', '1000']
     const begun = await tools('reassignPartitions', ['--execute', ...plan, ...throttle])
     expect(begun.text).toContain('replica-alter-dir throttle limit was set to 1000 B/s')
     const verified = await verify(plan)
@@ -112,7 +130,8 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     const future = places.find(({ isFuture }) => isFuture)
     expect(places.length).toBe(2)
     expect(future).toMatchObject({ logDir: target })
-    expect(future?.offsetLag).toBeGreaterThanOrEqual(0)
+    expect(future?.offsetLag).toBeGreaterThan(recordCount / 2)
+    expect(future?.offsetLag).toBeLessThanOrEqual(recordCount)
     expect(await ask('throttled', 0, before)).toBe(errorCodes.NONE)
     expect(await placesOf('throttled')).toMatchObject([{ logDir: before, isFuture: false }])
     expect(await verify(plan)).toContain('Clearing broker-level throttles on broker 1')
@@ -131,17 +150,18 @@ conformanceSuite('replicas and log directories', ['java'], () => {
   it('gives no replica to a cordoned directory', async () => {
     const here = await makeTopic('fenced-off')
     const cordoned = directories.find((path) => path !== here) ?? ''
-    const broker = ['--alter', '--entity-type', 'brokers', '--entity-name', '1']
-    await tools('configs', [...broker, '--add-config', `cordoned.log.dirs=[${cordoned}]`])
+    await tools('configs', [...alterBroker, '--add-config', `cordoned.log.dirs=[${cordoned}]`])
     const refused = errorCodes.INVALID_REPLICA_ASSIGNMENT
     await waitFor(async () => (await ask('fenced-off', 0, cordoned)) === refused, {
       what: 'the refusal',
       timeoutMs,
     })
     await tools('topics', ['--create', '--topic', 'fenced-out', '--partitions', '6'])
-    expect((await placesOf('fenced-out')).map(({ logDir }) => logDir)).not.toContain(cordoned)
-    await tools('configs', [...broker, '--delete-config', 'cordoned.log.dirs'])
-    const isOpen = async () => (await ask('nobody', 0, cordoned)) !== refused
+    const used = (await placesOf('fenced-out')).map(({ logDir }) => logDir)
+    expect(used).toHaveLength(6)
+    expect(used).not.toContain(cordoned)
+    await tools('configs', [...alterBroker, '--delete-config', 'cordoned.log.dirs'])
+    const isOpen = async () => (await ask('fenced-off', 0, cordoned)) === errorCodes.NONE
     await waitFor(isOpen, { what: 'the directory to be open again', timeoutMs })
   })
 
@@ -155,15 +175,20 @@ conformanceSuite('replicas and log directories', ['java'], () => {
   })
 
   it('resumes a move after the node was killed', async () => {
-    const before = await makeTopic('killed')
+    const before = await makeTopic('killed', throttledValueBytes)
     const target = directories.find((path) => path !== before) ?? ''
-    expect(await ask('killed', 0, target)).toBe(errorCodes.NONE)
+    const plan = planOf('killed', target)
+    await tools('reassignPartitions', ['--execute', ...plan, ...throttle])
+    expect(await verify(plan)).toContain('Reassignment of replica killed-0-1 is still in progress')
     await client.close()
     await cluster.first.kill9()
     await cluster.first.start()
     client = await KafkaClient.connect({ port: cluster.port })
-    const isThere = async () => (await placesOf('killed')).every(({ logDir }) => logDir === target)
+    const rate = 'replica.alter.log.dirs.io.max.bytes.per.second'
+    await tools('configs', [...alterBroker, '--delete-config', rate])
+    const isThere = async () => (await verify(plan)).includes('killed-0-1 completed successfully')
     await waitFor(isThere, { what: 'the move', timeoutMs })
-    expect((await readWithJava(cluster.bootstrap, 'killed', recordCount)).length).toBe(recordCount)
+    expect(holdersOf('killed')).toEqual([target])
+    await expectRecords('killed', throttledValueBytes)
   })
 })
