@@ -51,6 +51,9 @@ export interface StreamHost {
   readonly timers: Timers
 }
 
+/** The log start of a follower that does not report it: nothing waits for that one. */
+const neverReported = Number.POSITIVE_INFINITY
+
 export class FollowerStream implements FeedStream {
   readonly brokerId: BrokerId
   readonly brokerEpoch: number
@@ -88,6 +91,9 @@ export class FollowerStream implements FeedStream {
     } else if (event.event === 'leave') {
       const feed = this.#bySlot.get(event.leave)
       feed?.channel.leading.left(feed)
+    } else if (event.event === 'logStart') {
+      const feed = this.#bySlot.get(event.logStart.slot)
+      feed?.channel.leading.startsAt(feed, event.logStart.offset)
     } else if (event.event === 'progress') {
       const feed = this.#bySlot.get(event.progress.slot)
       if (feed === undefined) return
@@ -123,6 +129,7 @@ export class FollowerStream implements FeedStream {
         this.#pushMessage({ events: [{ accepted: { slot, channel: channel.id } }] })
         this.#bySlot.set(slot, feed)
         this.#host.add(feed)
+        channel.leading.startsAt(feed, start.reportsLogStart ? start.logStartOffset : neverReported)
         break
       case 'diverging': {
         const { epoch, endOffset } = answer

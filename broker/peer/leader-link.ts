@@ -118,7 +118,7 @@ export class LeaderLink implements PeerLink {
     const throttled = this.#isThrottled(subscriber)
     subscription.isThrottled = throttled
     const place = { leaderEpoch, logEndOffset, lastEpoch, logStartOffset, throttled }
-    this.#tell({ follow: { slot, topicId, partition, ...place } })
+    this.#tell({ follow: { slot, topicId, partition, ...place, reportsLogStart: true } })
     this.#expectAnswer(this.#stream)
   }
 
@@ -167,6 +167,12 @@ export class LeaderLink implements PeerLink {
     if (subscription.progress === null) this.#progressed.push(subscription)
     subscription.progress = logEndOffset
     this.#flushLater()
+  }
+
+  logStart(subscriber: LinkSubscriber, follow: number, offset: number): void {
+    const subscription = this.#subscriptions.get(subscriber)
+    if (subscription === undefined || subscription.follow !== follow) return
+    if (subscription.slot !== 0) this.#tell({ logStart: { slot: subscription.slot, offset } })
   }
 
   leave(subscriber: LinkSubscriber, follow: number): void {

@@ -42,6 +42,8 @@ export class Following implements LinkSubscriber {
   #isConnected = false
   /** The last logged append error; null after a successful append. */
   #reported: string | null = null
+  /** The log start that the leader knows of. */
+  #toldLogStart = -1
   #isLeaving = false
   #hasEnded = false
 
@@ -123,6 +125,10 @@ export class Following implements LinkSubscriber {
   #step(input: FollowerInput): void {
     if (this.#hasEnded) return
     for (const effect of this.#state.step(input)) this.#carryOut(effect)
+    const { link, log } = this.#options
+    if (log.logStartOffset === this.#toldLogStart) return
+    this.#toldLogStart = log.logStartOffset
+    link.logStart?.(this, this.#state.follow, log.logStartOffset)
   }
 
   #whenSettled(action: () => void): void {
@@ -135,6 +141,7 @@ export class Following implements LinkSubscriber {
     const { link, log } = this.#options
     switch (effect.type) {
       case 'follow':
+        this.#toldLogStart = effect.logStartOffset
         link.follow(this, effect.follow, effect)
         break
       case 'unfollow':

@@ -57,6 +57,10 @@ export class Leading implements WriteWaiter {
   readonly #state: LeaderState
   readonly #waits: CommitWaits
   readonly #feeds = new Map<BrokerId, FollowerFeed>()
+  /** As last reported by each follower. */
+  readonly #logStarts = new Map<BrokerId, number>()
+  /** Made for the first request that waits for a deletion. */
+  #deletionWaits: CommitWaits | null = null
   readonly #caughtUp = Promise.withResolvers<KafkaErrorName | null>()
   #wasCaughtUp = false
   #image: PartitionImage
@@ -246,6 +250,7 @@ export class Leading implements WriteWaiter {
       feed.onEnd('NOT_LEADER_OR_FOLLOWER')
     }
     this.#after(moved)
+    this.#endDeletionWaits()
   }
 
   /** Called regularly, for changes caused by time alone. */
@@ -260,6 +265,7 @@ export class Leading implements WriteWaiter {
     if (error !== 'NONE') this.#context.metrics.failedIsrUpdates++
     const moved = this.#state.answered(this.#context.clock.monotonicMs(), proposal, error)
     if (moved) this.#advanced()
+    this.#endDeletionWaits()
   }
 
   #after(moved: boolean): void {
@@ -304,10 +310,38 @@ export class Leading implements WriteWaiter {
     this.#notifyFeeds()
   }
 
+  /** A follower reports its log start. */
+  startsAt(feed: FollowerFeed, offset: number): void {
+    if (this.#feeds.get(feed.brokerId) !== feed) return
+    this.#logStarts.set(feed.brokerId, offset)
+    this.#endDeletionWaits()
+  }
+
+  /**
+   * Resolves with null once no follower in the ISR has records below the offset, so that none
+   * brings them back as the next leader; or with the error that ended the wait.
+   */
+  deletedByFollowers(offset: number, timeoutMs: number): Promise<KafkaErrorName | null> {
+    if (this.#ended !== null) return Promise.resolve(this.#ended)
+    return new Promise((onCommit) => {
+      this.#deletionWaits ??= new CommitWaits(this.#context.timeouts)
+      this.#deletionWaits.add(offset - 1, timeoutMs, { onCommit })
+      this.#endDeletionWaits()
+    })
+  }
+
+  #endDeletionWaits(): void {
+    if (this.#deletionWaits === null) return
+    const followers = this.isr.filter((id) => id !== this.#context.nodeId)
+    const starts = followers.map((id) => this.#logStarts.get(id) ?? 0)
+    this.#deletionWaits.advance(Math.min(this.log.logStartOffset, ...starts), null)
+  }
+
   end(error: KafkaErrorName): void {
     if (this.#ended !== null) return
     this.#ended = error
     this.#waits.end(error)
+    this.#deletionWaits?.end(error)
     this.#caughtUp.resolve(error)
     this.log.onPublished = null
     const feeds = [...this.#feeds.values()]

@@ -47,6 +47,8 @@ export interface PeerLink {
   follow(subscriber: LinkSubscriber, follow: number, start: FollowStart): void
   unfollow(subscriber: LinkSubscriber, follow: number): void
   progress(subscriber: LinkSubscriber, follow: number, logEndOffset: number): void
+  /** Tells the leader that the records below this offset are deleted. */
+  logStart?(subscriber: LinkSubscriber, follow: number, offset: number): void
   /** Asks the leader to remove this replica from the ISR, because its log is damaged. */
   leave?(subscriber: LinkSubscriber, follow: number): void
 }

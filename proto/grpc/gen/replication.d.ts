@@ -12,12 +12,13 @@ export const FollowerMessage: Codec<FollowerMessageInit, FollowerMessage>
 
 export type FollowerEvent = {
 } & (
-  | { event: undefined; hello: null; follow: null; unfollow: null; progress: null; leave: null }
-  | { event: 'hello'; hello: Hello; follow: null; unfollow: null; progress: null; leave: null }
-  | { event: 'follow'; hello: null; follow: FollowStart; unfollow: null; progress: null; leave: null }
-  | { event: 'unfollow'; hello: null; follow: null; unfollow: number; progress: null; leave: null }
-  | { event: 'progress'; hello: null; follow: null; unfollow: null; progress: Progress; leave: null }
-  | { event: 'leave'; hello: null; follow: null; unfollow: null; progress: null; leave: number }
+  | { event: undefined; hello: null; follow: null; unfollow: null; progress: null; leave: null; logStart: null }
+  | { event: 'hello'; hello: Hello; follow: null; unfollow: null; progress: null; leave: null; logStart: null }
+  | { event: 'follow'; hello: null; follow: FollowStart; unfollow: null; progress: null; leave: null; logStart: null }
+  | { event: 'unfollow'; hello: null; follow: null; unfollow: number; progress: null; leave: null; logStart: null }
+  | { event: 'progress'; hello: null; follow: null; unfollow: null; progress: Progress; leave: null; logStart: null }
+  | { event: 'leave'; hello: null; follow: null; unfollow: null; progress: null; leave: number; logStart: null }
+  | { event: 'logStart'; hello: null; follow: null; unfollow: null; progress: null; leave: null; logStart: LogStart }
 )
 export interface FollowerEventInit {
   readonly hello?: HelloInit | null
@@ -25,6 +26,7 @@ export interface FollowerEventInit {
   readonly unfollow?: number | null
   readonly progress?: ProgressInit | null
   readonly leave?: number | null
+  readonly logStart?: LogStartInit | null
 }
 export const FollowerEvent: Codec<FollowerEventInit, FollowerEvent>
 
@@ -53,6 +55,7 @@ export type FollowStart = {
   lastEpoch: number
   logStartOffset: number
   throttled: boolean
+  reportsLogStart: boolean
 }
 export interface FollowStartInit {
   readonly slot?: number | null
@@ -63,6 +66,7 @@ export interface FollowStartInit {
   readonly lastEpoch?: number | null
   readonly logStartOffset?: number | null
   readonly throttled?: boolean | null
+  readonly reportsLogStart?: boolean | null
 }
 export const FollowStart: Codec<FollowStartInit, FollowStart>
 
@@ -75,6 +79,16 @@ export interface ProgressInit {
   readonly logEndOffset?: number | null
 }
 export const Progress: Codec<ProgressInit, Progress>
+
+export type LogStart = {
+  slot: number
+  offset: number
+}
+export interface LogStartInit {
+  readonly slot?: number | null
+  readonly offset?: number | null
+}
+export const LogStart: Codec<LogStartInit, LogStart>
 
 export type LeaderMessage = {
   events: LeaderEvent[]

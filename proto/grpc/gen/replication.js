@@ -112,11 +112,12 @@ const samsa = $root.samsa = (() => {
             FollowerEvent.prototype.unfollow = null;
             FollowerEvent.prototype.progress = null;
             FollowerEvent.prototype.leave = null;
+            FollowerEvent.prototype.logStart = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(FollowerEvent.prototype, "event", {
-                get: $util.oneOfGetter($oneOfFields = ["hello", "follow", "unfollow", "progress", "leave"]),
+                get: $util.oneOfGetter($oneOfFields = ["hello", "follow", "unfollow", "progress", "leave", "logStart"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -137,6 +138,8 @@ const samsa = $root.samsa = (() => {
                     $root.samsa.replication.Progress.encode(message.progress, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.leave != null && $Object.hasOwnProperty.call(message, "leave"))
                     writer.uint32(40).int32(message.leave);
+                if (message.logStart != null && $Object.hasOwnProperty.call(message, "logStart"))
+                    $root.samsa.replication.LogStart.encode(message.logStart, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -203,6 +206,13 @@ const samsa = $root.samsa = (() => {
                                 break;
                             message.leave = reader.int32();
                             message.event = "leave";
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.logStart = $root.samsa.replication.LogStart.decode(reader, reader.size(), $undefined, _depth + 1, message.logStart);
+                            message.event = "logStart";
                             continue;
                         }
                     }
@@ -372,6 +382,7 @@ const samsa = $root.samsa = (() => {
             FollowStart.prototype.lastEpoch = 0;
             FollowStart.prototype.logStartOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             FollowStart.prototype.throttled = false;
+            FollowStart.prototype.reportsLogStart = false;
 
             FollowStart.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -396,6 +407,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(56).int64(message.logStartOffset);
                 if (message.throttled != null && $Object.hasOwnProperty.call(message, "throttled") && message.throttled !== false)
                     writer.uint32(64).bool(message.throttled);
+                if (message.reportsLogStart != null && $Object.hasOwnProperty.call(message, "reportsLogStart") && message.reportsLogStart !== false)
+                    writer.uint32(72).bool(message.reportsLogStart);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -499,6 +512,15 @@ const samsa = $root.samsa = (() => {
                                 message.throttled = value;
                             else
                                 delete message.throttled;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.reportsLogStart = value;
+                            else
+                                delete message.reportsLogStart;
                             continue;
                         }
                     }
@@ -613,6 +635,100 @@ const samsa = $root.samsa = (() => {
             };
 
             return Progress;
+        })();
+
+        replication.LogStart = (function() {
+
+            const LogStart = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            LogStart.prototype.slot = 0;
+            LogStart.prototype.offset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            LogStart.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.slot != null && $Object.hasOwnProperty.call(message, "slot") && message.slot !== 0)
+                    writer.uint32(8).int32(message.slot);
+                if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                    writer.uint32(16).int64(message.offset);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            LogStart.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.replication.LogStart();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.slot = value;
+                            else
+                                delete message.slot;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.offset = value;
+                            else
+                                delete message.offset;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LogStart;
         })();
 
         replication.LeaderMessage = (function() {
@@ -1263,6 +1379,7 @@ export const FollowerEvent = $root.samsa.replication.FollowerEvent
 export const Hello = $root.samsa.replication.Hello
 export const FollowStart = $root.samsa.replication.FollowStart
 export const Progress = $root.samsa.replication.Progress
+export const LogStart = $root.samsa.replication.LogStart
 export const LeaderMessage = $root.samsa.replication.LeaderMessage
 export const LeaderEvent = $root.samsa.replication.LeaderEvent
 export const Accepted = $root.samsa.replication.Accepted

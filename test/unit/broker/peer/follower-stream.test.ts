@@ -113,3 +113,54 @@ it('keeps the limit of unacknowledged bytes when many partitions are behind', as
     acknowledged += sent.length
   }
 })
+
+describe('a deletion of records', () => {
+  async function deleting({ reportsLogStart = true } = {}) {
+    const broker = await LoneBroker.open()
+    await broker.start(imageWith([{}]))
+    const leading = await broker.partition().lead()
+    const follower = broker.connect()
+    follower.send({ follow: { ...follow(1).follow, reportsLogStart } })
+    await leading.append(batchOf(['a', 'b']), 'client').written
+    await quiet()
+    follower.send({ progress: { slot: 1, logEndOffset: 2 } })
+    await leading.log.deleteRecords(2)
+    const results: unknown[] = []
+    void leading.deletedByFollowers(2, 1_000).then((error) => results.push(error))
+    const result = () => quiet().then(() => results)
+    return { broker, follower, result }
+  }
+
+  it('waits until the follower has deleted all of them', async () => {
+    const { follower, result } = await deleting()
+    follower.send({ logStart: { slot: 1, offset: 1 } })
+    expect(await result()).toEqual([])
+    follower.send({ logStart: { slot: 1, offset: 2 } })
+    expect(await result()).toEqual([null])
+  })
+
+  it('does not wait for a follower that never reports its log start', async () => {
+    const { result } = await deleting({ reportsLogStart: false })
+    expect(await result()).toEqual([null])
+  })
+
+  it('waits for a lost follower until it has left the ISR', async () => {
+    const { broker, follower, result } = await deleting()
+    follower.cancel()
+    expect(await result()).toEqual([])
+    broker.apply(imageWith([{ isr: [1], partitionEpoch: 1 }]))
+    expect(await result()).toEqual([null])
+  })
+
+  it('fails at its timeout', async () => {
+    const { broker, result } = await deleting()
+    broker.time.advance(2_000)
+    expect(await result()).toEqual(['REQUEST_TIMED_OUT'])
+  })
+
+  it('fails if another broker leads', async () => {
+    const { broker, result } = await deleting()
+    broker.apply(imageWith([{ leader: 2, leaderEpoch: 1, partitionEpoch: 1 }]))
+    expect(await result()).toEqual(['NOT_LEADER_OR_FOLLOWER'])
+  })
+})

@@ -4,6 +4,7 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { LeaderLink } from '../../../../../broker/peer/leader-link.ts'
 import { sendProduce } from '../../../../support/conformance/raw-produce.ts'
 import { batchOf } from '../../../../support/disk/log-fixture.ts'
 import type { KafkaClient } from '../../../../support/kafka-client.ts'
@@ -160,4 +161,32 @@ it('reports replication in the metrics', async () => {
   expect(text).toMatch(/^samsa_under_min_isr_partitions 0$/m)
   const out = /^samsa_replication_bytes_out_total (\d+)$/m.exec(text)?.[1]
   expect(Number(out)).toBeGreaterThan(2000)
+})
+
+describe('DeleteRecords', () => {
+  async function deleteBefore(name: string, offset: number, timeoutMs: number) {
+    const topics = [{ name, partitions: [{ partitionIndex: 0, offset }] }]
+    const answer = await client(1).send('deleteRecords', 2, { topics, timeoutMs })
+    return answer.topics[0]?.partitions[0]
+  }
+
+  it('returns when no follower has the records any more', async () => {
+    const topicId = await ledTopic('trimmed', [1, 2, 3])
+    await produce(1, 'trimmed', ['a', 'b', 'c'])
+    const done = { errorCode: errorCodes.NONE, lowWatermark: 2 }
+    expect(await deleteBefore('trimmed', 2, 30_000)).toMatchObject(done)
+    for (const id of [2, 3]) {
+      const { row } = await fetch(id, topicId, 'trimmed', { rackId: `rack-${id}` })
+      expect(row).toMatchObject({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE })
+    }
+    expect(await deleteBefore('trimmed', 1, 0)).toMatchObject(done)
+  })
+
+  it('times out while followers do not report the deletion', async () => {
+    await ledTopic('untrimmed', [1, 2, 3])
+    await produce(1, 'untrimmed', ['a'])
+    const mute = vi.spyOn(LeaderLink.prototype, 'logStart').mockReturnValue()
+    const answer = await deleteBefore('untrimmed', 1, 1).finally(() => mute.mockRestore())
+    expect(answer).toMatchObject({ errorCode: errorCodes.REQUEST_TIMED_OUT })
+  })
 })
