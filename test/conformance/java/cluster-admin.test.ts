@@ -151,9 +151,11 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     // The tool accepts only live brokers; the API also takes fenced ones.
     const client = await KafkaClient.connect({ port: cluster.port })
     const topics = [{ name: 'stuck', partitions: [{ partitionIndex: 0, replicas: [1, 3] }] }]
-    const begun = await client
-      .send('alterPartitionReassignments', 0, { topics, timeoutMs: waitTimeoutMs })
-      .finally(() => client.close())
+    const begun = await client.send('alterPartitionReassignments', 0, {
+      topics,
+      timeoutMs: waitTimeoutMs,
+    })
+    await client.close()
     expect(begun.responses).toMatchObject([{ partitions: [{ errorCode: 0 }] }])
     const list = async () => (await tools('reassignPartitions', ['--list'])).text
     expect(await list()).toContain('stuck-0: replicas: 1,3,2. adding: 3. removing: 2.')
@@ -184,7 +186,7 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
       )
     }
     const rows = tableRows(await tools('metadataQuorum', ['describe', '--replication']))
-    const roles = rows.filter(([id = '']) => /^\d+$/.test(id)).map((row) => row.at(-1))
+    const roles = rows.filter(([id = '']) => /^\d+$/.test(id)).map((row) => row.at(-1) ?? '')
     expect(roles.sort()).toEqual(['Follower', 'Follower', 'Leader'])
   })
 
