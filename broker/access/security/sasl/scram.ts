@@ -69,6 +69,8 @@ interface FirstRound {
   /** The user name sent by the client. */
   readonly name: string
   readonly gs2Header: string
+  readonly clientNonce: string
+  /** The client's and then the server's. */
   readonly nonce: string
   readonly clientFirstBare: string
   readonly serverFirst: string
@@ -118,7 +120,7 @@ export class ScramExchange implements SaslExchange {
     const keys = found?.keys ?? madeUp
     const nonce = `${clientNonce}${this.#options.nonce}`
     const serverFirst = `r=${nonce},s=${keys.salt.toString('base64')},i=${keys.iterations}`
-    this.#first = { ...asked, nonce, serverFirst, keys, found }
+    this.#first = { ...asked, clientNonce, nonce, serverFirst, keys, found }
     return { type: 'continues', reply: Buffer.from(serverFirst) }
   }
 
@@ -135,8 +137,9 @@ export class ScramExchange implements SaslExchange {
     const matches =
       proof.length === signature.length &&
       timingSafeEqual(createHash(hash).update(clientKey).digest(), storedKey)
-    // The nonce ties the proof to this exchange (CVE-2024-56128).
-    const isOurs = nonce === first.nonce
+    // The nonce ties the proof to this exchange (CVE-2024-56128). librdkafka before 2.6.1 sends its
+    // own part twice; the server's part is still there and signed, so a replay fails all the same.
+    const isOurs = nonce === first.nonce || nonce === first.clientNonce + first.nonce
     const isBound = Buffer.from(binding, 'base64').toString('utf8') === first.gs2Header
     const isStrong = iterations >= iterationsMin
     const { found } = first

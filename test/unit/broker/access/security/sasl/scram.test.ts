@@ -40,13 +40,19 @@ function say(server: ScramExchange, text: string) {
 }
 
 /** The final message of a correct client with this password. */
-function finalMessage(bare: string, serverFirst: string, password: string, header = 'n,,') {
+function finalMessage(
+  bare: string,
+  serverFirst: string,
+  password: string,
+  header = 'n,,',
+  sent?: string,
+) {
   const [, nonce = '', saltText = '', count = '0'] =
     /^r=(.*),s=(.*),i=(\d+)$/.exec(serverFirst) ?? []
   const salted = pbkdf2Sync(password, Buffer.from(saltText, 'base64'), Number(count), 32, 'sha256')
   const hmac = (key: Buffer, text: string) => createHmac('sha256', key).update(text).digest()
   const clientKey = hmac(salted, 'Client Key')
-  const withoutProof = `c=${Buffer.from(header).toString('base64')},r=${nonce}`
+  const withoutProof = `c=${Buffer.from(header).toString('base64')},r=${sent ?? nonce}`
   const storedKey = createHash('sha256').update(clientKey).digest()
   const signature = hmac(storedKey, `${bare},${serverFirst},${withoutProof}`)
   const proof = Buffer.from(clientKey.map((byte, index) => byte ^ (signature[index] ?? 0)))
@@ -75,6 +81,18 @@ describe('ScramExchange', () => {
       reply: 'v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=',
       user: 'user',
     })
+  })
+
+  it('accepts the nonce as librdkafka before 2.6.1 repeats it, and no other', () => {
+    const withNonce = (nonce: string) => {
+      const server = exchange('server')
+      const { reply } = say(server, 'n,,n=user,r=client')
+      return say(server, finalMessage('n=user,r=client', reply, 'pencil', 'n,,', nonce)).user
+    }
+    expect(withNonce('clientclientserver')).toBe('user')
+    for (const other of ['otherclientserver', 'clientclientearlier', 'client']) {
+      expect(() => withNonce(other)).toThrow('invalid credentials')
+    }
   })
 
   it('accepts user names with escaped commas and equals signs', () => {
