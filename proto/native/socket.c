@@ -130,6 +130,8 @@ static void call_back(struct sender *own, size_t socket) {
   const napi_env env = own->env;
   napi_handle_scope scope;
   napi_value callback = NULL, error = NULL;
+  // A socket is watched before it has its place in the table, which may have failed to grow.
+  if (socket >= own->callback_count) return;
   if (own->callbacks[socket] == NULL || napi_open_handle_scope(env, &scope) != 0) return;
   napi_get_reference_value(env, own->callbacks[socket], &callback);
   drop_callback(own, socket);

@@ -3,8 +3,10 @@
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { writeSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { buffer as bytesOf } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { ChunkPool } from '@samsa/broker/network/chunk-pool'
@@ -211,4 +213,22 @@ it('an exception after a native wait is uncaught, and its thread ends cleanly', 
     .on('error', (error) => console.log(error.message))`
   const run = spawnSync(process.execPath, ['-e', program, inThread], { timeout: 30_000 })
   expect([run.status, run.stdout.toString()]).toEqual([0, 'thrown\n'])
+})
+
+it.runIf(isBuilt)('a native wait that finds no memory is refused, and nothing crashes', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-no-memory-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const failing = join(folder, 'failing.c')
+  writeFileSync(failing, 'void *__wrap_realloc(void *old, unsigned long size) { return 0; }')
+  const env = { ...process.env, CFLAGS: `-O0 -Wl,--wrap=realloc ${failing}` }
+  spawnSync('sh', ['proto/native/build.sh', folder], { env })
+  // The socket is writable, so the next turn of the event loop looks for its callback.
+  const program = `const net = require('node:net')
+    const server = net.createServer((socket) => {
+      console.log(require(process.argv[1]).whenWritable(socket._handle.fd, () => {}))
+      setImmediate(() => setImmediate(() => process.exit(0)))
+    })
+    server.listen(0, '127.0.0.1', () => net.connect(server.address().port, '127.0.0.1'))`
+  const run = spawnSync(process.execPath, ['-e', program, join(folder, 'records.node')])
+  expect([run.status, run.stdout.toString()]).toEqual([0, 'false\n'])
 })
