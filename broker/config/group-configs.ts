@@ -4,6 +4,7 @@
 
 import { brokerConfigs } from './broker-configs.ts'
 import { ConfigTable, parseConfig } from './definition.ts'
+import { fromJava } from './java-pattern.ts'
 import type { BrokerValues, Overrides } from './layers.ts'
 import { clientMetricsConfigs as clientMetricsRows } from './tables/client-metrics.ts'
 import { groupConfigs as groupRows } from './tables/per-group-configs.ts'
@@ -197,11 +198,15 @@ function checkSelectors(patterns: readonly string[]): void {
   }
 }
 
+/** Clients are matched by RE2, which lacks some of Java's syntax and would then match none. */
 function isExpression(text: string): boolean {
+  const unescaped = text.replace(/\\[^a-zA-Z]/g, '')
+  if (/\(\?<?[=!]|\\[uZ]|\\[pP]\{\w{3}/.test(unescaped)) return false
   try {
-    RegExp(text)
+    fromJava(text)
     return true
-  } catch {
-    return false
+  } catch (error) {
+    if (error instanceof SyntaxError) return false
+    throw error
   }
 }

@@ -1,6 +1,7 @@
 // `ssl.principal.mapping.rules` (KIP-371): maps the name in a client's certificate to a user. Pure.
 // The first rule whose pattern matches the whole name applies; DEFAULT keeps the name.
 
+import { fromJava } from '../../../config/java-pattern.ts'
 import { ConfigError } from '../../../config/value.ts'
 
 type Rule = (name: string) => string | null
@@ -49,29 +50,50 @@ function parse(text: string): Rule[] {
 const asItIs: Rule = (name) => name
 
 function mapping(pattern: string, replacement: string, letterCase: string): Rule {
-  const whole = expression(pattern)
-  // As in Java, $1 is a group and $0 the whole name; other dollar signs are literal.
-  const safe = replacement.replace(/\\.|\$0?(?!\d)/g, (part) => {
-    if (part === '$0') return '$&'
-    return part.endsWith('$') ? '$$' : part.slice(1)
-  })
-  return (name) => {
-    if (!whole.test(name)) return null
-    const user = name.replace(whole, safe)
-    if (letterCase === 'L') return user.toLowerCase()
-    return letterCase === 'U' ? user.toUpperCase() : user
+  try {
+    const source = fromJava(pattern)
+    const whole = new RegExp(`^(?:${source})$`, 'u')
+    const each = new RegExp(source, 'gu')
+    const template = templateOf(replacement, source)
+    return (name) => {
+      if (!whole.test(name)) return null
+      // Kafka replaces every match, so `.*` has a second, empty one.
+      const user = name.replace(each, template)
+      if (letterCase === 'L') return user.toLowerCase()
+      return letterCase === 'U' ? user.toUpperCase() : user
+    }
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error
+    const rule = `RULE:${pattern}/${replacement}/`
+    throw new ConfigError(`ssl.principal.mapping.rules has ${rule}: ${error.message}`)
   }
 }
 
-function expression(pattern: string): RegExp {
-  // Java allows a backslash before any punctuation, JavaScript only before its own syntax.
-  const source = pattern.replace(
-    /\\([ -/:-@[-`{-~])/g,
-    (_, sign: string) => `\\x${sign.charCodeAt(0).toString(16)}`,
-  )
-  try {
-    return new RegExp(`^(?:${source})$`, 'u')
-  } catch (error) {
-    throw new ConfigError(`ssl.principal.mapping.rules: ${(error as Error).message}`)
+/**
+ * Java's replacement in JavaScript's notation. A reference that Java could not follow is refused:
+ * as text, it would give all certificates one user.
+ */
+function templateOf(replacement: string, source: string): string {
+  const empty = new RegExp(`${source}|`, 'u').exec('')
+  const groupCount = (empty?.length ?? 1) - 1
+  return replacement.replace(/\\(.)|\$(?:\{([^}]*)\}|(\d+)|(.?))/gsu, (whole, ...parts) => {
+    const [escaped, name, digits, other] = parts as (string | undefined)[]
+    if (escaped !== undefined) return escaped === '$' ? '$$' : escaped
+    if (other === '') return '$$'
+    if (name !== undefined && name in (empty?.groups ?? {})) return `$<${name}>`
+    if (digits !== undefined && (groupCount > 0 || digits.startsWith('0'))) {
+      return reference(digits, groupCount)
+    }
+    throw new SyntaxError(`${whole} names no group of the pattern; write \\$ for a dollar sign`)
+  })
+}
+
+/** As many digits as name a group count; the rest is text, and so is all if none does. */
+function reference(digits: string, groupCount: number): string {
+  for (let length = digits.length; length > 0; length--) {
+    const group = Number(digits.slice(0, length))
+    if (group > groupCount) continue
+    return (group === 0 ? '$&' : `$${String(group).padStart(2, '0')}`) + digits.slice(length)
   }
+  return `$$${digits}`
 }

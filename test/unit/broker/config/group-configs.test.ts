@@ -54,6 +54,7 @@ describe('a client metrics subscription', () => {
     { 'interval.ms': '100' },
     { 'interval.ms': '3600000' },
     { metrics: 'org.apache.kafka.,*' },
+    { match: 'client_id=(?i)foo' },
     { match: 'client_id=foo.*, client_source_port=90[0-9]+' },
   ])('accepts %j', (settings) => {
     expect(() => validateClientMetrics(new Map(Object.entries(settings)))).not.toThrow()
@@ -66,6 +67,8 @@ describe('a client metrics subscription', () => {
     [{ 'interval.ms': 'abc' }, ConfigError],
     [{ match: 'foo=bar' }, ConfigError],
     [{ match: 'client_id' }, ConfigError],
+    [{ match: 'client_id=(?!test).*' }, ConfigError],
+    [{ match: 'client_id=[a-z&&b]' }, ConfigError],
     [{ match: 'client_id=[' }, ConfigError],
   ])('refuses %j', (settings, kind) => {
     expect(() => validateClientMetrics(new Map(Object.entries(settings)))).toThrow(kind)

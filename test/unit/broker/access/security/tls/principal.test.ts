@@ -88,8 +88,33 @@ describe('PrincipalRules', () => {
     ['RULE:^CN=.*$/$0/L', name.toLowerCase()],
     [String.raw`RULE:^CN=(.*?),.*$/\$1-$1/`, '$1-kafka1'],
     [String.raw`RULE:^CN\=([\w\_\-\@]+)\,OU=SME.*$/$1/`, 'kafka1'],
+    // The users below are those of Kafka 4.3.1's SslPrincipalMapper.
+    ['RULE:^CN=(?<user>[^,]*),.*$/${user}/', 'kafka1'],
+    ['RULE:^CN=([^,]*),.*$/$01-$12-$4/', 'kafka1-kafka12-$4'],
+    ['RULE:.*/all/', 'allall'],
+    ['RULE:CN=(.*?)/$1/', name.slice(3)],
+    ['RULE:(?i)^cn=([A-Z0-9]+),ou=[^a-d]*?,.*$/$1/', 'kafka1'],
+    [String.raw`RULE:\A\QCN=\E(\p{Lower}+)\p{Digit},.*\z/$1/`, 'kafka'],
   ])('%s', (rules, user) => {
     expect(new PrincipalRules(rules).userOf(name)).toBe(user)
+  })
+
+  it.each([String.raw`\p{Alpha}`, String.raw`\s`, '(?i)k'])('takes %s for ASCII', (pattern) => {
+    const rules = new PrincipalRules(`RULE:${pattern}/ascii/,DEFAULT`)
+    for (const other of ['é', '\u00a0', '\u212a']) expect(rules.userOf(other)).toBe(other)
+  })
+
+  it.each([
+    ['CN=(.*)/$user', 'names no group'],
+    ['CN=(.*)/${user}', 'names no group'],
+    ['CN=.*/$1', 'names no group'],
+    ['CN=([a-z&&b]+)/$1', '&& within a class'],
+    ['(?:CN=([^,]*),?|[^,]*,?)*/$1', 'a capture may be left out'],
+    [String.raw`(a)?\1/x`, String.raw`\1 is not supported`],
+    ['CN=(.*)+/$1', 'a group that may match nothing'],
+    ['(?s).*/x', 'begins with (?'],
+  ])('refuses RULE:%s/, which would not mean what it does in Java', (rule, reason) => {
+    expect(() => new PrincipalRules(`RULE:${rule}/`)).toThrow(reason)
   })
 
   it('refuses a name that no rule matches', () => {
