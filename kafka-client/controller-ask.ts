@@ -2,13 +2,14 @@
 // Uses the nodes' internal listener, so it works only where nodes can reach each other.
 
 import { X509Certificate } from 'node:crypto'
-import type { PeerCertificate } from 'node:tls'
+import { createSecureContext, type PeerCertificate } from 'node:tls'
 import type { ChannelCredentials } from '@grpc/grpc-js'
 import { type ArgumentsOf, methods, type RemoteMethod } from '@samsa/controller/methods'
 import { callUnary } from '@samsa/proto/grpc/calls'
 import { Controller as ControllerService } from '@samsa/proto/grpc/gen/controller'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { channelOptions } from '@samsa/proto/grpc/options'
+import { trustOf } from '@samsa/proto/text'
 import { ConnectionError, KafkaError } from './errors.ts'
 import type { Listener, Quorum } from './quorum.ts'
 
@@ -73,5 +74,6 @@ function credentialsOf(keys: NodeKeyTexts | null, name: string): ChannelCredenti
     const isLeader = new X509Certificate(raw).checkHost(name, { subject: 'always' }) !== undefined
     return isLeader ? undefined : new Error(`its certificate is not that of ${name}`)
   }
-  return credentials.createSsl(trusted, shown, shown, { checkServerIdentity })
+  const context = createSecureContext({ key: shown, cert: shown, ...trustOf(trusted.toString()) })
+  return credentials.createFromSecureContext(context, { checkServerIdentity })
 }

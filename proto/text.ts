@@ -94,6 +94,12 @@ function tidyBlock(_: string, begin: string, body: string, end: string): string 
   return `${[begin, ...(body.replace(/\s+/g, '').match(/.{1,64}/g) ?? []), end].join('\n')}\n`
 }
 
+/** A trust store in PEM form as node:tls takes it, which looks for no CRL among the authorities. */
+export function trustOf(pem: string): { ca: string; crl?: string[] } {
+  const crl = pem.match(/-----BEGIN X509 CRL-----[^-]*-----END X509 CRL-----/g)
+  return crl === null ? { ca: pem } : { ca: pem, crl }
+}
+
 /** Files that were joined have marks within them, and some DOS programs end a file with Ctrl-Z. */
 function linesOf(content: Buffer, decode: (line: Buffer, number: number) => string): string {
   const whole = new Utf8Chunks().push(content, { isLast: true })

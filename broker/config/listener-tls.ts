@@ -36,11 +36,11 @@ export function readTlsConfig(
   values: ListenerValues,
   securityProtocol: Endpoint['securityProtocol'],
 ): TlsConfig | null {
+  const ciphers = readCiphers(values)
   const versions = readVersions(values)
   const key = readKey(values)
   const trusted = readTrusted(values)
   const clientAuth = readClientAuth(values, securityProtocol)
-  const ciphers = readCiphers(values)
   const principalMappingRules = values.string('ssl.principal.mapping.rules') ?? 'DEFAULT'
   if (key === null) return null
   if (clientAuth !== 'none' && trusted === null) {
@@ -71,7 +71,20 @@ function readVersions(values: ListenerValues): { minVersion: TlsVersion; maxVers
       `${values.keyOf('ssl.enabled.protocols')} has ${other}; TLSv1.2 and TLSv1.3 are served`,
     )
   }
-  const on = versions.filter((version) => enabled.length === 0 || enabled.includes(version))
+  // OpenSSL has a list of suites for each version, and takes its default for one that is empty.
+  const suites = values.list('ssl.cipher.suites')
+  const hasSuite = (version: TlsVersion) =>
+    suites.length === 0 ||
+    suites.some((name) => tls13Suites.includes(name) === (version === 'TLSv1.3'))
+  const on = versions.filter(
+    (one) => (enabled.length === 0 || enabled.includes(one)) && hasSuite(one),
+  )
+  if (on.length === 0) {
+    throw new ConfigError(
+      `${values.keyOf('ssl.cipher.suites')} has no suite of ${enabled.join(', ')}: add one, or ` +
+        `change ${values.keyOf('ssl.enabled.protocols')}`,
+    )
+  }
   return { minVersion: on[0] ?? 'TLSv1.2', maxVersion: on.at(-1) ?? 'TLSv1.3' }
 }
 

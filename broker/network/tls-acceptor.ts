@@ -3,13 +3,13 @@
 
 import type { Socket } from 'node:net'
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
-
-export interface TlsContext {
-  /** Keys, certificates, versions and ciphers as node:tls takes them. */
-  readonly material: SecureContextOptions
-  /** `requested`: a client may have no certificate, but not an untrusted one. */
-  readonly clientAuth: 'none' | 'requested' | 'required'
-}
+import {
+  distrustOf,
+  type Ends,
+  onUntrusted,
+  serverOptions,
+  type TlsContext,
+} from './client-certificates.ts'
 
 export interface TlsAcceptorOptions {
   readonly context: TlsContext
@@ -35,24 +35,25 @@ export class TlsAcceptor {
     this.#server = this.#serverFor(options.context)
   }
 
-  #serverFor({ material, clientAuth }: TlsContext): Server {
+  #serverFor(context: TlsContext): Server {
     const { handshakeTimeoutMs, applicationProtocols } = this.#options
     const server = createServer({
-      ...material,
-      requestCert: clientAuth !== 'none',
-      rejectUnauthorized: clientAuth === 'required',
+      ...serverOptions(context),
       handshakeTimeout: handshakeTimeoutMs,
       pauseOnConnect: true,
       ...(applicationProtocols === undefined ? {} : { ALPNProtocols: [...applicationProtocols] }),
     })
-    server.on('secureConnection', (socket) => this.#secured(socket, clientAuth))
+    server.on('secureConnection', (socket) => this.#secured(socket))
+    if (context.clientAuth === 'required') {
+      onUntrusted(server, (ends, error) => this.#take(endsOf(ends))?.onFailed(error))
+    }
     server.on('tlsClientError', (error, socket) => this.#failed(socket, error))
     return server
   }
 
   /**
    * Sets the key material for later handshakes; if it is unusable, throws and changes nothing.
-   * Session tickets become invalid, so that no client skips the certificate check by resuming.
+   * Session tickets become invalid.
    */
   replace(material: SecureContextOptions, clientAuth = this.#options.context.clientAuth): void {
     this.#server = this.#serverFor({ material, clientAuth })
@@ -74,13 +75,13 @@ export class TlsAcceptor {
     this.#server.emit('connection', socket)
   }
 
-  #secured(socket: TLSSocket, clientAuth: TlsContext['clientAuth']): void {
+  #secured(socket: TLSSocket): void {
     socket.disableRenegotiation()
     const waiting = this.#take(endsOf(socket))
-    const isUntrusted = !socket.authorized && socket.getPeerX509Certificate() !== undefined
-    if (clientAuth === 'requested' && isUntrusted) {
+    const distrust = distrustOf(socket)
+    if (distrust !== null) {
       socket.destroy()
-      waiting?.onFailed(new Error(`untrusted certificate: ${socket.authorizationError}`))
+      waiting?.onFailed(distrust)
     } else if (waiting === undefined) socket.destroy()
     else waiting.onSecure(socket)
   }
@@ -98,6 +99,6 @@ export class TlsAcceptor {
   }
 }
 
-function endsOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
+function endsOf({ remoteAddress, remotePort, localAddress, localPort }: Ends): string {
   return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`
 }

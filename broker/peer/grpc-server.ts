@@ -62,7 +62,13 @@ export class GrpcServer {
   #served: Served | null = null
   #direct: DirectService | null = null
   readonly #directSockets = new Set<Socket>()
+  readonly #onRefused: (host: string, reason: string) => void
   #closed = false
+
+  /** `onRefused` learns of every refused TLS connection; the log gets only some. */
+  constructor(onRefused: (host: string, reason: string) => void = () => {}) {
+    this.#onRefused = onRefused
+  }
 
   /** Adds a service for nodes only. `handlers` has the names of `methods` (see proto/grpc/gen). */
   add(methods: ServiceDefinition, handlers: UntypedServiceImplementation): void {
@@ -140,18 +146,22 @@ export class GrpcServer {
     const host = callerHost(socket)
     this.#handshakes.add(socket)
     socket.once('close', () => this.#handshakes.delete(socket))
+    const refused = (error: Error) => {
+      keys.refused(host, error)
+      if (!this.#closed) this.#onRefused(host, error.message)
+    }
     acceptor.accept(socket, {
       onSecure: (encrypted) => {
         this.#handshakes.delete(socket)
         const problem = this.#admit(encrypted)
         if (problem === null) return this.#route(encrypted)
         encrypted.destroy()
-        keys.refused(host, new Error(problem))
+        refused(new Error(problem))
       },
       onFailed: (error) => {
         // Probes only check that the port accepts connections (raft/grpc/probe.ts): not a failure.
         const isGone = socket.destroyed && !/certificate|ssl|tls_/i.test(error.message)
-        if (!isGone) keys.refused(host, error)
+        if (!isGone) refused(error)
       },
     })
   }

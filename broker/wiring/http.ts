@@ -102,7 +102,7 @@ interface OpenedKeys {
   close(): void
 }
 
-async function openKeys(tls: TlsConfig, { events }: NodeHttpOptions): Promise<OpenedKeys> {
+async function openKeys(tls: TlsConfig, { events, tell }: NodeHttpOptions): Promise<OpenedKeys> {
   const [{ principalOf }, { PrincipalRules }, { WatchedKeys }] = await Promise.all([
     import('../access/security/tls/listener-tls.ts'),
     import('../access/security/tls/principal-rules.ts'),
@@ -116,6 +116,10 @@ async function openKeys(tls: TlsConfig, { events }: NodeHttpOptions): Promise<Op
     tls: {
       material: keys.material,
       clientAuth: tls.clientAuth,
+      onRefused: (host, reason) => {
+        const where = { host, listener: httpName }
+        tell({ event: 'failed-log-in', principal: '', ...where, mechanism: 'SSL', reason })
+      },
       principalOf: (socket) => principalOf(socket, rules),
       watch: (use) => keys.watch(use),
     },

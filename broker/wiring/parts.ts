@@ -48,6 +48,7 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
   const patterns = new Patterns(systemTimers)
   const shared = { nodeId, config, image, authorizer, patterns, producerIds, brokers, events }
   const security: SecurityOptions = { file, current: () => config.broker, image, events }
+  const audit = new NodeAudit({ file, client, brokers, replicas, registry, events, auditEvents })
   return {
     ...shared,
     file,
@@ -56,7 +57,7 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
     security,
     traffic: new TrafficMetrics(registry, monotonicMs),
     coordinators: new Coordinators({ ...shared, replicas, heapBytesMax }),
-    audit: new NodeAudit({ file, client, brokers, replicas, registry, events, auditEvents }),
+    audit,
     telemetry: new ClientTelemetry({
       image,
       monotonicMs,
@@ -72,6 +73,15 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
     }),
     largeBatches: new LargeBatches(systemTimers),
     time: new ClusterTime(systemClock),
-    grpc: new GrpcServer(),
+    grpc: new GrpcServer((host, reason) => {
+      const where = { host, listener: file.nodeSecurity.brokerListener }
+      audit.audit.record({
+        event: 'failed-log-in',
+        principal: '',
+        ...where,
+        mechanism: 'SSL',
+        reason,
+      })
+    }),
   }
 }

@@ -12,7 +12,7 @@ import {
   noSecurity,
   type PasswordLogIn,
 } from '@samsa/kafka-client/security'
-import { pemText, propertiesText } from '@samsa/proto/text'
+import { pemText, propertiesText, trustOf } from '@samsa/proto/text'
 import { UsageError } from '../errors.ts'
 import { readBearerLogIn } from './client-bearer.ts'
 import { checkSettings, type Settings, settingsOf } from './client-settings.ts'
@@ -84,7 +84,7 @@ export function readRegistryConfig(path: string | undefined): RegistryConfig {
   return {
     url: settings.get('schema.registry.url'),
     user: info === undefined ? null : { name, password: password.join(':') },
-    tls: ca === undefined ? {} : { ca: pemOf(ca, 'schema.registry.ssl.truststore.location') },
+    tls: ca === undefined ? {} : trustOf(pemOf(ca, 'schema.registry.ssl.truststore.location')),
   }
 }
 
@@ -124,7 +124,7 @@ function readTrusted(settings: Settings, path: string): ConnectionOptions {
       ? settings.get('ssl.truststore.certificates')
       : pemOf(location, 'ssl.truststore.location')
   if (ca === undefined) return {}
-  if (ca.includes('-----BEGIN CERTIFICATE-----')) return { ca }
+  if (ca.includes('-----BEGIN CERTIFICATE-----')) return trustOf(ca)
   throw new UsageError(
     `${path}: the trusted certificates are not in PEM form; 'keytool -exportcert -rfc' writes it`,
   )

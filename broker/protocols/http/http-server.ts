@@ -4,8 +4,15 @@
 
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
-import type { SecureContextOptions, TLSSocket } from 'node:tls'
+import type { SecureContextOptions, TLSSocket, Server as TlsServer } from 'node:tls'
 import type { Access, HttpCaller } from '../../access/security/http/gate.ts'
+import {
+  distrustOf,
+  type Ends,
+  onUntrusted,
+  serverOptions,
+  type TlsContext,
+} from '../../network/client-certificates.ts'
 import { callerHost, listeningHost } from '../../runtime/address.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'
 
@@ -24,10 +31,10 @@ const securityHeaders = {
   'X-Frame-Options': 'DENY',
 }
 
-export interface HttpTls {
-  readonly material: SecureContextOptions
-  readonly clientAuth: 'none' | 'requested' | 'required'
-  /** The principal of a client certificate. */
+export interface HttpTls extends TlsContext {
+  /** A client has shown a certificate that does not count, or none where one is required. */
+  readonly onRefused: (host: string, reason: string) => void
+  /** The principal of a client certificate. Throws if it has none. */
   readonly principalOf: (socket: TLSSocket) => string
   readonly watch: (use: (material: SecureContextOptions) => void) => void
 }
@@ -97,13 +104,24 @@ function makeServer(tls: HttpTls | undefined): Server {
   if (tls === undefined) return process.getBuiltinModule('node:http').createServer(limits)
   const server = process.getBuiltinModule('node:https').createServer({
     ...limits,
-    ...tls.material,
+    ...serverOptions(tls),
     handshakeTimeout: requestTimeoutMs,
-    requestCert: tls.clientAuth !== 'none',
-    rejectUnauthorized: tls.clientAuth === 'required',
   })
-  tls.watch((material) => server.setSecureContext(material))
+  tls.watch((material) => server.setSecureContext(serverOptions({ ...tls, material })))
+  tellRefusals(server, tls)
   return server
+}
+
+function tellRefusals(server: TlsServer, { clientAuth, onRefused }: HttpTls): void {
+  const tell = (ends: Ends, error: Error | null) => {
+    if (error !== null) onRefused(callerHost(ends), error.message)
+  }
+  if (clientAuth === 'required') onUntrusted(server, tell)
+  server.on('secureConnection', (socket) => tell(socket, distrustOf(socket)))
+  server.on('tlsClientError', (error, socket) => {
+    // Probes that only connect are no log-ins.
+    if (/certificate/.test(error.message)) tell(socket, error)
+  })
 }
 
 /** At the limit, a new connection closes the oldest, so that idle ones cannot block probes. */
@@ -153,8 +171,13 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
 function callerOf({ socket, headers }: IncomingMessage, tls: HttpTls | undefined): HttpCaller {
   const host = callerHost(socket)
   const isTrusted = (socket as Partial<TLSSocket>).authorized === true
-  const principal = isTrusted ? (tls?.principalOf(socket as TLSSocket) ?? null) : null
-  return { host, authorization: headers.authorization, principal }
+  try {
+    const principal = isTrusted ? (tls?.principalOf(socket as TLSSocket) ?? null) : null
+    return { host, authorization: headers.authorization, principal }
+  } catch (error) {
+    tls?.onRefused(host, (error as Error).message)
+    throw error
+  }
 }
 
 function end(response: ServerResponse, status: number, body: string, type = 'text/plain') {

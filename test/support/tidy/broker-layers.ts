@@ -69,7 +69,7 @@ const config = [part('config', ['controller/image.ts', 'controller/topic-names.t
 
 // Frames and sockets, with or without TLS; knows neither protocols nor users.
 const network = [
-  part('network', ['proto/timers.ts', native], ['node:net', 'node:tls']),
+  part('network', ['proto/timers.ts', native], ['node:crypto', 'node:net', 'node:tls']),
   // Uses node:fs for the descriptors of sockets, not for files.
   part('network/send-parts.ts', ['broker/network', native], ['node:fs', 'node:net']),
 ]
@@ -264,7 +264,7 @@ const protocols = [
   // Knows neither requests nor connections.
   part('protocols/kafka/telemetry', ['broker/config', 'proto/record'], ['re2js']),
   part('protocols/grpc', [...belowProtocols, 'proto/grpc'], ['@grpc/grpc-js']),
-  part('protocols/http', [], ['node:http', 'node:net']),
+  part('protocols/http', ['broker/network/client-certificates.ts'], ['node:http', 'node:net']),
 ]
 
 // Creates the parts of a node, with real clocks, disks and sockets.

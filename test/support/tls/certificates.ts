@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url'
 
 export function certificatePath(
-  name: 'ca' | 'ca2' | 'server' | 'server2' | 'alice' | 'bob',
+  name: 'ca' | 'ca2' | 'server' | 'server2' | 'server-rsa' | 'alice' | 'bob',
 ): string {
   return fileURLToPath(new URL(`${name}.pem`, import.meta.url))
 }

@@ -20,6 +20,10 @@ authority ca2
 server='subjectAltName=DNS:localhost,IP:127.0.0.1'
 leaf server ca '/O=Samsa/CN=server' "$server"
 leaf server2 ca2 '/O=Samsa/CN=server2' "$server"
+# Self-signed, for the cipher suites that need RSA.
+openssl req -x509 -newkey rsa:2048 -nodes -keyout leaf.key -out leaf.crt -days $days \
+  -subj /CN=server-rsa -addext "$server"
+cat leaf.key leaf.crt > server-rsa.pem
 client='extendedKeyUsage=clientAuth'
 leaf alice ca '/C=DE/O=Samsa, Inc/OU=Bugs/CN=alice' "$client"
 leaf bob ca '/CN=bob' "$client"

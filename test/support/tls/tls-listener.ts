@@ -8,7 +8,8 @@ import { type ConnectionOptions, connect as connectTls, type SecureContextOption
 import { principalOf } from '@samsa/broker/access/security/tls/listener-tls'
 import { PrincipalRules } from '@samsa/broker/access/security/tls/principal-rules'
 import { listen } from '@samsa/broker/network/accept'
-import { TlsAcceptor, type TlsContext } from '@samsa/broker/network/tls-acceptor'
+import type { TlsContext } from '@samsa/broker/network/client-certificates'
+import { TlsAcceptor } from '@samsa/broker/network/tls-acceptor'
 import { onTestFinished } from 'vitest'
 import { certificatePath } from './certificates.ts'
 

@@ -2,7 +2,7 @@
 // appear in errors or logs.
 
 import type { SecureContextOptions } from 'node:tls'
-import { pemText } from '@samsa/proto/text'
+import { pemText, trustOf } from '@samsa/proto/text'
 import type { PemSource, TlsConfig } from '../../../config/listener-tls.ts'
 import type { Disk } from '../../../disk/disk.ts'
 
@@ -18,8 +18,10 @@ export async function readKeyMaterial(
     minVersion,
     maxVersion,
     ...(ciphers === null ? {} : { ciphers }),
+    // Without parameters, OpenSSL passes over the suites of DHE.
+    ...(/\bDHE-/.test(ciphers ?? '') ? { dhparam: 'auto' } : {}),
     // An empty list trusts no certificate; without it, Node would use its built-in authorities.
-    ca: trusted === null ? [] : await readTrusted(trusted, disk),
+    ...(trusted === null ? { ca: [] } : trustOf(await readTrusted(trusted, disk))),
   }
   const passphrase = key.password === null ? {} : { passphrase: key.password }
   if (key.format === 'pkcs12') {

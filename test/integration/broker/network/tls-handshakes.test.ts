@@ -1,8 +1,14 @@
 // Which clients get through a TLS handshake, and as whom.
 
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { readKeyMaterial } from '@samsa/broker/access/security/tls/key-material'
+import type { TlsConfig } from '@samsa/broker/config/listener-tls'
+import { nodeDisk } from '@samsa/broker/disk/node-disk'
+import { makeAuthority, makeLeaf } from '@samsa/operator/pki/issue'
 import { describe, expect, it } from 'vitest'
 import { certificatePath } from '../../../support/tls/certificates.ts'
+import { revocationList } from '../../../support/tls/revocation.ts'
 import { keysOf, readAll, tlsListener } from '../../../support/tls/tls-listener.ts'
 
 const otherCa = readFileSync(certificatePath('ca2'))
@@ -33,15 +39,38 @@ describe('handshakes', () => {
       await expect(open(bob)).rejects.toThrow('untrusted certificate')
     })
 
-    it('a resumed session keeps its user, until its authority is no longer trusted', async () => {
+    it.each(['requested', 'required'] as const)(
+      'certificate %s: a refusal has its reason',
+      async (clientAuth) => {
+        const { open } = await tlsListener({ clientAuth })
+        const refused = open({ ...keysOf('server2'), maxVersion })
+        await expect(refused).rejects.toThrow('untrusted certificate: UNABLE_TO_VERIFY_LEAF')
+      },
+    )
+
+    it('a session is no substitute for a certificate, which may have expired', async () => {
+      const { open } = await tlsListener({ clientAuth: 'required' })
+      const first = await open(bob)
+      first.socket.write('after the ticket')
+      await once(first.client, 'data')
+      const session = first.client.getSession()
+      await expect(open({ maxVersion, session })).rejects.toThrow('did not return a certificate')
+      expect((await open({ ...bob, session })).principal).toBe('User:CN=bob')
+    })
+
+    it('connections stay open when their authority is no longer trusted', async () => {
       const { open, acceptor } = await tlsListener({ clientAuth: 'required' })
-      const session = await (await open(bob)).session
-      const resumed = await open({ maxVersion, session })
-      expect([resumed.client.isSessionReused(), resumed.principal]).toEqual([true, 'User:CN=bob'])
+      const { client, socket } = await open(bob)
       acceptor.replace({ ...keysOf('server'), ca: otherCa })
-      await expect(open({ ...bob, session })).rejects.toThrow()
-      resumed.client.end('still served')
-      expect((await readAll(resumed.socket)).bytes.toString()).toBe('still served')
+      await expect(open(bob)).rejects.toThrow('untrusted certificate')
+      client.end('still served')
+      expect((await readAll(socket)).bytes.toString()).toBe('still served')
+    })
+
+    it('a session without a certificate is resumed', async () => {
+      const { open } = await tlsListener()
+      const session = await (await open({ maxVersion })).session
+      expect((await open({ maxVersion, session })).client.isSessionReused()).toBe(true)
     })
 
     it('an anonymous session is not resumed once a certificate is required', async () => {
@@ -96,5 +125,44 @@ describe('handshakes', () => {
     const { client, socket } = await open({ maxVersion: 'TLSv1.2' })
     client.renegotiate({}, () => {})
     expect((await readAll(socket)).error?.message).toMatch(/renegotiation (disabled|is not)/)
+  })
+})
+
+describe('configured keys', () => {
+  const materialOf = (name: 'server' | 'server-rsa', more: Partial<TlsConfig>) => {
+    const source = { type: 'file', path: certificatePath(name) } as const
+    const config: TlsConfig = {
+      key: { format: 'pem', source, password: null },
+      trusted: null,
+      clientAuth: 'none',
+      minVersion: 'TLSv1.2',
+      maxVersion: 'TLSv1.3',
+      ciphers: null,
+      principalMappingRules: 'DEFAULT',
+    }
+    return readKeyMaterial({ ...config, ...more }, nodeDisk)
+  }
+
+  it('negotiate DHE', async () => {
+    const ciphers = 'DHE-RSA-AES128-GCM-SHA256'
+    const material = await materialOf('server-rsa', { ciphers, maxVersion: 'TLSv1.2' })
+    const { open } = await tlsListener({ material })
+    const { client } = await open({ ciphers, ca: readFileSync(certificatePath('server-rsa')) })
+    expect(client.getCipher().name).toBe(ciphers)
+  })
+
+  it('refuse a certificate that a CRL in the trust store names', async () => {
+    const validity = { fromMs: Date.now(), untilMs: Date.now() + 3_600_000 }
+    const authority = { ...(await makeAuthority('clients', validity)), ...validity }
+    const sign = (commonName: string) => makeLeaf(authority, { commonName, hosts: [], ...validity })
+    const [good, revoked] = [await sign('good'), await sign('revoked')]
+    const crl = await revocationList(authority, [revoked])
+    const pem = authority.certificate + crl + readFileSync(certificatePath('ca'), 'utf8')
+    const material = await materialOf('server', { trusted: { type: 'text', pem } })
+    const { open } = await tlsListener({ material, clientAuth: 'required' })
+    const as = ({ key, certificate }: typeof good) => open({ key, cert: certificate })
+    expect((await as(good)).principal).toBe('User:CN=good')
+    await expect(as(revoked)).rejects.toThrow('CERT_REVOKED')
+    await expect(open(keysOf('bob'))).rejects.toThrow('needs one of each authority')
   })
 })

@@ -71,6 +71,18 @@ describe('TLS settings', () => {
   })
 
   it.each([
+    ['TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256', 'TLSv1.2'],
+    ['TLS_AES_256_GCM_SHA384', 'TLSv1.3'],
+  ])('serve with %s alone only %s', (suite, version) => {
+    const { tls } = load(ssl, ...pem, `ssl.cipher.suites=${suite}`).config.listenerSecurity('SSL')
+    expect(tls).toMatchObject({ minVersion: version, maxVersion: version })
+  })
+
+  it.each([
+    [
+      [ssl, ...pem, 'ssl.enabled.protocols=TLSv1.2', 'ssl.cipher.suites=TLS_AES_256_GCM_SHA384'],
+      'has no suite of TLSv1.2',
+    ],
     [[ssl], 'has no key: set listener.name.ssl.ssl.keystore.location'],
     [[ssl, 'ssl.keystore.location=/k.jks'], 'ssl.keystore.type=JKS cannot be read here'],
     [[ssl, ...pem, 'ssl.client.auth=required'], 'needs ssl.truststore.location'],

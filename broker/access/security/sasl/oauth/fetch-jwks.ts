@@ -4,7 +4,7 @@
 import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { fileURLToPath } from 'node:url'
-import { fileText, pemText } from '@samsa/proto/text'
+import { fileText, pemText, trustOf } from '@samsa/proto/text'
 import type { OauthConfig } from '../../../../config/listener-oauth.ts'
 import type { Disk } from '../../../../disk/disk.ts'
 
@@ -20,7 +20,7 @@ export async function fetchJwks(
 ): Promise<string> {
   const url = new URL(jwksUrl)
   if (url.protocol === 'file:') return await readDocument(fileURLToPath(url), disk)
-  const ca = trustedPath === null ? {} : { ca: pemText(await disk.readFile(trustedPath)) }
+  const ca = trustedPath === null ? {} : trustOf(pemText(await disk.readFile(trustedPath)))
   return await new Promise((resolve, reject) => {
     const options = {
       ...ca,

@@ -168,6 +168,20 @@ describe('the HTTP port', () => {
     expect(await status(port, '/metrics', { ...tls, cert: alice, key: alice })).toBe(200)
   })
 
+  it.each(['requested', 'required'])(
+    'audits an untrusted certificate if one is %s',
+    async (how) => {
+      const port = await open(here, ...withTls, `listener.name.samsa_http.ssl.client.auth=${how}`)
+      const pem = readFileSync(certificatePath('server2'))
+      const tls = { ca: readFileSync(certificatePath('ca')), cert: pem, key: pem }
+      told.length = 0
+      expect(await status(port, '/metrics', tls).catch(() => 'closed')).not.toBe(200)
+      const reason = 'untrusted certificate: UNABLE_TO_VERIFY_LEAF_SIGNATURE'
+      const event = { event: 'failed-log-in', host: '127.0.0.1', mechanism: 'SSL', reason }
+      expect(told).toContainEqual(expect.objectContaining(event))
+    },
+  )
+
   it('answers probes while a client holds hundreds of connections', async () => {
     const port = await open(here)
     const sockets = await idle(port, 300)

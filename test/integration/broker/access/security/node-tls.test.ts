@@ -194,6 +194,12 @@ describe('an inter-node port', () => {
     for (const port of [nodes.controllerPort(2), nodes.grpcPort(2)]) {
       expect(await codeOfDescribe(caller(port, shown))).toBe(status.UNAVAILABLE)
     }
+    const audited = () => nodes.lines.filter(({ message }) => message === 'audit')
+    const reason = expect.stringContaining('untrusted certificate')
+    const fields = expect.objectContaining({ event: 'failed-log-in', reason })
+    await vi.waitFor(() =>
+      expect(audited()).toContainEqual({ nodeId: 2, message: 'audit', fields }),
+    )
   })
 
   it('serves only the storage API to a certificate without a node name', async () => {
