@@ -31,6 +31,7 @@ import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
 import { Replication } from './replication.ts'
 import { openListenerTls } from './security.ts'
 import { makeServices, type NodeServices } from './services.ts'
+import { expireInBackground } from './share-expiry.ts'
 import { followShareVersion, serveShareLeaders } from './share-partitions.ts'
 import { writeTraces } from './traces.ts'
 
@@ -228,6 +229,7 @@ export class BrokerRole {
 
   async #startQueues(services: NodeServices): Promise<void> {
     await this.#opened.add(followShareVersion(this.#parts.client, services.sharePartitions))
+    await this.#opened.add(expireInBackground(services, this.#parts))
     const traces = writeTraces(services, this.#parts)
     await this.#opened.add(traces.close)
     const { held, close } = holdRecords(services, { ...this.#parts, tellTrace: traces.tell })

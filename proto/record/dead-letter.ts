@@ -3,6 +3,7 @@
 // several headers of one name the last counts.
 
 import { delayHeaders } from './delay.ts'
+import { ttlHeader } from './queue-headers.ts'
 
 /** `.reason` and `.hops` are Samsa's own. */
 export const deadLetterHeaders = {
@@ -67,7 +68,7 @@ const acting: ReadonlySet<string> = new Set([
   delayHeaders.half,
   delayHeaders.commit,
   delayHeaders.rollback,
-  'x-ttl-ms',
+  ttlHeader,
 ])
 
 /** Renames the headers that have had their effect, for a topic that would act on them again. */

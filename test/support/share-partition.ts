@@ -250,12 +250,17 @@ export async function openSharePartitions(
 }
 
 /** Acquires up to `recordsMax` records as a member and returns the result. */
-export async function takeFrom(partition: SharePartition, recordsMax = 500, owner = 1) {
+export async function takeFrom(
+  partition: SharePartition,
+  recordsMax = 500,
+  owner = 1,
+  { isRecordLimited = true } = {},
+) {
   const { ranges, batches } = await partition.take({
     owner,
     recordsMax,
     batchSize: 500,
-    isRecordLimited: true,
+    isRecordLimited,
     maxBytes: 1 << 20,
     allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
     sendsFiles: false,

@@ -5,8 +5,8 @@
 // their last delivery (if the limit is at least 3), so that a record that crashes its consumers
 // gets no others archived.
 
-import { giveUp } from './give-up.ts'
-import { runsMax, windowOffsetsMax } from './limits.ts'
+import { giveUpAvailable } from './give-up.ts'
+import { runsMax } from './limits.ts'
 import type { DeliverySettings, FoundRecords, GiveUpReason } from './terms.ts'
 import type { Run, Window } from './window.ts'
 
@@ -36,10 +36,19 @@ export interface Acquired {
   readonly records: number
 }
 
-/** Whether the window has room for records that were never delivered. */
-export function hasRoom(window: Window, { recordLocksMax }: DeliverySettings): boolean {
-  const { locks, delivered, runs } = window
-  return locks < recordLocksMax && delivered <= windowOffsetsMax && runs.length < runsMax
+/**
+ * How many records may be delivered for the first time. Those in backoff take no locks, so only the
+ * number of runs limits them. Without any, a full window must not stop records within it: it stays
+ * full until a member finishes them.
+ */
+export function locksLeft(window: Window, { recordLocksMax }: DeliverySettings): number {
+  const { locks, waiting, runs } = window
+  return waiting > 0 && runs.length >= runsMax ? 0 : recordLocksMax - (locks - waiting)
+}
+
+/** Whether the window may grow. */
+export function hasRoom(window: Window, settings: DeliverySettings): boolean {
+  return locksLeft(window, settings) > 0 && window.runs.length < runsMax
 }
 
 /**
@@ -52,7 +61,7 @@ export function lastNewOffset(
   settings: DeliverySettings,
 ): number | null {
   if (isRecordLimited || batchSize < recordsMax || window.available > 0) return null
-  const room = Math.min(settings.recordLocksMax - window.locks, windowOffsetsMax - window.delivered)
+  const room = locksLeft(window, settings)
   return recordsMax > 0 && room >= recordsMax ? window.end + recordsMax - 1 : null
 }
 
@@ -127,17 +136,8 @@ class Acquisition implements Acquired {
     })
   }
 
-  /** Gives up only available records; acquired ones stay with their members. */
   #giveUp(first: number, last: number, reason: GiveUpReason): void {
-    const window = this.#window
-    if (last >= window.end) window.extendTo(last)
-    for (let offset = first; offset <= last; ) {
-      const run = window.runs[window.indexAt(offset)]
-      if (run === undefined) return
-      const range = { first: offset, last: Math.min(run.last, last) }
-      offset = range.last + 1
-      if (run.state === 'available') giveUp(window, range, reason, this.#settings)
-    }
+    giveUpAvailable(this.#window, { first, last }, reason, this.#settings)
   }
 
   /** Returns false if no more records may be acquired. */
@@ -167,13 +167,14 @@ class Acquisition implements Acquired {
   /** The last offset that may be acquired from `offset` on; less than `offset` if none may. */
   #lastOf({ deliveries }: Readonly<Run>, offset: number): number {
     const { recordsMax, isRecordLimited } = this.#request
-    const { recordLocksMax, deliveryCountLimit } = this.#settings
+    const { deliveryCountLimit } = this.#settings
+    const left = locksLeft(this.#window, this.#settings)
     const isNew = deliveries === 0
-    if (isNew && this.#window.locks >= recordLocksMax) return offset - 1
+    if (isNew && left <= 0) return offset - 1
     let size = Number.POSITIVE_INFINITY
     if (isRecordLimited) {
       size = recordsMax - this.records
-      if (isNew) size = Math.min(size, recordLocksMax - this.#window.locks)
+      if (isNew) size = Math.min(size, left)
     }
     if (deliveries >= suspectedFrom(deliveryCountLimit) && this.#lastApart === null) {
       if (this.records > 0) return offset - 1

@@ -18,14 +18,21 @@ import {
   refusalOf,
   stepsOf,
 } from './acknowledgements.ts'
-import { type Acquired, type AcquireRequest, acquire, hasRoom, lastNewOffset } from './acquire.ts'
-import { free, giveUp } from './give-up.ts'
+import {
+  type Acquired,
+  type AcquireRequest,
+  acquire,
+  hasRoom,
+  lastNewOffset,
+  locksLeft,
+} from './acquire.ts'
+import { free, giveUp, giveUpAvailable } from './give-up.ts'
 import { runsMax } from './limits.ts'
 import { releaseDelayMs } from './release-backoff.ts'
 import type { Standing } from './select/urgent-records.ts'
 import { stateWrite } from './stored-state.ts'
 import type { DeliverySettings, FoundRecords, GiveUpReason, OffsetRange } from './terms.ts'
-import { deadLetterReasons, isFinal, type Run, type RunWatcher, sizeOf, Window } from './window.ts'
+import { deadLetterReasons, isFinal, type Run, type RunWatcher, Window } from './window.ts'
 
 export type WindowWrite = Omit<StateWrite, 'stateEpoch' | 'leaderEpoch'>
 
@@ -110,7 +117,7 @@ export class Deliveries {
 
   /** Released records that wait for the end of their backoff. */
   get delayed(): number {
-    return this.runs.reduce((sum, run) => sum + (run.state === 'waiting' ? sizeOf(run) : 0), 0)
+    return this.#window.waiting
   }
 
   get nextLockEndMs(): number {
@@ -119,9 +126,7 @@ export class Deliveries {
 
   /** The first offset that can be acquired; null if the group must finish some records first. */
   fetchOffset(settings: DeliverySettings): number | null {
-    // Gaps between finished records are exempt from the window's size limit: an earlier leader may
-    // have delivered them, and the window stays full until a member finishes them.
-    const mayLock = this.#window.locks < settings.recordLocksMax
+    const mayLock = locksLeft(this.#window, settings) > 0
     if (this.#window.available > 0) {
       for (const { first, state, deliveries } of this.#window.runs) {
         if (state === 'available' && (deliveries > 0 || mayLock)) return first
@@ -299,6 +304,24 @@ export class Deliveries {
     if (count > 0) this.#isWriteDue = true
     this.#advance()
     return count
+  }
+
+  /** Each range splits a run in three; most runs are kept for deliveries. */
+  get mayExpireAhead(): boolean {
+    return this.#window.runs.length < runsMax / 4
+  }
+
+  /** Gives up expired records anywhere in the log. Returns false if some must stay for now. */
+  finishExpired(ranges: readonly OffsetRange[], settings: DeliverySettings): boolean {
+    const window = this.#window
+    const before = window.end - window.available
+    let isAll = true
+    for (const range of ranges) {
+      isAll = this.mayExpireAhead && giveUpAvailable(window, range, 'expired', settings) && isAll
+    }
+    if (window.end - window.available > before) this.#isWriteDue = true
+    this.#advance()
+    return isAll
   }
 
   #advance(): void {

@@ -33,6 +33,11 @@ export function foundRecords(
   return { from, end: nextOffset, batches }
 }
 
+/** Whether the batch lacks records: held ones, or those that compaction has removed. */
+export function hasGaps({ first, last, at }: FoundBatch, records: Buffer): boolean {
+  return recordCount(records, at) !== last - first + 1
+}
+
 /** Returns whole batches, from the first with an acquired record to the last. */
 export function sliceOf(records: Buffer, ranges: readonly AcquiredRange[]): Buffer {
   const first = ranges[0]?.firstOffset ?? 0

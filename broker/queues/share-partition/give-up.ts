@@ -28,6 +28,26 @@ export function giveUp(
   return count
 }
 
+/** Leaves acquired and waiting records as they are, and returns false if there are any. */
+export function giveUpAvailable(
+  window: Window,
+  { first, last }: OffsetRange,
+  reason: GiveUpReason,
+  settings: DeliverySettings,
+): boolean {
+  if (last >= window.end) window.extendTo(last)
+  let isAll = true
+  for (let offset = first; offset <= last; ) {
+    const run = window.at(window.indexAt(offset))
+    if (run === undefined || run.first > last) break
+    const range = { first: offset, last: Math.min(run.last, last) }
+    offset = range.last + 1
+    if (run.state === 'available') giveUp(window, range, reason, settings)
+    else if (run.state === 'acquired' || run.state === 'waiting') isAll = false
+  }
+  return isAll
+}
+
 const finished = { state: 'archived', reason: null } as const
 
 function isFree({ state, next }: Run): boolean {

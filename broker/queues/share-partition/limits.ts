@@ -1,17 +1,14 @@
 // Limits of share partitions.
 
 /**
- * Locked or accepted records behind the first one in the window of a share partition (window.ts).
- * New records are delivered past an unfinished one until this limit, `runsMax` or the group's lock
- * limit is reached.
- */
-export const windowOffsetsMax = 50_000
-
-/**
  * Runs (ranges of offsets with the same state) in a window: about 100 bytes each, 20 stored.
- * Adjacent finished records are one run, whatever their outcomes.
+ * Adjacent finished records are one run, whatever their outcomes. All must fit into one
+ * record of the state store, which may have 1 MB.
  */
-export const runsMax = 5_000
+export const runsMax = 20_000
+
+/** A window's timer visits all its runs; it waits at least a millisecond for each this many. */
+export const runsPerTimerMs = 1_000
 
 /** Share partitions of all groups on a broker; about 5 KB each if few records are acquired. */
 export const sharePartitionsMax = 100_000
@@ -43,6 +40,13 @@ export const urgentRecordsMax = 10_000
 /** Consecutive reads in which urgent records may overtake the oldest ones. */
 export const urgentInRowMax = 15
 
+/**
+ * Attempts to find a deliverable urgent record for one response, two for each priority. Each
+ * looks at four times as many records, up to `urgentTriedMax`.
+ */
+export const urgentTriesMax = 18
+export const urgentTriedMax = 1_000
+
 /** Reads of the log that collect the urgent records for one response. */
 export const urgentReadsMax = 64
 
@@ -55,6 +59,15 @@ export const aheadReadsMax = 8
 
 /** A backlog with at least this many unscanned records is scanned in the background. */
 export const backlogRecordsMin = 500
+
+/** Sections of a backlog, of `aheadReadBytes` each, whose next expiry is tracked: 80 bytes each. */
+export const expirySectionsMax = 4_000
+
+/** How long they are kept after their last use. */
+export const expirySweepKeptMs = 600_000
+
+/** Interval at which groups whose expired records get dead letters are checked for such. */
+export const expiryCheckEveryMs = 2_000
 
 /** Trace events for one state change of a run. */
 export const tracedAtOnceMax = 500

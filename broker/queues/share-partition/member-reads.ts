@@ -19,16 +19,21 @@ import type { ResponsePart } from '../../runtime/file-range.ts'
 import type { Acquired, AcquireRequest } from './acquire.ts'
 import type { Deliveries } from './deliveries.ts'
 import { DeliveryTrace, type TellTrace } from './delivery-trace.ts'
-import { foundRecords, packed, sliceOf } from './found-records.ts'
+import { foundRecords, hasGaps, packed, sliceOf } from './found-records.ts'
 import {
+  aheadReadBytes,
   backlogRecordsMin,
   readBytesMin,
   retryMs,
   selectedBytesMax,
   settleMsMax,
+  urgentTriesMax,
 } from './limits.ts'
 import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
+import type { ExpirySweep } from './select/expiry-sweep.ts'
+import { noRules } from './select/judge.ts'
 import { QueueReads, type QueueReadsOptions } from './select/queue-reads.ts'
+import { select } from './select/select.ts'
 import type { ShareMetrics } from './share-metrics.ts'
 import { clientError } from './store-errors.ts'
 import type { FoundRecords } from './terms.ts'
@@ -70,6 +75,7 @@ export interface Taken extends Acquired {
   readonly batches: ResponsePart
 }
 
+const allocateNew = (sizeBytes: number) => Buffer.allocUnsafe(sizeBytes)
 const noBytes = Buffer.alloc(0)
 const nothing: Taken = { ranges: [], records: 0, batches: noBytes }
 
@@ -154,13 +160,25 @@ export class MemberReads implements Backlog {
         hasUrgent = urgent.records > 0
         if (hasUrgent) return urgent
         const { found, records } = await this.#queueReads.read(log, read)
-        return this.#acquire(found, records, request)
+        // A worker that gets a whole batch would work through it before any urgent record.
+        const isFew = settings.hasPriorities && this.#queueReads.hasSeenPriorities
+        return this.#acquire(
+          found,
+          records,
+          isFew ? { ...request, isRecordLimited: true } : request,
+        )
       }
       const through = request.sendsFiles ? deliveries.lastNewOffset(request, settings) : null
       const range = through === null ? null : await findForConsumer(log, read, through)
       if (range !== null) return this.#acquireRange(offset, range, request)
-      const found = await readForConsumer(log, read)
-      return this.#acquire(foundRecords(offset, found), found.records, request)
+      const stored = await readForConsumer(log, read)
+      const [found, { records }] = [foundRecords(offset, stored), stored]
+      const isWhole = !found.batches.some((batch) => hasGaps(batch, records))
+      const { lookUps } = this.#options
+      const present = isWhole
+        ? found
+        : await select(found, records, noRules, lookUps.unpackerOf(log))
+      return this.#acquire(present, records, request)
     } catch (error) {
       // The log start offset has advanced; the next #fetchOffset call picks that up.
       const isGone = error instanceof BrokerError && error.kafkaError === 'OFFSET_OUT_OF_RANGE'
@@ -172,8 +190,9 @@ export class MemberReads implements Backlog {
       this.#isRead = false
       // If nothing has changed, as in a log that ends in a gap, other fetches would find nothing.
       const hasChanged = this.#fetchOffset() !== offset || this.#visibleEnd !== end
-      if (hasChanged || hasUrgent) this.#host.waiting.wakeNext()
-      this.scanBacklog()
+      const isForMember = request.owner !== noOwner
+      if (hasChanged || hasUrgent || !isForMember) this.#host.waiting.wakeNext()
+      if (isForMember) this.scanBacklog()
     }
   }
 
@@ -246,12 +265,18 @@ export class MemberReads implements Backlog {
     const deliveries = this.#host.deliveries
     if (deliveries === null || read.recordsMax === 0) return nothing
     const settings = this.#options.settings()
-    const urgent = await this.#queueReads.readUrgent(log, {
-      ...read,
-      startOffset: deliveries.startOffset,
-      standingOf: (offset) => deliveries.standingOf(offset, settings),
-    })
-    return urgent === null ? nothing : this.#acquire(urgent.found, urgent.records, request)
+    const standingOf = (offset: number) => deliveries.standingOf(offset, settings)
+    // The first ones may have expired or be filtered out, and then the next are still urgent.
+    for (let tries = 0; tries < urgentTriesMax; tries++) {
+      // A fetch's memory is freed only with its response.
+      const allocate = tries === 0 ? read.allocate : allocateNew
+      const wanted = { ...read, allocate, startOffset: deliveries.startOffset, standingOf, tries }
+      const urgent = await this.#queueReads.readUrgent(log, wanted)
+      if (urgent === null) break
+      const taken = this.#acquire(urgent.found, urgent.records, request)
+      if (taken.records > 0 || !request.isWanted()) return taken
+    }
+    return nothing
   }
 
   #acquire(found: FoundRecords, read: Buffer, request: TakeRequest): Taken {
@@ -286,12 +311,39 @@ export class MemberReads implements Backlog {
     return acquired
   }
 
-  /**
-   * Reads without acquiring, which finishes the expired records before the next deliverable one.
-   */
-  async finishExpired(): Promise<void> {
-    const { clock } = this.#options
+  /** Finishes expired records that no member has, for a limited time. */
+  async finishExpired(sweep: ExpirySweep, stateEpoch: number): Promise<void> {
+    const { clock, partition, settings, queue } = this.#options
     const endMs = clock.monotonicMs() + settleMsMax
+    await this.#finishOldest(endMs)
+    const [deliveries, { log, leaderEpoch }] = [this.#host.deliveries, partition]
+    if (deliveries === null || log === null || !queue().isEnabled) return
+    const { filter, isReadCommitted: committed } = settings()
+    await sweep.run({
+      premises: [leaderEpoch, stateEpoch, queue().ttlMs, filter, committed],
+      start: Math.max(deliveries.startOffset, log.logStartOffset),
+      end: this.#visibleEnd,
+      nowMs: clock.nowMs(),
+      look: async (offset) => {
+        if (clock.monotonicMs() >= endMs || !deliveries.mayExpireAhead) return null
+        const read = { offset, maxBytes: aheadReadBytes, minOneBatch: true, committed }
+        // A fetch that makes the same read reports its error.
+        const done = await this.#queueReads
+          .read(log, { ...read, allocate: allocateNew })
+          .catch(() => null)
+        if (done === null || this.#host.hasEnded) return null
+        const { batches, end, nextExpiryMs } = done.found
+        const expired = batches.filter(({ fate }) => fate === 'expired')
+        const isAll = deliveries.finishExpired(expired, settings())
+        this.#host.afterRead()
+        return { end, bytes: done.records.length, dueMs: isAll ? nextExpiryMs : 0 }
+      },
+    })
+  }
+
+  /** Reads without acquiring, which finishes all that lies before the next deliverable record. */
+  async #finishOldest(endMs: number): Promise<void> {
+    const { clock } = this.#options
     for (let before = -1; clock.monotonicMs() < endMs && this.isReady; ) {
       const offset = this.#fetchOffset()
       if (offset === null || offset === before) break
@@ -303,7 +355,7 @@ export class MemberReads implements Backlog {
         batchSize: 1,
         isRecordLimited: true,
         maxBytes: selectedBytesMax,
-        allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
+        allocate: allocateNew,
         sendsFiles: false,
         isWanted: () => true,
       })

@@ -13,7 +13,7 @@ import { BrokerError } from '../../runtime/errors.ts'
 import type { AcknowledgementBatch } from './acknowledgements.ts'
 import { type DeadLetterTopics, DeadLetterWriter } from './dead-letters/letter-writer.ts'
 import type { Deliveries, WindowWrite } from './deliveries.ts'
-import { retryMs, settleMsMax } from './limits.ts'
+import { retryMs, runsPerTimerMs, settleMsMax } from './limits.ts'
 import { type LoadedDeliveries, loadDeliveries } from './load.ts'
 import {
   MemberReads,
@@ -22,6 +22,7 @@ import {
   type Taken,
   type TakeRequest,
 } from './member-reads.ts'
+import type { ExpirySweep } from './select/expiry-sweep.ts'
 import { StoreChecks } from './store-checks.ts'
 import { clientError, isPassing } from './store-errors.ts'
 import { WaitingFetches } from './waiting-fetches.ts'
@@ -200,14 +201,14 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     this.#watchLocks()
   }
 
-  /** Finishes expired records at the start offset, as a member's fetch would. */
-  async settle(): Promise<void> {
+  /** Finishes expired records, as members' fetches would. */
+  async settle(sweep: ExpirySweep): Promise<void> {
     const { timers } = this.#options
     const { promise: isOver, resolve } = Promise.withResolvers<void>()
     const timer = timers.schedule(settleMsMax, resolve)
     await Promise.race([this.#loaded, isOver])
     timer.cancel()
-    await this.#reads.finishExpired()
+    await this.#reads.finishExpired(sweep, this.#stateEpoch)
     await this.flushed()
   }
 
@@ -325,7 +326,8 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     if (this.#ended !== null || nextMs >= this.#lockTimerMs) return
     this.#lockTimer?.cancel()
     this.#lockTimerMs = nextMs
-    const delayMs = Math.max(0, nextMs - this.#options.clock.monotonicMs())
+    const leastMs = Math.floor((this.#deliveries?.runs.length ?? 0) / runsPerTimerMs)
+    const delayMs = Math.max(leastMs, nextMs - this.#options.clock.monotonicMs())
     this.#lockTimer = this.#options.timers.schedule(delayMs, () => this.#expireLocks())
   }
 

@@ -17,6 +17,7 @@ import type { TellTrace } from './delivery-trace.ts'
 import { refusalsToldEveryMs, sessionPartitionsMax, sharePartitionsMax } from './limits.ts'
 import { PartitionMap } from './partition-map.ts'
 import { BacklogScans } from './select/backlog-scans.ts'
+import { ExpirySweeps } from './select/expiry-sweep.ts'
 import { ShareMetrics } from './share-metrics.ts'
 import { SharePartition } from './share-partition.ts'
 import { type ShareSession, ShareSessions } from './share-sessions.ts'
@@ -54,6 +55,7 @@ export class SharePartitions {
   readonly #connections = new WeakMap<object, Set<ShareSession>>()
   /** Number of `settle` calls in progress by group; they keep a group without sessions in use. */
   readonly #settledGroups = new Map<string, number>()
+  readonly #sweeps = new ExpirySweeps()
   #count = 0
   #refusalToldMs = Number.NEGATIVE_INFINITY
 
@@ -228,13 +230,14 @@ export class SharePartitions {
     for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.release(owner)
   }
 
-  /** Finishes expired records at the start offsets, even if the group has no members. */
+  /** Finishes expired records, even if the group has no members. */
   async settle(groupId: string, topic: TopicImage, partitions: readonly number[]): Promise<void> {
     this.#settledGroups.set(groupId, (this.#settledGroups.get(groupId) ?? 0) + 1)
     try {
       const found = partitions.map((index) => this.find(groupId, topic, index))
+      const nowMs = this.#options.clock.monotonicMs()
       const served = found.filter((one) => typeof one !== 'string')
-      await Promise.all(served.map((one) => one.settle()))
+      await Promise.all(served.map((one) => one.settle(this.#sweeps.of(textOf(one.key), nowMs))))
     } finally {
       const others = (this.#settledGroups.get(groupId) ?? 1) - 1
       if (others > 0) this.#settledGroups.set(groupId, others)

@@ -40,8 +40,6 @@ export interface Run {
   write: number
   /** Why the run is archiving, or will be; null if unknown. */
   reason: DeadLetterReason | null
-  /** Accepted records that were merged into an archived run. Not stored. */
-  mergedAccepted: number
   /** The run has a change that is not in any write yet. */
   isUnwritten: boolean
 }
@@ -62,7 +60,6 @@ const untouched = {
   delayMs: 0,
   write: 0,
   reason: null,
-  mergedAccepted: 0,
   isUnwritten: false,
 } as const
 
@@ -74,17 +71,13 @@ export function sizeOf({ first, last }: Pick<Run, 'first' | 'last'>): number {
   return last - first + 1
 }
 
-function acceptedIn(run: Run): number {
-  return run.state === 'acknowledged' ? sizeOf(run) : run.mergedAccepted
-}
-
 export class Window {
   watcher: RunWatcher | null = null
   #start: number
   readonly #runs: Run[] = []
   #locks = 0
   #available = 0
-  #accepted = 0
+  #waiting = 0
   #archiving = 0
 
   constructor(start: number) {
@@ -114,9 +107,8 @@ export class Window {
     return this.#archiving
   }
 
-  /** The count that `windowOffsetsMax` limits: locked and accepted records. */
-  get delivered(): number {
-    return this.#locks + this.#accepted
+  get waiting(): number {
+    return this.#waiting
   }
 
   get runs(): readonly Readonly<Run>[] {
@@ -203,7 +195,7 @@ export class Window {
   #tally(run: Run, sign: 1 | -1): void {
     const size = sign * sizeOf(run)
     if (run.state === 'available') this.#available += size
-    this.#accepted += sign * acceptedIn(run)
+    if (run.state === 'waiting') this.#waiting += size
     if (run.state === 'archiving') this.#archiving += size
     if (!isFinal(run.state) && (run.state !== 'available' || run.deliveries > 0)) {
       this.#locks += size
@@ -218,8 +210,7 @@ export class Window {
     const index = this.indexAt(offset)
     const run = this.#runs[index]
     if (run === undefined || run.first >= offset) return index
-    // The first part keeps the whole count: finished parts are merged again, or both dropped.
-    this.#runs.splice(index + 1, 0, { ...run, first: offset, mergedAccepted: 0 })
+    this.#runs.splice(index + 1, 0, { ...run, first: offset })
     run.last = offset - 1
     return index + 1
   }
@@ -263,10 +254,7 @@ function areAlike(a: Run, b: Run): boolean {
 function absorb(run: Run, next: Run): void {
   run.isUnwritten ||=
     next.isUnwritten || run.state !== next.state || run.deliveries !== next.deliveries
-  if (run.state === 'archived' || next.state === 'archived') {
-    run.mergedAccepted = acceptedIn(run) + acceptedIn(next)
-    run.state = 'archived'
-  }
+  if (next.state === 'archived') run.state = 'archived'
   run.last = next.last
   run.deliveries = Math.max(run.deliveries, next.deliveries)
 }

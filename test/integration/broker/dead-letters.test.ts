@@ -165,6 +165,16 @@ it('redrives to a queue without the headers that would expire it or replace anot
   ])
 })
 
+it('makes letters of expired messages though no worker fetches and nobody asks', async () => {
+  const group = [copies, 'errors.deadletterqueue.expired.enable=true']
+  const { letters, worker, send, lettersCome } = await openQueue({ topic: queue, group })
+  await worker.leave()
+  await send([{ value: 'stays' }, { value: 'late', headers: { 'x-ttl-ms': '1' } }])
+  await lettersCome(1)
+  const headers = { '__dlq.errors.reason': 'expired' }
+  expect(await read(letters)).toMatchObject([{ value: 'late', headers }])
+})
+
 it('counts the hops of letters that flow back by delivery.target, and redrives none', async () => {
   const letters = { 'delivery.target': `jobs-${queues + 1}` }
   const { name, worker, send, sendBack } = await openQueue({ letters, group: [copies] })

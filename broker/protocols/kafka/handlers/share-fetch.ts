@@ -3,8 +3,8 @@
 // v2). Enabled by the feature share.version 1.
 // Differs from Kafka: a request with acknowledgements returns as soon as they are stored, without
 // waiting for records. Transaction markers, aborted records and offset gaps are never acquired. An
-// unfinished record stops delivery only after 50,000 further offsets, not after
-// share.partition.max.record.locks. A response is filled from as few partitions as possible.
+// unfinished record does not stop those behind it, and records in backoff take no locks. A response
+// is filled from as few partitions as possible.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { type FetchedRecords, fetchRecords } from '../../../queues/share-partition/fetch-records.ts'

@@ -10,6 +10,7 @@ import {
   setAside,
   standInKey,
 } from '@samsa/proto/record/dead-letter'
+import { priorityHeader } from '@samsa/proto/record/queue-headers'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { recordCursor } from '@samsa/proto/record/records'
 import type { DeadLetterReason } from '../window.ts'
@@ -81,7 +82,7 @@ export function deadLetter(
  * which the original's topic may never have checked.
  */
 export function acceptable(letter: RecordInput, origin: Origin, offset: number): RecordInput {
-  const headers = setAside(letter.headers ?? [], ['x-priority'])
+  const headers = setAside(letter.headers ?? [], [priorityHeader])
   if (letter.key !== null) return { ...letter, headers }
   const key = standInKey(origin.topic, origin.partition, offset)
   return { ...letter, key, value: letter.value ?? Buffer.alloc(0), headers }

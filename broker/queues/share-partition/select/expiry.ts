@@ -15,6 +15,10 @@ export function ttlOf(text: string | null): number {
 }
 
 /** A record without a timestamp does not expire. */
+export function expiryMs(timestamp: Timestamp, ttlMs: number): number {
+  return timestamp >= 0 ? Number(timestamp) + ttlMs : Number.POSITIVE_INFINITY
+}
+
 export function isExpired(timestamp: Timestamp, ttlMs: number, nowMs: number): boolean {
-  return timestamp >= 0 && Number(timestamp) + ttlMs < nowMs
+  return expiryMs(timestamp, ttlMs) < nowMs
 }

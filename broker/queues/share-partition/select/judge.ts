@@ -1,15 +1,17 @@
 // Decides for each record of a topic with queue.enable whether the group gets it, or gives it up
-// because it has expired or the group's filter rejects it. Pure; works in steps, so that a large
-// batch does not block the event loop.
+// because it has expired or the group's filter rejects it. Offsets without a record, as those of
+// held records, are left out: they must not be acquired, or get dead letters. Pure; works in steps,
+// so that a large batch does not block the event loop.
 
-import { baseOffset, maxTimestamp, recordCount } from '@samsa/proto/record/batch'
+import { baseOffset, maxTimestamp } from '@samsa/proto/record/batch'
 import { ttlHeader } from '@samsa/proto/record/queue-headers'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { latestTimestampWithin, recordTimestamp } from '@samsa/proto/record/records'
 import type { Filter } from '../../filter/compile.ts'
+import { hasGaps } from '../found-records.ts'
 import { filteredBytesMax } from '../limits.ts'
 import type { FoundBatch, FoundRange, GiveUpReason } from '../terms.ts'
-import { isExpired, ttlOf } from './expiry.ts'
+import { expiryMs, isExpired, ttlOf } from './expiry.ts'
 import type { BatchReader } from './read-batches.ts'
 import { RecordHeaders, stepHeaderBytes, stepRecords } from './record-headers.ts'
 
@@ -22,10 +24,15 @@ export interface SelectionRules {
   readonly filter: Filter | null
 }
 
+/** For topics without queue.enable: no record expires before this time. */
+export const noRules: SelectionRules = { nowMs: -Infinity, ttlMs: Infinity, filter: null }
+
 const ttlHeaderBytes = Buffer.from(ttlHeader)
 
 export class Judge implements BatchReader {
   readonly ranges: FoundRange[] = []
+  /** When the first of the deliverable records expires. */
+  nextExpiryMs = Number.POSITIVE_INFINITY
   readonly #records: Buffer
   readonly #rules: SelectionRules
   readonly #headers: RecordHeaders
@@ -48,7 +55,7 @@ export class Judge implements BatchReader {
     const { ttlMs, nowMs, filter } = this.#rules
     const { at } = batch
     this.#countBefore = this.ranges.length
-    if (recordCount(this.#records, at) !== batch.last - batch.first + 1) return false
+    if (hasGaps(batch, this.#records)) return false
     // With a filter each record is checked: those that it rejects must not count as expired.
     if (filter !== null || !isExpired(maxTimestamp(this.#records, at), ttlMs, nowMs)) return false
     const latest = latestTimestampWithin(this.#records, at, 0)
@@ -58,7 +65,7 @@ export class Judge implements BatchReader {
   }
 
   *read(batch: FoundBatch, payload: Buffer): Generator<void, void, void> {
-    if (!this.#hasRulesFor(payload)) {
+    if (!this.#hasRulesFor(payload) && !hasGaps(batch, this.#records)) {
       this.#add(batch)
       return
     }
@@ -66,14 +73,13 @@ export class Judge implements BatchReader {
     const cursor = new RecordCursor(payload)
     let { first } = batch
     let fate: GiveUpReason | undefined
-    // Expired ranges leave out offsets without a record, which must not get dead letters.
     let previous = first - 1
     let headerBytes = 0
     while (cursor.next()) {
       const next = this.#fateOf(cursor, batch.at)
       const offset = base + cursor.offsetDelta
-      if (next !== fate || (fate === 'expired' && offset > previous + 1)) {
-        this.#add({ first, last: fate === 'expired' ? previous : offset - 1, fate })
+      if (next !== fate || offset > previous + 1) {
+        this.#add({ first, last: previous, fate })
         first = offset
         fate = next
       }
@@ -84,7 +90,7 @@ export class Judge implements BatchReader {
       headerBytes = 0
       yield
     }
-    this.#add({ first, last: fate === 'expired' ? previous : batch.last, fate })
+    this.#add({ first, last: previous, fate })
   }
 
   leave(batch: FoundBatch): void {
@@ -104,9 +110,10 @@ export class Judge implements BatchReader {
     headers.read(cursor)
     if (filter?.accepts(this.#filterText) === false) return 'unfiltered'
     const lifeMs = Math.min(ttlMs, ttlOf(headers.text(0)))
-    return isExpired(recordTimestamp(cursor, this.#records, at), lifeMs, nowMs)
-      ? 'expired'
-      : undefined
+    const endMs = expiryMs(recordTimestamp(cursor, this.#records, at), lifeMs)
+    if (endMs < nowMs) return 'expired'
+    this.nextExpiryMs = Math.min(this.nextExpiryMs, endMs)
+    return undefined
   }
 
   #add({ first, last, fate }: FoundRange): void {

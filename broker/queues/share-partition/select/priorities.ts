@@ -37,7 +37,9 @@ export class PriorityReader implements BatchReader {
       const offset = base + cursor.offsetDelta
       if (offset >= this.#from) {
         this.#headers.read(cursor)
-        this.#urgent.add(offset, priorityOf(this.#headers.text(0)))
+        const text = this.#headers.text(0)
+        this.#urgent.isUsed ||= text !== null
+        this.#urgent.add(offset, priorityOf(text))
       }
       headerBytes += cursor.recordEnd - cursor.headersStart
       if (cursor.count % stepRecords !== 0 && headerBytes < stepHeaderBytes) continue

@@ -18,12 +18,13 @@ import {
   readBytesMin,
   urgentInRowMax,
   urgentReadsMax,
+  urgentTriedMax,
 } from '../limits.ts'
 import type { FoundBatch, FoundRange, FoundRecords } from '../terms.ts'
 import { reusing } from './backlog-scans.ts'
 import { PriorityReader } from './priorities.ts'
 import { readBatches } from './read-batches.ts'
-import { select } from './select.ts'
+import { type Selected, select } from './select.ts'
 import { type Standing, UrgentRecords } from './urgent-records.ts'
 
 export interface QueueReadsOptions {
@@ -34,8 +35,8 @@ export interface QueueReadsOptions {
 }
 
 /** The bytes that were read, and which records in them the group gets. */
-export interface ReadRecords {
-  readonly found: FoundRecords
+export interface ReadRecords<Found = FoundRecords> {
+  readonly found: Found
   readonly records: Buffer
 }
 
@@ -44,6 +45,8 @@ export interface UrgentRead extends ConsumerRead {
   /** The group's start offset; earlier records are not scanned. */
   readonly startOffset: number
   readonly standingOf: (offset: number) => Standing
+  /** Earlier reads for this response, all of whose records were given up. */
+  readonly tries: number
 }
 
 type ScanRead = Pick<UrgentRead, 'startOffset' | 'committed' | 'allocate'>
@@ -60,7 +63,7 @@ export class QueueReads {
     this.#options = options
   }
 
-  async read(log: PartitionLog, read: ConsumerRead): Promise<ReadRecords> {
+  async read(log: PartitionLog, read: ConsumerRead): Promise<ReadRecords<Selected>> {
     const { records, ...rest } = await readForConsumer(log, read)
     return {
       found: await this.#judge(foundRecords(read.offset, { records, ...rest }), records, log),
@@ -68,11 +71,7 @@ export class QueueReads {
     }
   }
 
-  #judge(
-    found: FoundRecords<FoundBatch>,
-    records: Buffer,
-    log: PartitionLog,
-  ): Promise<FoundRecords> {
+  #judge(found: FoundRecords<FoundBatch>, records: Buffer, log: PartitionLog): Promise<Selected> {
     const { clock, queue, lookUps } = this.#options
     const rules = { nowMs: clock.nowMs(), ttlMs: queue().ttlMs, filter: this.#filter() }
     return select(found, records, rules, lookUps.unpackerOf(log))
@@ -102,10 +101,17 @@ export class QueueReads {
       this.#inRow = 0
       return null
     }
-    const offsets = this.#urgent.next(read.recordsMax, read.standingOf)
+    const countMax = Math.max(read.recordsMax, Math.min(4 ** read.tries, urgentTriedMax))
+    const offsets = this.#urgent.next(countMax, read.standingOf)
     if (offsets.length === 0) return null
-    this.#inRow++
-    return this.#readAt(offsets, log, read)
+    const urgent = await this.#readAt(offsets, log, read)
+    if (urgent.found.batches.some(({ fate }) => fate === undefined)) this.#inRow++
+    return urgent
+  }
+
+  /** Whether a scanned record had a priority, even 0. */
+  get hasSeenPriorities(): boolean {
+    return this.#urgent.isUsed
   }
 
   /** The offset up to which urgent records are known, exclusive. */

@@ -5,13 +5,18 @@ import type { FoundBatch, FoundRecords } from '../terms.ts'
 import { Judge, type SelectionRules } from './judge.ts'
 import { readBatches } from './read-batches.ts'
 
+export interface Selected extends FoundRecords {
+  /** When the first of the deliverable records expires. */
+  readonly nextExpiryMs: number
+}
+
 export async function select(
   found: FoundRecords<FoundBatch>,
   records: Buffer,
   rules: SelectionRules,
   unpack: UnpackBatch,
-): Promise<FoundRecords> {
+): Promise<Selected> {
   const judge = new Judge(records, rules)
   await readBatches(found.batches, records, judge, unpack)
-  return { ...found, batches: judge.ranges }
+  return { ...found, batches: judge.ranges, nextExpiryMs: judge.nextExpiryMs }
 }

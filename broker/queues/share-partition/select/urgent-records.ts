@@ -15,6 +15,8 @@ export type Standing = 'free' | 'held' | 'done'
 export class UrgentRecords {
   /** Ascending offsets of each priority; those of 0 are not kept. */
   readonly #offsets: readonly number[][] = Array.from({ length: 10 }, () => [])
+  /** A record with a priority header was scanned. */
+  isUsed = false
   #count = 0
   #end = 0
 

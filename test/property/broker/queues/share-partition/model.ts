@@ -70,8 +70,13 @@ export class ModelPartition {
     return this.entries.filter(isLock).length
   }
 
+  /** Records in backoff do not count towards the limit of locks. */
+  get #limited(): number {
+    return this.locks - this.entries.filter(({ state }) => state === 'waiting').length
+  }
+
   fetchOffset({ recordLocksMax }: DeliverySettings): number | null {
-    const hasRoom = this.locks < recordLocksMax
+    const hasRoom = this.#limited < recordLocksMax
     const first = this.entries.findIndex(
       ({ state, deliveries }) => state === 'available' && (deliveries > 0 || hasRoom),
     )
@@ -116,7 +121,7 @@ export class ModelPartition {
       }
       if (offset === batch.first || offset === from) {
         if (taken.length >= request.recordsMax) return
-        mayGrow = this.locks < settings.recordLocksMax
+        mayGrow = this.#limited < settings.recordLocksMax
       }
       if (offset === this.end) {
         if (!mayGrow) return
@@ -129,7 +134,7 @@ export class ModelPartition {
         taken.at(-1) === offset - 1 &&
         this.at(offset - 1).deliveries === 1 &&
         offset > Math.max(batch.first, from)
-      if (isNew && this.locks >= settings.recordLocksMax && (!goesOn || request.isRecordLimited))
+      if (isNew && this.#limited >= settings.recordLocksMax && (!goesOn || request.isRecordLimited))
         return
       if (request.isRecordLimited && taken.length >= request.recordsMax) return
       if (apartEnd !== null && offset >= apartEnd) return

@@ -100,28 +100,28 @@ describe('a record that breaks its consumers', () => {
 })
 
 describe('a record that is never finished', () => {
-  it('does not block the 50,000 records after it', () => {
+  it('does not block the records after it', () => {
     const deliveries = new Deliveries(0)
     acquire(deliveries, batches(0, 1, 1))
     let delivered = 0
-    for (let first = 1; ; first += 500) {
+    for (let first = 1; first < 100_000; first += 500) {
       const [range] = acquire(deliveries, batches(first, 500, 1))
       if (range === undefined) break
       delivered += 500
       finish(deliveries, 1, first, first + 499)
     }
-    expect(delivered).toBe(50_000)
+    expect(delivered).toBe(100_000)
     expect(deliveries.runs).toHaveLength(2)
     finish(deliveries, 1, 0)
-    expect(deliveries.startOffset).toBe(50_001)
-    expect(acquire(deliveries, batches(50_001, 500, 1))).toEqual([[50_001, 50_500]])
+    expect(deliveries.startOffset).toBe(100_001)
+    expect(acquire(deliveries, batches(100_001, 500, 1))).toEqual([[100_001, 100_500]])
   })
 })
 
 describe('a record that was in flight when the leader changed', () => {
   it('is delivered by the new leader, however many later records are finished', () => {
     const state = { deliveryState: 2, deliveryCount: 1 } as const
-    const many = Array.from({ length: 5_000 }, (_, index) => 2 * index + 1)
+    const many = Array.from({ length: 20_000 }, (_, index) => 2 * index + 1)
     const finished = [
       [{ firstOffset: 1, lastOffset: 50_000, ...state }],
       many.map((offset) => ({ firstOffset: offset, lastOffset: offset, ...state })),

@@ -164,9 +164,12 @@ describe('a dead letter that the topic refuses as invalid', () => {
 })
 
 describe('a delayed record between others', () => {
-  async function openWithDelayed(ttlMs: number) {
-    const settings = { deadLetters: { ...deadLetters, copiesRecords: true, takesExpired: true } }
-    const opened = await openSharePartitions(settings, { isEnabled: true, ttlMs })
+  async function openWithDelayed(ttlMs: number, isEnabled = true) {
+    const settings = {
+      deadLetters: { ...deadLetters, copiesRecords: true, takesExpired: true },
+      deliveryCountLimit: 2,
+    }
+    const opened = await openSharePartitions(settings, { isEnabled, ttlMs })
     const shared = await loaded(opened.sharePartitions)
     const hidden = { value: 'hidden', headers: { 'x-delay-ms': '3600000' } }
     const batch = queueBatch([{ value: 'a' }, hidden, { value: 'b' }, hidden])
@@ -188,13 +191,18 @@ describe('a delayed record between others', () => {
     expect(persister.store.read().startOffset).toBe(4)
   })
 
-  it('is not copied when a client rejects the whole range', async () => {
-    const { shared, values } = await openWithDelayed(Number.POSITIVE_INFINITY)
-    await takeFrom(shared)
-    await shared.acknowledge(1, reject(0, 2))
-    await settled()
-    expect(values()).toEqual([Buffer.from('a'), null, Buffer.from('b')])
-  })
+  it.each([true, false])(
+    'gets none when workers crash, with queue.enable=%s',
+    async (isEnabled) => {
+      const { shared, values } = await openWithDelayed(Number.POSITIVE_INFINITY, isEnabled)
+      for (const owner of [1, 2]) {
+        expect((await takeFrom(shared, 500, owner)).offsets).toEqual([0, 2])
+        shared.release(owner)
+      }
+      await settled()
+      expect(values()).toEqual([Buffer.from('a'), Buffer.from('b')])
+    },
+  )
 })
 
 describe('a deleted record that waits for its dead letter', () => {

@@ -1,12 +1,13 @@
 // Expired records in a queue topic are not delivered and do not count as lag.
 
 import { decodeRecords } from '@samsa/proto/record/records'
-import { expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { queueBatch } from '../../../../support/queue-records.ts'
 import {
   loaded,
   openSharePartitions,
   settled,
+  sharedTopic,
   takeFrom,
 } from '../../../../support/share-partition.ts'
 
@@ -87,4 +88,53 @@ it('expired records get dead letters with the reason, if the group enables that'
   const reasons = opened.deadLetters.letters.map((one) => one['__dlq.errors.reason'])
   expect(reasons).toEqual(['expired', 'expired'])
   expect(opened.deadLetters.offsets).toEqual([0, 2])
+})
+
+describe('expired records behind one that does not expire', () => {
+  const deadLetters = { topic: 'dlq', copiesRecords: false, takesExpired: true, mayBeLost: false }
+  const later = { headers: { 'x-ttl-ms': '500' } }
+
+  async function openBacklog() {
+    const opened = await openSharePartitions({ deadLetters }, queue)
+    const lettersAfter = async (ms: number) => {
+      opened.time.advance(ms)
+      await opened.sharePartitions.settle('group', sharedTopic as never, [0])
+      await settled()
+      return opened.deadLetters.offsets
+    }
+    return { ...opened, lettersAfter }
+  }
+
+  it('get their dead letters without a member, each at its time', async () => {
+    const { partition, sharePartitions, lettersAfter } = await openBacklog()
+    await partition.produce(4, queueBatch([{}, later, brief, {}]))
+    expect(await lettersAfter(100)).toEqual([])
+    expect(await lettersAfter(1)).toEqual([2])
+    expect(await lettersAfter(400)).toEqual([2, 1])
+    expect((await takeFrom(await loaded(sharePartitions))).offsets).toEqual([0, 3])
+  })
+
+  it('get them after their member has released them', async () => {
+    const { partition, sharePartitions, lettersAfter } = await openBacklog()
+    sharePartitions.openSession('group', 'member', { signal: new AbortController().signal })
+    const shared = await loaded(sharePartitions)
+    await partition.produce(2, queueBatch([{}, brief]))
+    await takeFrom(shared)
+    expect(await lettersAfter(101)).toEqual([])
+    shared.release(1)
+    expect(await lettersAfter(0)).toEqual([1])
+  })
+
+  it('cost no reads of the backlog until they expire', async () => {
+    const { partition, lettersAfter } = await openBacklog()
+    const large = { value: Buffer.alloc(200_000) }
+    for (let batch = 0; batch < 10; batch++) await partition.produce(1, queueBatch([large]))
+    await partition.produce(1, queueBatch([later]))
+    await lettersAfter(0)
+    const read = vi.spyOn(partition.log, 'read')
+    await lettersAfter(500)
+    expect(read.mock.calls.map(([{ offset }]) => offset)).toEqual([0])
+    expect(await lettersAfter(1)).toEqual([10])
+    expect(read.mock.calls.length).toBeLessThanOrEqual(3)
+  })
 })

@@ -51,6 +51,36 @@ it('every sixteenth response goes to the oldest records', async () => {
   expect(firsts.filter((offset) => (offset ?? 0) >= 10)).toHaveLength(30)
 })
 
+it.each([
+  ['no more than it asks for once priorities are used', of(0), 5],
+  ['the whole batch where they are not', {}, 300],
+])('a member that takes whole batches gets %s', async (_, record, count) => {
+  const { produce, shared } = await open()
+  await produce(300, record)
+  expect((await takeFrom(shared, 5, 1, { isRecordLimited: false })).offsets).toHaveLength(count)
+})
+
+it('the turn of the oldest records lets no whole batch overtake urgent ones', async () => {
+  const { produce, shared } = await open()
+  await produce(300, {})
+  await produce(100, of(9))
+  const taken: number[] = []
+  for (let turn = 0; turn < 21; turn++) {
+    taken.push(...(await takeFrom(shared, 5, 1, { isRecordLimited: false })).offsets)
+  }
+  expect(taken.filter((offset) => offset < 300)).toEqual([0, 1, 2, 3, 4])
+  expect(taken).toHaveLength(105)
+})
+
+it('urgent records that have expired let no older ones overtake the next', async () => {
+  const { produce, shared, time } = await open()
+  await produce(10, {})
+  await produce(2_000, { headers: { 'x-priority': '9', 'x-ttl-ms': '1' } })
+  await produce(1, of(4))
+  time.advance(2)
+  expect((await takeFrom(shared, 1)).offsets).toEqual([2_010])
+})
+
 it('records are delivered in offset order if the group disables priorities', async () => {
   const { produce, shared } = await open({ hasPriorities: false })
   await produce(10, {})

@@ -110,10 +110,30 @@ describe('behind a stuck record', () => {
     expect(queue.letters).toEqual([...queue.delivered].filter((offset) => offset % 10 === 0))
   })
 
-  it('delivery stops after 50,000 accepted records, also among filtered ones', () => {
+  it('delivery does not stop, however many records are accepted', () => {
     const queue = new Queue({ isFiltered: isOdd })
     queue.work(60_000)
-    expect(queue.delivered.size).toBe(50_000)
+    expect(queue.delivered.size).toBeGreaterThanOrEqual(60_000)
+  })
+
+  const backsOff = { ...plain, releaseBackoff: { isExponential: false, firstMs: 50, maxMs: 50 } }
+
+  it('delivery goes on past more records in backoff than may be locked', () => {
+    const queue = new Queue({ settings: backsOff, outcome: () => release })
+    queue.work(30_000)
+    expect(queue.leader.delayed).toBeGreaterThanOrEqual(30_000)
+  })
+
+  it('delivery pauses at 10,000 single records in backoff, until their pauses end', () => {
+    const outcome = (offset: number, deliveries: number) => {
+      return isOdd(offset) && deliveries === 1 ? release : accept
+    }
+    const queue = new Queue({ settings: backsOff, outcome })
+    queue.work(30_000)
+    expect(queue.leader.delayed).toBe(10_000)
+    queue.leader.expireLocks(50, backsOff)
+    queue.work(21_000)
+    expect(queue.delivered.size).toBeGreaterThanOrEqual(21_000)
   })
 
   it('all finished records count for the lag, and a new leader delivers none of them', () => {

@@ -1,0 +1,74 @@
+// Turns expired messages into dead letters though no worker fetches. The coordinator of a group
+// knows its partitions, and asks their leaders. A timer runs only while a group wants such letters.
+
+import { configKey, type MetadataImage } from '@samsa/controller/image'
+import type { Logger } from '@samsa/proto/logger'
+import type { ControllerClient } from '../peer/controller-client.ts'
+import type { Services } from '../protocols/kafka/services.ts'
+import { servesShareGroups } from '../protocols/shared/group-features.ts'
+import { expiryCheckEveryMs } from '../queues/share-partition/limits.ts'
+
+export interface ShareExpiryWiring {
+  readonly client: Pick<ControllerClient, 'subscribe'>
+  readonly events: Logger
+}
+
+const groupPrefix = configKey('group', '')
+
+/** Returns a function that stops it. */
+export function expireInBackground(services: Services, { client, events }: ShareExpiryWiring) {
+  const stop = new AbortController()
+  const { signal } = stop
+  let groups = groupsWithExpiry(services.metadata())
+  /** Set from the start of a pause to the end of the check that follows it. */
+  let timer: { cancel(): void } | null = null
+  const check = async () => {
+    for (const groupId of groups) {
+      if (signal.aborted || !servesShareGroups(services)) break
+      await expire(groupId, services, signal).catch((error: unknown) => {
+        events.warn({ groupId, error }, 'the expired messages of a share group were not checked')
+      })
+    }
+    timer = null
+    plan()
+  }
+  const plan = () => {
+    if (timer !== null || groups.length === 0 || signal.aborted) return
+    timer = services.timers.schedule(expiryCheckEveryMs, () => void check())
+  }
+  const unsubscribe = client.subscribe((image, { changedConfigs }) => {
+    if (![...changedConfigs].some((key) => key.startsWith(groupPrefix))) return
+    groups = groupsWithExpiry(image)
+    plan()
+  })
+  plan()
+  return async () => {
+    stop.abort()
+    unsubscribe()
+    timer?.cancel()
+  }
+}
+
+function groupsWithExpiry({ configs }: MetadataImage): string[] {
+  const groups: string[] = []
+  for (const [key, overrides] of configs) {
+    const isSet =
+      key.startsWith(groupPrefix) && overrides.has('errors.deadletterqueue.expired.enable')
+    if (isSet) groups.push(key.slice(groupPrefix.length))
+  }
+  return groups
+}
+
+async function expire(groupId: string, services: Services, signal: AbortSignal): Promise<void> {
+  if (services.sharePartitions.settingsOf(groupId).deadLetters?.takesExpired !== true) return
+  const caller = { apiVersion: 0, clientId: null, clientHost: '', principal: '', signal }
+  const state = await services.groups.shareState(groupId, caller)
+  // Another broker coordinates the group, or it does not exist.
+  if (typeof state === 'string') return
+  for (const [topicId, { partitions }] of state) {
+    const topic = services.metadata().topicsById.get(topicId)
+    if (signal.aborted || topic === undefined) continue
+    if (!services.topicConfig(topic.name).queue.isEnabled) continue
+    await services.settleShares(groupId, topic, [...partitions])
+  }
+}
