@@ -29,7 +29,7 @@ const ackCodes = { accept: 1, release: 2, reject: 3 } as const
 export type Answer = keyof typeof ackCodes
 
 export class ShareWorker {
-  readonly #client: KafkaClient
+  #client: KafkaClient
   readonly #member: { readonly groupId: string; readonly memberId: string }
   readonly #topic: string
   #topicId = ''
@@ -57,9 +57,15 @@ export class ShareWorker {
         const { assignment } = await this.#client.send('shareGroupHeartbeat', 1, joining)
         return assignment?.topicPartitions[0]?.partitions.length === this.#partitions
       },
-      { what: 'an assignment', timeoutMs: 60_000 },
+      { what: 'an assignment', timeoutMs: 60_000, everyMs: 5 },
     )
     return this
+  }
+
+  /** Continues as the same member after the node has restarted. */
+  reconnect(client: KafkaClient): void {
+    this.#client = client
+    this.#epoch = 0
   }
 
   /** Takes whole batches, as clients do by default. */
@@ -132,6 +138,7 @@ export class ShareWorker {
     const closing = { ...this.#member, shareSessionEpoch: -1, topics: [] }
     if (this.#epoch > 0) await this.#client.send('shareAcknowledge', 2, closing)
     await this.#client.send('shareGroupHeartbeat', 1, { ...this.#member, memberEpoch: -1 })
+    this.#epoch = 0
   }
 }
 
