@@ -2,13 +2,12 @@
 // generated modules import it, because it must be set up before they load.
 
 import protobuf from 'protobufjs/minimal.js'
+import { useNumbers } from './longs.ts'
 
 type Reader = InstanceType<typeof protobuf.Reader>
 type ReadInteger = (this: Reader) => number
 
-// Without a class for long integers, the runtime uses numbers.
-Object.assign(protobuf.util, { Long: null })
-protobuf.configure()
+useNumbers()
 
 /** Seven bytes of a varint have 49 bits, which always fit into a number. */
 const quickBytes = 7

@@ -1,6 +1,7 @@
 // The codec for Protobuf schemas. A record begins with the index of its message type in the schema:
 // usually 0, the first.
 
+import { withExactLongs } from '@samsa/proto/grpc/longs'
 import protobuf from 'protobufjs'
 // Node finds no named exports in this CommonJS file.
 import protojson from 'protobufjs/ext/protojson.js'
@@ -13,13 +14,13 @@ const firstMessage = Buffer.of(0)
 const indexesMax = 50
 
 export function protobufCodec(schema: Schema): Codec {
-  const messages = readProto(schema)
+  const messages = withExactLongs(() => readProto(schema))
   return {
     decode(bytes) {
       try {
         const reader = new ExactReader(bytes)
         const type = messageAt(messages, indexesIn(reader))
-        return protojson.toJsonString(type, type.decode(reader))
+        return withExactLongs(() => protojson.toJsonString(type, type.decode(reader)))
       } catch (error) {
         throw new SchemaError(`it does not match its schema: ${(error as Error).message}`)
       }
@@ -28,8 +29,8 @@ export function protobufCodec(schema: Schema): Codec {
       const type = messageAt(messages, [0])
       const fields = withLongsAsText(parseExactly(json))
       try {
-        const message = protojson.fromJson(type, fields)
-        return Buffer.concat([firstMessage, type.encode(message).finish()])
+        const message = withExactLongs(() => type.encode(protojson.fromJson(type, fields)).finish())
+        return Buffer.concat([firstMessage, message])
       } catch (error) {
         throw new SchemaError(`it is not a valid ${type.name}: ${(error as Error).message}`)
       }

@@ -99,7 +99,7 @@ const kafkaClient: readonly Layer[] = [
   // Record schemas from a schema registry; each format uses its own package.
   {
     path: 'kafka-client/schema-registry',
-    values: ['kafka-client/client-error.ts'],
+    values: ['kafka-client/client-error.ts', 'proto/grpc/longs.ts'],
     packages: ['node:http', 'node:https', 'node:tls', 'avsc', 'protobufjs'],
   },
   // Pure: plans depend only on their inputs.

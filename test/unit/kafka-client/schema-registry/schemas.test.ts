@@ -8,6 +8,9 @@ import protobuf from 'protobufjs'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { MockRegistry } from '../../../support/schema-registry.ts'
 
+// As in `samsa dev`, whose console shares protobufjs and its settings with the node.
+await import('@samsa/proto/grpc/protobuf')
+
 let registry: MockRegistry
 let schemas: Schemas
 
