@@ -21,6 +21,7 @@ import type {
   LogCheck,
   LogRange,
   LogRead,
+  Overdue,
   PartitionLog,
   PublishedBatches,
   RangeOptions,
@@ -139,6 +140,14 @@ export class DiskPartitionLog implements PartitionLog {
 
   set onStartMoved(listener: (() => void) | null) {
     this.#state.onStartMoved = listener
+  }
+
+  get onOverdue(): ((overdue: Overdue) => void) | null {
+    return this.#upkeep.onOverdue
+  }
+
+  set onOverdue(listener: ((overdue: Overdue) => void) | null) {
+    this.#upkeep.onOverdue = listener
   }
 
   get keepFrom(): number {

@@ -187,6 +187,13 @@ export interface LogCheck {
   next(maxBytes: number): Promise<CheckedPiece>
 }
 
+/** The segments that retention would delete if no record in them waited for its delivery. */
+export interface Overdue {
+  /** The offset after them. */
+  readonly offset: number
+  readonly bytes: number
+}
+
 export interface PartitionLog {
   readonly topic: string
   readonly topicId: TopicId
@@ -226,6 +233,8 @@ export interface PartitionLog {
   onStartMoved?: (() => void) | null
   /** With delivery.target or queue.enable: retention keeps the records from this offset on. */
   keepFrom?: number
+  /** Called by each check of retention that `keepFrom` holds up. Null if unused. */
+  onOverdue?: ((overdue: Overdue) => void) | null
 
   /**
    * Appends one batch as leader. Writes the offset, leader epoch and append time into `batch`,

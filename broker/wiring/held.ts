@@ -2,6 +2,7 @@
 // queue.enable; docs/DELAYS.md) to the replicas of a broker, the partitions that their records go
 // to, and the other brokers.
 
+import { hasHeldVersion } from '@samsa/controller/features'
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerClients } from '../peer/broker-clients.ts'
 import type { ClusterTime } from '../peer/cluster-time.ts'
@@ -49,6 +50,8 @@ export function holdRecords(
     replicas,
     indexes: thread,
     targets,
+    appends: services.appends,
+    mayCarry: () => hasHeldVersion(image()),
     tellTrace,
     countNamed: (topic) => countNamed(topic, { nodeId, brokers, here }),
     topicConfig: (topic) => services.topicConfig(topic),

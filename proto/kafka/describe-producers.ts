@@ -83,9 +83,9 @@ export const describeProducersResponse = message(
                  */
                 isUndecided: boolean,
                 /**
-                 * The record's x-delay-id or x-half-id header. Like `key`, set only if the topic
-                 * delivers to itself, where consumers cannot read held records, and only for the
-                 * first 100 listed (broker/queues/held/shown-records.ts).
+                 * The record's x-delay-id or x-half-id header. Like `key`, set only where
+                 * consumers cannot read the record, and only for the first 100 listed
+                 * (broker/queues/held/shown-records.ts).
                  */
                 name: nullable(bytes),
                 key: nullable(bytes),

@@ -41,6 +41,8 @@ export const batchAttribute = {
   holding: 0x2000,
   /** Samsa's own, in stored batches: the names of its held records count per key. */
   keyedNames: 0x1000,
+  /** Samsa's own, beside `holding`: all records are copies of earlier ones that still wait. */
+  carried: 0x0800,
 } as const
 
 export const noProducerId = -1
@@ -141,12 +143,17 @@ export function setHolding(buffer: Buffer, position: number, holds: boolean): vo
   setHoldBits(buffer, position, holds ? batchAttribute.holding : 0)
 }
 
-const holdBits = batchAttribute.holding | batchAttribute.keyedNames
+const holdBits = batchAttribute.holding | batchAttribute.keyedNames | batchAttribute.carried
 
 /** Sets these of Samsa's own attributes, and clears the others. Leaves the checksum to the caller. */
 export function setHoldBits(buffer: Buffer, position: number, bits: number): void {
   const others = attributes(buffer, position) & ~holdBits
   buffer.writeInt16BE(others | bits, position + batchField.attributes)
+}
+
+export function isCarried(buffer: Buffer, position: number): boolean {
+  const bits = batchAttribute.holding | batchAttribute.carried
+  return (attributes(buffer, position) & bits) === bits
 }
 
 export function hasKeyedNames(buffer: Buffer, position: number): boolean {

@@ -137,7 +137,7 @@ function checkProduced(batch: Buffer, check: BatchCheck, unpackedBytes: number):
 function checkOwn(batch: Buffer, { config }: BatchCheck, unpackedBytes: number): Buffer {
   assert(batch.length >= batchHeaderBytes && batchSize(batch, 0) === batch.length, 'one batch')
   const packing = packingOf(batch, config)
-  if (packing === null) return batch
+  if (packing === null || isHolding(batch, 0)) return batch
   const content = batch.subarray(batchHeaderBytes)
   return repacked(batch, decompress(compressionId(batch, 0), content, unpackedBytes), packing)
 }

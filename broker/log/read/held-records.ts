@@ -9,6 +9,7 @@ import {
   batchLengthOverheadBytes,
   batchSize,
   computedCrc,
+  isCarried,
   isHolding,
   maxTimestamp,
   setHolding,
@@ -37,7 +38,7 @@ function reduced(batch: Buffer): number {
   const appendedMs = Number(maxTimestamp(batch, 0))
   const cursor = new RecordCursor(batch.subarray(batchHeaderBytes))
   let [count, end] = [0, batchHeaderBytes]
-  while (cursor.next()) {
+  while (!isCarried(batch, 0) && cursor.next()) {
     if (cursor.headerCount > 0 && isHeldBack(delayOf(cursor.headers()), appendedMs)) continue
     const { recordStart, recordEnd } = cursor
     const [from, to] = [recordStart + batchHeaderBytes, recordEnd + batchHeaderBytes]

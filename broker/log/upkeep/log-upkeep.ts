@@ -11,6 +11,7 @@ import type { CleaningUpkeep } from '../cleaner/log-cleaning.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import { storageError } from '../log-errors.ts'
 import type { LogState } from '../log-state.ts'
+import type { Overdue } from '../partition-log.ts'
 import { encodeSnapshot } from '../producer/producer-snapshot.ts'
 import type { LogReader } from '../read/log-reader.ts'
 import { Segment } from '../segment/segment.ts'
@@ -20,6 +21,7 @@ import { restartLog, truncateLog } from './log-truncation.ts'
 import { decideRetention, endOf, type RetentionDecision } from './retention.ts'
 
 export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
+  onOverdue: ((overdue: Overdue) => void) | null = null
   readonly #state: LogState
   readonly #environment: LogEnvironment
   readonly #reader: LogReader
@@ -260,6 +262,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     // because it can take long and must not delay other changes. An error will occur again below.
     const nowMs = this.#environment.clock.nowMs()
     const first = await decideRetention(this.#state, nowMs, isWanted).catch(() => null)
+    if (first?.overdue !== undefined) this.onOverdue?.(first.overdue)
     if (first?.count === 0 || !isWanted()) return false
     return this.change(() =>
       this.#withOld(({ count }) => {

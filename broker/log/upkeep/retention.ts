@@ -3,11 +3,14 @@
 // record that is not delivered yet (broker/queues/held).
 
 import type { LogState } from '../log-state.ts'
+import type { Overdue } from '../partition-log.ts'
 
 export interface RetentionDecision {
   /** Number of segments to delete, starting with the oldest. */
   readonly count: number
   readonly reason: string
+  /** The next segments, if only undelivered records keep them. */
+  readonly overdue?: Overdue
 }
 
 /**
@@ -17,6 +20,22 @@ export async function decideRetention(
   state: LogState,
   nowMs: number,
   isWanted = () => true,
+): Promise<RetentionDecision> {
+  const old = await decideOld(state, nowMs, isWanted)
+  if (!state.config.holdsRecords) return old
+  const oldCount = Math.min(old.count, state.segments.count)
+  let count = 0
+  while (count < oldCount && endOf(state, count) <= state.keepFrom) count++
+  if (count === oldCount) return { count, reason: old.reason }
+  const kept = state.segments.all.slice(count, oldCount)
+  const bytes = kept.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+  return { count, reason: old.reason, overdue: { offset: endOf(state, oldCount - 1), bytes } }
+}
+
+async function decideOld(
+  state: LogState,
+  nowMs: number,
+  isWanted: () => boolean,
 ): Promise<RetentionDecision> {
   const { config, segments } = state
   const byStart = countWhile(state, (index) => endOf(state, index) <= state.logStartOffset)
@@ -44,7 +63,6 @@ function mayGo(state: LogState, index: number): boolean {
   const segment = state.segments.at(index)
   const isEmptyActive = index === state.segments.count - 1 && segment.sizeBytes === 0
   const end = endOf(state, index)
-  if (state.config.holdsRecords && end > state.keepFrom) return false
   return !isEmptyActive && end <= state.highWatermark
 }
 

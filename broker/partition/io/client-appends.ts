@@ -29,7 +29,7 @@ const outOfOrder = 'OUT_OF_ORDER_SEQUENCE_NUMBER'
 
 export class ClientAppends {
   readonly #options: ClientAppendsOptions
-  /** Partitions with a batch in the unpacking thread; later batches wait for it. */
+  /** Partitions that are paused, or have a batch in the unpacking thread; later batches wait. */
   readonly #waiting = new WeakMap<Leading, Promise<unknown>>()
   readonly #refused = new RefusedBatches()
 
@@ -50,6 +50,13 @@ export class ClientAppends {
       if (error instanceof LargeBatchError) return this.#appendLarge(leading, request, error.check)
       throw this.#refusal(leading, request.batch, error)
     }
+  }
+
+  /** Runs `work`, which must end soon, while no batch of a client is appended to the partition. */
+  pause<T>(leading: Leading, work: () => Promise<T>): Promise<T> {
+    const before = this.#waiting.get(leading)
+    if (before !== undefined) return before.then(() => this.pause(leading, work))
+    return this.#before(leading, work())
   }
 
   /**
@@ -108,9 +115,14 @@ export class ClientAppends {
       .catch((error: unknown) => {
         throw this.#refusal(leading, request.batch, error)
       })
-    const settled = appended.catch(() => undefined)
+    return this.#before(leading, appended)
+  }
+
+  /** Makes the partition's later batches wait until `work` has settled. */
+  #before<T>(leading: Leading, work: Promise<T>): Promise<T> {
+    const settled = work.catch(() => undefined)
     this.#waiting.set(leading, settled)
     void settled.then(() => this.#waiting.delete(leading))
-    return appended
+    return work
   }
 }

@@ -1,12 +1,13 @@
 // Applies the batches of a hold log (held-topics.ts) to its index of undelivered records
 // (hold-index.ts): new records, replacements and cancels by name (x-delay-id), half messages
-// (docs/DELAYS.md), transactions, and the journal of deliveries (journal.ts). The same log and
-// options always give the same index.
+// (docs/DELAYS.md), transactions, the journal of deliveries (journal.ts), and records that were
+// carried forward (carried.ts). The same log and options always give the same index.
 
 import {
   baseOffset,
   hasKeyedNames,
   hasLogAppendTime,
+  isCarried,
   isControl,
   isHolding,
   isTransactional,
@@ -22,6 +23,7 @@ import { murmur2 } from '@samsa/proto/record/murmur2'
 import type { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
+import { carriedIn } from './carried.ts'
 import type { HoldIndex } from './hold-index.ts'
 import type { HeldEntry, QuestionTimes } from './index-entries.ts'
 import { journalParts } from './journal.ts'
@@ -47,6 +49,7 @@ export function fold(index: HoldIndex, batches: Buffer, options: FoldOptions): v
     for (const at of batchPositions(batches)) {
       index.watcher?.onBatch(Number(maxTimestamp(batches, at)))
       if (isControl(batches, at)) foldControl(index, batches, at, options)
+      else if (isCarried(batches, at)) foldCarried(index, batches, at)
       else if (!isOwn || isHolding(batches, at)) foldRecords(index, batches, at, options)
     }
   })
@@ -88,6 +91,21 @@ function foldRecords(index: HoldIndex, batches: Buffer, at: number, options: Fol
     if (producer === null) index.add(entry)
     else index.addOpen(producer, entry)
   }
+}
+
+function foldCarried(index: HoldIndex, batches: Buffer, at: number): void {
+  const firstOffset = baseOffset(batches, at)
+  const locate = locator(batches, at)
+  const originals = new Set<number>()
+  for (const cursor of readable(batches, at)) {
+    const carried = carriedIn(cursor.headers())
+    if (carried === null) continue
+    const offset = firstOffset + cursor.offsetDelta
+    const place = { offset, appendedMs: 0, firstMs: 0, isKeyed: true, location: locate(cursor) }
+    index.carry(entryOf(cursor, knownDelay(cursor), place), carried)
+    originals.add(carried.offset)
+  }
+  index.forgetPartsWith(originals)
 }
 
 /** Yields the records before the first unreadable one, which could not be delivered either. */

@@ -4,6 +4,7 @@
 // millions of records need little memory and a restart reads only new batches. Owns the tables
 // (index-tables.ts); fold.ts decides on their changes. Runs in the thread of held-thread/.
 
+import type { Waiting } from './carried.ts'
 import { type DueQuery, type DueRecord, DueSearch } from './due-search.ts'
 import type {
   HeldEntry,
@@ -17,6 +18,7 @@ import { IndexFile } from './index-file.ts'
 import { entryOf, listedOf, partOf, type Value, valuesOf } from './index-tables.ts'
 import type { Location } from './locations.ts'
 import { withAnyKey } from './names.ts'
+import { StoredOffsets } from './stored-offsets.ts'
 
 /**
  * Most offsets in one statement, which is far cheaper than one for each: about 0.2 ms, during which
@@ -36,6 +38,7 @@ type LocationRow = [offset: number, batch: number, start: number, stop: number, 
 
 export class HoldIndex {
   watcher: HoldWatcher | null = null
+  readonly stored: StoredOffsets
   readonly #file: IndexFile
   #pending: number
   #cancelled = 0
@@ -45,6 +48,7 @@ export class HoldIndex {
   /** Throws if the file cannot be read; the caller must then delete it. */
   constructor(path: string) {
     this.#file = new IndexFile(path)
+    this.stored = new StoredOffsets(this.#file)
     this.#pending = this.#file.state.pending
   }
 
@@ -71,10 +75,7 @@ export class HoldIndex {
 
   /** The oldest record that the log must keep; null if there is none. */
   get firstOffset(): number | null {
-    const held = this.#file.get('select min(offset) as first from held')?.['first']
-    const open = this.#file.get('select min(offset) as first from open')?.['first']
-    const found = [held, open].filter((first) => typeof first === 'number')
-    return found.length === 0 ? null : Math.min(...found)
+    return this.stored.first()
   }
 
   /** Earliest due time of the delayed records not known to be delivered; null if there are none. */
@@ -114,7 +115,7 @@ export class HoldIndex {
    * are replaced or cancelled, unless they are being delivered.
    */
   add(entry: HeldEntry): void {
-    const { offset, dueMs, sizeBytes, keyHash, name, kind, location } = entry
+    const { name, kind } = entry
     const isHalf = kind === 'half' || kind === 'rollback'
     if (name !== null) {
       const names = entry.matchesAnyKey === true ? withAnyKey(name) : [name, name]
@@ -130,20 +131,38 @@ export class HoldIndex {
       this.#cancelled += gone
     }
     if (kind === 'cancel' || kind === 'rollback') return
-    const sql = 'insert or replace into held values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)'
-    this.#file.run(
-      sql,
-      offset,
-      dueMs,
-      sizeBytes,
-      keyHash,
-      name,
-      isHalf ? 0 : null,
-      ...valuesOf(location),
-    )
+    this.#put(entry, isHalf ? 0 : null, null)
+    this.stored.onAdded(entry.offset)
     this.#pending++
-    this.#search(isHalf).add(entry)
     this.watcher?.onAdded(entry)
+  }
+
+  /** `copy` is a carried record. It takes the place of its original, which a new index may lack. */
+  carry(copy: HeldEntry, { offset, dueMs, asked, isNamed }: Waiting): void {
+    this.#pending += 1 - this.#file.run('delete from held where offset = ?', offset)
+    this.#put({ ...copy, offset, dueMs, name: isNamed ? copy.name : null }, asked, copy.offset)
+  }
+
+  /**
+   * No record in flight is carried, so a part with one of these has ended in batches that this
+   * index has missed. It must not count them as delivered.
+   */
+  forgetPartsWith(carried: ReadonlySet<number>): void {
+    for (const { topicId, partition, offsets } of this.parts()) {
+      if (offsets.some((offset) => carried.has(offset))) this.#deletePart(topicId, partition)
+    }
+  }
+
+  #deletePart(topicId: string, partition: number): void {
+    this.#file.run('delete from part where topic_id = ? and partition = ?', topicId, partition)
+  }
+
+  #put(entry: HeldEntry, asked: number | null, stored: number | null): void {
+    const { offset, dueMs, sizeBytes, keyHash, name, location } = entry
+    const sql = 'insert or replace into held values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)'
+    const place = valuesOf(location)
+    this.#file.run(sql, offset, dueMs, sizeBytes, keyHash, name, asked, ...place, stored)
+    this.#search(asked !== null).add(entry)
   }
 
   /** Turns half messages into due records, and clears their names: nothing can undo that. */
@@ -222,10 +241,7 @@ export class HoldIndex {
         this.#pending -= this.#file.run(`delete from held where ${among}`, ...values)
       }
     }
-    if (offsets.length === 0) {
-      this.#file.run('delete from part where topic_id = ? and partition = ?', topicId, partition)
-      return
-    }
+    if (offsets.length === 0) return this.#deletePart(topicId, partition)
     for (const { among, values } of selections(offsets)) {
       const waiting = `${among} and ${ofKind} and due >= 0`
       // `or fail` spares SQLite a copy of each changed page: `change` undoes a failed statement.
@@ -277,10 +293,11 @@ export class HoldIndex {
     return this.#search(query.isQuestion).find(query)
   }
 
-  /** Returns the locations by offset; records without a location are left out. */
+  /** Returns the locations by stored offset; records without a location are left out. */
   locate(offsets: readonly number[]): Map<number, Location> {
     // Returned as one JSON text: passing a row to JavaScript costs more than looking it up.
-    const found = 'json_group_array(json_array(offset, batch, start, stop, checksum)) as found'
+    const found =
+      'json_group_array(json_array(coalesce(stored, offset), batch, start, stop, checksum)) as found'
     const located = new Map<number, Location>()
     for (const { among, values } of selections(offsets)) {
       const sql = `select ${found} from held where ${among} and batch is not null`
@@ -318,7 +335,9 @@ export class HoldIndex {
   forgetBefore(offset: number): void {
     if ((this.firstOffset ?? offset) >= offset) return
     this.change(this.position, () => {
-      this.#pending -= this.#file.run('delete from held where offset < ?', offset)
+      this.#pending -= this.#file.run('delete from held where stored < ?', offset)
+      const uncarried = 'delete from held where offset < ? and stored is null'
+      this.#pending -= this.#file.run(uncarried, offset)
       this.#file.run('delete from open where offset < ?', offset)
     })
   }

@@ -15,6 +15,7 @@ import { type Location, planReads, type Read } from './locations.ts'
 import { nameDigest } from './names.ts'
 import { Outgoing } from './outgoing.ts'
 import { isFull, type PlannedPart, planParts, type Room } from './plan-parts.ts'
+import type { CarryQuery, StoredRecord } from './stored-offsets.ts'
 
 export interface IndexStatus {
   readonly position: HoldPosition
@@ -39,13 +40,17 @@ interface Answers {
   fold: IndexStatus & { readonly events: readonly TraceEvent[] }
   plan: { readonly parts: readonly PlannedPart[]; readonly nextDueMs: number | null }
   parts: readonly SentPart[]
-  begin: readonly Read[]
+  /** The reads to do, and the offsets at which the part's records are stored. */
+  begin: { readonly reads: readonly Read[]; readonly offsets: readonly number[] }
   /** How many records are still missing. */
   take: number
   build: Uint8Array | null
   drop: null
   list: readonly ListedRecord[]
   named: number
+  /** Bytes. */
+  weigh: number
+  toCarry: readonly StoredRecord[]
   close: null
 }
 
@@ -73,6 +78,10 @@ export type IndexRequest =
       /** The partition that the records wait in. */
       readonly index: number
       readonly nowMs: number
+      /** Fails without the index, which alone knows where carried records are. */
+      readonly mayBeCarried?: boolean | undefined
+      /** The part's records, to be carried forward instead of delivered. */
+      readonly toCarry?: readonly StoredRecord[] | undefined
     })
   | (BatchPlace & {
       readonly type: 'take'
@@ -83,6 +92,9 @@ export type IndexRequest =
   | { readonly type: 'drop'; readonly path: string }
   | ({ readonly type: 'list'; readonly path: string } & ListQuery)
   | { readonly type: 'named'; readonly path: string }
+  /** What carrying the records before the offset would write, and the next ones to carry. */
+  | { readonly type: 'weigh'; readonly path: string; readonly beforeOffset: number }
+  | ({ readonly type: 'toCarry'; readonly path: string } & CarryQuery)
   | { readonly type: 'close'; readonly path: string }
 
 export type IndexAnswer<Type extends IndexRequest['type']> = Answers[Type]
@@ -148,6 +160,13 @@ export class HoldIndexes {
       }
       case 'named':
         return this.#of(request.path).countNamed()
+      case 'weigh':
+        return this.#of(request.path).stored.bytesBefore(request.beforeOffset)
+      case 'toCarry': {
+        const index = this.#of(request.path)
+        const inFlight = new Set(index.parts().flatMap(({ offsets }) => offsets))
+        return index.stored.toCarry(request, inFlight)
+      }
       case 'close':
         this.#close(request.path)
         return null
@@ -170,12 +189,15 @@ export class HoldIndexes {
     return { parts, nextDueMs: index.nextDueMs(nowMs, isQuestion) }
   }
 
-  #begin(request: IndexRequest & { type: 'begin' }): Read[] {
-    const { path, part } = request
-    const located = this.#open.get(path)?.locate(part.offsets) ?? new Map<number, Location>()
+  #begin(request: IndexRequest & { type: 'begin' }): Answers['begin'] {
+    const { path, part, mayBeCarried = false } = request
+    const index = mayBeCarried ? this.#of(path) : this.#open.get(path)
+    const located = index?.locate(part.offsets) ?? new Map<number, Location>()
+    const offsets = index?.stored.of(part.offsets) ?? part.offsets
+    const outgoing = new Outgoing({ ...part, offsets }, request, located)
     const begun = this.#outgoing.get(path) ?? new Map<string, Outgoing>()
-    this.#outgoing.set(path, begun.set(keyOf(request), new Outgoing(part, request, located)))
-    return planReads(part.offsets, located)
+    this.#outgoing.set(path, begun.set(keyOf(request), outgoing))
+    return { reads: planReads(offsets, located), offsets }
   }
 
   #take(request: IndexRequest & { type: 'take' }): number {

@@ -6,22 +6,20 @@ import type { TopicImage } from '@samsa/controller/image'
 import { recordCount } from '@samsa/proto/record/batch'
 import { appendTo } from '../../partition/io/append.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
-import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { freeBuffer } from '../../runtime/free-buffer.ts'
+import { Carrier, type CarrierOptions } from './carrier.ts'
 import { Deliveries, type DeliveryEffect, type Place, type Plan } from './deliveries.ts'
 import { sentEvents } from './hold-trace.ts'
 import type { SentPart } from './index-entries.ts'
-import type { IndexFeed, Tracing } from './index-feed.ts'
+import type { Tracing } from './index-feed.ts'
 import { journalBatch, type Part } from './journal.ts'
 import { isFull, type Room } from './plan-parts.ts'
 import { ReadAhead } from './read-ahead.ts'
 import { readPart } from './read-part.ts'
 import type { Targets } from './targets.ts'
 
-export interface HoldLeaderOptions {
-  readonly leading: Leading
-  readonly feed: IndexFeed
+export interface HoldLeaderOptions extends CarrierOptions {
   readonly targets: Pick<Targets, 'deliver'>
   /** The target topics for records and for questions; topics that do not exist are left out. */
   readonly destinations: () => readonly Destination[]
@@ -31,9 +29,7 @@ export interface HoldLeaderOptions {
    * that one wrong clock delivers nothing early.
    */
   readonly reachedMs: () => number
-  readonly timers: Timers
   readonly tracing?: Tracing
-  readonly onFault: (error: unknown) => void
   /** Called when the target refuses a single record, which is retried later. */
   readonly onRefused: (error: string) => void
 }
@@ -73,6 +69,7 @@ export class HoldLeader {
   readonly #options: HoldLeaderOptions
   /** Null until the journal entries of earlier leaders are loaded. */
   #deliveries: Deliveries | null = null
+  #carrier: Carrier | null = null
   readonly #end = new AbortController()
   #timer: { cancel(): void } | null = null
   /** Rotates the partition for records without a key. */
@@ -115,7 +112,8 @@ export class HoldLeader {
       await feed.catchUp()
       return { producerId, parts: await feed.ask({ type: 'parts', path: feed.path }) }
     })
-    if (open === null) return
+    if (open === null || this.#isOver) return
+    this.#carrier = new Carrier(this.#options, this.#end.signal)
     this.#deliveries = new Deliveries(open.producerId)
     this.#carryOut(this.#deliveries.start(open.parts))
   }
@@ -236,6 +234,8 @@ export class HoldLeader {
    */
   async #committed(parts: readonly Part[]): Promise<boolean | null> {
     const { leading } = this
+    if (this.#carrier?.pause) await this.#carrier.pause
+    if (this.#isOver) return null
     const batch = journalBatch(parts, this.#options.reachedMs())
     let lastOffset: number
     try {
@@ -318,6 +318,13 @@ export class HoldLeader {
     const timer = timers.schedule(buildWaitMsMax, letPlan)
     this.#building.add(promise)
     const source = { log, index, feed, nowMs: reachedMs(), signal: this.#end.signal }
-    return readPart(part, source).finally(letPlan)
+    const { keepFrom = 0, logStartOffset } = log
+    const before = Math.max(keepFrom, logStartOffset, this.#carrier?.carriedBefore ?? 0)
+    if (part.offsets.every((offset) => offset >= before)) {
+      return readPart(part, source).finally(letPlan)
+    }
+    // A record that is looked for where it was carried from would count as deleted by a user.
+    const reading = feed.catchUp().then(() => readPart(part, { ...source, mayBeCarried: true }))
+    return reading.finally(letPlan)
   }
 }

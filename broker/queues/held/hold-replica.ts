@@ -26,7 +26,7 @@ export interface HeldState {
   readonly count: number
   /** The current time on the clock that deliveries use. */
   readonly nowMs: number
-  /** Names and keys are included only if the topic delivers to itself (see shown-records.ts). */
+  /** Names and keys are included only where consumers cannot read them (shown-records.ts). */
   readonly records: readonly ShownRecord[]
 }
 
@@ -109,9 +109,9 @@ export class HoldReplica implements AdvanceListener {
     const listed = await feed.ask({ type: 'list', path: feed.path, ...query })
     const { log } = this.partition
     const records =
-      this.isOwn && log !== null
-        ? await shownRecords(log, listed)
-        : listed.map((one) => ({ ...one, name: null, key: null }))
+      log === null
+        ? listed.map((one) => ({ ...one, name: null, key: null }))
+        : await shownRecords(log, listed, this)
     return { count: feed.status?.pending ?? 0, nowMs: this.#options.reachedMs(), records }
   }
 

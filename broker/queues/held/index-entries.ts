@@ -14,6 +14,8 @@ export interface ListedRecord extends HeldRecord {
   readonly isOnItsWay: boolean
   /** A half message: `dueMs` and `isOnItsWay` refer to the question to its producer. */
   readonly isUndecided: boolean
+  /** Where it is stored, if it was carried forward (carrier.ts). */
+  readonly carriedTo?: number
 }
 
 export interface HeldEntry extends DueRecord {

@@ -2,7 +2,15 @@
 // (hold-index.ts), on leaders and followers, so that a new leader need not read the waiting
 // records. Sets the offset from which the log must be kept. Owns the index's file.
 
-import { batchSize, isControl, isHolding, leaderEpoch, nextOffset } from '@samsa/proto/record/batch'
+import {
+  batchSize,
+  isCarried,
+  isControl,
+  isHolding,
+  leaderEpoch,
+  nextOffset,
+} from '@samsa/proto/record/batch'
+import { batchPositions } from '@samsa/proto/record/batches'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import { readStored } from '../../partition/io/read.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
@@ -143,6 +151,8 @@ export class IndexFeed implements Indexes {
     const offset = Math.max(position.offset, log.logStartOffset)
     const { records, nextOffset } = await readStored(log, { offset, maxBytes: readBytes })
     if (records.length === 0) throw new Error(`nothing can be read at offset ${nextOffset}`)
+    // Folding copies lets retention delete their originals, which a power failure would not take.
+    if ([...batchPositions(records)].some((at) => isCarried(records, at))) await log.flush()
     const passed = this.#isOwn ? positionAfterOthers(records) : null
     if (passed === null) return this.#tell(log, records)
     this.#passedBytes += records.length

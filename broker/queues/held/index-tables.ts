@@ -10,15 +10,17 @@ const locationColumns = 'batch integer, start integer, stop integer, checksum in
 
 // While a record is being delivered, `due` is -1 minus its due time. `asked` is set for half
 // messages: the number of questions to the producer, or -1 if the message was committed while a
-// question was being sent. The table `open` has the records of open transactions.
+// question was being sent. `stored` is set for records that were carried to that offset. The
+// table `open` has the records of open transactions.
 export const schema = `
   create table if not exists held (
     offset integer primary key, due integer not null, size integer not null,
-    key_hash integer, name blob, asked integer, ${locationColumns}
+    key_hash integer, name blob, asked integer, ${locationColumns}, stored integer
   ) strict;
   create index if not exists held_due on held (due) where asked is null;
   create index if not exists held_asked on held (due) where asked is not null;
   create index if not exists held_name on held (name) where name is not null;
+  create index if not exists held_stored on held (stored) where stored is not null;
   create table if not exists open (
     producer integer not null, offset integer not null, due integer not null,
     size integer not null, key_hash integer, name blob, kind text not null,
@@ -43,7 +45,8 @@ export function listedOf(row: Row): ListedRecord {
   const [offset, due] = [Number(row['offset']), Number(row['due'])]
   const isOnItsWay = due < 0
   const isUndecided = row['asked'] !== null
-  return { offset, dueMs: isOnItsWay ? -due - 1 : due, isOnItsWay, isUndecided }
+  const listed = { offset, dueMs: isOnItsWay ? -due - 1 : due, isOnItsWay, isUndecided }
+  return row['stored'] === null ? listed : { ...listed, carriedTo: Number(row['stored']) }
 }
 
 export function entryOf(row: Row): HeldEntry {

@@ -1,12 +1,13 @@
 // Builds the batch for a target partition from due records of a hold log (held-topics.ts). A
 // delivered record has the time of its delivery as its timestamp, and no header that would delay it
-// again, here or in a mirror.
+// again, here or in a mirror. Also builds the batches that carry records forward (carried.ts).
 
 import {
   baseOffset,
   baseTimestamp,
   batchHeaderBytes,
   compressionId,
+  isCarried,
   lastOffset,
   maxTimestamp,
 } from '@samsa/proto/record/batch'
@@ -22,9 +23,11 @@ import type { RecordCursor, RecordHeader } from '@samsa/proto/record/record-curs
 import { RecordError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import { addToTimestamp } from '@samsa/proto/record/timestamp'
+import { carriedHeader, carriedIn } from './carried.ts'
 import { giveWay } from './give-way.ts'
 import type { SentPart } from './index-entries.ts'
 import { checksummer, isIntact, type Location } from './locations.ts'
+import type { StoredRecord } from './stored-offsets.ts'
 
 /** Approximate size of the headers that a delivery adds to a record. */
 const addedHeaderBytes = 48
@@ -34,12 +37,14 @@ interface Found {
   readonly compression: CompressionType
 }
 
+/** Its offsets are those at which the records are stored. */
 type OutgoingPart = Pick<SentPart, 'offsets' | 'producerId' | 'isQuestion'>
 
 interface Origin {
   /** The partition that the records wait in. */
   readonly index: number
   readonly nowMs: number
+  readonly toCarry?: readonly StoredRecord[] | undefined
 }
 
 /** Collects the records of one such batch (a `Part` of journal.ts) from reads of the log. */
@@ -48,6 +53,8 @@ export class Outgoing {
   readonly #from: Origin
   readonly #located: ReadonlyMap<number, Location>
   readonly #missing: Set<number>
+  /** By stored offset; null for a delivery. */
+  readonly #toCarry: ReadonlyMap<number, StoredRecord> | null
   /** Copies of the records that were read before their turn in the batch. */
   readonly #early = new Map<number, Found>()
   /** Index in the part's offsets of the next record for the batch. */
@@ -59,6 +66,7 @@ export class Outgoing {
     this.#from = from
     this.#located = located
     this.#missing = new Set(part.offsets)
+    this.#toCarry = from.toCarry ? new Map(from.toCarry.map((one) => [one.storedAt, one])) : null
   }
 
   get missingCount(): number {
@@ -89,19 +97,33 @@ export class Outgoing {
   }
 
   #take(batches: Buffer, at: number, isValid: (offset: number, at: RecordCursor) => boolean): void {
-    const compression = compressionType(compressionId(batches, at)) ?? 'none'
     const [firstOffset, base] = [baseOffset(batches, at), baseTimestamp(batches, at)]
-    const appendedMs = Number(maxTimestamp(batches, at))
+    const ofBatch = {
+      appendedMs: Number(maxTimestamp(batches, at)),
+      compression: compressionType(compressionId(batches, at)) ?? 'none',
+    }
+    const hasCopies = isCarried(batches, at)
     const cursor = recordCursor(batches, at)
     while (cursor.next()) {
       const offset = firstOffset + cursor.offsetDelta
       if (!this.#missing.has(offset) || !isValid(offset, cursor)) continue
+      const given = cursor.headers()
+      const carried = hasCopies ? carriedIn(given) : null
+      if (carried !== null) given.pop()
+      const { appendedMs, compression } = carried ?? ofBatch
       const createdMs = addToTimestamp(base, cursor.timestampDelta)
-      const headers = this.#part.isQuestion
-        ? questionHeaders(cursor, this.#from)
-        : deliveredHeaders(cursor.headers(), { appendedMs, createdMs })
       const [key, value] = [cursor.key(), cursor.value()]
-      this.#add(offset, { key, value, headers, timestampMs: this.#from.nowMs }, compression)
+      if (this.#toCarry === null) {
+        const headers = this.#part.isQuestion
+          ? questionHeaders(given, this.#from)
+          : deliveredHeaders(given, { appendedMs, createdMs })
+        this.#add(offset, { key, value, headers, timestampMs: this.#from.nowMs }, compression)
+        continue
+      }
+      const waiting = this.#toCarry.get(offset)
+      if (waiting === undefined) continue
+      const headers = [...given, carriedHeader({ ...waiting, appendedMs, compression })]
+      this.#add(offset, { key, value, headers, timestampMs: createdMs }, 'none')
     }
   }
 
@@ -125,8 +147,9 @@ export class Outgoing {
   /** The batch is compressed like its first record was. */
   #append({ record, compression }: Found): void {
     const { producerId } = this.#part
+    const producer = this.#toCarry === null && { producerId, producerEpoch: 0, baseSequence: 0 }
     this.#builder ??= new BatchBuilder(
-      { producerId, producerEpoch: 0, baseSequence: 0, compression },
+      { ...producer, compression },
       compression === 'none' ? this.#locatedBytes() : undefined,
     )
     this.#builder.append(record)
@@ -167,8 +190,8 @@ function copyOf(bytes: Buffer | null): Buffer | null {
  * A question asks a producer to commit or roll back its half message (docs/DELAYS.md). It is a copy
  * of the message, so that the producer can identify it.
  */
-function questionHeaders(cursor: RecordCursor, { index }: Origin): RecordHeader[] {
-  const headers = cursor.headers().map(({ key, value }) => {
+function questionHeaders(given: readonly RecordHeader[], { index }: Origin): RecordHeader[] {
+  const headers = given.map(({ key, value }) => {
     return { key: key === delayHeaders.half ? delayHeaders.question : key, value }
   })
   return [...headers, textHeader(delayHeaders.questionPartition, index)]

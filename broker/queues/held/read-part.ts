@@ -6,6 +6,7 @@ import { readStored } from '../../partition/io/read.ts'
 import type { SentPart } from './index-entries.ts'
 import type { IndexFeed } from './index-feed.ts'
 import { type Read, smallBatchBytes } from './locations.ts'
+import type { StoredRecord } from './stored-offsets.ts'
 
 export interface PartSource {
   readonly log: PartitionLog
@@ -15,6 +16,9 @@ export interface PartSource {
   readonly nowMs: number
   /** Aborts when the leadership ends. */
   readonly signal: AbortSignal
+  /** As in the request `begin` of hold-indexes.ts. */
+  readonly mayBeCarried?: boolean
+  readonly toCarry?: readonly StoredRecord[]
 }
 
 /** Size of one read of whole batches, and of one message to the thread. */
@@ -25,7 +29,7 @@ const concurrentReads = 4
 
 /** Null if all records have been deleted from the log. Rejects if one of them is damaged. */
 export async function readPart(part: SentPart, source: PartSource): Promise<Buffer | null> {
-  const { log, feed, index, nowMs, signal } = source
+  const { log, feed, index, nowMs, signal, mayBeCarried, toCarry } = source
   const ask: IndexFeed['ask'] = (request) => {
     // A later leadership on this node may already be building a batch under the same key.
     signal.throwIfAborted()
@@ -33,7 +37,7 @@ export async function readPart(part: SentPart, source: PartSource): Promise<Buff
   }
   const place = { path: feed.path, topicId: part.topicId, partition: part.partition }
   let missing = part.offsets.length
-  const carryOut = async (reads: readonly Read[]) => {
+  const readAll = async (reads: readonly Read[]) => {
     const reader = readInPieces(log, reads)
     for (let read = await reader.next(); read.done !== true; ) {
       // The next pieces are read while the thread copies the records out of these.
@@ -41,8 +45,9 @@ export async function readPart(part: SentPart, source: PartSource): Promise<Buff
       ;[missing, read] = await Promise.all([taking, reader.next()])
     }
   }
-  await carryOut(await ask({ type: 'begin', ...place, part, index, nowMs }))
-  if (missing > 0) await carryOut([{ offsets: part.offsets.toSorted((a, b) => a - b) }])
+  const begun = await ask({ type: 'begin', ...place, part, index, nowMs, mayBeCarried, toCarry })
+  await readAll(begun.reads)
+  if (missing > 0) await readAll([{ offsets: begun.offsets.toSorted((a, b) => a - b) }])
   const made = await ask({ type: 'build', ...place })
   return made === null ? null : Buffer.from(made.buffer, made.byteOffset, made.byteLength)
 }

@@ -1,5 +1,5 @@
-// Reads the names and keys of delayed records on a topic with queue.enable, for listings of waiting
-// records: they are hidden from consumers there.
+// Reads the names and keys of waiting records for listings, where consumers cannot: on a topic with
+// queue.enable, and of records that were carried forward.
 
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { batchRecords } from '@samsa/proto/record/records'
@@ -24,9 +24,11 @@ const nameHeaders: readonly string[] = [delayHeaders.id, delayHeaders.half]
 export async function shownRecords(
   log: PartitionLog,
   listed: readonly ListedRecord[],
+  { isOwn }: { readonly isOwn: boolean },
 ): Promise<ShownRecord[]> {
   const shown = new Map<number, Pick<ShownRecord, 'name' | 'key'>>()
-  const wanted = new Set(listed.slice(0, shownMax).map(({ offset }) => offset))
+  const hidden = listed.slice(0, shownMax).filter((one) => isOwn || one.carriedTo !== undefined)
+  const wanted = new Set(hidden.map(storedAt))
   let readTo = 0
   for (const offset of [...wanted].sort((a, b) => a - b)) {
     if (offset < readTo) continue
@@ -38,5 +40,12 @@ export async function shownRecords(
       if (wanted.has(at)) shown.set(at, { name, key })
     }
   }
-  return listed.map((one) => ({ ...one, ...(shown.get(one.offset) ?? { name: null, key: null }) }))
+  return listed.map((one) => ({
+    ...one,
+    ...(shown.get(storedAt(one)) ?? { name: null, key: null }),
+  }))
+}
+
+function storedAt({ offset, carriedTo }: ListedRecord): number {
+  return carriedTo ?? offset
 }

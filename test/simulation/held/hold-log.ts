@@ -1,10 +1,11 @@
 // Model of a replicated hold log, on which the product's code runs. Batches that the leader appends
 // are committed a little later, or lost with the leader.
 
-import type { Append, LogRead, ReadOptions } from '@samsa/broker/log/partition-log'
+import type { Append, LogRead, Overdue, ReadOptions } from '@samsa/broker/log/partition-log'
 import type { AdvanceListener, Partition } from '@samsa/broker/partition/replica/partition'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import {
+  baseOffset,
   lastOffset,
   leaderEpoch,
   setBaseOffset,
@@ -108,18 +109,22 @@ export interface ReplicaModel {
   resign(): void
   /** Notifies listeners of a commit. */
   advance(): void
+  /** Retention, which would delete all before `offset`. */
+  expire(offset: number): void
 }
 
 export function replicaOf(
   model: HoldLogModel,
   directory: string,
   appendedMs: () => number,
+  logStartOffset: number,
 ): ReplicaModel {
   const listeners = new Set<AdvanceListener>()
   const tell = (how: (listener: AdvanceListener) => void) => {
     for (const listener of listeners) how(listener)
   }
   const log = logOf(model, directory)
+  log.logStartOffset = logStartOffset
   const partition = {
     topic: 'later',
     topicId: '',
@@ -141,6 +146,12 @@ export function replicaOf(
       tell((listener) => listener.onUnavailable())
     },
     advance: () => tell((listener) => listener.onAdvance(1)),
+    expire(offset) {
+      const upTo = Math.min(offset, log.keepFrom)
+      const first = model.batches.findLast((batch) => baseOffset(batch, 0) <= upTo)
+      log.logStartOffset = Math.max(log.logStartOffset, first ? baseOffset(first, 0) : 0)
+      if (log.keepFrom < offset) log.onOverdue?.({ offset, bytes: 1e9 })
+    },
   }
 }
 
@@ -150,13 +161,19 @@ function logOf(model: HoldLogModel, directory: string) {
     online: true,
     logStartOffset: 0,
     keepFrom: 0,
+    onOverdue: null as ((overdue: Overdue) => void) | null,
+    pendingBytes: 0,
+    flush: async () => undefined,
     get highWatermark() {
       return model.highWatermark
     },
     get logEndOffset() {
       return model.endOffset
     },
-    read: async (options: ReadOptions) => read(model.batches, options),
+    async read(options: ReadOptions) {
+      if (options.offset >= this.logStartOffset) return read(model.batches, options)
+      throw new BrokerError('OFFSET_OUT_OF_RANGE', 'retention has deleted the batch')
+    },
     readExcerpt: async () => null,
     epochForOffset(offset: number) {
       const batch = model.batches.find((one) => lastOffset(one, 0) >= offset)

@@ -6,5 +6,6 @@ export const mistakes = [
   'trusts its own clock',
   'plans before it has read the log',
   'is a new producer at each attempt',
+  'carries what was cancelled meanwhile',
 ] as const
 export type Mistake = (typeof mistakes)[number]

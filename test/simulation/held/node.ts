@@ -26,6 +26,8 @@ export interface World {
   readonly nextProducerId: () => number
   readonly deliver: (request: AppendOnceRequest) => Promise<AppendedOnce>
   readonly onFault: (error: unknown) => void
+  /** Runs `work` while no client writes. */
+  readonly pause: <T>(work: () => Promise<T>) => Promise<T>
 }
 
 export const targetTopic = {
@@ -54,6 +56,7 @@ export class HoldNode {
   readonly #root: string
   readonly #skewMs: number
   #starts = 0
+  #toCarry: unknown = null
   #indexes = new HoldIndexes()
   #running: HoldReplica
   #replica: ReplicaModel
@@ -62,12 +65,20 @@ export class HoldNode {
     this.#world = world
     this.#root = root
     this.#skewMs = world.random.pick([0, 0, 5_000, -5_000])
-    this.#replica = this.#newReplica()
+    this.#replica = this.#newReplica(0)
     this.#running = this.#start()
   }
 
   get leading() {
     return this.#replica.partition.leading
+  }
+
+  get logStartOffset(): number {
+    return this.#replica.partition.log?.logStartOffset ?? 0
+  }
+
+  expire(offset: number): void {
+    this.#replica.expire(offset)
   }
 
   lead(): void {
@@ -92,7 +103,7 @@ export class HoldNode {
     const dead = this.#running
     this.#starts++
     this.#indexes = new HoldIndexes()
-    this.#replica = this.#newReplica()
+    this.#replica = this.#newReplica(this.logStartOffset)
     for (const end of losesPower ? [''] : ['', '-wal']) {
       const path = `${this.#replica.directory}/held.index${end}`
       if (existsSync(before + end)) copyFileSync(before + end, path)
@@ -101,15 +112,20 @@ export class HoldNode {
     this.#running = this.#start()
   }
 
-  #newReplica(): ReplicaModel {
+  #newReplica(logStartOffset: number): ReplicaModel {
     const { log, nowMs } = this.#world
     const directory = join(this.#root, String(this.#starts))
     mkdirSync(directory, { recursive: true })
-    return replicaOf(log, directory, () => Math.max(nowMs() + this.#skewMs, nowMs()))
+    return replicaOf(
+      log,
+      directory,
+      () => Math.max(nowMs() + this.#skewMs, nowMs()),
+      logStartOffset,
+    )
   }
 
   #start(): HoldReplica {
-    const { queue, mistake, nowMs, deliver, nextProducerId, onFault } = this.#world
+    const { queue, mistake, nowMs, deliver, nextProducerId, onFault, pause } = this.#world
     const own = () => nowMs() + this.#skewMs
     const timers = {
       schedule: (delayMs: number, action: () => void) => plan(queue, delayMs, action),
@@ -120,6 +136,8 @@ export class HoldNode {
       partition: this.#replica.partition,
       indexes: this.#slow(this.#indexes),
       isOwn: false,
+      appends: { pause: (_, work) => pause(work) },
+      mayCarry: () => true,
       closed: Promise.resolve(),
       targets: new Targets({ timers, append: deliver, exists: () => true }),
       destinations: () => [{ isQuestion: false, topic: targetTopic, batchBytesMax, only: null }],
@@ -138,6 +156,12 @@ export class HoldNode {
         later(this.#world, 2, () => {
           const forgets = mistake === 'forgets what was under way'
           if (request.type === 'parts' && forgets) return [] as never
+          if (request.type === 'toCarry' && mistake === 'carries what was cancelled meanwhile') {
+            // Every second answer repeats the one before.
+            const earlier = this.#toCarry
+            this.#toCarry = earlier === null ? indexes.answer(request) : null
+            return (earlier ?? this.#toCarry) as never
+          }
           if (request.type === 'fold' && isDiskFull()) {
             throw new BrokerError('KAFKA_STORAGE_ERROR', 'the disk is full')
           }

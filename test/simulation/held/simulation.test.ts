@@ -13,13 +13,17 @@ describe('held records', () => {
   it.each([1, 1_000, freshSeed])(
     'arrive exactly once and never early with 10 seeds from %i',
     async (first) => {
+      let [carried, deleted] = [0, 0]
       for (let seed = first; seed < first + seeds; seed++) {
         const report = await new HeldSimulation(seed).run().catch((error: unknown) => {
           throw new Error(`seed ${seed}: ${String(error)}`, { cause: error })
         })
         expect(report.delivered).toBeGreaterThan(30)
         expect(report.elections).toBeGreaterThan(3)
+        carried += report.carried
+        deleted += report.deleted
       }
+      expect(Math.min(carried, deleted)).toBeGreaterThan(100)
     },
     timeoutMs,
   )

@@ -1,13 +1,22 @@
 // Simulates a hold log under faults: leader changes, kills, power loss, full disks, wrong clocks,
-// lost requests and responses. Meanwhile clients send, replace and cancel records. The product's
-// code runs on models of the log and of the target topic, which check the deliveries.
+// lost requests and responses. Meanwhile clients send, replace and cancel records, and retention
+// has them carried forward. The product's code runs on models of the log and of the target topic,
+// which check the deliveries.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { AppendedOnce, AppendOnceRequest } from '@samsa/broker/partition/io/append-once'
 import { BrokerError } from '@samsa/broker/runtime/errors'
-import { batchField, isControl, maxTimestamp } from '@samsa/proto/record/batch'
+import {
+  batchAttribute,
+  batchField,
+  isCarried,
+  isControl,
+  maxTimestamp,
+  recordCount,
+  setHoldBits,
+} from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { delayOf, dueMs as dueMsOf } from '@samsa/proto/record/delay'
 import { decodeRecords } from '@samsa/proto/record/records'
@@ -24,6 +33,9 @@ export interface Report {
   readonly delivered: number
   readonly cancelled: number
   readonly elections: number
+  readonly carried: number
+  /** The offsets that retention has deleted on every node. */
+  readonly deleted: number
 }
 
 const startMs = 1_000_000
@@ -43,6 +55,8 @@ export class HeldSimulation {
   readonly #nodes: readonly HoldNode[]
   #leader = 0
   #elections = 0
+  #carried = 0
+  #pauses = 0
   #nextProducerId = 1
   #isCalm = false
   #isDiskFull = false
@@ -71,6 +85,10 @@ export class HeldSimulation {
       nowMs: () => this.#nowMs,
       nextProducerId: () => this.#nextProducerId++,
       deliver: (request) => this.#deliver(request),
+      pause: (work) => {
+        this.#pauses++
+        return work().finally(() => this.#pauses--)
+      },
       onFault: (error) => {
         if (!(error instanceof BrokerError)) this.#fault ??= error
       },
@@ -113,6 +131,8 @@ export class HeldSimulation {
 
   #produce(): void {
     const random = this.#random
+    // Some batches get past a pause, as transaction markers do.
+    if (this.#pauses > 0 && random.chance(0.7)) return
     const number = this.#sent.size
     const name = random.chance(0.3) ? `name-${random.integer(0, 9)}` : null
     const isCancel = name !== null && random.chance(0.4)
@@ -124,11 +144,17 @@ export class HeldSimulation {
       ...(name === null ? [] : [['x-delay-id', name]]),
       ...(isCancel ? [['x-delay-cancel', 1]] : []),
     ].map(([key, value]) => ({ key: String(key), value: Buffer.from(String(value)) }))
-    const key = random.chance(0.5) ? Buffer.from(String(random.integer(0, 9))) : null
+    const key = random.chance(0.5) ? String(random.integer(0, name === null ? 9 : 1)) : null
+    // The cluster is upgraded after a while.
+    const isKeyed = this.#queue.nowMs > busyMs / 4
+    const matchesAnyKey = !isKeyed || (isCancel && key === null)
     const times = { orderMs: 0, committedMs: never, deliveredMs: -1 }
-    this.#sent.set(number, { number, name, dueMs, ...times, cancelledMs: isCancel ? -1 : never })
+    const cancelledMs = isCancel ? -1 : never
+    this.#sent.set(number, { number, name, key, matchesAnyKey, dueMs, ...times, cancelledMs })
     const value = Buffer.from(String(number))
-    const batch = encodeBatch([{ key, value, headers, timestampMs: 1 }])
+    const record = { key: key === null ? null : Buffer.from(key), value, headers, timestampMs: 1 }
+    const batch = encodeBatch([record])
+    if (isKeyed) setHoldBits(batch, 0, batchAttribute.keyedNames)
     try {
       this.#nodes[this.#leader]?.leading?.append(batch, 'client')
     } catch (error) {
@@ -140,7 +166,8 @@ export class HeldSimulation {
   /** Marks the batch's records as committed; each cancels earlier records with the same name. */
   #committed(batch: Buffer): void {
     if (isControl(batch, 0)) return
-    for (const { value, headers } of decodeRecords(batch)) {
+    if (isCarried(batch, 0)) this.#carried += recordCount(batch, 0)
+    for (const { value, headers } of isCarried(batch, 0) ? [] : decodeRecords(batch)) {
       const sent = this.#sent.get(Number(value))
       if (sent === undefined) continue
       sent.committedMs = this.#nowMs
@@ -148,7 +175,8 @@ export class HeldSimulation {
       if (sent.name === null) continue
       for (const other of this.#sent.values()) {
         const isBefore = other.name === sent.name && other.number < sent.number
-        if (isBefore && other.cancelledMs === never) other.cancelledMs = this.#nowMs
+        const isMatch = sent.matchesAnyKey || other.key === sent.key
+        if (isBefore && isMatch && other.cancelledMs === never) other.cancelledMs = this.#nowMs
       }
     }
     this.#queue.after(0, () => {
@@ -179,6 +207,10 @@ export class HeldSimulation {
       this.#elect()
       this.#often(0, 70, () => this.#produce())
       this.#often(500, 2_000, () => this.#elect())
+      this.#often(500, 400, () => {
+        const offset = this.#world.log.highWatermark - this.#random.integer(0, 30)
+        for (const node of this.#nodes) node.expire(offset)
+      })
       this.#often(500, 3_000, () => void (this.#isDiskFull = !this.#isDiskFull))
       this.#queue.after(busyMs, () => {
         this.#isDiskFull = false
@@ -207,6 +239,8 @@ export class HeldSimulation {
       if (deliveredMs < 0 && cancelledMs === never) throw new Violation(`record ${number} is lost`)
     }
     const delivered = all.filter(({ deliveredMs }) => deliveredMs >= 0).length
-    return { delivered, cancelled: all.length - delivered, elections: this.#elections }
+    const deleted = Math.min(...this.#nodes.map((node) => node.logStartOffset))
+    const counts = { elections: this.#elections, carried: this.#carried, deleted }
+    return { delivered, cancelled: all.length - delivered, ...counts }
   }
 }

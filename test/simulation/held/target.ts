@@ -10,6 +10,9 @@ import { Violation } from '../shared/violation.ts'
 export interface Sent {
   readonly number: number
   readonly name: string | null
+  readonly key: string | null
+  /** Its name counts for all keys: it is a cancel without a key, or an earlier release took it. */
+  readonly matchesAnyKey: boolean
   /** Due time by the true clock; 0 means immediately. */
   readonly dueMs: number
   /** Due time according to the log; later than `dueMs` if the leader's clock was ahead. */

@@ -4,6 +4,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { carriedHeader } from '@samsa/broker/queues/held/carried'
 import { fold } from '@samsa/broker/queues/held/fold'
 import { HoldIndex } from '@samsa/broker/queues/held/hold-index'
 import { HoldIndexes } from '@samsa/broker/queues/held/hold-indexes'
@@ -308,6 +309,59 @@ describe('names', () => {
     expect(waiting()).toEqual([1, 2])
     send('l', cancel)
     expect(waiting()).toEqual([2])
+  })
+})
+
+describe('carried records', () => {
+  const query = { beforeOffset: 99, recordsMax: 9, bytesMax: 1e6 }
+  const toCarry = () => index.stored.toCarry(query, new Set()).map(({ offset }) => offset)
+
+  /** The copy of a delayed record, or of a half message after `asked` questions. */
+  function carry(offset: number, dueMs: number, asked: number | null = null): void {
+    const facts = { offset, dueMs, asked, isNamed: true, appendedMs, compression: 'none' } as const
+    const name = { key: asked === null ? 'x-delay-id' : 'x-half-id', value: Buffer.from('a') }
+    const batch = encodeBatch([{ key: null, value: null, headers: [name, carriedHeader(facts)] }])
+    setHoldBits(batch, 0, batchAttribute.holding | batchAttribute.carried)
+    addControl(batch)
+  }
+
+  it('keep their offset and order, and pin the log only where their copy is', () => {
+    add([{ 'x-delay-ms': 5, 'x-delay-id': 'a' }, { 'x-delay-ms': 5 }])
+    carry(0, 1_005)
+    index.forgetBefore(1)
+    expect(index).toMatchObject({ pending: 2, firstOffset: 1 })
+    expect(due(9_999).map(([offset]) => offset)).toEqual([0, 1])
+    expect(index.stored.of([1, 0])).toEqual([1, 2])
+    expect(toCarry()).toEqual([1, 0])
+    index.forgetBefore(3)
+    expect(index).toMatchObject({ pending: 0, firstOffset: null })
+  })
+
+  it('keep the count of their questions in an index that has not seen the original', () => {
+    index.change({ offset: 50, leaderEpoch: 0 }, () => {})
+    carry(7, 2_000, 1)
+    expect(due(2_000, [], true)).toEqual([[7, 2_000]])
+    ask([7], 2_000)
+    ask([], 2_000)
+    expect(due(1e12, [], true)).toEqual([])
+    add([{ 'x-half-commit': 'a' }])
+    expect(due(0)).toEqual([[7, 0]])
+  })
+
+  it('do not count as delivered by a part whose end the index has missed', () => {
+    add([{ 'x-delay-ms': 5, 'x-delay-id': 'a' }])
+    journal(part([0]))
+    carry(0, 60_000)
+    journal(part([]))
+    expect(due(60_000)).toEqual([[0, 60_000]])
+  })
+
+  it('do not include those in flight, or those that an open transaction may cancel', () => {
+    add([{ 'x-delay-ms': 5 }, { 'x-half-id': 'a' }, { 'x-half-id': 'b' }])
+    journal(part([0]))
+    const producer = { producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+    add([{ 'x-half-rollback': 'a' }], producer)
+    expect(toCarry()).toEqual([2])
   })
 })
 
