@@ -40,7 +40,14 @@ export interface Rates {
   readonly recordsOut: number
   /** An estimate: the records that groups commit, at the average size in their partition. */
   readonly bytesOut: number
+  /** Null if it is not known of all groups. */
+  readonly lag: number | null
+}
+
+export interface Lag {
   readonly lag: number
+  /** Some partitions cannot be read, so it may be higher. */
+  readonly isPartial: boolean
 }
 
 export interface DiskUse {
@@ -63,7 +70,9 @@ export interface Overview {
   readonly rates: Rates | null
   /** The busiest topics, and the groups that are furthest behind. */
   readonly busiest: readonly { readonly name: string; readonly recordsIn: number }[]
-  readonly behind: readonly { readonly groupId: string; readonly lag: number }[]
+  readonly behind: readonly ({ readonly groupId: string } & Lag)[]
+  /** Whether the lag of every group is known. */
+  readonly isLagWhole: boolean
   readonly events: readonly Event[]
   readonly watchedSinceMs: number | null
   readonly surveyedMs: number
@@ -107,9 +116,16 @@ export interface ConfigRow {
   readonly documentation: string | null
 }
 
-export interface Reader {
+/** A change of configs that the cluster would accept. */
+export interface CheckedConfigs {
+  /** The values that had a unit, as the brokers get them. */
+  readonly converted: readonly { readonly name: string; readonly value: string | null }[]
+  /** What the change would destroy. */
+  readonly warnings: readonly string[]
+}
+
+export interface Reader extends Lag {
   readonly groupId: string
-  readonly lag: number
   readonly partitions: number
 }
 
@@ -186,6 +202,13 @@ export interface WholeRecord extends RecordOutcome {
   readonly value: Part | null
   readonly headers: readonly { readonly key: string; readonly value: Part | null }[]
   readonly story: Story | null
+  /** A dead letter in a dead-letter topic, not a copy of one elsewhere: it can be redriven. */
+  readonly isLetter: boolean
+}
+
+export interface RedrivePreview {
+  /** Why the letter cannot be sent back; null if it can. */
+  readonly refusal: string | null
 }
 
 /** The origin of a dead letter, or the due time of a delayed record. */
@@ -228,6 +251,7 @@ export interface GroupRow {
   readonly state: string
   readonly coordinator: number
   readonly lag: number | null
+  readonly isPartial: boolean
   /** Growth of the lag in records per second; negative if it shrinks, null if unknown. */
   readonly lagPerSecond: number | null
   readonly topics: readonly string[] | null
@@ -240,6 +264,9 @@ export interface GroupPartition {
   readonly end: number | null
   readonly lag: number | null
   readonly memberId: string | null
+  /** Its lag is not known because it cannot be read. */
+  readonly isUnread: boolean
+  readonly backlog: Backlog | null
 }
 
 export interface GroupView {
@@ -258,8 +285,17 @@ export interface GroupView {
     readonly partitions: number
   }[]
   readonly partitions: readonly GroupPartition[]
+  /** The messages of a share group by state; null for other groups, and if it is not known. */
+  readonly backlog: Backlog | null
   /** The dead-letter topic of a share group; null if it has none. */
   readonly deadLetters: { readonly topic: string; readonly records: number | null } | null
+}
+
+export type Backlog = Readonly<Record<'ready' | 'locked' | 'held' | 'dead', number>>
+
+export interface WaitingLetters {
+  /** The group's dead letters that were not redriven; null if they were not counted. */
+  readonly letters: number | null
 }
 
 export interface OffsetMove {

@@ -7,6 +7,7 @@ import { heldRoutes } from './api/held.ts'
 import { listedRecordRoutes } from './api/listed-records.ts'
 import { overviewRoutes } from './api/overview.ts'
 import { recordRoutes } from './api/records.ts'
+import { redriveRoutes } from './api/redrive.ts'
 import { topicRoutes } from './api/topics.ts'
 import { transactionRoutes } from './api/transactions.ts'
 import type { Route } from './http/routes.ts'
@@ -16,6 +17,7 @@ export const routes: readonly Route[] = [
   ...topicRoutes,
   ...recordRoutes,
   ...listedRecordRoutes,
+  ...redriveRoutes,
   ...heldRoutes,
   ...configRoutes,
   ...groupRoutes,

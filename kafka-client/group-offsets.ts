@@ -1,11 +1,22 @@
-// Fetches the committed offsets of many groups: a hundred groups per request to their coordinator,
-// or one per request with brokers before Kafka 3.0.
+// Fetches the offsets of many groups, share groups too: a hundred groups per request to their
+// coordinator, or one per request with brokers before Kafka 3.0.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { saturated } from '@samsa/proto/wire/int64'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { type CommittedOffset, type ListedGroup, offsetVersionMax } from './groups.ts'
+import type { TopicPartition } from './offsets.ts'
+import { progressIn } from './share-backlog.ts'
+
+export interface GroupOffset extends TopicPartition {
+  /** The committed offset, or a share group's start offset; null if it cannot be read now. */
+  readonly offset: number | null
+  /** Of a share group, which finishes records out of order, if the broker reports it. */
+  readonly lag?: number | null
+}
+
+type Found = Map<string, readonly GroupOffset[]>
 
 const groupsInRequest = 100
 const manyGroupsSince = 8
@@ -14,13 +25,16 @@ const manyGroupsSince = 8
 export async function offsetsOfGroups(
   cluster: Cluster,
   groups: readonly ListedGroup[],
-): Promise<Map<string, readonly CommittedOffset[]>> {
-  const found = new Map<string, readonly CommittedOffset[]>()
+): Promise<Found> {
+  const found: Found = new Map()
   const byCoordinator = Map.groupBy(groups, ({ coordinator }) => coordinator)
   const asked = [...byCoordinator].map(async ([coordinator, coordinated]) => {
     for (let from = 0; from < coordinated.length; from += groupsInRequest) {
-      const part = coordinated.slice(from, from + groupsInRequest).map(({ groupId }) => groupId)
-      await readPart(cluster, coordinator, part, found)
+      const part = coordinated.slice(from, from + groupsInRequest)
+      const shared = part.filter(({ type }) => type.toLowerCase() === 'share')
+      const others = part.filter((one) => !shared.includes(one)).map(({ groupId }) => groupId)
+      if (others.length > 0) await readPart(cluster, coordinator, others, found)
+      if (shared.length > 0) await readShared(cluster, coordinator, shared, found)
     }
   })
   for (const one of await Promise.allSettled(asked)) {
@@ -29,11 +43,26 @@ export async function offsetsOfGroups(
   return found
 }
 
+async function readShared(
+  cluster: Cluster,
+  coordinator: number,
+  groups: readonly ListedGroup[],
+  found: Found,
+): Promise<void> {
+  const body = { groups: groups.map(({ groupId }) => ({ groupId, topics: null })) }
+  const { response } = await cluster.toBroker(coordinator, 'describeShareGroupOffsets', body)
+  for (const group of response.groups) {
+    if (group.errorCode !== errorCodes.NONE) continue
+    const begun = progressIn(group).filter(({ offset, error }) => offset !== null || error !== null)
+    found.set(group.groupId, begun)
+  }
+}
+
 async function readPart(
   cluster: Cluster,
   coordinator: number,
   groupIds: readonly string[],
-  found: Map<string, readonly CommittedOffset[]>,
+  found: Found,
 ): Promise<void> {
   const [first = '', ...rest] = groupIds
   const { response, version } = await cluster.toBroker(

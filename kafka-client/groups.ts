@@ -6,6 +6,7 @@ import { DecodeError } from '@samsa/proto/wire/errors'
 import { saturated } from '@samsa/proto/wire/int64'
 import type { Cluster } from './cluster.ts'
 import type { ResponseOf } from './connection.ts'
+import { counted } from './counted.ts'
 import { KafkaError, throwIfError } from './errors.ts'
 import { decodeAssignment } from './group-protocol.ts'
 import { groupByTopic, type TopicPartition } from './offsets.ts'
@@ -45,6 +46,15 @@ export async function listGroups(
     const groups = (await Promise.all(lists)).flat()
     return groups.sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
   })
+}
+
+/** Null if `listGroups` lacks none. Nobody coordinates the groups of an offline partition. */
+export async function whyGroupsMayLack(cluster: Cluster): Promise<string | null> {
+  const topic = '__consumer_offsets'
+  const [offsets] = await cluster.listTopics([topic])
+  const leaderless = offsets?.partitions.filter(({ leader }) => leader < 0).length ?? 0
+  if (leaderless === 0) return null
+  return `groups may be missing: ${topic} has ${counted(leaderless, 'partition')} without a leader`
 }
 
 /** Id of the broker that coordinates a group. */

@@ -6,6 +6,7 @@ import { counted } from './counted.ts'
 import { KafkaError } from './errors.ts'
 import { logEnds } from './log-ends.ts'
 import { latestTimestamp, type TopicPartition } from './offsets.ts'
+import { backoffMs, pause } from './retry.ts'
 
 export interface Unread extends TopicPartition {
   readonly error: unknown
@@ -17,8 +18,19 @@ export interface Ends {
   readonly unread: readonly Unread[]
 }
 
-/** End offsets, asked for once. Partitions of deleted topics are in neither part of the answer. */
+/** Enough for a leader that is just moving. */
+const attemptsMax = 4
+
+/** End offsets. Partitions of deleted topics are in neither part of the answer. */
 export async function endsOf(cluster: Cluster, wanted: readonly TopicPartition[]): Promise<Ends> {
+  for (let attempt = 1; ; attempt++) {
+    const ends = await askForEnds(cluster, wanted)
+    if (ends.unread.length === 0 || attempt === attemptsMax) return ends
+    await pause(backoffMs(attempt + 1), cluster.signal)
+  }
+}
+
+async function askForEnds(cluster: Cluster, wanted: readonly TopicPartition[]): Promise<Ends> {
   const names = [...new Set(wanted.map(({ topic }) => topic))]
   const topics = new Map((await cluster.listTopics(names)).map((one) => [one.name, one]))
   const led = wanted.flatMap(({ topic, partition }) => {

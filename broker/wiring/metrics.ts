@@ -10,6 +10,7 @@ import { registerPartitionMetrics } from '../partition/metrics.ts'
 import { registerReplicaMetrics } from '../partition/replica/metrics.ts'
 import { registerFetchSessionMetrics } from '../protocols/kafka/fetch-sessions/metrics.ts'
 import type { Services } from '../protocols/kafka/services.ts'
+import { shareLags } from '../protocols/shared/share-lags.ts'
 import {
   registerShareCoordinatorMetrics,
   registerShareGroupMetrics,
@@ -43,6 +44,10 @@ export function registerBrokerMetrics(
   registerShareGroupMetrics(registry, services.sharePartitions, systemClock.monotonicMs)
   registerGroupLag(registry, {
     committed: () => groups.committed(),
+    groups: () => [...groups.led.all()].flatMap((led) => [...led.groups()]),
+    // A scrape changes nothing, so it does not finish expired records.
+    shareLags: (question) =>
+      shareLags(services, { ...question, settles: false, withBacklog: true }),
     image,
     endOffsets: services.endOffsets,
     timers: systemTimers,

@@ -3,6 +3,7 @@
 import { supportedFeatures } from '@samsa/controller/features'
 import { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
+import { countSharesBy } from '../peer/share-count-peers.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
@@ -12,6 +13,7 @@ import { makeEndOffsets } from './end-offsets.ts'
 import { makeAppends, type OwnAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
 import { makeDelegationTokens, makeLogIn } from './security.ts'
+import { countSharesHere } from './share-counts.ts'
 import { makeSettleShares, makeSharePartitions } from './share-partitions.ts'
 
 export interface NodeServices extends Services {
@@ -78,6 +80,11 @@ export function makeServices(
     fetchSessions: parts.fetchSessions,
     sharePartitions,
     settleShares: makeSettleShares({ nodeId, brokers, image, sharePartitions }),
+    countShares: countSharesBy({
+      nodeId,
+      brokers,
+      here: countSharesHere({ replicas, sharePartitions, held }),
+    }),
     held,
     quotas: parts.quotas,
     clock: systemClock,

@@ -14,6 +14,7 @@ import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerClients } from '../peer/broker-clients.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
+import { serveShareCountPeers } from '../peer/share-count-peers.ts'
 import {
   type SettleShares,
   type Shares,
@@ -24,6 +25,7 @@ import type { Services } from '../protocols/kafka/services.ts'
 import type { DeadLetterTopics } from '../queues/share-partition/dead-letters/letter-writer.ts'
 import { SharePartitions } from '../queues/share-partition/share-partitions.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import { countSharesHere } from './share-counts.ts'
 
 export interface SharePartitionsWiring {
   readonly image: () => MetadataImage
@@ -73,10 +75,9 @@ export function makeSettleShares(options: SettleSharesWiring): SettleShares {
 }
 
 /** Answers other brokers. */
-export function serveShareLeaders(
-  { metadata, sharePartitions }: Pick<Services, 'metadata' | 'sharePartitions'>,
-  server: GrpcServer,
-): void {
+export function serveShareLeaders(services: Services, server: GrpcServer): void {
+  const { metadata, sharePartitions } = services
+  serveShareCountPeers(server, countSharesHere(services))
   serveShareLeaderPeers(server, (shares) => settle(shares, metadata(), sharePartitions))
 }
 

@@ -1,23 +1,32 @@
 // `samsa group describe`: shows committed offset, lag and assigned member for each partition of a
-// group, and the group's own configs. For a share group it shows start offsets instead.
+// group, and the group's own configs. For a share group it shows start offsets instead, and its
+// messages by state. Fails after printing if a partition cannot be read.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type Config, describeConfigs } from '@samsa/kafka-client/configs'
-import { isUnknownTopic, KafkaError, StoppedError } from '@samsa/kafka-client/errors'
+import { KafkaError, StoppedError } from '@samsa/kafka-client/errors'
 import {
   describeGroup,
   fetchOffsets,
   type GroupDescription,
   type GroupMember,
 } from '@samsa/kafka-client/groups'
-import { latestTimestamp, listOffsets, type TopicPartition } from '@samsa/kafka-client/offsets'
+import type { TopicPartition } from '@samsa/kafka-client/offsets'
 import { pause } from '@samsa/kafka-client/retry'
-import { fetchShareOffsets } from '@samsa/kafka-client/share-groups'
+import {
+  type Backlog,
+  backlogOf,
+  type DeadLetterTopic,
+  deadLetterTopicOf,
+  shareProgress,
+  waitingLetters,
+} from '@samsa/kafka-client/share-backlog'
+import { endsOf, type Unread, unreadError } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
 import { UsageError } from '../errors.ts'
-import { printJson, printTable } from '../format/print.ts'
+import { note, printJson, printTable } from '../format/print.ts'
 
 const watchIntervalMs = 2_000
 
@@ -30,12 +39,22 @@ interface PartitionRow extends TopicPartition {
   readonly host: string | null
   /** For a share group: all members assigned to the partition. */
   readonly memberIds?: readonly string[]
+  readonly backlog?: Backlog | null
+}
+
+interface Queue {
+  readonly backlog: Backlog | null
+  /** `letters`: those of this group that were not redriven; null if they were not counted. */
+  readonly deadLetters: (DeadLetterTopic & { readonly letters: number | null }) | null
 }
 
 interface GroupView {
   readonly group: GroupDescription
   readonly partitions: readonly PartitionRow[]
   readonly configs: readonly Config[]
+  readonly unread: readonly Unread[]
+  /** Of a share group. */
+  readonly queue: Queue | null
 }
 
 export const groupDescribe = defineClientCommand({
@@ -45,22 +64,29 @@ export const groupDescribe = defineClientCommand({
     members: flag('Show the members with their partitions instead of the offsets.'),
     watch: flag('Show them again every two seconds, until stopped.'),
   },
+  notes: `A share group's messages are ready (waiting for a member), locked (with a member), held (delayed,
+undecided or in their backoff) or dead (given up, and not redriven).
+A partition that cannot be read is shown without its lag, and the command fails.`,
   async run({ options, positionals, cluster, io, json }) {
     if (options.watch && json) throw new UsageError('give one of --watch and --json')
     const views: GroupView[] = []
     for (const groupId of positionals) views.push(await viewOf(cluster, groupId))
     if (json) {
-      return await printJson(
+      await printJson(
         io,
-        views.map(({ group, partitions, configs }) => ({
+        views.map(({ group, partitions, configs, queue }) => ({
           ...group,
+          ...queue,
           partitions,
           configs: Object.fromEntries(configs.map(({ name, value }) => [name, value])),
         })),
       )
+    } else {
+      await printViews(io, views, options.members)
     }
-    await printViews(io, views, options.members)
-    if (options.watch) await watch({ positionals, cluster, io, members: options.members })
+    if (options.watch) return await watch({ positionals, cluster, io, members: options.members })
+    const unread = views.flatMap((view) => view.unread)
+    if (unread.length > 0 && (json || !options.members)) throw unreadError(unread)
   },
 })
 
@@ -81,6 +107,8 @@ async function watch({ positionals, cluster, io, members }: Watched): Promise<vo
       for (const groupId of positionals) views.push(await viewOf(cluster, groupId))
       await write(io.stdout, before)
       await printViews(io, views, members)
+      const unread = views.flatMap((view) => view.unread)
+      if (unread.length > 0) await note(io, unreadError(unread).message)
     }
   } catch (error) {
     // Stopping is the normal way to end.
@@ -98,9 +126,7 @@ async function printViews(io: Io, views: readonly GroupView[], members: boolean)
 async function viewOf(cluster: Cluster, groupId: string): Promise<GroupView> {
   const group = await describeGroup(cluster, groupId)
   const configs = await ownConfigs(cluster, groupId)
-  if (group.type === 'share') {
-    return { group, partitions: await sharePartitions(cluster, group), configs }
-  }
+  if (group.type === 'share') return { group, configs, ...(await shareView(cluster, group)) }
   const committed = await fetchOffsets(cluster, groupId, null)
   const owners = new Map<string, GroupMember>()
   for (const member of group.members) {
@@ -109,7 +135,7 @@ async function viewOf(cluster: Cluster, groupId: string): Promise<GroupView> {
   const offsets = new Map(committed.map((one) => [keyOf(one), one.offset]))
   const assigned = group.members.flatMap(({ partitions }) => partitions)
   const all = new Map([...committed, ...assigned].map((one) => [keyOf(one), one]))
-  const ends = await endOffsets(cluster, [...all.values()])
+  const { offsets: ends, unread } = await endsOf(cluster, [...all.values()])
   const partitions = [...all].map(([key, { topic, partition }]) => {
     const committedOffset = offsets.get(key) ?? null
     const logEndOffset = ends.get(key) ?? null
@@ -126,26 +152,49 @@ async function viewOf(cluster: Cluster, groupId: string): Promise<GroupView> {
       host: owner?.host ?? null,
     }
   })
-  return { group, partitions: partitions.sort(byTopicPartition), configs }
+  return { group, partitions: partitions.sort(byTopicPartition), configs, unread, queue: null }
 }
 
 /** A share partition may have several members: shows the first and the number of others. */
-async function sharePartitions(
+async function shareView(
   cluster: Cluster,
   { groupId, members }: GroupDescription,
-): Promise<PartitionRow[]> {
-  const offsets = await fetchShareOffsets(cluster, groupId)
-  const ends = await endOffsets(cluster, offsets)
-  const rows = offsets.map(({ topic, partition, offset, lag }): PartitionRow => {
+): Promise<Omit<GroupView, 'group' | 'configs'>> {
+  const progress = await shareProgress(cluster, groupId)
+  const ends = await endsOf(cluster, progress)
+  const rows = progress.map(({ topic, partition, offset, lag, backlog }): PartitionRow => {
     const key = keyOf({ topic, partition })
     const owners = members.filter(({ partitions }) => partitions.some((one) => keyOf(one) === key))
     const [first] = owners
-    const logEndOffset = ends.get(key) ?? null
+    const logEndOffset = ends.offsets.get(key) ?? null
     const owner = { memberId: first?.memberId ?? null, clientId: first?.clientId ?? null }
     const row = { topic, partition, committedOffset: offset, logEndOffset, lag, ...owner }
-    return { ...row, host: first?.host ?? null, memberIds: owners.map(({ memberId }) => memberId) }
+    const memberIds = owners.map(({ memberId }) => memberId)
+    return { ...row, host: first?.host ?? null, memberIds, backlog }
   })
-  return rows.sort(byTopicPartition)
+  const failed = [...progress.filter(({ error }) => error !== null), ...ends.unread]
+  const topic = await deadLetterTopicOf(cluster, groupId)
+  const deadLetters = topic && { ...topic, letters: await waitingLetters(cluster, groupId, topic) }
+  return {
+    partitions: rows.sort(byTopicPartition),
+    unread: [...new Map(failed.map((one) => [keyOf(one), one])).values()],
+    queue: { backlog: backlogOf(progress), deadLetters },
+  }
+}
+
+/** '31 ready, 2 locked, 10 held, 3 dead (in dlq.mails)'; '' if nothing of it is known. */
+function messagesText({ backlog, deadLetters }: Queue): string {
+  const parts =
+    backlog === null
+      ? []
+      : (['ready', 'locked', 'held'] as const).map((state) => `${backlog[state]} ${state}`)
+  if (deadLetters !== null) {
+    const { topic, records, letters } = deadLetters
+    const coming = backlog?.dead ?? 0
+    const most = records === null ? 'an unknown number' : `up to ${records + coming}`
+    parts.push(`${letters === null ? most : letters + coming} dead (in ${topic})`)
+  }
+  return parts.join(', ')
 }
 
 /**
@@ -162,32 +211,9 @@ async function ownConfigs(cluster: Cluster, groupId: string): Promise<readonly C
   }
 }
 
-/**
- * End offsets of the partitions; deleted topics, which a group may still have offsets for, are left
- * out.
- */
-async function endOffsets(
-  cluster: Cluster,
-  partitions: readonly TopicPartition[],
-): Promise<Map<string, number>> {
-  const ends = new Map<string, number>()
-  for (const topic of new Set(partitions.map((one) => one.topic))) {
-    const queries = partitions
-      .filter((one) => one.topic === topic)
-      .map((one) => ({ topic, partition: one.partition, timestamp: latestTimestamp }))
-    try {
-      const found = await listOffsets(cluster, queries)
-      for (const one of found) ends.set(keyOf(one), one.offset)
-    } catch (error) {
-      if (!isUnknownTopic(error)) throw error
-    }
-  }
-  return ends
-}
-
 async function printView(
   io: Io,
-  { group, partitions, configs }: GroupView,
+  { group, partitions, configs, queue }: GroupView,
   members: boolean,
 ): Promise<void> {
   const { groupId, state, protocol, coordinator } = group
@@ -196,6 +222,8 @@ async function printView(
   await write(io.stdout, title)
   const settings = configs.map(({ name, value }) => `${name}=${value ?? ''}`).join(', ')
   if (settings !== '') await write(io.stdout, `configs: ${settings}\n`)
+  const messages = queue === null ? '' : messagesText(queue)
+  if (messages !== '') await write(io.stdout, `messages: ${messages}\n`)
   if (members) {
     return await printTable<GroupMember>(
       io,

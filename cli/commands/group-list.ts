@@ -1,7 +1,9 @@
-// `samsa group list`: lists the groups of all brokers with their states.
+// `samsa group list`: lists the groups of all brokers with their states. Fails after printing if
+// some have no coordinator, and so are missing.
 
-import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
+import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-client/groups'
 import { defineClientCommand } from '../command/client-command.ts'
+import { CommandError } from '../errors.ts'
 import type { Tone } from '../format/colour.ts'
 import { printJson, printTable } from '../format/print.ts'
 
@@ -10,18 +12,21 @@ export const groupList = defineClientCommand({
   options: {},
   async run({ cluster, io, json }) {
     const groups = await listGroups(cluster)
-    if (json) return await printJson(io, groups)
-    await printTable<ListedGroup>(
-      io,
-      [
-        { title: 'GROUP', value: ({ groupId }) => groupId },
-        { title: 'STATE', value: ({ state }) => state, tone: toneOf },
-        { title: 'TYPE', value: ({ type }) => type },
-        { title: 'PROTOCOL', value: ({ protocolType }) => protocolType },
-        { title: 'COORDINATOR', value: ({ coordinator }) => coordinator },
-      ],
-      groups,
-    )
+    if (json) await printJson(io, groups)
+    else
+      await printTable<ListedGroup>(
+        io,
+        [
+          { title: 'GROUP', value: ({ groupId }) => groupId },
+          { title: 'STATE', value: ({ state }) => state, tone: toneOf },
+          { title: 'TYPE', value: ({ type }) => type },
+          { title: 'PROTOCOL', value: ({ protocolType }) => protocolType },
+          { title: 'COORDINATOR', value: ({ coordinator }) => coordinator },
+        ],
+        groups,
+      )
+    const lack = await whyGroupsMayLack(cluster)
+    if (lack !== null) throw new CommandError(`${lack}; 'samsa cluster status' shows what is down`)
   },
 })
 

@@ -1,16 +1,18 @@
 // Routes for configs of topics, brokers and groups: read them with their documentation, have the
-// cluster validate a change, and apply it.
+// cluster validate a change, and apply it. Times and sizes take units.
 
+import { plainChanges } from '@samsa/kafka-client/config-units'
 import {
   type ConfigChange,
   type ConfigResource,
   changeConfigs,
   describeConfigs,
 } from '@samsa/kafka-client/configs'
+import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
 import { HttpError } from '../http/errors.ts'
 import { listField, textField, textOrNull } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
-import type { ConfigRow } from '../model.ts'
+import type { CheckedConfigs, ConfigRow } from '../model.ts'
 
 /** Without the values: those of brokers may be passwords. */
 const audited = { action: 'change-configs', fields: ['changes.name'] }
@@ -19,11 +21,17 @@ export const configRoutes: readonly Route[] = [
   get('/api/configs/:type/:name', async (call): Promise<readonly ConfigRow[]> => {
     return await describeConfigs(call.cluster, resourceOf(call), null, true)
   }),
-  ask('/api/configs/:type/:name/check', async (call) => {
-    await changeConfigs(call.cluster, resourceOf(call), changesIn(call), true)
+  ask('/api/configs/:type/:name/check', async (call): Promise<CheckedConfigs> => {
+    const [resource, given] = [resourceOf(call), changesIn(call)]
+    const changes = plainChanges(given)
+    await changeConfigs(call.cluster, resource, changes, true)
+    const warnings = await retentionWarnings(call.cluster, resource, given, Date.now())
+    // Only what a unit has changed: the other values may be passwords.
+    const converted = changes.filter(({ value }, at) => value !== given[at]?.value)
+    return { converted, warnings }
   }),
   change('/api/configs/:type/:name', audited, async (call) => {
-    await changeConfigs(call.cluster, resourceOf(call), changesIn(call))
+    await changeConfigs(call.cluster, resourceOf(call), plainChanges(changesIn(call)))
   }),
 ]
 

@@ -1,39 +1,41 @@
 // Routes for groups of all types: members, assigned partitions, lag, deletion, and offset resets
 // with a preview.
 
-import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import {
-  type CommittedOffset,
   deleteGroup,
   describeGroup,
   fetchOffsets,
   type GroupDescription,
   type ListedGroup,
   resetOffsets,
+  whyGroupsMayLack,
 } from '@samsa/kafka-client/groups'
-import { logEnds } from '@samsa/kafka-client/log-ends'
-import {
-  earliestTimestamp,
-  latestTimestamp,
-  type TopicPartition,
-} from '@samsa/kafka-client/offsets'
+import type { TopicPartition } from '@samsa/kafka-client/offsets'
 import { positionsAt } from '@samsa/kafka-client/places'
 import {
-  fetchShareOffsets,
-  isShareGroup,
-  resetShareOffsets,
-} from '@samsa/kafka-client/share-groups'
+  backlogOf,
+  deadLetterTopicOf,
+  type ShareProgress,
+  shareProgress,
+  waitingLetters,
+} from '@samsa/kafka-client/share-backlog'
+import { isShareGroup, resetShareOffsets } from '@samsa/kafka-client/share-groups'
 import { parseTarget } from '@samsa/kafka-client/target'
+import { endsOf } from '@samsa/kafka-client/unread'
+import { sumOf } from '../history/lags.ts'
 import { HttpError } from '../http/errors.ts'
 import { listField, numberField, textField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
-import type { GroupPartition, GroupRow, GroupView, OffsetMove } from '../model.ts'
+import type { GroupPartition, GroupRow, GroupView, OffsetMove, WaitingLetters } from '../model.ts'
+import { queueRead } from './records.ts'
 import { lastLook, maySeeTrend } from './sight.ts'
 
 export const groupRoutes: readonly Route[] = [
   get('/api/groups', list),
+  get('/api/missing-groups', async ({ cluster }) => ({ reason: await whyGroupsMayLack(cluster) })),
   get('/api/groups/:group', view),
+  get('/api/groups/:group/dead-letters', deadLetters),
   ask('/api/groups/:group/moves', previewMoves),
   change(
     '/api/groups/:group/offsets',
@@ -62,7 +64,7 @@ async function list(call: Call): Promise<GroupRow[]> {
       protocol: protocolType,
       state,
       coordinator,
-      lag: read?.length ? read.reduce((sum, { lag }) => sum + lag, 0) : null,
+      ...(read?.length ? sumOf(read) : { lag: null, isPartial: false }),
       lagPerSecond: await trendOf(call, groupId),
       topics: read?.map(({ topic }) => topic) ?? null,
     }
@@ -85,15 +87,24 @@ async function view(call: Call): Promise<GroupView> {
       partitions.map((one): [string, string] => [keyOf(one), memberId]),
     ),
   )
-  const offsets = new Map(committed.map((one) => [keyOf(one), one.offset]))
+  const offsets = new Map(committed.map((one) => [keyOf(one), one]))
   const assigned = group.members.flatMap(({ partitions }) => partitions)
   const all = new Map([...committed, ...assigned].map((one) => [keyOf(one), one]))
   const ends = await endsOf(cluster, [...all.values()])
+  const unread = new Set(ends.unread.map(keyOf))
   const partitions = [...all].map(([key, { topic, partition }]): GroupPartition => {
-    const at = offsets.get(key) ?? null
-    const end = ends.get(key) ?? null
-    const lag = at === null || end === null ? null : Math.max(0, end - at)
-    return { topic, partition, committed: at, end, lag, memberId: owners.get(key) ?? null }
+    const { offset: at = null, lag = null, backlog = null, error = null } = offsets.get(key) ?? {}
+    const end = ends.offsets.get(key) ?? null
+    return {
+      topic,
+      partition,
+      committed: at,
+      end,
+      lag: at === null || end === null ? null : Math.max(0, lag ?? end - at),
+      memberId: owners.get(key) ?? null,
+      isUnread: error !== null || unread.has(key),
+      backlog,
+    }
   })
   return {
     groupId,
@@ -108,7 +119,8 @@ async function view(call: Call): Promise<GroupView> {
     partitions: partitions.toSorted(
       (a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition,
     ),
-    deadLetters: group.type === 'share' ? await deadLettersOf(cluster, groupId) : null,
+    backlog: backlogOf(committed),
+    deadLetters: group.type === 'share' ? await deadLetterTopicOf(cluster, groupId) : null,
   }
 }
 
@@ -132,64 +144,30 @@ async function describeAny(
 async function offsetsOf(
   cluster: Call['cluster'],
   { groupId, type }: Pick<GroupDescription, 'groupId' | 'type'>,
-): Promise<readonly Pick<CommittedOffset, 'topic' | 'partition' | 'offset'>[]> {
-  if (type !== 'share') return await fetchOffsets(cluster, groupId, null)
-  return (await fetchShareOffsets(cluster, groupId)).flatMap(({ topic, partition, offset }) => {
-    return offset === null ? [] : [{ topic, partition, offset }]
+): Promise<readonly ShareProgress[]> {
+  if (type === 'share') return await shareProgress(cluster, groupId)
+  return (await fetchOffsets(cluster, groupId, null)).map(({ topic, partition, offset }) => {
+    return { topic, partition, offset, lag: null, backlog: null, error: null }
   })
 }
 
-/** End offsets by partition. Deleted topics have none, though a group may have offsets in them. */
-async function endsOf(
-  cluster: Call['cluster'],
-  partitions: readonly TopicPartition[],
-): Promise<ReadonlyMap<string, number>> {
-  const topics = [...new Set(partitions.map(({ topic }) => topic))]
-  const leaders = new Map(
-    (await cluster.listTopics(topics)).flatMap(({ name, partitions: all }) =>
-      all.map(({ index, leader }): [string, number] => [`${name}-${index}`, leader]),
-    ),
-  )
-  const led = partitions.flatMap(({ topic, partition }) => {
-    const leader = leaders.get(`${topic}-${partition}`)
-    return leader === undefined ? [] : [{ topic, partition, leader }]
-  })
-  return (await logEnds(cluster, led, latestTimestamp)).offsets
+/** Its own route, as it reads the dead-letter topic: the page asks when that topic has changed. */
+async function deadLetters(call: Call): Promise<WaitingLetters> {
+  const { cluster, names } = call
+  const groupId = names.group ?? ''
+  const topic = await deadLetterTopicOf(cluster, groupId)
+  if (topic === null) return { letters: null }
+  return { letters: await queueRead(call, () => waitingLetters(cluster, groupId, topic)) }
 }
-
-async function deadLettersOf(
-  cluster: Call['cluster'],
-  groupId: string,
-): Promise<GroupView['deadLetters']> {
-  try {
-    const resource = { type: 'group', name: groupId } as const
-    const configs = await describeConfigs(cluster, resource, [deadLetterConfig])
-    const topic = configs.find(({ name }) => name === deadLetterConfig)?.value ?? ''
-    if (topic === '') return null
-    const led = (await cluster.listTopics([topic])).flatMap(({ partitions }) =>
-      partitions.map(({ index, leader }) => ({ topic, partition: index, leader })),
-    )
-    if (led.length === 0) return { topic, records: null }
-    const sum = async (timestamp: number) => {
-      const { offsets } = await logEnds(cluster, led, timestamp)
-      return [...offsets.values()].reduce((total, one) => total + one, 0)
-    }
-    return { topic, records: (await sum(latestTimestamp)) - (await sum(earliestTimestamp)) }
-  } catch (error) {
-    // The rest of the group is still shown if the user may not see the dead letters.
-    if (error instanceof KafkaError) return null
-    throw error
-  }
-}
-
-const deadLetterConfig = 'errors.deadletterqueue.topic.name'
 
 async function previewMoves({ cluster, names, fields }: Call): Promise<OffsetMove[]> {
   const target = parseTarget('to', textField(fields, 'to'))
   const topic = typeof fields.topic === 'string' && fields.topic !== '' ? fields.topic : null
   const groupId = names.group ?? ''
   const type = (await isShareGroup(cluster, groupId)) ? 'share' : ''
-  const committed = await offsetsOf(cluster, { groupId, type })
+  const found = await offsetsOf(cluster, { groupId, type })
+  // One that cannot be read stays in, so that the preview fails instead of passing it over.
+  const committed = found.filter(({ offset, error }) => offset !== null || error !== null)
   const from = new Map(committed.map((one) => [keyOf(one), one.offset]))
   // A topic that the group has not read yet may be named, too.
   const partitions: readonly TopicPartition[] =

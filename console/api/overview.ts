@@ -6,8 +6,8 @@ import { formatCount } from '@samsa/kafka-client/counted'
 import { findCoordinator } from '@samsa/kafka-client/groups'
 import { healthOf, nodesOf, topicsBelow } from '@samsa/kafka-client/health'
 import { listReassignments } from '@samsa/kafka-client/partitions'
+import { lacksGroups, lagsOf } from '../history/lags.ts'
 import { problemsIn } from '../history/problems.ts'
-import { lagsOf } from '../history/rates.ts'
 import { type Survey, takeSurvey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Call, get, type Route } from '../http/routes.ts'
@@ -35,6 +35,9 @@ async function overview(call: Call): Promise<Overview> {
   const found: LastingProblem[] = problemsIn(survey).map((problem) => {
     return { ...problem, sinceMs: survey.timeMs, isOlder: true }
   })
+  const lags = [...lagsOf(survey, sight.topic)]
+    .filter(([groupId]) => sight.group(groupId))
+    .map(([groupId, lag]) => ({ groupId, ...lag }))
   return {
     clusterId: survey.state.clusterId,
     nodes,
@@ -53,11 +56,11 @@ async function overview(call: Call): Promise<Overview> {
       .map(([name, { records }]) => ({ name, recordsIn: records }))
       .toSorted((a, b) => b.recordsIn - a.recordsIn)
       .slice(0, firstMax),
-    behind: [...lagsOf(survey, sight.topic)]
-      .filter(([groupId, lag]) => lag > 0 && sight.group(groupId))
-      .map(([groupId, lag]) => ({ groupId, lag }))
+    behind: lags
+      .filter(({ lag }) => lag > 0)
       .toSorted((a, b) => b.lag - a.lag)
       .slice(0, firstMax),
+    isLagWhole: !lacksGroups(survey) && lags.every(({ isPartial }) => !isPartial),
     events: (watch?.events ?? []).filter((event) => maySee(sight, event)),
     watchedSinceMs: watch?.sinceMs ?? null,
     surveyedMs: survey.timeMs,

@@ -254,18 +254,28 @@ async function whole(call: Call): Promise<WholeRecord> {
     value: partOf(value, schemas),
     headers: headers.map((one) => ({ key: one.key, value: partOf(one.value, null) })),
     story: isTold ? story : null,
+    isLetter: story?.kind === 'given up' && (await takesLetters(call.cluster, record.topic)),
     transaction: record.transaction,
   }
 }
 
 /** Whether the topic delays records; in other topics the delay headers have no effect. */
 async function delaysRecords(cluster: Cluster, topic: string): Promise<boolean> {
+  return (await isAnySet(cluster, topic, ['delivery.target', 'queue.enable'])) ?? false
+}
+
+/** In doubt it does: sending a letter again as a record would put it among the letters. */
+async function takesLetters(cluster: Cluster, topic: string): Promise<boolean> {
+  return (await isAnySet(cluster, topic, ['errors.deadletterqueue.group.enable'])) ?? true
+}
+
+/** Null if the user may not see the topic's configs. */
+async function isAnySet(cluster: Cluster, name: string, keys: string[]): Promise<boolean | null> {
   try {
-    const resource = { type: 'topic', name: topic } as const
-    const configs = await describeConfigs(cluster, resource, ['delivery.target', 'queue.enable'])
+    const configs = await describeConfigs(cluster, { type: 'topic', name }, keys)
     return configs.some(({ value }) => value !== null && value !== '' && value !== 'false')
   } catch (error) {
-    if (error instanceof KafkaError) return false
+    if (error instanceof KafkaError) return null
     throw error
   }
 }

@@ -1,6 +1,7 @@
 // Routes for topics: the list, one topic with its partitions and consumer groups, creation, adding
 // partitions, and deletion.
 
+import { plainValue } from '@samsa/kafka-client/config-units'
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { logEnds } from '@samsa/kafka-client/log-ends'
@@ -105,14 +106,16 @@ async function readersOf({ seen, watch }: Call, topic: string): Promise<Reader[]
   const lags = watch?.summary?.lags
   return (await seen.groups()).flatMap(({ groupId }) => {
     const found = lags?.get(groupId)?.find((one) => one.topic === topic)
-    return found === undefined ? [] : [{ groupId, partitions: found.partitions, lag: found.lag }]
+    if (found === undefined) return []
+    return [{ groupId, partitions: found.partitions, lag: found.lag, isPartial: found.isPartial }]
   })
 }
 
 async function create({ cluster, watch, fields }: Call): Promise<void> {
   const name = textField(fields, 'name')
   const configs = listField(fields, 'configs', 100).map((one): [string, string] => {
-    return [textField(one, 'name'), textField(one, 'value')]
+    const key = textField(one, 'name')
+    return [key, plainValue(key, textField(one, 'value'))]
   })
   const topic = {
     name,

@@ -3,30 +3,15 @@
 
 import { counted } from '@samsa/kafka-client/counted'
 import type { Event, Rates } from '../model.ts'
+import { lacksGroups, lagsOf, sumOf } from './lags.ts'
 import type { Survey } from './survey.ts'
 
 export interface Measured {
   readonly total: Rates
   /** By topic: records and bytes per second. */
   readonly topics: ReadonlyMap<string, { readonly records: number; readonly bytes: number }>
-  /** By group: records that it has not read yet. */
-  readonly lags: ReadonlyMap<string, number>
-}
-
-export function lagsOf(
-  { committed, ends }: Survey,
-  isCounted: (topic: string) => boolean = () => true,
-): Map<string, number> {
-  const lags = new Map<string, number>()
-  for (const [groupId, offsets] of committed) {
-    let lag = 0
-    for (const { topic, partition, offset } of offsets) {
-      if (!isCounted(topic)) continue
-      lag += Math.max(0, (ends.get(`${topic}-${partition}`) ?? offset) - offset)
-    }
-    lags.set(groupId, lag)
-  }
-  return lags
+  /** By group: records that it has not read yet; null if that is not known of all partitions. */
+  readonly lags: ReadonlyMap<string, number | null>
 }
 
 /** The size of each partition's log at its leader, so that other replicas are not counted. */
@@ -55,8 +40,10 @@ export function measure(before: Survey, after: Survey): Measured {
     recordsIn += records
     bytesIn += bytes
   }
-  const lags = lagsOf(after)
-  const lag = [...lags.values()].reduce((sum, one) => sum + one, 0)
+  const found = [...lagsOf(after)]
+  const lags = new Map(found.map(([groupId, one]) => [groupId, one.isPartial ? null : one.lag]))
+  const all = sumOf(found.map(([, one]) => one))
+  const lag = all.isPartial || lacksGroups(after) ? null : all.lag
   const read = readBetween(before, after, sizesAfter)
   const [recordsOut, bytesOut] = [read.records / seconds, read.bytes / seconds]
   return { total: { recordsIn, bytesIn, recordsOut, bytesOut, lag }, topics, lags }
@@ -86,7 +73,7 @@ function readBetween(
     )
     for (const { topic, partition, offset } of offsets) {
       const key = `${topic}-${partition}`
-      const records = grown(earlier.get(key), offset)
+      const records = grown(earlier.get(key) ?? undefined, offset ?? undefined)
       const kept = grown(after.starts?.get(key), after.ends.get(key))
       sum.records += records
       if (kept > 0) sum.bytes += (records * (sizes.get(key) ?? 0)) / kept

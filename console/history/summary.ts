@@ -3,14 +3,9 @@
 
 import type { PartitionState } from '@samsa/kafka-client/partitions'
 import type { TopicRow } from '../model.ts'
+import { type TopicLag, topicLags } from './lags.ts'
 import { leaderSizes, type Measured } from './rates.ts'
 import type { Survey } from './survey.ts'
-
-export interface TopicLag {
-  readonly topic: string
-  readonly partitions: number
-  readonly lag: number
-}
 
 export interface Summary {
   readonly topics: ReadonlyMap<string, TopicRow>
@@ -46,17 +41,4 @@ export function rowsOf(partitions: readonly Listed[]): TopicRow[] {
     bytes: null,
     recordsIn: null,
   }))
-}
-
-function topicLags({ committed, ends }: Survey): Map<string, readonly TopicLag[]> {
-  const groups = [...committed].map(([groupId, offsets]): [string, TopicLag[]] => {
-    const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([topic, all]) => {
-      const lags = all.map(({ partition, offset }) => {
-        return Math.max(0, (ends.get(`${topic}-${partition}`) ?? offset) - offset)
-      })
-      return { topic, partitions: all.length, lag: lags.reduce((sum, one) => sum + one, 0) }
-    })
-    return [groupId, topics]
-  })
-  return new Map(groups)
 }

@@ -1,12 +1,12 @@
 // Surveys a cluster with standard Kafka requests: nodes, partitions, disks, end offsets, groups and
-// their committed offsets. Data that this user may not see is omitted, or null where that matters.
+// their offsets. Data that this user may not see is omitted, or null where that matters.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type ClusterState, describeCluster } from '@samsa/kafka-client/cluster-state'
 import { topicConfig } from '@samsa/kafka-client/configs'
 import { isRetriable, KafkaError, UnreachableError } from '@samsa/kafka-client/errors'
-import { offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
-import { type CommittedOffset, type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
+import { type GroupOffset, offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
+import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
 import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/log-dirs'
 import { logEnds } from '@samsa/kafka-client/log-ends'
 import { earliestTimestamp, latestTimestamp } from '@samsa/kafka-client/offsets'
@@ -33,7 +33,7 @@ export interface Survey {
   readonly reassigning: number
   readonly minInsync: ReadonlyMap<string, number>
   readonly groups: readonly ListedGroup[]
-  readonly committed: ReadonlyMap<string, readonly CommittedOffset[]>
+  readonly committed: ReadonlyMap<string, readonly GroupOffset[]>
 }
 
 export interface Surveyed {

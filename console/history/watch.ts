@@ -222,12 +222,13 @@ export class Watch {
 
 /** Names of series: 'recordsIn', 'topic:orders', 'lag:billing'. */
 function valuesOf({ total, topics, lags }: Measured, { sizes }: Survey): Map<string, number> {
-  const values = new Map(Object.entries(total))
+  // NaN is a gap in the chart.
+  const values = new Map(Object.entries({ ...total, lag: total.lag ?? Number.NaN }))
   let used = 0
   for (const { usedBytes } of sizes.values()) used += usedBytes
   values.set('disk', used)
   for (const [name, { records }] of topics) values.set(`topic:${name}`, records)
-  for (const [groupId, lag] of lags) values.set(`lag:${groupId}`, lag)
+  for (const [groupId, lag] of lags) values.set(`lag:${groupId}`, lag ?? Number.NaN)
   return values
 }
 

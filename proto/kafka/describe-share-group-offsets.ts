@@ -1,8 +1,23 @@
 // DescribeShareGroupOffsets (key 90): where share groups start to read. KIP-932, KIP-1226 lag
-// (v1).
+// (v1). Samsa's own tagged fields, which other implementations skip, split the lag by state.
 
 import { message } from '../wire/message.ts'
-import { array, field, int16, int32, int64, nullable, string, uuid } from '../wire/types.ts'
+import {
+  array,
+  boolean,
+  field,
+  int16,
+  int32,
+  int64,
+  nullable,
+  string,
+  tagged,
+  taggedStruct,
+  uuid,
+} from '../wire/types.ts'
+
+/** Far above Kafka's own tags, which begin at 0. */
+const backlogTag = 21_313
 
 export const describeShareGroupOffsetsRequest = message(
   { name: 'DescribeShareGroupOffsetsRequest', versions: '0-1', flexible: '0+' },
@@ -16,6 +31,7 @@ export const describeShareGroupOffsetsRequest = message(
         }),
       ),
     }),
+    samsaBacklog: tagged(backlogTag, boolean, { default: false }),
   },
 )
 
@@ -35,6 +51,12 @@ export const describeShareGroupOffsetsResponse = message(
           lag: field(int64, { since: 1, default: -1, ignorable: true }),
           errorCode: int16,
           errorMessage: field(nullable(string), { default: null }),
+          // Null if not requested, or if the partition's leader did not tell.
+          samsaBacklog: tagged(
+            backlogTag,
+            nullable(taggedStruct({ ready: int64, locked: int64, held: int64, dead: int64 })),
+            { default: null },
+          ),
         }),
       }),
       errorCode: int16,

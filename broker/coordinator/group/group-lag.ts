@@ -1,10 +1,11 @@
-// Consumer lag: records after the committed offsets of the groups that this broker coordinates, by
-// group and topic. Computed when metrics are read; end offsets of partitions led by other brokers
-// are requested from them.
+// The lag of the groups that this broker coordinates, by group and topic: the records after the
+// committed offsets, or those that a share group has not finished. Computed when metrics are read;
+// what other brokers know of the partitions that they lead is requested from them.
 
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import type { Timers } from '../../runtime/clock.ts'
 import { Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import type { Group } from './group.ts'
 import type { CommittedTopic } from './led-groups.ts'
 
 /** Only the largest lags are exported, since Prometheus stores a series for each. */
@@ -22,13 +23,32 @@ export interface GroupLagSources {
     topic: TopicImage,
     partitions: readonly number[],
   ) => Promise<ReadonlyMap<number, number | string>>
+  readonly groups: () => Iterable<Group>
+  /** For each partition its lag, or null or the name of an error. */
+  readonly shareLags: (shared: SharedTopic) => Promise<readonly (ShareLag | string | null)[]>
   readonly timers: Timers
+}
+
+interface SharedTopic {
+  readonly groupId: string
+  readonly topic: TopicImage
+  readonly partitions: readonly number[]
+}
+
+const states = ['ready', 'locked', 'held', 'dead'] as const
+type Backlog = Readonly<Record<(typeof states)[number], number>>
+
+interface ShareLag {
+  readonly lag: number | null
+  readonly backlog: Backlog | null
 }
 
 export interface Lag {
   readonly group: string
   readonly topic: string
   readonly records: number
+  /** Of a share group, in each partition whose leader has told it. */
+  readonly backlogs?: readonly Backlog[]
 }
 
 export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSources): void {
@@ -37,18 +57,38 @@ export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSou
   const refresh = async () => {
     latest = await groupLags(sources)
   }
+  // The registry collects its metrics at the same time, so both gauges share one refresh.
+  const fresh = async () => {
+    underway ??= refresh().finally(() => {
+      underway = undefined
+    })
+    await settledWithin(underway, waitMsMax, sources.timers)
+    return latest
+  }
   const gauge: InstanceType<typeof Gauge> = new Gauge({
     name: 'samsa_group_lag_records',
-    help: `Records behind the committed offsets of a group, the ${seriesMax} largest.`,
+    help: `Records that a group has not committed or finished, the ${seriesMax} largest.`,
     labelNames: ['group', 'topic'],
     registers: [registry],
     async collect() {
-      underway ??= refresh().finally(() => {
-        underway = undefined
-      })
-      await settledWithin(underway, waitMsMax, sources.timers)
+      const lags = await fresh()
       gauge.reset()
-      for (const { group, topic, records } of latest) gauge.set({ group, topic }, records)
+      for (const { group, topic, records } of lags) gauge.set({ group, topic }, records)
+    },
+  })
+  const byState: InstanceType<typeof Gauge> = new Gauge({
+    name: 'samsa_share_backlog_records',
+    help: `Records of a share group by state: ${states.join(', ')}.`,
+    labelNames: ['group', 'topic', 'state'],
+    registers: [registry],
+    async collect() {
+      const lags = await fresh()
+      byState.reset()
+      for (const { group, topic, backlogs = [] } of lags) {
+        for (const backlog of backlogs) {
+          for (const state of states) byState.inc({ group, topic, state }, backlog[state])
+        }
+      }
     },
   })
 }
@@ -60,17 +100,48 @@ async function settledWithin(work: Promise<void>, ms: number, timers: Timers): P
   timer.cancel()
 }
 
-/** Sorted by lag, largest first. Partitions with an unknown end offset count as fully read. */
+/** Sorted by lag, largest first. Partitions with an unknown lag are left out. */
 export async function groupLags(sources: Omit<GroupLagSources, 'timers'>): Promise<Lag[]> {
   const byTopic = Map.groupBy(sources.committed(), ({ topic }) => topic)
-  const topics = [...byTopic]
+  const jobs = [
+    ...[...byTopic].map(
+      ([name, groups]) =>
+        () =>
+          lagsOf(sources, name, groups),
+    ),
+    ...sharedTopics(sources).map((shared) => () => shareLagOf(sources, shared)),
+  ]
   const lags: Lag[] = []
-  for (let at = 0; at < topics.length; at += topicsAtOnce) {
-    const some = topics.slice(at, at + topicsAtOnce)
-    const found = await Promise.all(some.map(([name, groups]) => lagsOf(sources, name, groups)))
+  for (let at = 0; at < jobs.length; at += topicsAtOnce) {
+    const found = await Promise.all(jobs.slice(at, at + topicsAtOnce).map((job) => job()))
     lags.push(...found.flat())
   }
   return lags.sort((a, b) => b.records - a.records).slice(0, seriesMax)
+}
+
+function sharedTopics({ groups, image }: Omit<GroupLagSources, 'timers'>): SharedTopic[] {
+  return [...groups()].flatMap((group) => {
+    if (group.type !== 'share') return []
+    return [...group.statePartitions.initialized].flatMap(([topicId, { partitions }]) => {
+      const topic = image().topicsById.get(topicId)
+      if (topic === undefined) return []
+      return [{ groupId: group.groupId, topic, partitions: [...partitions] }]
+    })
+  })
+}
+
+/** None if it is known of no partition. */
+async function shareLagOf(
+  { shareLags }: Omit<GroupLagSources, 'timers'>,
+  shared: SharedTopic,
+): Promise<Lag[]> {
+  const known = (await shareLags(shared)).flatMap((one) => {
+    return one === null || typeof one === 'string' || one.lag === null ? [] : [one]
+  })
+  if (known.length === 0) return []
+  const records = known.reduce((sum, { lag }) => sum + Math.max(0, lag ?? 0), 0)
+  const backlogs = known.flatMap(({ backlog }) => backlog ?? [])
+  return [{ group: shared.groupId, topic: shared.topic.name, records, backlogs }]
 }
 
 async function lagsOf(
@@ -82,7 +153,9 @@ async function lagsOf(
   if (topic === undefined) return []
   const partitions = new Set(groups.flatMap((one) => [...one.partitions.keys()]))
   const ends = await endOffsets(topic, [...partitions])
-  return groups.map(({ groupId, partitions: committed }) => {
+  const isKnown = (index: number) => typeof ends.get(index) === 'number'
+  const known = groups.filter((one) => [...one.partitions.keys()].some(isKnown))
+  return known.map(({ groupId, partitions: committed }) => {
     let records = 0
     for (const [index, { offset }] of committed) {
       const end = ends.get(index)

@@ -20,6 +20,7 @@ import type { ClientAppends } from '../../partition/io/client-appends.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { EndOffsets } from '../../peer/end-offsets.ts'
+import type { CountShares } from '../../peer/share-count-peers.ts'
 import type { SettleShares } from '../../peer/share-leader-peers.ts'
 import type { HeldTopics } from '../../queues/held/held-topics.ts'
 import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
@@ -47,6 +48,7 @@ export interface BrokerServices {
   readonly endOffsets: EndOffsets
   /** Processes expired records of a queue topic before a group's lag is reported. */
   readonly settleShares: SettleShares
+  readonly countShares: CountShares
   readonly matchPattern: MatchPattern
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator

@@ -45,15 +45,23 @@ export function duration(ms: number): string {
   return `${Math.floor(hours / 24)} days`
 }
 
+export function lagText({ lag, isPartial }: Pick<Distance, 'lag' | 'isPartial'>): string {
+  if (isPartial !== true) return count(lag)
+  return lag === 0 ? 'not known' : `at least ${count(lag)}`
+}
+
 export interface Distance {
   readonly lag: number
+  /** The lag of some partitions is not known. */
+  readonly isPartial?: boolean
   /** Change of the lag per second; null if unknown. */
   readonly perSecond: number | null
   readonly hasMembers: boolean
 }
 
 /** When a group will have read everything: 'in 12 min'. */
-export function caughtUp({ lag, perSecond, hasMembers }: Distance): string {
+export function caughtUp({ lag, isPartial, perSecond, hasMembers }: Distance): string {
+  if (isPartial === true) return 'not known'
   if (lag === 0) return 'yes'
   if (perSecond === null) return 'not known yet'
   // A rate that would take over a day to change the lag by its own size is treated as noise.

@@ -2,7 +2,7 @@
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { ConfigRow, GroupPartition, GroupView, History } from '../../model.ts'
+import type { ConfigRow, GroupPartition, GroupView, History, WaitingLetters } from '../../model.ts'
 import { goTo, pathTo } from '../address.ts'
 import { Chart } from '../parts/chart.ts'
 import { Dialog, useDialog } from '../parts/dialog.ts'
@@ -14,18 +14,27 @@ import {
   link,
   loading,
   name as nameOf,
+  notKnown,
   ribbon,
   tabs,
   useTitle,
+  whileFresh,
 } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
 import { send, useAnswer } from '../server.ts'
-import { caughtUp, count, short, visible } from '../text/format.ts'
+import { caughtUp, count, lagText, short, visible } from '../text/format.ts'
 import { groupState } from './groups.ts'
 import { MoveOffsets } from './move-offsets.ts'
 import { Settings } from './settings.ts'
 
 const freshMs = 5_000
+
+/** Of a share group's messages; the dead ones are shown with their letters. */
+const states = [
+  { key: 'ready', title: 'Ready' },
+  { key: 'locked', title: 'Locked' },
+  { key: 'held', title: 'Held' },
+] as const
 
 export interface GroupProps {
   readonly name: string
@@ -72,7 +81,7 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
       ? error === undefined
         ? loading()
         : null
-      : summary(data, history.data, series),
+      : h(Summary, { group: data, history: history.data, series }),
     data === undefined ? null : partOf(data, part, mayChange),
     isMoving
       ? h(MoveOffsets, { group: name, isIdle, onClose: () => setMoving(false), onDone: reload })
@@ -81,31 +90,47 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
   )
 }
 
-function summary(group: GroupView, history: History | undefined, series: string): JSX.Element {
-  const lag = group.partitions.reduce((sum, one) => sum + (one.lag ?? 0), 0)
+interface SummaryProps {
+  readonly group: GroupView
+  readonly history: History | undefined
+  readonly series: string
+}
+
+function Summary({ group, history, series }: SummaryProps): JSX.Element {
+  const { groupId, backlog, partitions: all, lagPerSecond: perSecond } = group
+  const lag = all.reduce((sum, one) => sum + (one.lag ?? 0), 0)
+  const isPartial = all.some(({ isUnread }) => isUnread)
   // Without a committed offset it is not known how much the group has read.
-  const isKnown = group.partitions.some((one) => one.lag !== null)
-  const topics = new Set(group.partitions.map(({ topic }) => topic))
+  const isKnown = isPartial || all.some((one) => one.lag !== null)
+  const topics = new Set(all.map(({ topic }) => topic))
+  const hasMembers = group.members.length > 0
+  // The number of records is in the path so that the letters are counted again when it changes.
+  const records = group.deadLetters?.records ?? null
+  const path = `/api${pathTo('groups', groupId)}/dead-letters?records=${records}`
+  const letters = useAnswer<WaitingLetters>(records === null ? null : path).data?.letters ?? null
   return h(
     'div',
     null,
     figures([
       {
         label: 'Lag',
-        value: isKnown ? count(lag) : '–',
-        tone: isKnown && lag === 0 ? 'good' : 'quiet',
+        value: isKnown ? lagText({ lag, isPartial }) : '–',
+        tone: isPartial ? 'warn' : isKnown && lag === 0 ? 'good' : 'quiet',
       },
+      ...(backlog === null
+        ? []
+        : states.map(({ title, key }) => ({ label: title, value: count(backlog[key]) }))),
+      ...(group.deadLetters === null
+        ? []
+        : [deadLetters(group.deadLetters, letters, backlog?.dead ?? 0)]),
       {
         label: 'Caught up',
-        value: isKnown
-          ? caughtUp({ lag, perSecond: group.lagPerSecond, hasMembers: group.members.length > 0 })
-          : '–',
+        value: isKnown ? whileFresh(caughtUp({ lag, isPartial, perSecond, hasMembers })) : '–',
       },
       { label: 'Members', value: count(group.members.length) },
       { label: 'Topics', value: count(topics.size) },
       { label: 'Kind', value: visible(group.type === '' ? 'Consumer' : group.type) },
       ...(group.protocol === '' ? [] : [{ label: 'Assignor', value: visible(group.protocol) }]),
-      ...(group.deadLetters === null ? [] : [deadLetters(group.deadLetters)]),
       { label: 'Coordinator', value: link(String(group.coordinator), 'nodes', group.coordinator) },
     ]),
     h(Chart, {
@@ -117,8 +142,14 @@ function summary(group: GroupView, history: History | undefined, series: string)
   )
 }
 
-function deadLetters({ topic, records }: NonNullable<GroupView['deadLetters']>): Figure {
-  const many = records === null ? 'missing' : count(records)
+/** `coming`: messages that are given up, and whose letters are not written yet. */
+function deadLetters(
+  { topic, records }: NonNullable<GroupView['deadLetters']>,
+  letters: number | null,
+  coming: number,
+): Figure {
+  const most = records === null ? 'missing or unreadable' : `up to ${count(records + coming)}`
+  const many = letters === null ? most : count(letters + coming)
   const value = h('span', null, link(topic, 'topics', topic), ` ${many}`)
   return { label: 'Dead letters', value, tone: records === null ? 'warn' : 'quiet' }
 }
@@ -166,7 +197,7 @@ function GroupSettings({
   return h(Settings, { type: 'group', name: groupId, configs, mayChange, onDone: reload })
 }
 
-function partitions({ partitions: all, members: there }: GroupView): JSX.Element {
+function partitions({ partitions: all, members: there, type }: GroupView): JSX.Element {
   if (all.length === 0)
     return empty(
       'It has committed no offset, and has no partition.',
@@ -200,7 +231,7 @@ function partitions({ partitions: all, members: there }: GroupView): JSX.Element
         sort: ({ memberId }) => memberId,
       },
       {
-        title: 'Committed',
+        title: type.toLowerCase() === 'share' ? 'Start' : 'Committed',
         isNumber: true,
         isExtra: true,
         cell: ({ committed }) => (committed === null ? '–' : count(committed)),
@@ -216,9 +247,16 @@ function partitions({ partitions: all, members: there }: GroupView): JSX.Element
       {
         title: 'Lag',
         isNumber: true,
-        cell: ({ lag }) => (lag === null ? '–' : count(lag)),
+        cell: ({ lag, isUnread }) => (isUnread ? notKnown : lag === null ? '–' : count(lag)),
         sort: ({ lag }) => lag,
       },
+      ...(all.some(({ backlog }) => backlog !== null) ? states : []).map(({ key, title }) => ({
+        title,
+        isNumber: true,
+        isExtra: true,
+        cell: ({ backlog }: GroupPartition) => (backlog === null ? '–' : count(backlog[key])),
+        sort: ({ backlog }: GroupPartition) => backlog?.[key] ?? null,
+      })),
       {
         title: 'Behind',
         class: 'share',

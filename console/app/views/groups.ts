@@ -3,10 +3,19 @@
 import { h, type JSX } from 'preact'
 import type { GroupRow } from '../../model.ts'
 import { setQuery } from '../address.ts'
-import { empty, failure, link, loading, state, type Tone, useTitle } from '../parts/elements.ts'
+import {
+  empty,
+  failure,
+  link,
+  loading,
+  state,
+  type Tone,
+  useTitle,
+  whileFresh,
+} from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
-import { caughtUp, count, visible } from '../text/format.ts'
+import { caughtUp, count, lagText, visible } from '../text/format.ts'
 
 const freshMs = 10_000
 
@@ -33,17 +42,23 @@ const columns: readonly Column<GroupRow>[] = [
   {
     title: 'Lag',
     isNumber: true,
-    cell: ({ lag }) =>
-      lag === null ? '–' : lag === 0 ? h('span', { class: 'none' }, '0') : count(lag),
+    cell: ({ lag, isPartial }) =>
+      lag === null
+        ? '–'
+        : h('span', { class: lag === 0 ? 'none' : '' }, lagText({ lag, isPartial })),
     sort: ({ lag }) => lag,
   },
   {
     title: 'Caught up',
     isExtra: true,
-    cell: ({ lag, lagPerSecond: perSecond, state: one }) =>
-      lag === null || lag === 0
-        ? h('span', { class: 'none' }, lag === 0 ? 'yes' : '–')
-        : caughtUp({ lag, perSecond, hasMembers: one !== 'Empty' }),
+    cell: ({ lag, isPartial, lagPerSecond: perSecond, state: one }) =>
+      h(
+        'span',
+        { class: lag === null || lag === 0 ? 'none' : '' },
+        lag === null
+          ? '–'
+          : whileFresh(caughtUp({ lag, isPartial, perSecond, hasMembers: one !== 'Empty' })),
+      ),
   },
 ]
 
@@ -65,6 +80,7 @@ function topicsOf({ topics }: GroupRow): JSX.Element | string {
 export function Groups({ query }: { readonly query: URLSearchParams }): JSX.Element {
   useTitle('Groups')
   const { data, error } = useAnswer<readonly GroupRow[]>('/api/groups', freshMs)
+  const missing = useAnswer<{ reason: string | null }>('/api/missing-groups', freshMs).data?.reason
   const find = query.get('find') ?? ''
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   const rows = data.filter(({ groupId }) => groupId.toLowerCase().includes(find.toLowerCase()))
@@ -77,7 +93,7 @@ export function Groups({ query }: { readonly query: URLSearchParams }): JSX.Elem
       h('h1', null, 'Groups'),
       h('span', { class: 'muted' }, count(rows.length)),
     ),
-    failure(error),
+    failure(error ?? (missing ? new Error(missing) : undefined)),
     h(
       'div',
       { class: 'filters' },
@@ -100,7 +116,7 @@ export function Groups({ query }: { readonly query: URLSearchParams }): JSX.Elem
         })
       : data.length === 0
         ? empty(
-            'No group reads from this cluster yet.',
+            missing ? 'No group can be listed.' : 'No group reads from this cluster yet.',
             'A consumer with a group.id begins one: ',
             h('code', null, 'samsa consume --topic greetings --group my-group'),
           )

@@ -224,7 +224,7 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
 }
 
 /** The busiest topics, and the groups with the largest lag. */
-function first({ busiest, behind, rates }: View): JSX.Element {
+function first({ busiest, behind, rates, isLagWhole }: View): JSX.Element {
   const none = (text: string | null) => {
     return h('p', { class: 'muted' }, whileFresh(text ?? 'Not known.', 'Not known.'))
   }
@@ -256,17 +256,17 @@ function first({ busiest, behind, rates }: View): JSX.Element {
       'section',
       null,
       h('h2', null, 'Groups furthest behind'),
-      behind.length === 0 ? none('All groups have read everything.') : null,
+      behind.length === 0 ? none(isLagWhole ? 'All groups have read everything.' : null) : null,
       h(
         'ol',
         { class: 'ranks' },
-        behind.map(({ groupId, lag }) =>
+        behind.map(({ groupId, lag, isPartial }) =>
           h(
             'li',
             { key: groupId },
             link(groupId, 'groups', groupId),
             ribbon([{ share: lag / worst, kind: 'lag' }]),
-            h('span', { class: 'number' }, count(lag)),
+            h('span', { class: 'number' }, `${isPartial ? '≥ ' : ''}${count(lag)}`),
           ),
         ),
       ),

@@ -11,14 +11,15 @@ import { fromBase64, hexLineBytes, hexLines, textOf } from '../text/bytes.ts'
 import { draftOf, type RecordDraft } from '../text/draft.ts'
 import { duration, size, time, visible } from '../text/format.ts'
 import { jsonPieces } from '../text/json.ts'
+import type { Letter } from './redrive.ts'
 
 export interface RecordPanelProps {
   readonly topic: string
   /** '3-120': partition and offset. */
   readonly place: string
   readonly rows: readonly RecordRow[]
-  /** Opens the form to send the record again; null if the console is read-only. */
-  readonly onAgain: ((draft: RecordDraft) => void) | null
+  /** Opens the dialog that sends the record again; null if the console is read-only. */
+  readonly onAgain: ((again: RecordDraft | Letter) => void) | null
 }
 
 export function RecordPanel({ topic, place, rows, onAgain }: RecordPanelProps): JSX.Element {
@@ -102,8 +103,11 @@ function whole(
   download: string,
   onAgain: RecordPanelProps['onAgain'],
 ): JSX.Element {
-  const { timestampMs, key, value, headers } = record
-  const draft = draftOf(record)
+  const { partition, offset, timestampMs, key, value, headers, story, isLetter } = record
+  const again =
+    isLetter && story?.kind === 'given up'
+      ? { group: story.group, source: story.topic, partition, offset }
+      : draftOf(record)
   return h(
     'div',
     null,
@@ -112,11 +116,11 @@ function whole(
       { class: 'muted' },
       time(timestampMs, 0, true),
       timestampMs < 0 ? null : ` · ${duration(Date.now() - timestampMs)} ago`,
-      onAgain === null || draft === null
+      onAgain === null || again === null
         ? null
         : h(
             'button',
-            { type: 'button', class: 'quiet', onClick: () => onAgain(draft) },
+            { type: 'button', class: 'quiet', onClick: () => onAgain(again) },
             'Send it again',
           ),
     ),

@@ -3,7 +3,7 @@
 
 import { h, type JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
-import { setQuery } from '../address.ts'
+import { goTo, pathTo, setQuery } from '../address.ts'
 import { useDialog } from '../parts/dialog.ts'
 import { failure } from '../parts/elements.ts'
 import { useTyped } from '../parts/typed.ts'
@@ -12,6 +12,7 @@ import { unreadText } from '../text/words.ts'
 import { usePages } from './pages.ts'
 import { foot, list } from './record-list.ts'
 import { RecordPanel } from './record-panel.ts'
+import { type Letter, Redrive } from './redrive.ts'
 import { SendRecord } from './send-record.ts'
 
 export interface RecordsProps {
@@ -51,6 +52,11 @@ export function Records(props: RecordsProps): JSX.Element {
         onDone: () => setQuery({ from: null, live: '1' }),
       }),
     )
+  const again = (what: RecordDraft | Letter) => {
+    if ('form' in what) return send(what)
+    const onDone = () => goTo(`${pathTo('topics', what.source)}?live=1`)
+    open((onClose) => h(Redrive, { topic, letter: what, onClose, onDone }))
+  }
   return h(
     'div',
     { class: 'records' },
@@ -82,7 +88,7 @@ export function Records(props: RecordsProps): JSX.Element {
             topic,
             place: chosen,
             rows: pages.rows,
-            onAgain: mayChange ? send : null,
+            onAgain: mayChange ? again : null,
           }),
     ),
     dialog,

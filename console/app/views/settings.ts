@@ -1,12 +1,12 @@
 // Configs of a topic, broker or group with their documentation, explicitly set ones first. The
-// cluster validates a change before it is applied, and the equivalent command is shown.
+// cluster validates a change before it is applied; warnings and the equivalent command are shown.
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { ConfigRow } from '../../model.ts'
+import type { CheckedConfigs, ConfigRow } from '../../model.ts'
 import { pathTo } from '../address.ts'
 import { Dialog, field, useDialog } from '../parts/dialog.ts'
-import { empty } from '../parts/elements.ts'
+import { empty, sentence } from '../parts/elements.ts'
 import { send } from '../server.ts'
 import { duration, shellWord, size, visible } from '../text/format.ts'
 
@@ -130,6 +130,11 @@ function firstSentence(text: string): string {
   return /^.*?[.!](?= [A-Z]|$)/.exec(plain)?.[0] ?? plain
 }
 
+function unitsHint(name: string): { hint?: string } {
+  if (name.endsWith('.ms')) return { hint: 'With a unit, as 30s, 12h or 7d; else milliseconds' }
+  return name.endsWith('.bytes') ? { hint: 'With a unit, as 50MB or 2GiB; else bytes' } : {}
+}
+
 interface ChangeConfigProps {
   readonly type: SettingsProps['type']
   readonly name: string
@@ -142,10 +147,14 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
   const [value, setValue] = useState(config.value ?? '')
   const [isDefault, setDefault] = useState(false)
   /** The value that the cluster has validated. */
-  const [checked, setChecked] = useState<string | null>()
+  const [checked, setChecked] = useState<Partial<CheckedConfigs> & { value: string | null }>()
   const wanted = isDefault ? null : value
   const path = `/api${pathTo('configs', type, name)}`
-  const isChecked = checked !== undefined && checked === wanted
+  const isChecked = checked?.value === wanted
+  const { converted = [], warnings = [] } = isChecked ? checked : {}
+  const stored = converted[0]?.value ?? wanted
+  const meaning = config.isSensitive ? undefined : inWords({ ...config, value: stored })
+  const told = [...(stored === wanted ? [] : [stored]), ...(meaning === undefined ? [] : [meaning])]
   const typed = config.isSensitive ? 'the new value' : value
   const what = wanted === null ? 'its default' : wanted === '' ? 'an empty value' : typed
   const sent = { changes: [{ name: config.name, value: wanted }] }
@@ -158,6 +167,7 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
       action: isChecked ? `Set it to ${visible(what)}` : 'Check the change',
       preview: isChecked
         ? [
+            warnings.map((one) => h('p', { key: one, class: 'failure' }, visible(sentence(one)))),
             h('p', null, 'The cluster accepts it. Nothing has changed yet.'),
             h(
               'p',
@@ -165,16 +175,17 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
               h('del', null, visible(config.value ?? '–')),
               ' → ',
               h('ins', null, visible(what)),
+              told.length === 0 ? null : ` (${told.join(', ')})`,
             ),
             h('code', null, `samsa config set --${type} ${shellWord(name)} ${command}`),
           ]
         : null,
+      isDanger: warnings.length > 0,
       isReady: isDefault || value !== (config.value ?? ''),
       onClose,
       onAction: async () => {
         if (!isChecked) {
-          await send(`${path}/check`, sent)
-          setChecked(wanted)
+          setChecked({ ...(await send<CheckedConfigs>(`${path}/check`, sent)), value: wanted })
           return 'stay'
         }
         await send(path, sent)
@@ -189,6 +200,7 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
           label: `Value for ${type} ${visible(name)}`,
           value,
           onInput: setValue,
+          ...unitsHint(config.name),
           ...(config.isSensitive && { type: 'password', autocomplete: 'new-password' }),
         }),
     // Removing a broker's own value does not touch one from its file, or one for all brokers.

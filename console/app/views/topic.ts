@@ -22,7 +22,7 @@ import {
 } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
-import { count, short, size } from '../text/format.ts'
+import { count, lagText, short, size } from '../text/format.ts'
 import { keptFor } from '../text/words.ts'
 import { Held } from './held.ts'
 import { Records } from './records.ts'
@@ -286,7 +286,7 @@ function readers({ name, readers: all }: TopicView): JSX.Element {
         cell: ({ partitions }) => count(partitions),
         sort: ({ partitions }) => partitions,
       },
-      { title: 'Lag', isNumber: true, cell: ({ lag }) => count(lag), sort: ({ lag }) => lag },
+      { title: 'Lag', isNumber: true, cell: lagText, sort: ({ lag }) => lag },
     ],
   })
 }

@@ -20,9 +20,62 @@ export interface SettledInit {
 }
 export const Settled: Codec<SettledInit, Settled>
 
+export type Starts = {
+  groupId: string
+  topicId: string
+  starts: Start[]
+}
+export interface StartsInit {
+  readonly groupId?: string | null
+  readonly topicId?: string | null
+  readonly starts?: readonly StartInit[] | null
+}
+export const Starts: Codec<StartsInit, Starts>
+
+export type Start = {
+  partition: number
+  startOffset: number
+}
+export interface StartInit {
+  readonly partition?: number | null
+  readonly startOffset?: number | null
+}
+export const Start: Codec<StartInit, Start>
+
+export type Counts = {
+  counts: PartitionCount[]
+}
+export interface CountsInit {
+  readonly counts?: readonly PartitionCountInit[] | null
+}
+export const Counts: Codec<CountsInit, Counts>
+
+export type PartitionCount = {
+  partition: number
+  locked: number
+  held: number
+  dead: number
+  unready: number
+}
+export interface PartitionCountInit {
+  readonly partition?: number | null
+  readonly locked?: number | null
+  readonly held?: number | null
+  readonly dead?: number | null
+  readonly unready?: number | null
+}
+export const PartitionCount: Codec<PartitionCountInit, PartitionCount>
+
 export const ShareLeaders: {
   readonly settle: Method<SharesInit, Shares, SettledInit, Settled>
 }
 export type ShareLeadersHandlers = {
   settle: grpc.handleUnaryCall<Shares, SettledInit>
+}
+
+export const ShareCounts: {
+  readonly count: Method<StartsInit, Starts, CountsInit, Counts>
+}
+export type ShareCountsHandlers = {
+  count: grpc.handleUnaryCall<Starts, CountsInit>
 }

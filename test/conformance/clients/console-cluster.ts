@@ -4,6 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { resetOffsets } from '@samsa/kafka-client/groups'
 import type { Route } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
@@ -80,6 +81,11 @@ export function clusterTests(stage: Stage): void {
     await addTopics(client, ['split'], { partitions: 3, copies: 1 })
     const records = [0, 1, 2].map((partition) => ({ partition, value: `of ${partition}` }))
     await write(client, 'split', records)
+    await resetOffsets(
+      client,
+      'splitters',
+      records.map(({ partition }) => ({ topic: 'split', partition, offset: 0 })),
+    )
     await stage.cluster.node(3).stop()
     const brokers = async () => {
       await client.refresh([])
@@ -114,6 +120,20 @@ export function clusterTests(stage: Stage): void {
     await eventually(() => browser.figure('Records').textContent()).toBe('at least 2')
     expect(await browser.figure('In sync').textContent()).toBe('2 of 3')
     await inspect(browser, 'records-without-leader')
+  })
+
+  it('shows the lag that is known, as the commands do, which fail for the rest', async () => {
+    const { browser } = stage
+    await stage.open('/groups/splitters')
+    await eventually(() => browser.figure('Lag').textContent()).toBe('at least 2')
+    await stage.open('/groups?find=splitters')
+    await browser.rows('Groups', 'at least 2').waitFor()
+    const samsa = (...args: string[]) => runSamsa([...args, '-b', stage.cluster.bootstrap])
+    const stderr = expect.stringMatching(/could not be read: split-\d \(no leader\)/)
+    const stdout = expect.stringMatching(/(^split +\d +0 +1 +1 [^]*){2}/m)
+    expect(await samsa('group', 'describe', 'splitters')).toMatchObject({ code: 1, stdout, stderr })
+    const read = await samsa('consume', '-t', 'split', '--from-beginning', '--timeout', '5s')
+    expect(read).toMatchObject({ code: 1, stdout: expect.stringMatching(/^(of \d\n){2}$/), stderr })
   })
 
   it('is not known, since when, while the answers of a page are overdue', async () => {

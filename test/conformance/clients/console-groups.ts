@@ -153,4 +153,24 @@ function queueTests(stage: Stage): void {
     await page.waitForURL('**/topics/mails?record=0-0')
     await page.getByRole('complementary').getByText('To nobody.').waitFor()
   })
+
+  it('get a dead letter back by "Send it again", once, and show it as ready', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/dlq.mails?record=0-0')
+    await browser.press('Send it again')
+    await browser.shows('Its record goes back to mails')
+    await inspect(browser, 'redrive')
+    await browser.confirm('Send it back to mails')
+    await page.waitForURL('**/topics/mails?live=1')
+    await eventually(() => browser.rows('Records', 'To nobody.').count()).toBe(2)
+    await stage.open('/topics/dlq.mails?record=0-0')
+    await browser.press('Send it again')
+    await browser.shows('This letter was sent back already')
+    expect(await browser.dialog.locator('[type=submit]').isDisabled()).toBe(true)
+    await browser.confirm('Cancel')
+    await stage.open('/groups/mailers')
+    await eventually(() => browser.figure('Dead letters').textContent()).toBe('dlq.mails 0')
+    await eventually(() => browser.figure('Ready').textContent()).toBe('1')
+    await inspect(browser, 'share-group')
+  })
 }

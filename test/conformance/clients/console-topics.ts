@@ -1,7 +1,7 @@
 // The console's topic list, topic tabs and topic changes.
 
 import { expect, it } from 'vitest'
-import { addTopics, scale } from '../../support/console/contents.ts'
+import { addTopics, scale, write } from '../../support/console/contents.ts'
 import { eventually, type Stage } from '../../support/console/stage.ts'
 import { inspect } from './console-pages.ts'
 
@@ -115,6 +115,28 @@ export function topicTests(stage: Stage): void {
     await browser.press('Check the change')
     await browser.confirm('Set it to its default')
     await eventually(retention).toBe('604800000')
+  })
+
+  it('take a retention with a unit, and warn of one that deletes most records', async () => {
+    const { browser } = stage
+    await addTopics(stage.client, ['kept'])
+    await write(stage.client, 'kept', [{ value: 'old', timestampMs: Date.now() - 3_600_000 }])
+    await stage.open('/topics/kept/settings')
+    await browser.press('Change retention.ms')
+    await browser.enter({ 'Value for topic kept': '7' })
+    await browser.press('Check the change')
+    await browser.dialog
+      .locator('.failure')
+      .getByText(/delete/)
+      .waitFor()
+    await inspect(browser, 'retention-warning')
+    await browser.enter({ 'Value for topic kept': '3d' })
+    await browser.press('Check the change')
+    await browser.shows('→ 3d (259200000, 3 days)')
+    expect(await browser.dialog.locator('.failure').count()).toBe(0)
+    await browser.confirm('Set it to 3d')
+    const retention = () => stage.configOf({ type: 'topic', name: 'kept' }, 'retention.ms')
+    await eventually(retention).toBe('259200000')
   })
 
   it('are deleted only when their name is typed', async () => {

@@ -1,4 +1,4 @@
-// `samsa consume` on a topic of which one partition has no leader, against a scripted broker.
+// Commands on a topic of which one partition has no leader, against a scripted broker.
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { expect, it, onTestFinished } from 'vitest'
@@ -69,5 +69,36 @@ it('reads the partition once it has a leader', async () => {
   expect(await consume((fetches) => fetches > 0, '--until-end')).toMatchObject({
     code: 0,
     lines: ['of 0', 'of 1', 'of 2'],
+  })
+})
+
+it('samsa group list fails if some groups have no coordinator', async () => {
+  const partitions = [
+    {
+      errorCode: 5,
+      partitionIndex: 0,
+      leaderId: -1,
+      leaderEpoch: 0,
+      replicaNodes: [2],
+      isrNodes: [],
+    },
+  ]
+  const broker: FakeBroker = await FakeBroker.start({
+    metadata: ({ topics }) => ({
+      brokers: [{ nodeId: 1, host: '127.0.0.1', port: broker.port }],
+      clusterId: 'fake',
+      controllerId: 1,
+      topics: (topics ?? []).map(({ name }) => ({ errorCode: 0, name, partitions })),
+    }),
+    listGroups: () => ({
+      errorCode: 0,
+      groups: [{ groupId: 'billing', protocolType: 'consumer' }],
+    }),
+  })
+  onTestFinished(() => broker.close())
+  expect(await runSamsaAt(broker.port, ['group', 'list'])).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('billing'),
+    stderr: expect.stringContaining('groups may be missing'),
   })
 })

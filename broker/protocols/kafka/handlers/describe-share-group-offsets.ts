@@ -1,12 +1,14 @@
 // DescribeShareGroupOffsets (key 90), versions 0-1: the start offsets of share groups, from the
 // stored share partition state (KIP-932), and their lag (KIP-1226, v1). A partition without state
 // has offset -1.
-// Differs from Kafka: nothing known.
+// Differs from Kafka: also returns how many records are ready, locked, held and dead, if the request
+// asks for it in Samsa's tagged field `samsaBacklog`.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import { servesShareGroups } from '../../shared/group-features.ts'
+import { shareLags } from '../../shared/share-lags.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext, RequestOf, ResponseOf } from './handler.ts'
 import { distinct } from './shared/distinct.ts'
@@ -16,9 +18,11 @@ type Described = ResponseOf<'describeShareGroupOffsets'>['groups'][number]
 type Topic = Described['topics'][number]
 type Row = Topic['partitions'][number]
 
+interface Wanted {
+  readonly withBacklog: boolean
+}
+
 const notKnown = { startOffset: -1, leaderEpoch: 0, lag: -1, errorCode: errorCodes.NONE }
-/** Skips the check of the partition's leader epoch. */
-const anyLeader = -1
 
 export const describeShareGroupOffsets: Handler<'describeShareGroupOffsets'> = async (
   request,
@@ -30,7 +34,7 @@ export const describeShareGroupOffsets: Handler<'describeShareGroupOffsets'> = a
   const asked = await distinct(request.groups, (group) => JSON.stringify(group))
   const groups = await mapInTimeSlices(asked, (group) =>
     isServed
-      ? describeGroup(group, services, context)
+      ? describeGroup({ ...group, withBacklog: request.samsaBacklog }, services, context)
       : Promise.resolve(refused(group.groupId, 'UNSUPPORTED_VERSION')),
   )
   return { groups }
@@ -42,13 +46,15 @@ function refused(groupId: string, error: KafkaErrorName): Described {
 }
 
 async function describeGroup(
-  { groupId, topics }: Asked,
+  { groupId, topics, withBacklog }: Asked & Wanted,
   services: Services,
   context: RequestContext,
 ): Promise<Described> {
   const named = topics ?? (await topicsWithState(groupId, services, context))
   if (typeof named === 'string') return refused(groupId, named)
-  const described = await mapInTimeSlices(named, (topic) => describeTopic(groupId, topic, services))
+  const described = await mapInTimeSlices(named, (topic) =>
+    describeTopic(groupId, { ...topic, withBacklog }, services),
+  )
   return { groupId, topics: described, errorCode: errorCodes.NONE }
 }
 
@@ -72,7 +78,7 @@ async function topicsWithState(
 
 async function describeTopic(
   groupId: string,
-  { topicName, partitions }: NamedTopic,
+  { topicName, partitions, withBacklog }: NamedTopic & Wanted,
   services: Services,
 ): Promise<Topic> {
   const topic = services.metadata().topicsByName.get(topicName)
@@ -80,40 +86,20 @@ async function describeTopic(
     const rows = partitions.map((partitionIndex) => ({ partitionIndex, ...notKnown }))
     return { topicName, topicId: zeroUuid, partitions: rows }
   }
-  const topicId = topic.id
-  const read = () =>
-    Promise.all(
-      partitions.map((partition) =>
-        services.sharePersister.readSummary({ groupId, topicId, partition }, anyLeader),
-      ),
-    )
-  let states = await read()
-  const measured = () => partitions.filter((_, index) => hasLag(states[index]))
-  if (measured().length > 0 && services.topicConfig(topicName).queue.isEnabled) {
-    // Records whose time to live (x-ttl-ms, message.ttl.ms) has passed do not count as lag, even if
-    // no fetch has noticed that yet.
-    await services.settleShares(groupId, topic, measured())
-    states = await read()
-  }
-  const ends = await services.endOffsets(topic, measured())
+  // Records whose time to live (x-ttl-ms, message.ttl.ms) has passed do not count as lag, even if
+  // no fetch has noticed that yet.
+  const settles = services.topicConfig(topicName).queue.isEnabled
+  const lags = await shareLags(services, { groupId, topic, partitions, settles, withBacklog })
   const rows = partitions.map((partitionIndex, index): Row => {
-    const state = states[index]
-    if (state === undefined || typeof state === 'string') return { partitionIndex, ...notKnown }
-    const { startOffset, leaderEpoch, deliveryCompleteCount } = state
+    const found = lags[index] ?? null
+    if (found === null) return { partitionIndex, ...notKnown }
+    if (typeof found === 'string') {
+      const errorMessage = errorByName(found).text
+      return { partitionIndex, ...notKnown, errorCode: errorCodes[found], errorMessage }
+    }
+    const { startOffset, leaderEpoch, lag, backlog } = found
     const row = { partitionIndex, startOffset, leaderEpoch, errorCode: errorCodes.NONE }
-    if (!hasLag(state)) return { ...row, lag: -1 }
-    const end = ends.get(partitionIndex) ?? 'UNKNOWN_SERVER_ERROR'
-    if (typeof end === 'number') return { ...row, lag: end - startOffset - deliveryCompleteCount }
-    const errorMessage = errorByName(end).text
-    return { partitionIndex, ...notKnown, errorCode: errorCodes[end], errorMessage }
+    return { ...row, lag: lag ?? -1, ...(backlog !== null && { samsaBacklog: backlog }) }
   })
-  return { topicName, topicId, partitions: rows }
-}
-
-type Summary = Awaited<ReturnType<Services['sharePersister']['readSummary']>>
-
-/** The lag is unknown until a leader has set the group's start offset. */
-function hasLag(state: Summary | undefined): boolean {
-  if (state === undefined || typeof state === 'string') return false
-  return state.startOffset !== -1 && state.deliveryCompleteCount !== -1
+  return { topicName, topicId: topic.id, partitions: rows }
 }

@@ -9,6 +9,7 @@ const configs = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
   'offsets.topic.num.partitions': '1',
+  'share.coordinator.state.topic.num.partitions': '1',
 }
 
 it('reports the lag of partitions led by other brokers', { timeout: 180_000 }, async () => {
@@ -29,4 +30,20 @@ it('reports the lag of partitions led by other brokers', { timeout: 180_000 }, a
   await expect
     .poll(lags, { timeout: 60_000, interval: 500 })
     .toEqual(['samsa_group_lag_records{group="billing",topic="orders"} 6'])
+  await samsa(['config', 'set', '--group', 'workers', 'share.auto.offset.reset=earliest'])
+  await samsa([
+    'consume',
+    '-t',
+    'orders',
+    '--share',
+    '-g',
+    'workers',
+    '-n',
+    '6',
+    '--ack',
+    'release',
+  ])
+  await expect
+    .poll(() => samsa(['group', 'describe', 'workers']), { timeout: 60_000, interval: 500 })
+    .toContain('messages: 6 ready, 0 locked, 0 held\n')
 })

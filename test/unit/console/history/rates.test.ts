@@ -69,6 +69,11 @@ describe('rates', () => {
     expect(lags.get('billing')).toBe(210)
   })
 
+  it('have no lag, instead of a lower one, while a partition cannot be read', () => {
+    const { total, lags } = measure(before, { ...after, ends: new Map([['new-0', 40]]) })
+    expect([total.lag, lags.get('billing')]).toEqual([null, null])
+  })
+
   it('count no bytes as read from a log that keeps no records', () => {
     const { total } = measure(before, { ...after, starts: after.ends })
     expect(total).toMatchObject({ recordsOut: 3, bytesOut: 0 })

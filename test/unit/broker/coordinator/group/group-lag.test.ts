@@ -14,6 +14,7 @@ async function lags(groups: readonly ReturnType<typeof committed>[], end = 100) 
   const asked: string[] = []
   const found = await groupLags({
     committed: () => groups,
+    groups: () => [],
     image: () => ({ topicsByName: new Map(topics) }),
     endOffsets: async ({ name }: { name: string }, partitions: readonly number[]) => {
       asked.push(`${name}:${partitions.join()}`)
@@ -51,4 +52,9 @@ it('reports only the 1,000 largest lags, largest first', async () => {
   expect(found.map(({ group, records }) => [group, records])).toEqual(
     Array.from({ length: 1_000 }, (_, offset) => [`g${offset}`, 1_200 - offset]),
   )
+})
+
+it('has no series for a group of which no partition has a known end', async () => {
+  const offline = { ...committed('a', 'orders', []), partitions: new Map([[2, { offset: 0 }]]) }
+  expect((await lags([offline])).found).toEqual([])
 })

@@ -86,7 +86,7 @@ describe('DescribeShareGroupOffsets that names a group several times', () => {
       topics: names?.map((topicName) => ({ topicName, partitions: [0] })) ?? null,
     }))
     const rights = rightsOf('DESCRIBE GROUP g', 'DESCRIBE TOPIC orders')
-    const guarded = describeShareGroupOffsets({ groups }, rights, context)
+    const guarded = describeShareGroupOffsets({ groups, samsaBacklog: false }, rights, context)
     if (!('request' in guarded)) throw new Error('the handler is not asked')
     const partitions = [{ partitionIndex: 0, startOffset: 7, leaderEpoch: 0, errorCode: 0 }]
     const answered = guarded.request.groups.map(({ groupId, topics: named }) => ({

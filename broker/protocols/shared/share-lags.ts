@@ -1,0 +1,89 @@
+// The lag of a share group in a topic (KIP-1226), from the stored state of its share partitions and
+// the end offsets; and that lag by state of the records, from the partitions' leaders.
+
+import type { TopicImage } from '@samsa/controller/image'
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { BrokerServices } from './services.ts'
+
+/** Skips the check of the partition's leader epoch. */
+const anyLeader = -1
+
+export interface Backlog {
+  /** Offsets that wait for a member; like the lag, they include those without a record. */
+  readonly ready: number
+  readonly locked: number
+  /** Delayed, undecided, or in their backoff. The group may have passed the first two kinds. */
+  readonly held: number
+  /** Given up; their dead letters are not written yet. */
+  readonly dead: number
+}
+
+export interface ShareLag {
+  readonly startOffset: number
+  readonly leaderEpoch: number
+  /** Null until a leader has set the group's start offset. */
+  readonly lag: number | null
+  /** Null if it was not asked for, or the leader did not tell. */
+  readonly backlog: Backlog | null
+}
+
+export interface ShareLagsQuestion {
+  readonly groupId: string
+  readonly topic: TopicImage
+  readonly partitions: readonly number[]
+  /** Whether the leaders first finish expired records, which then do not count. */
+  readonly settles: boolean
+  readonly withBacklog: boolean
+}
+
+type Sources = Pick<
+  BrokerServices,
+  'sharePersister' | 'settleShares' | 'countShares' | 'endOffsets'
+>
+type Summary = Awaited<ReturnType<BrokerServices['sharePersister']['readSummary']>>
+
+/** By position in `partitions`. Null: the state is not known; an error: the end offset is not. */
+export async function shareLags(
+  services: Sources,
+  { groupId, topic, partitions, settles, withBacklog }: ShareLagsQuestion,
+): Promise<(ShareLag | KafkaErrorName | null)[]> {
+  const read = () =>
+    Promise.all(
+      partitions.map((partition) =>
+        services.sharePersister.readSummary({ groupId, topicId: topic.id, partition }, anyLeader),
+      ),
+    )
+  let states = await read()
+  const measured = () => partitions.filter((_, index) => hasLag(states[index]))
+  if (settles && measured().length > 0) {
+    await services.settleShares(groupId, topic, measured())
+    states = await read()
+  }
+  const starts = partitions.flatMap((partition, index) => {
+    const state = states[index]
+    return hasLag(state) ? [{ partition, startOffset: state.startOffset }] : []
+  })
+  const [ends, counts] = await Promise.all([
+    services.endOffsets(topic, measured()),
+    withBacklog ? services.countShares(groupId, topic, starts) : null,
+  ])
+  return partitions.map((partition, index) => {
+    const state = states[index]
+    if (state === undefined || typeof state === 'string') return null
+    const { startOffset, leaderEpoch, deliveryCompleteCount } = state
+    if (!hasLag(state)) return { startOffset, leaderEpoch, lag: null, backlog: null }
+    const end = ends.get(partition) ?? 'UNKNOWN_SERVER_ERROR'
+    if (typeof end !== 'number') return end
+    const lag = end - startOffset - deliveryCompleteCount
+    const count = counts?.get(partition)
+    if (count === undefined) return { startOffset, leaderEpoch, lag, backlog: null }
+    const { locked, held, dead, unready } = count
+    const backlog = { ready: Math.max(0, lag - unready), locked, held, dead }
+    return { startOffset, leaderEpoch, lag, backlog }
+  })
+}
+
+function hasLag(state: Summary | undefined): state is Exclude<Summary, string> {
+  if (state === undefined || typeof state === 'string') return false
+  return state.startOffset !== -1 && state.deliveryCompleteCount !== -1
+}

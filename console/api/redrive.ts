@@ -1,0 +1,54 @@
+// Routes that send one dead letter back to its topic, as `samsa group redrive` does, and tell first
+// what that would do.
+
+import { planRedrive, type RedrivePlan, redrive } from '@samsa/kafka-client/redrive'
+import { HttpError } from '../http/errors.ts'
+import { type Fields, numberField, textField } from '../http/fields.ts'
+import { type Call, change, get, type Route } from '../http/routes.ts'
+import type { RedrivePreview } from '../model.ts'
+import { queueRead } from './records.ts'
+
+const audited = { action: 'redrive', fields: ['group', 'partition', 'offset'] }
+
+export const redriveRoutes: readonly Route[] = [
+  get('/api/topics/:topic/redrive', preview),
+  change('/api/topics/:topic/redrive', audited, send),
+]
+
+async function preview(call: Call): Promise<RedrivePreview> {
+  const { query } = call
+  const [partition, offset] = ['partition', 'offset'].map((name) => Number(query.get(name) ?? ''))
+  return {
+    refusal: refusalOf(await planOf(call, { group: query.get('group'), partition, offset })),
+  }
+}
+
+async function send(call: Call): Promise<void> {
+  const { cluster, fields } = call
+  const plan = await planOf(call, fields)
+  const refusal = refusalOf(plan)
+  if (refusal !== null) throw new HttpError(409, refusal)
+  // The rate is of no concern for one letter, and a low one would delay the answer.
+  const options = { perSecondMax: 1_000, signal: cluster.signal, onSent: () => undefined }
+  const { sent, refusals } = await redrive(cluster, plan, options)
+  if (sent > 0) return
+  const gone = 'the letter has no copy of its record, and the topic has deleted it'
+  throw new HttpError(409, refusals[0]?.reason ?? gone)
+}
+
+async function planOf(call: Call, fields: Fields): Promise<RedrivePlan> {
+  const only = [
+    { partition: numberField(fields, 'partition'), offset: numberField(fields, 'offset') },
+  ]
+  const all = { topics: [], reasons: [], fromMs: -Infinity, toMs: Infinity }
+  const filter = { ...all, group: textField(fields, 'group'), only }
+  const topic = call.names.topic ?? ''
+  // The cached topic may lack partitions that were added since.
+  await call.cluster.refresh([topic])
+  return await queueRead(call, () => planRedrive(call.cluster, topic, filter))
+}
+
+function refusalOf({ parts, missingTopics: [missing] }: RedrivePlan): string | null {
+  if (parts.length === 0) return 'this letter was sent back already, or is not there any more'
+  return missing === undefined ? null : `its topic ${missing} does not exist any more`
+}

@@ -1,0 +1,56 @@
+// The dialog that sends a dead letter back to the topic that it comes from.
+
+import { h, type JSX } from 'preact'
+import type { RedrivePreview } from '../../model.ts'
+import { pathTo } from '../address.ts'
+import { Dialog } from '../parts/dialog.ts'
+import { failure, sentence } from '../parts/elements.ts'
+import { send, useAnswer } from '../server.ts'
+import { shellWord, visible } from '../text/format.ts'
+
+export interface Letter {
+  readonly group: string
+  /** The topic that it comes from. */
+  readonly source: string
+  readonly partition: number
+  readonly offset: number
+}
+
+export interface RedriveProps {
+  /** The dead-letter topic. */
+  readonly topic: string
+  readonly letter: Letter
+  readonly onClose: () => void
+  readonly onDone: () => void
+}
+
+export function Redrive({ topic, letter, onClose, onDone }: RedriveProps): JSX.Element {
+  const { group, source, partition, offset } = letter
+  const path = `/api${pathTo('topics', topic)}/redrive`
+  const query = `group=${encodeURIComponent(group)}&partition=${partition}&offset=${offset}`
+  const { data, error } = useAnswer<RedrivePreview>(`${path}?${query}`)
+  const effect =
+    `Its record goes back to ${visible(source)}, as a new record for every group that reads ` +
+    'that topic. The letter stays here, with a note that it was sent.'
+  const all = h('code', null, `samsa group redrive ${visible(shellWord(group))}`)
+  return h(
+    Dialog,
+    {
+      title: 'Redrive this dead letter',
+      action: `Send it back to ${visible(source)}`,
+      isReady: data?.refusal === null,
+      preview:
+        data === undefined
+          ? null
+          : data.refusal === null
+            ? [h('p', null, effect), h('p', null, 'For all letters: ', all)]
+            : visible(sentence(data.refusal)),
+      onClose,
+      onAction: async () => {
+        await send(path, { group, partition, offset })
+        onDone()
+      },
+    },
+    failure(error),
+  )
+}
