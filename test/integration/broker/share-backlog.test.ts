@@ -4,7 +4,7 @@
 import { listen } from '@samsa/console/listen'
 import { Console } from '@samsa/console/server'
 import { noSecurity } from '@samsa/kafka-client/security'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { runSamsaAt } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 import { ShareWorker, shareNodeSettings } from '../../support/share-worker.ts'
@@ -20,16 +20,20 @@ async function samsa(line: string, input = ''): Promise<string> {
 
 /** Of 2 delayed messages, 4 others, 3 more delayed ones and 41 more, the first 4 are delivered. */
 beforeAll(async () => {
-  node = await startTestNode(shareNodeSettings)
+  node = await startTestNode([
+    ...shareNodeSettings,
+    'group.share.max.record.lock.duration.ms=3600000',
+  ])
   await samsa('topic create jobs --partitions 1 --config queue.enable=true')
   await samsa('topic create dlq.jobs --config errors.deadletterqueue.group.enable=true')
   const dead = 'errors.deadletterqueue.topic.name=dlq.jobs'
   await samsa(`config set --group workers share.auto.offset.reset=earliest ${dead}`)
+  await samsa('config set --group workers share.record.lock.duration.ms=3600000')
   await samsa('produce -t jobs --delay 2h', 'later\n'.repeat(2))
   await samsa('produce -t jobs', 'now\n'.repeat(4))
   const worker = await new ShareWorker(await node.connect(), 'workers', 'jobs').join()
   const taken: Awaited<ReturnType<ShareWorker['fetch']>> = []
-  await expect.poll(async () => taken.push(...(await worker.fetch())), patience).toBe(4)
+  await vi.waitUntil(async () => taken.push(...(await worker.fetch())) === 4, patience)
   await worker.answer(taken.slice(0, 1).map((one) => [one, 'reject']))
   await samsa('produce -t jobs --delay 2h', 'later\n'.repeat(3))
   await samsa('produce -t jobs', 'now\n'.repeat(41))
