@@ -1,5 +1,5 @@
 // Asks the leaders of a share group's partitions, locally or by gRPC, how many of its records are
-// not ready for a member, and why. Client and server side.
+// in each state. Client and server side.
 
 import type { BrokerId, TopicImage } from '@samsa/controller/image'
 import { callUnary } from '@samsa/proto/grpc/calls'
@@ -25,7 +25,9 @@ export interface ShareCount {
   readonly locked: number
   readonly held: number
   readonly dead: number
-  readonly unready: number
+  readonly unreadFrom: number
+  readonly available: number
+  readonly heldUnread: number
 }
 
 /** By partition. Those of a leader that does not answer, or is of an older version, are missing. */

@@ -1,10 +1,10 @@
-// Counts the records of a share group that are not ready, in the partitions that this broker leads:
+// Counts the records of a share group by state, in the partitions that this broker leads:
 // joins what the share partition and the index of held records know. Loads and changes nothing.
 
 import type { CountHere, ShareCount, ShareStart } from '../peer/share-count-peers.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
 import type { HoldReplica } from '../queues/held/hold-replica.ts'
-import { sizeOf } from '../queues/share-partition/window.ts'
+import { type DeliveryState, sizeOf } from '../queues/share-partition/window.ts'
 
 type Sources = Pick<BrokerServices, 'replicas' | 'sharePartitions' | 'held'>
 
@@ -15,13 +15,20 @@ export function countSharesHere({ replicas, sharePartitions, held }: Sources): C
   return async ({ groupId, topicId, starts }) => {
     const count = async ({ partition, startOffset }: ShareStart): Promise<ShareCount> => {
       const deliveries = sharePartitions.existing(groupId, topicId, partition)?.deliveries
-      const acquired = deliveries?.runs.filter(({ state }) => state === 'acquired') ?? []
-      const locked = acquired.reduce((sum, run) => sum + sizeOf(run), 0)
-      const [backoff, dead] = [deliveries?.delayed ?? 0, deliveries?.archiving ?? 0]
-      const unreadFrom = deliveries?.endOffset ?? startOffset
-      const { all, unread } = await pendingIn(held()?.find(topicId, partition), unreadFrom)
-      const unready = locked + backoff + dead + unread
-      return { partition, locked, held: backoff + all, dead, unready }
+      const sum = (wanted: DeliveryState) => {
+        const runs = deliveries?.runs.filter(({ state }) => state === wanted) ?? []
+        return runs.reduce((total, run) => total + sizeOf(run), 0)
+      }
+      const inWindow = {
+        locked: sum('acquired'),
+        available: sum('available'),
+        dead: sum('archiving'),
+      }
+      const [backoff, unreadFrom] = [deliveries?.delayed ?? 0, deliveries?.endOffset]
+      const replica = held()?.find(topicId, partition)
+      const { all, unread } = await pendingIn(replica, unreadFrom ?? startOffset)
+      const pending = { held: backoff + all, heldUnread: unread }
+      return { partition, ...inWindow, ...pending, unreadFrom: unreadFrom ?? -1 }
     }
     const led = starts.filter(({ partition }) => replicas.find(topicId, partition)?.isLeader)
     return await Promise.all(led.map(count))

@@ -77,8 +77,10 @@ export async function shareLags(
     const lag = end - startOffset - deliveryCompleteCount
     const count = counts?.get(partition)
     if (count === undefined) return { startOffset, leaderEpoch, lag, backlog: null }
-    const { locked, held, dead, unready } = count
-    const backlog = { ready: Math.max(0, lag - unready), locked, held, dead }
+    const { locked, held, dead, unreadFrom, available, heldUnread } = count
+    // A leader that has the state loaded may have passed offsets without storing that yet.
+    const open = unreadFrom < 0 ? lag : available + Math.max(0, end - unreadFrom)
+    const backlog = { ready: Math.max(0, open - heldUnread), locked, held, dead }
     return { startOffset, leaderEpoch, lag, backlog }
   })
 }

@@ -55,14 +55,18 @@ export type PartitionCount = {
   locked: number
   held: number
   dead: number
-  unready: number
+  unreadFrom: number
+  available: number
+  heldUnread: number
 }
 export interface PartitionCountInit {
   readonly partition?: number | null
   readonly locked?: number | null
   readonly held?: number | null
   readonly dead?: number | null
-  readonly unready?: number | null
+  readonly unreadFrom?: number | null
+  readonly available?: number | null
+  readonly heldUnread?: number | null
 }
 export const PartitionCount: Codec<PartitionCountInit, PartitionCount>
 

@@ -490,7 +490,9 @@ const samsa = $root.samsa = (() => {
             PartitionCount.prototype.locked = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             PartitionCount.prototype.held = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             PartitionCount.prototype.dead = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-            PartitionCount.prototype.unready = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            PartitionCount.prototype.unreadFrom = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            PartitionCount.prototype.available = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            PartitionCount.prototype.heldUnread = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             PartitionCount.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -507,8 +509,12 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(24).int64(message.held);
                 if (message.dead != null && $Object.hasOwnProperty.call(message, "dead") && (typeof message.dead === "object" ? message.dead.low || message.dead.high : message.dead !== 0))
                     writer.uint32(32).int64(message.dead);
-                if (message.unready != null && $Object.hasOwnProperty.call(message, "unready") && (typeof message.unready === "object" ? message.unready.low || message.unready.high : message.unready !== 0))
-                    writer.uint32(40).int64(message.unready);
+                if (message.unreadFrom != null && $Object.hasOwnProperty.call(message, "unreadFrom") && (typeof message.unreadFrom === "object" ? message.unreadFrom.low || message.unreadFrom.high : message.unreadFrom !== 0))
+                    writer.uint32(40).int64(message.unreadFrom);
+                if (message.available != null && $Object.hasOwnProperty.call(message, "available") && (typeof message.available === "object" ? message.available.low || message.available.high : message.available !== 0))
+                    writer.uint32(48).int64(message.available);
+                if (message.heldUnread != null && $Object.hasOwnProperty.call(message, "heldUnread") && (typeof message.heldUnread === "object" ? message.heldUnread.low || message.heldUnread.high : message.heldUnread !== 0))
+                    writer.uint32(56).int64(message.heldUnread);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -582,9 +588,27 @@ const samsa = $root.samsa = (() => {
                             if (wireType !== 0)
                                 break;
                             if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
-                                message.unready = value;
+                                message.unreadFrom = value;
                             else
-                                delete message.unready;
+                                delete message.unreadFrom;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.available = value;
+                            else
+                                delete message.available;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.heldUnread = value;
+                            else
+                                delete message.heldUnread;
                             continue;
                         }
                     }
