@@ -18,19 +18,25 @@ export interface Ends {
   readonly unread: readonly Unread[]
 }
 
-/** Enough for a leader that is just moving. */
-const attemptsMax = 4
+/** Enough for a leader that is just moving or starting. */
+const patienceMs = 5_000
 
-/** End offsets. Partitions of deleted topics are in neither part of the answer. */
-export async function endsOf(cluster: Cluster, wanted: readonly TopicPartition[]): Promise<Ends> {
-  for (let attempt = 1; ; attempt++) {
-    const ends = await askForEnds(cluster, wanted)
-    if (ends.unread.length === 0 || attempt === attemptsMax) return ends
-    await pause(backoffMs(attempt + 1), cluster.signal)
+/** Asks again for a while until the answer is whole; then returns it as it is. */
+export async function preferWhole<T>(
+  cluster: Cluster,
+  ask: () => Promise<T>,
+  isWhole: (answer: T) => boolean,
+): Promise<T> {
+  const untilMs = performance.now() + Math.min(patienceMs, cluster.requestTimeoutMs)
+  for (let attempt = 0; ; attempt++) {
+    const answer = await ask()
+    if (isWhole(answer) || performance.now() > untilMs) return answer
+    await pause(backoffMs(attempt), cluster.signal)
   }
 }
 
-async function askForEnds(cluster: Cluster, wanted: readonly TopicPartition[]): Promise<Ends> {
+/** End offsets, asked for once. Partitions of deleted topics are in neither part of the answer. */
+export async function endsOf(cluster: Cluster, wanted: readonly TopicPartition[]): Promise<Ends> {
   const names = [...new Set(wanted.map(({ topic }) => topic))]
   const topics = new Map((await cluster.listTopics(names)).map((one) => [one.name, one]))
   const led = wanted.flatMap(({ topic, partition }) => {

@@ -76,9 +76,9 @@ export function makeSettleShares(options: SettleSharesWiring): SettleShares {
 
 /** Answers other brokers. */
 export function serveShareLeaders(services: Services, server: GrpcServer): void {
-  const { metadata, sharePartitions } = services
+  const { sharePartitions } = services
   serveShareCountPeers(server, countSharesHere(services))
-  serveShareLeaderPeers(server, (shares) => settle(shares, metadata(), sharePartitions))
+  serveShareLeaderPeers(server, (shares) => settle(shares, services.metadata(), sharePartitions))
 }
 
 async function settle(

@@ -21,7 +21,7 @@ import {
   shareProgress,
   waitingLetters,
 } from '@samsa/kafka-client/share-backlog'
-import { endsOf, type Unread, unreadError } from '@samsa/kafka-client/unread'
+import { endsOf, preferWhole, type Unread, unreadError } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
@@ -70,7 +70,10 @@ A partition that cannot be read is shown without its lag, and the command fails.
   async run({ options, positionals, cluster, io, json }) {
     if (options.watch && json) throw new UsageError('give one of --watch and --json')
     const views: GroupView[] = []
-    for (const groupId of positionals) views.push(await viewOf(cluster, groupId))
+    const isWhole = ({ unread }: GroupView) => unread.length === 0
+    for (const groupId of positionals) {
+      views.push(await preferWhole(cluster, () => viewOf(cluster, groupId), isWhole))
+    }
     if (json) {
       await printJson(
         io,

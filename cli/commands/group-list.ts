@@ -2,6 +2,7 @@
 // some have no coordinator, and so are missing.
 
 import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-client/groups'
+import { preferWhole } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { CommandError } from '../errors.ts'
 import type { Tone } from '../format/colour.ts'
@@ -11,6 +12,8 @@ export const groupList = defineClientCommand({
   positionals: '',
   options: {},
   async run({ cluster, io, json }) {
+    const ask = () => cluster.retrying(() => whyGroupsMayLack(cluster))
+    const lack = await preferWhole(cluster, ask, (reason) => reason === null)
     const groups = await listGroups(cluster)
     if (json) await printJson(io, groups)
     else
@@ -25,7 +28,6 @@ export const groupList = defineClientCommand({
         ],
         groups,
       )
-    const lack = await whyGroupsMayLack(cluster)
     if (lack !== null) throw new CommandError(`${lack}; 'samsa cluster status' shows what is down`)
   },
 })

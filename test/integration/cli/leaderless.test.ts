@@ -96,9 +96,11 @@ it('samsa group list fails if some groups have no coordinator', async () => {
     }),
   })
   onTestFinished(() => broker.close())
-  expect(await runSamsaAt(broker.port, ['group', 'list'])).toMatchObject({
-    code: 1,
-    stdout: expect.stringContaining('billing'),
-    stderr: expect.stringContaining('groups may be missing'),
-  })
+  expect(await runSamsaAt(broker.port, ['group', 'list', '--request-timeout', '3s'])).toMatchObject(
+    {
+      code: 1,
+      stdout: expect.stringContaining('billing'),
+      stderr: expect.stringContaining('groups may be missing'),
+    },
+  )
 })
