@@ -3,6 +3,7 @@
 import { registerQuotaMetrics } from '../access/quota/metrics.ts'
 import { registerGroupLag } from '../coordinator/group/group-lag.ts'
 import { registerGroupMetrics } from '../coordinator/group/metrics.ts'
+import { sharedTopics } from '../coordinator/group/share/shared-topics.ts'
 import { registerLogMetrics } from '../log/metrics.ts'
 import { registerNetworkMetrics } from '../network/metrics.ts'
 import type { NetworkServer } from '../network/server.ts'
@@ -44,7 +45,7 @@ export function registerBrokerMetrics(
   registerShareGroupMetrics(registry, services.sharePartitions, systemClock.monotonicMs)
   registerGroupLag(registry, {
     committed: () => groups.committed(),
-    groups: () => [...groups.led.all()].flatMap((led) => [...led.groups()]),
+    shared: () => [...groups.led.all()].flatMap((led) => sharedTopics([...led.groups()], image())),
     // A scrape changes nothing, so it does not finish expired records.
     shareLags: (question) =>
       shareLags(services, { ...question, settles: false, withBacklog: true }),

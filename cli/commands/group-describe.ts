@@ -64,8 +64,8 @@ export const groupDescribe = defineClientCommand({
     members: flag('Show the members with their partitions instead of the offsets.'),
     watch: flag('Show them again every two seconds, until stopped.'),
   },
-  notes: `A share group's messages are ready (waiting for a member), locked (with a member), held (delayed,
-undecided or in their backoff) or dead (given up, and not redriven).
+  notes: `A share group's messages are ready (waiting for a member), locked (with a member),
+held (delayed, undecided or in their backoff) or dead (given up, and not redriven).
 A partition that cannot be read is shown without its lag, and the command fails.`,
   async run({ options, positionals, cluster, io, json }) {
     if (options.watch && json) throw new UsageError('give one of --watch and --json')

@@ -5,7 +5,6 @@
 import type { MetadataImage, TopicImage } from '@samsa/controller/image'
 import type { Timers } from '../../runtime/clock.ts'
 import { Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
-import type { Group } from './group.ts'
 import type { CommittedTopic } from './led-groups.ts'
 
 /** Only the largest lags are exported, since Prometheus stores a series for each. */
@@ -23,13 +22,13 @@ export interface GroupLagSources {
     topic: TopicImage,
     partitions: readonly number[],
   ) => Promise<ReadonlyMap<number, number | string>>
-  readonly groups: () => Iterable<Group>
+  readonly shared: () => readonly SharedTopic[]
   /** For each partition its lag, or null or the name of an error. */
   readonly shareLags: (shared: SharedTopic) => Promise<readonly (ShareLag | string | null)[]>
   readonly timers: Timers
 }
 
-interface SharedTopic {
+export interface SharedTopic {
   readonly groupId: string
   readonly topic: TopicImage
   readonly partitions: readonly number[]
@@ -109,7 +108,7 @@ export async function groupLags(sources: Omit<GroupLagSources, 'timers'>): Promi
         () =>
           lagsOf(sources, name, groups),
     ),
-    ...sharedTopics(sources).map((shared) => () => shareLagOf(sources, shared)),
+    ...sources.shared().map((shared) => () => shareLagOf(sources, shared)),
   ]
   const lags: Lag[] = []
   for (let at = 0; at < jobs.length; at += topicsAtOnce) {
@@ -117,17 +116,6 @@ export async function groupLags(sources: Omit<GroupLagSources, 'timers'>): Promi
     lags.push(...found.flat())
   }
   return lags.sort((a, b) => b.records - a.records).slice(0, seriesMax)
-}
-
-function sharedTopics({ groups, image }: Omit<GroupLagSources, 'timers'>): SharedTopic[] {
-  return [...groups()].flatMap((group) => {
-    if (group.type !== 'share') return []
-    return [...group.statePartitions.initialized].flatMap(([topicId, { partitions }]) => {
-      const topic = image().topicsById.get(topicId)
-      if (topic === undefined) return []
-      return [{ groupId: group.groupId, topic, partitions: [...partitions] }]
-    })
-  })
 }
 
 /** None if it is known of no partition. */

@@ -1,8 +1,8 @@
 // DescribeShareGroupOffsets (key 90), versions 0-1: the start offsets of share groups, from the
 // stored share partition state (KIP-932), and their lag (KIP-1226, v1). A partition without state
 // has offset -1.
-// Differs from Kafka: also returns how many records are ready, locked, held and dead, if the request
-// asks for it in Samsa's tagged field `samsaBacklog`.
+// Differs from Kafka: also returns how many records are ready, locked, held and dead, if the
+// request asks for it in Samsa's tagged field `samsaBacklog`.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'

@@ -14,7 +14,7 @@ async function lags(groups: readonly ReturnType<typeof committed>[], end = 100) 
   const asked: string[] = []
   const found = await groupLags({
     committed: () => groups,
-    groups: () => [],
+    shared: () => [],
     image: () => ({ topicsByName: new Map(topics) }),
     endOffsets: async ({ name }: { name: string }, partitions: readonly number[]) => {
       asked.push(`${name}:${partitions.join()}`)
