@@ -10,7 +10,7 @@ import { Producer, type ProducerOptions } from '@samsa/kafka-client/producer'
 import type { Header, NewRecord } from '@samsa/kafka-client/records'
 import { parsePair, parseSeparator } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
-import { type Io, isTerminal } from '../command/io.ts'
+import { type Io, isTerminal, warnerOf } from '../command/io.ts'
 import {
   choice,
   duration,
@@ -119,9 +119,9 @@ Examples:
   async run({ options, positionals, cluster, context, io, json }) {
     const registry = chosenRegistry(options.schemaRegistry, context, io.env ?? {})
     const names = { key: options.keySchema, value: options.valueSchema }
-    const readRecords = inputReader(options, await recordEncoders(registry, names), (line) =>
-      progress.say(line),
-    )
+    // Also with --quiet, where there is no progress line to print above.
+    const warn = options.quiet ? warnerOf(io) : (line: string) => progress.say(`warning: ${line}`)
+    const readRecords = inputReader(options, await recordEncoders(registry, names), warn)
     const asked = laterHeaders(options)
     if (options.cancel.length > 0 && positionals.length > 0) {
       throw new UsageError('--cancel reads no files')
@@ -183,7 +183,7 @@ function inputReader(
   const isText = !options.raw && /^[\t\r\n -~]+$/.test(delimiter.toString('latin1'))
   const told = new Set<string>()
   const warn = (warning: string) => {
-    if (!told.has(warning)) say(`warning: ${warning}`)
+    if (!told.has(warning)) say(warning)
     told.add(warning)
   }
   const settings: LineInputOptions = {

@@ -79,6 +79,13 @@ describe('retention', () => {
 })
 
 describe('samsa produce', () => {
+  it('warns once of text that is not UTF-8, also with --quiet', async () => {
+    const input = Buffer.from('Café\nCafé\n', 'latin1')
+    const args = ['produce', '-t', 'latin', '--quiet', '-b', server]
+    const { stderr } = succeeded(await runSamsa(args, { input }))
+    expect(stderr.match(/not all UTF-8/g)).toHaveLength(1)
+  })
+
   it('drops a byte order mark and the CR of CR LF, unless the input is not text', async () => {
     const input = '\uFEFFa\r\n'
     await samsa(['topic', 'create', 'saved', '-p', '1'])
