@@ -15,8 +15,9 @@ import {
   ownedMetadata,
 } from './names.ts'
 import { prefixOf } from './object-prefix.ts'
-import { type Account, merged } from './pods.ts'
+import type { Account } from './pods.ts'
 import { restrictedContainer, restrictedPod } from './security-context.ts'
+import { withTemplate } from './template.ts'
 
 /** The user that reads cluster data for the charts. Not a valid KafkaUser name. */
 export const consoleUser = 'samsa:console'
@@ -111,7 +112,7 @@ export function consoleDeployment(facts: ConsoleFacts): KubeObject {
       replicas,
       revisionHistoryLimit: 2,
       selector: { matchLabels: labelsOf(cluster) },
-      template: merged(pod, template?.pod ?? {}),
+      template: withTemplate(pod, template?.pod),
     },
   }
   return deployment
@@ -184,7 +185,7 @@ export function consoleService(cluster: KafkaCluster): KubeObject {
       ...(replicas > 1 && { sessionAffinity: 'ClientIP' }),
     },
   }
-  return merged(service, template?.service ?? {}) as KubeObject
+  return withTemplate(service, template?.service) as KubeObject
 }
 
 /** The console's NetworkPolicy; it does not affect `kubectl port-forward`. */

@@ -18,7 +18,7 @@ import {
   ports,
 } from './names.ts'
 import type { NodePorts } from './node-ports.ts'
-import { merged } from './pods.ts'
+import { withTemplate } from './template.ts'
 
 interface ServicePort {
   readonly name: string
@@ -129,7 +129,7 @@ function brokerService(
     },
     brokerAnnotations(listener, id),
   )
-  return merged(built, pool.template?.service ?? {}) as KubeObject
+  return withTemplate(built, pool.template?.service) as KubeObject
 }
 
 type Annotations = Readonly<Record<string, string>>

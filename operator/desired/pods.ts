@@ -25,6 +25,7 @@ import {
 import { prefixAnnotation, prefixOf } from './object-prefix.ts'
 import { restrictedContainer, restrictedPod } from './security-context.ts'
 import { dataRoot, type NodeProperties } from './server-properties.ts'
+import { asObject, merged, withTemplate } from './template.ts'
 
 const containerName = 'samsa'
 const configDir = '/etc/samsa'
@@ -95,14 +96,17 @@ export function pod(facts: PodFacts): KubeObject {
     ...(clusterId !== null && { [annotationKeys.clusterId]: clusterId }),
   }
   // Not part of the hash: some Kubernetes distributions change the account's pull secrets.
-  const whole = { ...spec, ...pullSecretsOf(facts.image, facts.account.pullSecrets) }
+  const pulling = { ...spec, ...pullSecretsOf(facts.image, facts.account.pullSecrets) }
+  // Puts a failed node's last words into the pod's status. Worth no restart, so not hashed either.
+  const told = { name: containerName, terminationMessagePolicy: 'FallbackToLogsOnError' }
+  const whole = merged(pulling, { containers: [told] })
   const built = {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { ...metadata, annotations },
     spec: whole,
   }
-  const made = merged(built, node.pool.template?.pod ?? {}) as Made
+  const made = withTemplate(built, node.pool.template?.pod) as Made
   const { image } = made.spec.containers.find((one) => one.name === containerName) ?? {}
   // Only the operator's own image is known to hold leases in its data directories; the spec may
   // name an older version.
@@ -115,7 +119,7 @@ interface Made extends KubeObject {
 }
 
 function restartHash({ node, properties, restartAt }: PodFacts, spec: unknown): string {
-  const parts = [spec, node.pool.template?.pod, properties.restartKey, restartAt]
+  const parts = [spec, asObject(node.pool.template?.pod), properties.restartKey, restartAt]
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 32)
 }
 
@@ -291,30 +295,4 @@ export function volumeClaims(
     }
     return claim
   })
-}
-
-/** Merges objects, and lists by the names of their items; other values of `extra` replace. */
-export function merged(base: unknown, extra: unknown): unknown {
-  if (Array.isArray(base) && Array.isArray(extra)) return mergedLists(base, extra)
-  if (!isRecord(base) || !isRecord(extra)) return extra
-  const result: Record<string, unknown> = { ...base }
-  for (const [key, value] of Object.entries(extra)) {
-    result[key] = key in result ? merged(result[key], value) : value
-  }
-  return result
-}
-
-function mergedLists(base: readonly unknown[], extra: readonly unknown[]): unknown[] {
-  const nameOf = (item: unknown) => (isRecord(item) ? item['name'] : undefined)
-  if ([...base, ...extra].some((item) => typeof nameOf(item) !== 'string')) return [...extra]
-  const left = [...extra]
-  const result = base.map((item) => {
-    const at = left.findIndex((other) => nameOf(other) === nameOf(item))
-    return at < 0 ? item : merged(item, left.splice(at, 1)[0])
-  })
-  return [...result, ...left]
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

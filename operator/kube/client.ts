@@ -115,6 +115,17 @@ export class KubeClient {
     return accepted(await this.#send({ method: 'POST', path, query, body: object }, signal)) as T
   }
 
+  /**
+   * Rejects as `create` would, and also for unknown fields, but stores nothing. An object of the
+   * same name is no obstacle: the API server looks for it after all other checks.
+   */
+  async tryOut(kind: Kind, object: KubeObject, signal?: AbortSignal): Promise<void> {
+    const path = pathOf(kind, object.metadata.namespace)
+    const query = { fieldManager, dryRun: 'All', fieldValidation: 'Strict' }
+    const response = await this.#send({ method: 'POST', path, query, body: object }, signal)
+    if (response.status !== 409) accepted(response)
+  }
+
   /** Rejects with Conflict (409) if the object has changed since the version in `object`. */
   async replace<T extends KubeObject>(
     kind: Kind,

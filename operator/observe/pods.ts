@@ -3,11 +3,26 @@
 import type { KubeObject } from '../kube/objects.ts'
 import type { PodState } from '../rollout/facts.ts'
 
+export interface Container {
+  readonly args?: readonly string[]
+  readonly restartPolicy?: string
+  readonly resources?: Readonly<
+    Partial<Record<'requests' | 'limits', Readonly<Record<string, number | string>>>>
+  >
+}
+
+interface Termination {
+  readonly exitCode?: number
+  readonly reason?: string
+  readonly message?: string
+}
+
 export interface Pod extends KubeObject {
   readonly spec?: {
     readonly nodeName?: string
     readonly serviceAccountName?: string
-    readonly containers?: readonly { readonly args?: readonly string[] }[]
+    readonly containers?: readonly Container[]
+    readonly initContainers?: readonly Container[]
   }
   readonly status?: {
     readonly phase?: string
@@ -24,7 +39,9 @@ export interface Pod extends KubeObject {
     readonly containerStatuses?: readonly {
       readonly state?: {
         readonly waiting?: { readonly reason?: string; readonly message?: string }
+        readonly terminated?: Termination
       }
+      readonly lastState?: { readonly terminated?: Termination }
     }[]
   }
 }
@@ -45,7 +62,7 @@ const hopeless: ReadonlySet<string> = new Set([
 
 export interface PodView {
   readonly state: PodState
-  /** The reason for people, if the pod is stuck or has ended. */
+  /** The reason for people, if the pod is stuck, has ended or has failed before. */
   readonly detail: string | null
 }
 
@@ -76,10 +93,26 @@ export function viewOf(pod: Pod | undefined): PodView {
   if (scheduled?.status === 'False' && scheduled.reason === 'Unschedulable') {
     return { state: 'stuck', detail: scheduled.message ?? 'no place for it' }
   }
+  const [failure = null] = containerStatuses.flatMap(
+    ({ state, lastState }) => failureOf(state?.terminated ?? lastState?.terminated) ?? [],
+  )
   for (const { state } of containerStatuses) {
-    const { reason = '', message } = state?.waiting ?? {}
-    if (hopeless.has(reason))
-      return { state: 'stuck', detail: `${reason}: ${message ?? ''}`.trim() }
+    const { reason = '', message = '' } = state?.waiting ?? {}
+    if (!hopeless.has(reason)) continue
+    const cause = reason === 'CrashLoopBackOff' ? (failure ?? message) : message
+    return { state: 'stuck', detail: `${reason}: ${cause}`.trim() }
   }
-  return { state: phase === 'Pending' ? 'pending' : 'starting', detail: null }
+  return { state: phase === 'Pending' ? 'pending' : 'starting', detail: failure }
+}
+
+const lastWordsMax = 400
+
+/** The message is the end of the container's log, where `samsa` says why it gives up. */
+function failureOf({ exitCode = 0, reason, message = '' }: Termination = {}): string | null {
+  if (exitCode === 0) return null
+  if (reason === 'OOMKilled') return 'it ran out of memory: raise resources.limits.memory'
+  const lines = message.split('\n').filter((line) => line.trim() !== '')
+  const last = lines.findLast((line) => /^(samsa\b|\w*Error\b)/.test(line)) ?? lines.at(-1)
+  const words = last === undefined ? '' : `: ${last.slice(0, lastWordsMax)}`
+  return `it ended with code ${exitCode}${words}`
 }

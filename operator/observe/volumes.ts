@@ -111,11 +111,20 @@ const quantity =
  * fractions of a byte in milli-bytes: 1.2Ti is stored as 1319413953331200m.
  */
 export function quantityBytes(text: string): number {
+  return scaled(text, 1n)
+}
+
+/** A quantity in thousandths, as processor time needs it. */
+export function quantityMillis(text: string): number {
+  return scaled(text, 1_000n)
+}
+
+function scaled(text: string, factor: bigint): number {
   const [isMatch, whole = '', fraction = '', suffix = '', exponent] = quantity.exec(text) ?? []
   if (isMatch === undefined || whole + fraction === '') return Number.NaN
   const [base, power] =
     exponent === undefined ? (units[suffix] ?? [10n, 0]) : [10n, Number(exponent)]
-  const up = base ** BigInt(Math.max(power, 0))
+  const up = factor * base ** BigInt(Math.max(power, 0))
   const down = base ** BigInt(Math.max(-power, 0)) * 10n ** BigInt(fraction.length)
   return Number((BigInt(whole + fraction) * up + down - 1n) / down)
 }

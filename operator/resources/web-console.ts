@@ -27,7 +27,9 @@ export const webConsole = object(
     template: object(
       {
         pod: opaque({
-          description: 'Merged into its pods: labels, affinity, tolerations, priority.',
+          description:
+            'Merged into its pods: `metadata` and `spec`. Fields of `spec`, such as ' +
+            'tolerations, may also stand at the top.',
         }),
         service: opaque({ description: 'Merged into its Service.' }),
       },

@@ -1,21 +1,20 @@
 // Step: sets the spec's broker configs that need no restart as cluster-wide dynamic configs, and
-// removes those that the spec no longer has.
+// removes those that the spec no longer has. Reports what in the spec is invalid or has no effect.
 
-import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { recordLoss } from '../cluster/record-loss.ts'
+import { withoutEffect } from '../desired/without-effect.ts'
 import { deletingRecords } from '../kube/event-recorder.ts'
-import { bad, good } from '../status/conditions.ts'
+import { bad, type Finding, good } from '../status/conditions.ts'
+import { checkConfig, isDynamicConfig } from './node-config.ts'
 import type { Pass, Step } from './step.ts'
 
 const againMs = 5_000
 
-export function isDynamicConfig(name: string): boolean {
-  return brokerDefinition(name)?.dynamic === 'cluster-wide'
-}
-
 export const dynamicConfig: Step = {
   condition: 'ConfigApplied',
   async run(pass) {
+    const { problem, ignored } = checkConfig(pass)
+    if (problem !== null) return { finding: bad('InvalidConfig', problem), againMs: null }
     if (pass.live === null) {
       return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), againMs }
     }
@@ -34,8 +33,18 @@ export const dynamicConfig: Step = {
       const event = { type: 'Normal', reason: 'ConfigChanged', action: 'Configure', note } as const
       await pass.events.record(pass.cluster, event)
     }
-    return { finding: good('ConfigApplied'), againMs: null }
+    const finding = await applied(pass, [...withoutEffect(pass.cluster), ...ignored])
+    return { finding, againMs: null }
   },
+}
+
+async function applied({ cluster, events }: Pass, ignored: readonly string[]): Promise<Finding> {
+  if (ignored.length === 0) return good('ConfigApplied')
+  const note = ignored.join('; ')
+  if (cluster.status?.conditions?.some(({ message }) => message === note) !== true) {
+    await events.record(cluster, { type: 'Warning', reason: 'NoEffect', action: 'Configure', note })
+  }
+  return good('NoEffect', note)
 }
 
 async function announceLoss(

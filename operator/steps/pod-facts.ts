@@ -1,27 +1,14 @@
 // Facts for creating pods: their nodes, nodes being removed that are still needed, and the
 // addresses that they advertise.
 
-import { addressesOf } from '../desired/addresses.ts'
 import { annotationKeys, type ClusterNode, hasRole, type Listener } from '../desired/names.ts'
 import type { Account, PodFacts } from '../desired/pods.ts'
-import { serverProperties } from '../desired/server-properties.ts'
-import { isDynamicConfig } from './dynamic-config.ts'
+import { nodeProperties } from './node-config.ts'
 import type { Pass } from './step.ts'
 
 export function podFacts(pass: Pass, node: ClusterNode, account: Account): PodFacts {
-  const { cluster, nodes, surplus, image, clusterId } = pass
-  const former = surplus.filter(({ isController }) => isController)
-  const properties = serverProperties({
-    cluster,
-    node,
-    controllers: [
-      ...nodes.filter(({ pool }) => hasRole(pool, 'controller')),
-      ...former.map(({ id, pool: name }) => ({ id, pool: { name } })),
-    ],
-    clusterId,
-    addresses: addressesOf(pass.exposed, node.id),
-    isDynamic: isDynamicConfig,
-  })
+  const { cluster, image, clusterId } = pass
+  const properties = nodeProperties(pass, node)
   const restartAt = cluster.metadata.annotations?.[annotationKeys.restartAt]
   return { cluster, node, image, account, properties, clusterId, restartAt }
 }

@@ -13,10 +13,12 @@ import { bad, type Finding, good } from '../status/conditions.ts'
 import { closeBudget } from './disruption.ts'
 import { forceAwayLost, takeAwayAbandoned, takeAwayEnded } from './lost-pods.ts'
 import { doomedNodes, whyPodStays } from './lost-volumes.ts'
+import { checkConfig } from './node-config.ts'
 import { applyOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
 import { keepServiceAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
+import { replaceable, unknownFields } from './try-pods.ts'
 import { type HeldBack, heldBack } from './update-policy.ts'
 
 /** Polling interval of a rolling update: no watch reports replicas and voters catching up. */
@@ -35,23 +37,21 @@ export const pods: Step = {
       return { finding, againMs: null, status: countsOf(pass, []) }
     }
     const taken: string[] = []
-    const refused: string[] = []
     const account = await keepServiceAccount(pass, taken)
     const facts = [...pass.nodes, ...leavingNodes(pass)].map((node) =>
       podFacts(pass, node, account ?? { name: prefixOf(pass.cluster), pullSecrets: [] }),
     )
+    const { problem } = checkConfig(pass)
     // A node needs its ServiceAccount and configuration to start.
-    const unconfigured = new Set(account === null ? facts.map(({ node }) => node.id) : [])
-    for (const one of facts) {
-      const applied = await applyOwn(pass, kinds.secret, configSecret(one), taken)
-      if (applied === null) unconfigured.add(one.node.id)
-    }
+    const unconfigured = await keepConfigs(pass, facts, { isValid: problem === null, taken })
+    if (account === null) for (const { node } of facts) unconfigured.add(node.id)
+    const refused = await unknownFields(pass, facts)
     const wanted = new Set(pass.nodes.map(({ id }) => id))
     const nodes = facts
       .filter(({ node }) => wanted.has(node.id))
       .map((one) => rolloutNode(pass, one))
     await forceAwayLost(pass)
-    if (unconfigured.size === 0) await takeAwayAbandoned(pass)
+    if (unconfigured.size === 0 && problem === null) await takeAwayAbandoned(pass)
     const endedAgainMs = await takeAwayEnded(pass)
     const [unknownAddress] = waitsFor
     const held =
@@ -70,21 +70,54 @@ export const pods: Step = {
     const create = [...decision.create, ...leaving.map(({ node }) => node.id)].filter(
       (id) => !unaddressed.has(id) && !unconfigured.has(id) && !doomed.has(id),
     )
-    const restart = decision.restart.filter((id) => !unconfigured.has(id))
+    const due = decision.restart.filter((id) => !unconfigured.has(id))
+    const dueFacts = due.flatMap((id) => facts.filter(({ node }) => node.id === id))
+    const isSound = problem === null && refused.length === 0
+    const restart = isSound ? await replaceable(pass, dueFacts, refused) : []
     const isAlone = create.length + restart.length === 0 || (await closeBudget(pass))
-    for (const one of facts) {
-      if (create.includes(one.node.id)) await createPod(pass, one, { taken, refused })
+    for (const one of facts.filter(({ node }) => create.includes(node.id))) {
+      await createPod(pass, problem === null ? one : withFormerConfig(one), { taken, refused })
     }
     if (decision.blockedBy.length > 0) await tellBlocked(pass, decision)
     if (isAlone) for (const id of restart) await replacePod(pass, nodes, id)
     const heldMs = isHeld(decision, held) ? held.forMs : pollMs(decision)
     const againMs = sooner(heldMs, endedAgainMs)
     const outcome = result(pass, nodes, decision)
+    if (problem !== null) {
+      return { ...outcome, finding: bad('InvalidConfig', problem), againMs: endedAgainMs }
+    }
     if (taken.length + refused.length === 0) return { ...outcome, againMs }
     const finding = bad(taken.length > 0 ? nameTaken : 'Refused', [...taken, ...refused].join('; '))
     const laterMs = refused.length > 0 ? refusedAgainMs : sooner(againMs, takenAgainMs)
     return { ...outcome, finding, againMs: laterMs }
   },
+}
+
+/**
+ * Returns the nodes that have no configuration. An invalid one is not written: a container that
+ * restarts would read it.
+ */
+async function keepConfigs(
+  pass: Pass,
+  facts: readonly PodFacts[],
+  { isValid, taken }: { readonly isValid: boolean; readonly taken: string[] },
+): Promise<Set<number>> {
+  const { cluster, client, signal } = pass
+  const unconfigured = new Set<number>()
+  for (const one of facts) {
+    const wanted = configSecret(one)
+    const { namespace, name } = wanted.metadata
+    const secret = await (isValid
+      ? applyOwn(pass, kinds.secret, wanted, taken)
+      : client.get(kinds.secret, namespace, name, signal))
+    if (secret === null || !isOwnedBy(cluster, secret)) unconfigured.add(one.node.id)
+  }
+  return unconfigured
+}
+
+/** A pod that starts with the last valid configuration is outdated under any corrected one. */
+function withFormerConfig(facts: PodFacts): PodFacts {
+  return { ...facts, properties: { ...facts.properties, restartKey: '' } }
 }
 
 /**

@@ -1,5 +1,5 @@
 // Ordinary mistakes cost no records: deleted claims, an emptied volume, a resource for a topic that
-// exists.
+// exists. A spec that cannot work costs no pod.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
@@ -67,6 +67,32 @@ describe('one node', () => {
     await kubeClient().apply<KubeObject>(kinds.kafkaTopic, offsets)
     const reason = async () => (await statusOf('offsets'))?.conditions?.[0]?.reason
     await expect.poll(reason, patiently).toBe('InternalTopic')
+  })
+
+  it('keeps its pod under a spec that cannot work, and says why', async () => {
+    const before = await cluster.incarnations()
+    const says = (text: string) =>
+      cluster.until((one) => conditionOf(one, 'Ready')?.message.includes(text) === true, text)
+    await here('create', 'quota', 'tight', '--hard=limits.memory=768Mi,requests.cpu=100m,pods=1')
+    await expect.poll(() => here('get', 'quota'), patiently).toContain('768Mi/768Mi')
+    await cluster.change({ config: { 'log.retension.ms': 5_000 } })
+    await says('the nearest one is log.retention.ms')
+    const resources = { requests: { cpu: '100m' }, limits: { memory: '1Gi' } }
+    await cluster.change({ config: null, nodePools: [combined(1, { resources })] })
+    await says('exceeded quota')
+    const tolerations = [{ key: 'kafka', operator: 'Exists' }]
+    const withPod = (template: object) => ({
+      nodePools: [combined(1, { template: { pod: template } })],
+    })
+    await cluster.change(withPod({ toleration: tolerations }))
+    await says('unknown field "spec.toleration"')
+    expect(await cluster.incarnations()).toEqual(before)
+    await cluster.change(withPod({ containers: [{ name: 'samsa', args: ['node', '--typo'] }] }))
+    await says('--typo')
+    await cluster.change(withPod({ tolerations }))
+    await cluster.ready()
+    expect(await here('get', 'pod', pod, '-o', 'jsonpath={.spec.tolerations}')).toContain('kafka')
+    await here('delete', 'quota', 'tight')
   })
 
   it('keeps a deleted claim until its volume is saved', () => deleteAndSaveClaims(1))

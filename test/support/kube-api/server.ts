@@ -108,7 +108,8 @@ export class KubeApiServer {
     const { collection, namespace, name } = target
     if (method === 'POST') {
       const { metadata } = body as { metadata: { name: string } }
-      return this.store.create({ collection, namespace, name: metadata.name }, body)
+      const made = { collection, namespace, name: metadata.name }
+      return query.has('dryRun') ? this.store.tryOut(made, body) : this.store.create(made, body)
     }
     if (name === undefined) return this.#list(target, query)
     const place: Place = { collection, namespace, name }

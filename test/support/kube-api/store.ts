@@ -110,6 +110,13 @@ export class ObjectStore {
     return this.#put(place, admitted, 'ADDED', new Map())
   }
 
+  /** A dry run of `create`: admission comes before the search for the name. */
+  tryOut(place: Place, given: Json): StoredObject {
+    const admitted = this.admit(place.collection, given as unknown as StoredObject)
+    if (this.find(place) === undefined) return admitted
+    throw new ApiError(409, 'AlreadyExists', `${place.name} already exists`)
+  }
+
   replace(place: Place, given: Json): StoredObject {
     const entry = this.#entry(place)
     const body = given as unknown as StoredObject

@@ -159,7 +159,7 @@ spec:
                           pod:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Merged into its pods: labels, affinity, tolerations, priority."
+                            description: "Merged into its pods: `metadata` and `spec`. Fields of `spec`, such as tolerations, may also stand at the top."
                           service:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
@@ -599,7 +599,7 @@ spec:
                         pod:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
-                          description: "Merged into its pods: labels, affinity, tolerations, priority."
+                          description: "Merged into its pods: `metadata` and `spec`. Fields of `spec`, such as tolerations, may also stand at the top."
                         service:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true

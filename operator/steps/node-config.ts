@@ -1,0 +1,61 @@
+// The configuration of nodes, and its check by the loader that they start with.
+
+import { brokerDefinition } from '@samsa/broker/config/broker-configs'
+import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
+import { ConfigError } from '@samsa/broker/config/value'
+import { addressesOf, hostPlaceholder } from '../desired/addresses.ts'
+import { imageOf } from '../desired/image.ts'
+import { type ClusterNode, hasRole } from '../desired/names.ts'
+import { type NodeProperties, serverProperties } from '../desired/server-properties.ts'
+import type { Pass } from './step.ts'
+
+export function isDynamicConfig(name: string): boolean {
+  return brokerDefinition(name)?.dynamic === 'cluster-wide'
+}
+
+export function nodeProperties(pass: Pass, node: ClusterNode): NodeProperties {
+  const { cluster, nodes, surplus, clusterId } = pass
+  const former = surplus.filter(({ isController }) => isController)
+  return serverProperties({
+    cluster,
+    node,
+    controllers: [
+      ...nodes.filter(({ pool }) => hasRole(pool, 'controller')),
+      ...former.map(({ id, pool: name }) => ({ id, pool: { name } })),
+    ],
+    clusterId,
+    addresses: addressesOf(pass.exposed, node.id),
+    isDynamic: isDynamicConfig,
+  })
+}
+
+/** One node of each pool. */
+export function samplesOf({ nodes }: Pass): ClusterNode[] {
+  return [...new Map(nodes.map((node) => [node.pool.name, node])).values()]
+}
+
+export interface ConfigVerdict {
+  /** Why a node would not start; null if all would. */
+  readonly problem: string | null
+  /** Configs that nodes accept and do not act on. */
+  readonly ignored: readonly string[]
+}
+
+export function checkConfig(pass: Pass): ConfigVerdict {
+  const { cluster, image } = pass
+  const ignored = new Set<string>()
+  // Another release has other tables.
+  const isCheckable = cluster.spec.config !== undefined && imageOf(cluster, image) === image.name
+  for (const node of isCheckable ? samplesOf(pass) : []) {
+    const { text, overrides: given } = nodeProperties(pass, node)
+    const overrides = given.map((setting) => setting.replaceAll(hostPlaceholder, '127.0.0.1'))
+    try {
+      const { warnings } = loadBrokerConfig({ text, overrides })
+      for (const one of warnings) if (one.includes('has no effect here')) ignored.add(one)
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error
+      return { problem: `spec.config is not applied: ${error.message}`, ignored: [] }
+    }
+  }
+  return { problem: null, ignored: [...ignored] }
+}

@@ -1,0 +1,149 @@
+// A spec that cannot work is found out before a pod is touched, and none of it is ignored.
+
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { ApiError } from '../../../support/kube-api/store.ts'
+import { poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
+
+let stage: Stage
+let before: string[]
+
+beforeEach(async () => {
+  stage = await Stage.open()
+  stage.create()
+  await stage.settle()
+  before = stage.podUids()
+})
+
+afterEach(async () => {
+  expect(stage.failures).toEqual([])
+  await stage.close()
+})
+
+const withPool = (over: object) => specOf({ nodePools: [poolOf(3, over)] })
+const untouched = () => stage.podUids().filter((uid) => before.includes(uid))
+
+describe('an invalid config', () => {
+  it.each([
+    [{ 'log.retension.ms': 5_000 }, 'the nearest one is log.retention.ms'],
+    [{ 'log.retention.ms': 'long' }, 'log.retention.ms'],
+    [{ 'broker.heartbeat.interval.ms': 9_000 }, 'broker.session.timeout.ms'],
+  ])('%j reaches no node, and the conditions say why', async (config, why) => {
+    const properties = stage.properties('c-nodes-1')
+    stage.change(specOf({ config }))
+    await stage.passes(3)
+    expect(untouched()).toHaveLength(3)
+    expect(stage.properties('c-nodes-1')).toBe(properties)
+    expect(stage.cluster.defaults).toEqual({})
+    for (const type of ['ConfigApplied', 'Ready']) {
+      expect(stage.condition(type)).toMatchObject({ status: 'False', reason: 'InvalidConfig' })
+      expect(stage.condition(type)?.message).toContain(why)
+    }
+  })
+
+  it('lets a lost pod return with the last valid one, and replaces it after the fix', async () => {
+    const fixed = { 'socket.listen.backlog.size': 99 }
+    stage.change(specOf({ config: { ...fixed, 'log.retention.ms': 'long' } }))
+    stage.deletePod('c-nodes-1')
+    await stage.passes(2)
+    before = stage.podUids()
+    expect(before).toHaveLength(3)
+    stage.change(specOf({ config: fixed }))
+    await stage.settle()
+    expect(untouched()).toEqual([])
+  })
+
+  it('is left to the nodes if they run another release', async () => {
+    stage.change(specOf({ version: '9.0.0', config: { 'samsa.of.the.future': 1 } }))
+    await stage.settle()
+    expect(stage.properties('c-nodes-1')).toContain('samsa.of.the.future=1')
+  })
+})
+
+describe('under a ResourceQuota', () => {
+  /** Words its refusal as the API server does. */
+  function limitMemory(limitMi: number): void {
+    const miOf = (pod: object) =>
+      Number(/"limits":{"memory":"(\d+)Mi/.exec(JSON.stringify(pod))?.[1])
+    stage.server.store.admit = (collection, object, former) => {
+      if (collection !== 'v1/pods' || former !== undefined) return object
+      const usedMi = stage.list(collection).reduce((sum, pod) => sum + miOf(pod), 0)
+      if (usedMi + miOf(object) <= limitMi) return object
+      const [asked, used, limit] = [miOf(object), usedMi, limitMi].map(
+        (mi) => `limits.memory=${mi}Mi`,
+      )
+      const text = `exceeded quota: q, requested: ${asked}, used: ${used}, limited: ${limit}`
+      throw new ApiError(403, 'Forbidden', `pods "${object.metadata.name}" is forbidden: ${text}`)
+    }
+  }
+
+  it('a pod stays whose successor would not fit', async () => {
+    limitMemory(3 * 768 + 300)
+    stage.change(withPool({ resources: { limits: { memory: '1024Mi' } } }))
+    await stage.passes(10)
+    expect(stage.podUids()).toHaveLength(3)
+    expect(untouched()).toHaveLength(2)
+    expect(stage.condition('Ready')?.message).toContain('its successor is refused: pods "c-nodes-')
+  })
+
+  it('pods that fill it exactly are replaced', async () => {
+    limitMemory(3 * 768)
+    stage.annotate({ 'samsa.io/restart-at': 'now' })
+    await stage.settle()
+    expect(untouched()).toEqual([])
+  })
+})
+
+describe('a template', () => {
+  const tolerations = [{ key: 'kafka', operator: 'Exists' }]
+
+  it("in Strimzi's form takes effect", async () => {
+    const metadata = { labels: { team: 'a' } }
+    stage.change(withPool({ template: { pod: { metadata, tolerations } } }))
+    await stage.settle()
+    for (const pod of stage.list('v1/pods')) {
+      expect(pod).toMatchObject({ metadata, spec: { tolerations } })
+      expect(pod).not.toHaveProperty('tolerations')
+    }
+  })
+
+  it('with a field that Kubernetes does not know restarts nothing', async () => {
+    stage.server.fault = ({ query }) =>
+      query.get('fieldValidation') === 'Strict' ? { status: 400 } : undefined
+    stage.change(withPool({ template: { pod: { toleration: tolerations } } }))
+    await stage.passes(3)
+    expect(untouched()).toHaveLength(3)
+    expect(stage.condition('Ready')?.message).toContain('correct template.pod or resources of pool')
+  })
+})
+
+it('fields and configs without effect are named, and warned of once', async () => {
+  const listeners = [{ name: 'plain', port: 9092, type: 'internal', sourceRanges: ['10.0.0.0/8'] }]
+  const nodePools = [poolOf(3, { template: { service: {} } })]
+  stage.change(specOf({ listeners, nodePools, config: { 'num.io.threads': 4 } }))
+  await stage.settle()
+  await stage.pass()
+  const { reason, message = '' } = stage.condition('ConfigApplied') ?? {}
+  expect(reason).toBe('NoEffect')
+  expect(message.match(/[\w.]+( of \w+ \w+)?(?= has no effect)/g)).toEqual([
+    'sourceRanges of listener plain',
+    'template.service of pool nodes',
+    'num.io.threads',
+  ])
+  expect(stage.events('NoEffect')).toEqual([message])
+})
+
+it.each([
+  [
+    { exitCode: 2, message: '{"msg":"a line"}\nsamsa: no such key\n' },
+    'code 2: samsa: no such key',
+  ],
+  [{ exitCode: 137, reason: 'OOMKilled' }, 'it ran out of memory'],
+])('the condition says why a node does not start: %j', async (terminated, why) => {
+  const state = { waiting: { reason: 'CrashLoopBackOff', message: 'back-off 10s' } }
+  const status = { conditions: [], containerStatuses: [{ state, lastState: { terminated } }] }
+  const place = { collection: 'v1/pods', namespace: 'ns', name: 'c-nodes-1' }
+  expect(JSON.stringify(stage.server.store.get(place))).toContain('FallbackToLogsOnError')
+  stage.server.store.mergePatch(place, { status }, 'status')
+  await stage.pass()
+  expect(stage.condition('PodsReady')?.message).toContain(why)
+})
