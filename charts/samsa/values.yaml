@@ -48,8 +48,8 @@ networkPolicy:
 podDisruptionBudget:
   enabled: true
 # Reading the operator's own metrics requires a token. tokenSecret names the Secret that holds it in
-# the key `token`. If it is empty and the PodMonitor is enabled, the chart creates a Secret. Without
-# a Secret, /metrics is closed.
+# the key `token`. If it is empty and the PodMonitor is enabled, the chart creates a Secret and the
+# operator the token. Without a Secret, /metrics is closed.
 metrics:
   tokenSecret: ""
 # A PodMonitor (Prometheus operator) that scrapes those metrics.

@@ -2,6 +2,7 @@
 
 import { defineCommand } from '../command/command.ts'
 import { choice, integer, repeated, required, text, withDefault } from '../command/options.ts'
+import { CommandError } from '../errors.ts'
 
 export const operator = defineCommand({
   positionals: '',
@@ -25,7 +26,11 @@ export const operator = defineCommand({
     httpPort: withDefault(integer('PORT', 'Their port; 0: any.', { max: 65_535 }), 8080),
     metricsTokenFile: text(
       'FILE',
-      'Tokens, one a line, that open /metrics to other machines; without it nothing does.',
+      'Tokens, one a line, that open /metrics to other machines; without tokens nothing does.',
+    ),
+    metricsTokenSecret: text(
+      'NAME',
+      'Instead of the file: a Secret beside the lease. A token is put into it if it has none.',
     ),
     logLevel: withDefault(text('LEVEL', 'error, warn, info or debug.'), 'info'),
   },
@@ -36,6 +41,9 @@ cleanly; clusters keep running without it.
 Example:
   samsa operator --image samsa:0.1.0 --namespace streams`,
   async run({ options: { namespace, ...settings }, io }) {
+    if (settings.metricsTokenFile !== undefined && settings.metricsTokenSecret !== undefined) {
+      throw new CommandError('give --metrics-token-file or --metrics-token-secret, not both', 2)
+    }
     const { serveOperator } = await import('../serve/serve-operator.ts')
     await serveOperator({ ...settings, namespaces: namespace }, io)
   },

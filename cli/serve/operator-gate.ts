@@ -16,18 +16,20 @@ const refusedAfterMs = 100
 export interface OperatorGateOptions {
   readonly httpHost: string
   readonly tokenFile: string | undefined
+  /** Reads the tokens, if they are not in the file system. */
+  readonly read?: (name: string) => Promise<Buffer>
   readonly logger: Logger
 }
 
 /** Rejects when the token file is invalid. */
 export async function openOperatorGate(options: OperatorGateOptions): Promise<HttpGate> {
-  const { httpHost, tokenFile, logger } = options
+  const { httpHost, tokenFile, read = readFile, logger } = options
   const tokens =
     tokenFile === undefined
       ? null
       : await TokenFile.open({
           path: tokenFile,
-          disk: { readFile },
+          disk: { readFile: read },
           clock: systemClock,
           onUnreadable: (error) => logger.warn({ error }, 'the metrics tokens cannot be read'),
         })

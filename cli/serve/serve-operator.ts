@@ -8,6 +8,7 @@ import { inClusterAccess } from '@samsa/operator/kube/in-cluster'
 import type { KubeAccess } from '@samsa/operator/kube/kube-config'
 import { NodeTransport } from '@samsa/operator/kube/node-transport'
 import { Admins } from '@samsa/operator/run/admins'
+import { metricsToken } from '@samsa/operator/run/metrics-token'
 import { requestTimeoutMs, startOperator } from '@samsa/operator/run/operator'
 import { systemTimers } from '@samsa/operator/system-timers'
 import { type Io, write } from '../command/io.ts'
@@ -25,6 +26,7 @@ export interface OperatorSettings {
   readonly httpHost: string
   readonly httpPort: number
   readonly metricsTokenFile: string | undefined
+  readonly metricsTokenSecret: string | undefined
   readonly logLevel: string
 }
 
@@ -40,8 +42,15 @@ export async function serveOperator(settings: OperatorSettings, io: Io): Promise
   const client = new KubeClient({ transport, timeoutMs: requestTimeoutMs })
   const admins = new Admins({ client, wallMs: Date.now })
   try {
-    const { httpHost, metricsTokenFile: tokenFile } = settings
-    const gate = await openOperatorGate({ httpHost, tokenFile, logger })
+    const { httpHost, metricsTokenFile, metricsTokenSecret, leaseNamespace = namespace } = settings
+    const readSecret = async (name: string) =>
+      Buffer.from(await metricsToken(client, leaseNamespace, name))
+    const gate = await openOperatorGate({
+      httpHost,
+      tokenFile: metricsTokenSecret ?? metricsTokenFile,
+      ...(metricsTokenSecret !== undefined && { read: readSecret }),
+      logger,
+    })
     const operator = await startOperator({
       transport,
       namespaces: settings.namespaces,
@@ -52,7 +61,7 @@ export async function serveOperator(settings: OperatorSettings, io: Io): Promise
       },
       instance,
       lease: {
-        namespace: settings.leaseNamespace ?? namespace,
+        namespace: leaseNamespace,
         name: settings.leaseName,
         durationMs: leaseDurationMs,
         renewMs: leaseRenewMs,

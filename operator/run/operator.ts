@@ -11,12 +11,15 @@ import type { Logger } from '@samsa/proto/logger'
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import type { NodeImage } from '../desired/image.ts'
 import { KubeClient } from '../kube/client.ts'
+import { EventRecorder } from '../kube/event-recorder.ts'
 import { LeaderLease } from '../kube/leader-lease.ts'
 import type { KubeTransport } from '../kube/transport.ts'
 import { prepareIssuing } from '../pki/issue.ts'
+import { Patience } from '../reconcile/patience.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { Timers } from '../timers.ts'
 import { Fence, fencedAdmin, fencedTransport } from './fence.ts'
+import { type LeavingOptions, leaveNamespace } from './leave-namespace.ts'
 import { OperatorMetrics } from './metrics.ts'
 import { Term } from './term.ts'
 import { isOtherSpec, type News, Watches } from './watches.ts'
@@ -127,9 +130,30 @@ class RunningOperator implements Operator {
     this.#isClosed = true
     await this.#endTerm()
     await this.#lease.close()
+    await this.#leaveNamespace()
     await this.#watches.close()
     await this.#http?.close()
     this.#options.transport.close()
+  }
+
+  async #leaveNamespace(): Promise<void> {
+    const { namespaces, lease, instance, adminOf, wallMs, log } = this.#options
+    const isManaged = namespaces.length === 0 || namespaces.includes(lease.namespace)
+    if (!isManaged || !this.#watches.isSynced) return
+    const [client, watches] = [this.#client, this.#watches]
+    const onTrouble = (error: unknown) => log.warn({ error }, 'finalizers may be left')
+    const options: LeavingOptions = {
+      client,
+      events: new EventRecorder({ client, instance, wallMs, onTrouble }),
+      patience: new Patience(),
+      clusterOf: (namespace, name) => watches.cluster(`${namespace}/${name}`),
+      topicsNamed: (name) => watches.topicsNamed(name),
+      usersNamed: (name) => watches.usersNamed(name),
+      adminOf,
+      wallMs,
+      log,
+    }
+    await leaveNamespace(options, lease.namespace).catch(onTrouble)
   }
 
   #beginTerm(): void {

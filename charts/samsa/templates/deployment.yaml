@@ -62,8 +62,10 @@ spec:
             - --lease-name={{ include "samsa.name" . }}
             - --lease-namespace={{ .Release.Namespace }}
             - --log-level={{ .Values.logLevel }}
-            {{- if include "samsa.metricsSecret" . }}
+            {{- if .Values.metrics.tokenSecret }}
             - --metrics-token-file=/etc/samsa-metrics/token
+            {{- else if .Values.podMonitor.enabled }}
+            - --metrics-token-secret={{ include "samsa.metricsSecret" . }}
             {{- end }}
             {{- if not .Values.clusterWide }}
             {{- range (include "samsa.namespaces" . | fromYamlArray) }}
@@ -92,13 +94,13 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-          {{- if include "samsa.metricsSecret" . }}
+          {{- if .Values.metrics.tokenSecret }}
           volumeMounts:
             - name: metrics
               mountPath: /etc/samsa-metrics
               readOnly: true
           {{- end }}
-      {{- with include "samsa.metricsSecret" . }}
+      {{- with .Values.metrics.tokenSecret }}
       volumes:
         - name: metrics
           secret:

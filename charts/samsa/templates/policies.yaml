@@ -36,9 +36,11 @@ metadata:
   name: {{ include "samsa.metricsSecret" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "samsa.labels" . | nindent 4 }}
+{{- /* The operator fills in the token. An upgrade would remove one that the release had rendered. */}}
+{{- with dig "data" "token" "" (lookup "v1" "Secret" .Release.Namespace (include "samsa.metricsSecret" .)) }}
 data:
-  {{- $present := lookup "v1" "Secret" .Release.Namespace (include "samsa.metricsSecret" .) }}
-  token: {{ dig "data" "token" (randAlphaNum 43 | b64enc) $present }}
+  token: {{ . }}
+{{- end }}
 {{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1

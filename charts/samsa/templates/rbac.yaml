@@ -18,6 +18,12 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get, create, update]
+  {{- if and .Values.podMonitor.enabled (not .Values.metrics.tokenSecret) }}
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [{{ include "samsa.metricsSecret" . }}]
+    verbs: [get, patch]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -105,6 +105,13 @@ describe('the chart', () => {
     expect(JSON.parse(json)).toMatchObject({ title: 'Samsa' })
   })
 
+  it('renders the same each time, so that GitOps sees no drift', () => {
+    const all = ['podMonitor.enabled=true', 'dashboard.enabled=true', 'alerts.enabled=true']
+    const { stdout } = renderAgain(...all)
+    expect(stdout).toContain('--metrics-token-secret=samsa-operator-metrics')
+    expect(renderAgain(...all).stdout).toBe(stdout)
+  })
+
   it('renders alert rules and leaves their templates for Prometheus to expand', () => {
     const { stdout } = render('alerts.enabled=true', 'alerts.labels.release=prometheus')
     const [rules = ''] = kindsOf(stdout, 'PrometheusRule')

@@ -6,20 +6,20 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { run } from '../../support/conformance/processes.ts'
-import { waitFor } from '../../support/conformance/wait.ts'
-import { kubectl } from '../../support/kube/kube.ts'
+import { dropNamespace, kubectl, kubectlApply } from '../../support/kube/kube.ts'
 import { KubeLoad } from '../../support/kube/kube-load.ts'
 import {
   chart,
   helm,
   helmInstall,
   helmUninstall,
-  leader,
+  operatorPods,
   releaseNamespace,
 } from '../../support/kube/release.ts'
 import { TestCluster } from '../../support/kube/test-cluster.ts'
 
 const older = mkdtempSync(join(tmpdir(), 'samsa-chart-'))
+const patiently = { timeout: 60_000, interval: 500 }
 let cluster: TestCluster
 
 beforeAll(async () => {
@@ -51,6 +51,15 @@ function makeOlderChart(): void {
 const columns = (kind: string) =>
   kubectl('get', 'crd', `${kind}.samsa.io`, '-o', 'jsonpath={..additionalPrinterColumns[*].name}')
 
+/** Ready may be an earlier operator's word; a config that reaches a broker shows this one at work. */
+async function reconciles(retentionMs: number): Promise<void> {
+  const config = { 'log.retention.ms': retentionMs }
+  await cluster.change({ config })
+  await cluster.ready()
+  const applied = () => cluster.brokerConfig(0, 'log.retention.ms')
+  await expect.poll(applied, patiently).toBe(String(retentionMs))
+}
+
 it('an upgrade of the chart updates its CRDs and restarts no broker', async () => {
   await helmInstall({ from: older, values: ['replicas=1'] })
   expect(await columns('kafkaclusters')).toBe('')
@@ -60,11 +69,7 @@ it('an upgrade of the chart updates its CRDs and restarts no broker', async () =
   expect(await columns('kafkaclusters')).toContain('Ready')
   const replicas = ['get', 'deployment', 'samsa-operator', '-o', 'jsonpath={.status.readyReplicas}']
   expect(await kubectl('-n', releaseNamespace, ...replicas)).toBe('2')
-  await waitFor(async () => (await leader()) !== undefined, {
-    what: 'an operator to lead',
-    timeoutMs: 60_000,
-  })
-  await cluster.ready()
+  await reconciles(3_600_000)
   expect(await cluster.incarnations()).toEqual(before)
 })
 
@@ -72,18 +77,18 @@ it('an uninstall keeps CRDs and clusters, and a reinstall manages them again', a
   const load = await KubeLoad.start(cluster)
   const before = await cluster.incarnations()
   await helmUninstall()
+  await expect.poll(operatorPods, patiently).toEqual([])
   await load.goesOn()
   expect(await kubectl('-n', 'charted', 'get', 'kafkaclusters', '-o', 'name')).toContain('/samsa')
   expect(await cluster.incarnations()).toEqual(before)
   await helmInstall()
-  await cluster.change({ config: { 'log.retention.ms': 7_200_000 } })
-  await cluster.ready()
+  await reconciles(7_200_000)
   expect(await cluster.incarnations()).toEqual(before)
   const { anomalies } = await load.judge('a release that went and came back')
   expect(anomalies).toEqual([])
 })
 
-it('an operator with Roles works in its namespace and has no rights outside it', async () => {
+it('an operator with Roles works in its namespace alone, and can be deleted with it', async () => {
   await helmUninstall()
   const namespace = 'roles'
   // The CRDs belong to another release.
@@ -99,16 +104,43 @@ it('an operator with Roles works in its namespace and has no rights outside it',
     expect(await canI('list', 'pods', '-n', 'charted')).toBe('no')
     expect(await canI('list', 'nodes')).toBe('no')
     expect(await kubectl('get', 'clusterroles', '-o', 'name')).not.toContain('samsa')
-    const own = await TestCluster.start(namespace, { nodePools: oneNode, config: alone })
-    await own.topic('orders', { partitions: 2, replicas: 1 })
-    expect(await own.admin.partitions('orders')).toHaveLength(2)
-    // No operator manages the other cluster.
+    // No operator manages the other cluster: a later change here is carried out, and that one not.
     const { metadata } = await cluster.get()
     await cluster.change({ paused: true })
+    const own = await TestCluster.start(namespace, { nodePools: oneNode, config: alone })
+    await own.topic('orders', { partitions: 2, replicas: 1, deletionPolicy: 'Delete' })
+    expect(await own.admin.partitions('orders')).toHaveLength(2)
     expect((await cluster.status()).observedGeneration).toBe(metadata.generation)
-    await own.close()
+    await kubectlApply(namespace, [alice])
+    const finalizers = ['kafkatopics,kafkausers', '-o', 'jsonpath={..finalizers[*]}']
+    const held = () => kubectl('-n', namespace, 'get', ...finalizers)
+    await expect.poll(held, patiently).toBe('samsa.io/topic samsa.io/user')
+    await dropNamespace(namespace, 120_000)
   } finally {
     await helm('uninstall', 'samsa', '-n', namespace, '--ignore-not-found')
+  }
+})
+
+it('the operator makes the token of its PodMonitor, and an upgrade keeps it', async () => {
+  await kubectlApply('default', [podMonitors])
+  await kubectl('wait', '--for=condition=Established', 'crd', podMonitors.metadata.name)
+  const here = (...args: string[]) => kubectl('-n', releaseNamespace, ...args)
+  const token = async () =>
+    atob(await here('get', 'secret', 'samsa-operator-metrics', '-o', 'jsonpath={.data.token}'))
+  const statusFor = async (bearer: string) => {
+    const script = `fetch('http://127.0.0.1:8080/metrics', { headers: { authorization: 'Bearer ${bearer}' } })
+      .then(({ status }) => console.log(status))`
+    return Number(await here('exec', 'deployment/samsa-operator', '--', 'node', '-e', script))
+  }
+  try {
+    await helmInstall({ values: ['podMonitor.enabled=true'] })
+    const first = await token()
+    await helmInstall({ values: ['podMonitor.enabled=true', 'podMonitor.labels.team=a'] })
+    expect(await token()).toBe(first)
+    expect([await statusFor(first), await statusFor('wrong')]).toEqual([200, 401])
+  } finally {
+    await helmUninstall()
+    await kubectl('delete', 'crd', podMonitors.metadata.name)
   }
 })
 
@@ -127,3 +159,30 @@ const oneNode = [
   },
 ]
 const alone = { 'default.replication.factor': 1, 'min.insync.replicas': 1 }
+const alice = {
+  apiVersion: 'samsa.io/v1',
+  kind: 'KafkaUser',
+  metadata: { name: 'alice' },
+  spec: { clusterRef: { name: 'samsa' }, authentication: { type: 'scram-sha-512' } },
+}
+/** Stands in for the definition that the Prometheus operator brings. */
+const podMonitors = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'podmonitors.monitoring.coreos.com' },
+  spec: {
+    group: 'monitoring.coreos.com',
+    names: { kind: 'PodMonitor', plural: 'podmonitors' },
+    scope: 'Namespaced',
+    versions: [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        schema: {
+          openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
+        },
+      },
+    ],
+  },
+}

@@ -13,6 +13,7 @@ import { waitFor } from '../../../support/conformance/wait.ts'
 import { connect, realTimers } from '../../../support/kube-api/connect.ts'
 import type { Json } from '../../../support/kube-api/field-sets.ts'
 import { KubeApiServer } from '../../../support/kube-api/server.ts'
+import { ApiError } from '../../../support/kube-api/store.ts'
 import { FakeCluster } from '../../../support/operator/fake-cluster.ts'
 import { type FakeKubelet, fakeKubelet } from '../../../support/operator/fake-kubelet.ts'
 
@@ -233,5 +234,32 @@ describe('the operator', () => {
     server.dropWatches('break')
     await createByHttp()
     await until(() => isReady(clusters, 1), 'the cluster is ready')
+  })
+})
+
+describe('an operator that stops', () => {
+  it.each([true, false])('lets go only if its namespace is deleted (%s)', async (isDeleted) => {
+    const { operator } = await start('a')
+    server.store.create(clusters, kafkaCluster())
+    server.store.create({ ...clusters, namespace: 'far' }, kafkaCluster({ topicNamespaces: ['*'] }))
+    const homes = ['ns', 'far']
+    for (const namespace of homes) {
+      const spec = { clusterRef: { name: 'c', namespace }, deletionPolicy: 'Delete' }
+      const topic = { apiVersion: 'samsa.io/v1', kind: 'KafkaTopic', metadata: {}, spec }
+      server.store.create({ ...topics, name: namespace }, topic)
+    }
+    await until(() => homes.every((name) => isReady({ ...topics, name }, 1)), 'topics are ready')
+    server.store.admit = (_collection, object, before) => {
+      if (!isDeleted || before !== undefined) return object
+      const text = 'unable to create new content in namespace ns because it is being terminated'
+      throw new ApiError(403, 'Forbidden', text)
+    }
+    await operator.close()
+    const held = server.store
+      .list(topics.collection)
+      .flatMap((one) => one.metadata.finalizers ?? [])
+    expect(held).toHaveLength(isDeleted ? 0 : 2)
+    // The cluster of the same namespace may come back on its volumes.
+    expect([...cluster.topics.keys()].sort()).toEqual(isDeleted ? ['ns'] : ['far', 'ns'])
   })
 })
