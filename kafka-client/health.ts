@@ -3,7 +3,7 @@
 
 import type { ClusterState, SupportedFeature } from './cluster-state.ts'
 import { counted } from './counted.ts'
-import type { BrokerSizes } from './log-dirs.ts'
+import { type BrokerSizes, isFilling, usedPercent } from './log-dirs.ts'
 import type { PartitionState } from './partitions.ts'
 import type { Quorum } from './quorum.ts'
 
@@ -23,6 +23,8 @@ export interface NodeView {
   readonly outOfSync: number
   readonly usedBytes: number | null
   readonly failedDirs: readonly string[]
+  /** Those that refuse writes for lack of space. */
+  readonly fullDirs: readonly string[]
   /** As 'orders-3'. */
   readonly strayLogs: readonly string[]
   /** Feature levels that its software supports; null if it did not answer or was not asked. */
@@ -94,6 +96,7 @@ export function nodesOf({ state, quorum, partitions, sizes, supports }: Found): 
       ...(loads.get(id) ?? { leaders: 0, replicas: 0, outOfSync: 0 }),
       usedBytes: disk?.usedBytes ?? null,
       failedDirs: disk?.failedDirs ?? [],
+      fullDirs: disk?.disks.filter(({ isFull }) => isFull).map(({ path }) => path) ?? [],
       strayLogs: disk?.strays.map(({ topic, partition }) => `${topic}-${partition}`).sort() ?? [],
       supports: supports.get(id) ?? null,
     }
@@ -139,6 +142,7 @@ const fixes = {
   directory:
     'The broker goes on without this disk. Replace the disk and restart the broker; the others ' +
     'send it the replicas again.',
+  full: 'Enlarge the disk, shorten retention or delete topics. Writes then resume by themselves.',
   strays:
     'Their records are kept, but not served. samsa log strays says why; samsa log adopt serves ' +
     'them again, and samsa log remove deletes them for good.',
@@ -160,12 +164,15 @@ export function problemsOf(nodes: readonly NodeView[], health: Health): Problem[
   if (!nodes.some(({ roles }) => roles.includes('broker'))) {
     add('no-broker', 'there is no broker', fixes.noBroker)
   }
-  for (const { id, state, failedDirs, strayLogs } of nodes) {
+  for (const { id, state, failedDirs, fullDirs, strayLogs } of nodes) {
     if (state === 'fenced' || state === 'down') {
       add(`broker-${id}`, `broker ${id} is ${state}`, fixes.broker)
     }
     for (const dir of failedDirs) {
       add(`broker-${id}-${dir}`, `broker ${id}: ${dir} has failed`, fixes.directory)
+    }
+    for (const dir of fullDirs) {
+      add(`full-${id}-${dir}`, `broker ${id}: ${dir} is full and refuses writes`, fixes.full)
     }
     if (strayLogs.length > 0) add(`strays-${id}`, straysText(id, strayLogs), fixes.strays)
   }
@@ -178,6 +185,15 @@ export function problemsOf(nodes: readonly NodeView[], health: Health): Problem[
   say('belowMinInsync', belowMinInsync, 'with fewer replicas in sync than min.insync.replicas')
   say('underReplicated', underReplicated, 'with replicas out of sync')
   return problems
+}
+
+/** Disks that will soon be full. One that others have filled is left out while it has room. */
+export function diskWarnings(sizes: ReadonlyMap<number, BrokerSizes>): string[] {
+  return [...sizes].flatMap(([id, { disks, usedBytes }]) =>
+    disks
+      .filter((disk) => !disk.isFull && isFilling(disk) && disk.usableBytes < usedBytes)
+      .map((disk) => `broker ${id}: the disk of ${disk.path} is ${usedPercent(disk)} % full`),
+  )
 }
 
 /** Further logs are only counted. */

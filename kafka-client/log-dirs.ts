@@ -21,11 +21,33 @@ export interface StrayLog {
   readonly latestEpoch: number
 }
 
+/** The disk of a working log directory. */
+export interface DiskUse {
+  readonly path: string
+  /** -1 if the broker does not report it, like `usableBytes`. */
+  readonly totalBytes: number
+  readonly usableBytes: number
+  /** Whether it refuses writes; only Samsa reports that. */
+  readonly isFull: boolean
+}
+
+/** Twice the largest share that brokers reserve by default, so that a warning comes first. */
+const freeShareMin = 0.2
+
+export function isFilling({ totalBytes, usableBytes }: DiskUse): boolean {
+  return totalBytes > 0 && usableBytes < totalBytes * freeShareMin
+}
+
+export function usedPercent({ totalBytes, usableBytes }: DiskUse): number {
+  return Math.floor((100 * (totalBytes - usableBytes)) / totalBytes)
+}
+
 export interface BrokerSizes {
   readonly sizes: ReplicaSizes
   readonly usedBytes: number
   /** Free bytes of all disks together; null when the broker does not report it. */
   readonly usableBytes: number | null
+  readonly disks: readonly DiskUse[]
   readonly failedDirs: readonly string[]
   readonly strays: readonly StrayLog[]
 }
@@ -63,6 +85,7 @@ async function sizesOf(
   const { response } = await cluster.toBroker(broker, 'describeLogDirs', { topics })
   throwIfError(response.errorCode, `log directories of broker ${broker}`)
   const sizes = new Map<string, number>()
+  const disks: DiskUse[] = []
   const failedDirs: string[] = []
   let usedBytes = 0
   let usableBytes: number | null = 0
@@ -71,6 +94,8 @@ async function sizesOf(
       failedDirs.push(directory.logDir)
       continue
     }
+    const { logDir: path, totalBytes, samsaIsFull: isFull } = directory
+    disks.push({ path, totalBytes, usableBytes: directory.usableBytes, isFull })
     if (directory.usableBytes < 0) usableBytes = null
     else if (usableBytes !== null) usableBytes += directory.usableBytes
     for (const { name, partitions } of directory.topics) {
@@ -83,5 +108,5 @@ async function sizesOf(
   const strays = response.results.flatMap(({ samsaStrays }) =>
     samsaStrays.map((log) => ({ broker, ...log })),
   )
-  return { sizes, usedBytes, usableBytes, failedDirs, strays }
+  return { sizes, usedBytes, usableBytes, disks, failedDirs, strays }
 }

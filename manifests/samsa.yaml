@@ -166,6 +166,17 @@ spec:
                               maxLength: 20
                               pattern: "^[0-9]+(\\.[0-9]+)?([KMGTPE]i?)?$"
                               description: "Such as 100Gi. It can grow, not shrink."
+                            autoGrow:
+                              type: object
+                              properties:
+                                maxSize:
+                                  type: string
+                                  maxLength: 20
+                                  pattern: "^[0-9]+(\\.[0-9]+)?([KMGTPE]i?)?$"
+                                  description: "It grows no further."
+                              required:
+                                - maxSize
+                              description: "A broker's volume grows by half whenever it is 80 % full."
                             class:
                               type: string
                               maxLength: 253

@@ -420,7 +420,9 @@ function samsaFields(values: BrokerValues) {
   return {
     grpcListener: address('samsa.grpc.listener'),
     grpcAdvertisedListener: address('samsa.grpc.advertised.listener'),
-    logDirReserveBytes: values.number('samsa.log.dir.reserve.bytes'),
+    logDirReserveBytes: values.isSet('samsa.log.dir.reserve.bytes')
+      ? values.number('samsa.log.dir.reserve.bytes')
+      : null,
     logRecoverySnapshotIntervalMs: values.number('samsa.log.recovery.snapshot.interval.ms'),
     logRecoverySnapshotBytesMin: values.number('samsa.log.recovery.snapshot.min.bytes'),
     logScrubBytesPerSecond: values.number('samsa.log.scrub.bytes.per.second'),

@@ -126,6 +126,9 @@ export const wishesMax = 10_000
 
 /** Free space is checked at most this often while there are appends. */
 export const spaceCheckIntervalMs = 1000
+/** The reserve unless one is configured: 256 MiB would leave nothing of a small volume. */
+export const reserveBytesMax = 256 * 1024 * 1024
+export const reserveShareMax = 0.1
 
 /** Kafka's limit for the length of a folder's name. */
 export const directoryNameMax = 255

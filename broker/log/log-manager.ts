@@ -29,8 +29,8 @@ export interface LogManagerConfig {
   readonly producerIdExpirationMs: number
   /** producer.id.expiration.check.interval.ms */
   readonly producerIdExpirationCheckIntervalMs: number
-  /** samsa.log.dir.reserve.bytes: appends are refused while less space is free. */
-  readonly logDirReserveBytes: number
+  /** samsa.log.dir.reserve.bytes: appends are refused while less is free; null: by disk size. */
+  readonly logDirReserveBytes: number | null
   /**
    * cordoned.log.dirs: no new logs are placed here while there are other directories; '*' means
    * all.
@@ -121,6 +121,8 @@ export interface LogDirectoryDescription {
   /** -1 if unknown. */
   readonly totalBytes: number
   readonly usableBytes: number
+  /** Whether it refuses appends for lack of space. */
+  readonly isFull: boolean
   readonly logs: readonly LogDescription[]
   readonly strays: readonly StrayLog[]
 }

@@ -10,6 +10,7 @@ import { topicConfig } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
 import { defaultCopies } from '@samsa/kafka-client/default-copies'
 import {
+  diskWarnings,
   type Health,
   healthOf,
   type NodeView,
@@ -39,9 +40,8 @@ export const clusterStatus = defineClientCommand({
   notes: `VERSIONS are the levels of metadata.version that a node's software supports; they differ
 during an upgrade.
 All is well when every broker is up, every partition has a working leader and all its replicas in
-sync, no disk has failed, and no log is a stray. Topics with fewer replicas than
-default.replication.factor are also named, as a failed broker could make them unavailable; --check
-does not fail for them.`,
+sync, no disk is full or has failed, and no log is a stray. Disks that will soon be full, and topics
+with fewer replicas than default.replication.factor, are named too, but --check passes.`,
   async run({ options, cluster, io, json }) {
     const state = await describeCluster(cluster)
     const quorum = await describeQuorum(cluster)
@@ -55,15 +55,16 @@ does not fail for them.`,
     const problems = problemsOf(nodes, health).map(({ text }) => text)
     const copies = Math.min((await defaultCopies(cluster, [...sizes.keys()])) ?? 1, up.length)
     const fewCopies = { replicationFactor: copies, topics: topicsBelow(partitions, copies) }
+    const warnings = diskWarnings(sizes)
     if (json) {
       const { leaderId, epoch } = quorum
       const { clusterId, features } = state
       const controller = { id: leaderId, epoch }
       const identity = { clusterId, controller, features, nodes }
-      const found = { ...identity, ...health, reassigning, problems, fewCopies }
+      const found = { ...identity, ...health, reassigning, problems, warnings, fewCopies }
       await printJson(io, found)
     } else {
-      const told = [...problems, ...hintsOf(fewCopies)]
+      const told = [...problems, ...warnings, ...hintsOf(fewCopies)]
       await print(io, {
         state,
         quorum,

@@ -4,7 +4,7 @@
 
 import { formatCount } from '@samsa/kafka-client/counted'
 import { findCoordinator } from '@samsa/kafka-client/groups'
-import { healthOf, nodesOf, topicsBelow } from '@samsa/kafka-client/health'
+import { diskWarnings, healthOf, nodesOf, topicsBelow } from '@samsa/kafka-client/health'
 import { listReassignments } from '@samsa/kafka-client/partitions'
 import { lacksGroups, lagsOf } from '../history/lags.ts'
 import { problemsIn } from '../history/problems.ts'
@@ -44,7 +44,10 @@ async function overview(call: Call): Promise<Overview> {
     controller: survey.quorum?.leaderId ?? null,
     health,
     problems: watch?.problems ?? found,
-    hints: hintsOf(survey, sight, nodes.filter(({ state }) => state === 'up').length),
+    hints: [
+      ...diskWarnings(survey.sizes),
+      ...hintsOf(survey, sight, nodes.filter(({ state }) => state === 'up').length),
+    ],
     reassigning: survey.reassigning,
     disks: [...survey.sizes].map(([broker, { usedBytes, usableBytes }]) => {
       return { broker, usedBytes, usableBytes }

@@ -2,6 +2,7 @@
 // and rejects with an AdminError that says whether a retry can help.
 
 import type { Acl } from '@samsa/kafka-client/acls'
+import type { BrokerSizes } from '@samsa/kafka-client/log-dirs'
 import type { ScramCredential, ScramName } from '@samsa/kafka-client/users'
 import type { PartitionFacts, QuorumFacts } from '../rollout/facts.ts'
 
@@ -55,8 +56,12 @@ export interface ScramChange {
   readonly remove: readonly ScramName[]
 }
 
+export type BrokerDisks = Pick<BrokerSizes, 'disks' | 'failedDirs'>
+
 export interface ClusterAdmin {
   describe(signal: AbortSignal): Promise<ClusterFacts>
+  /** Leaves out brokers that cannot be reached. */
+  disks(brokers: readonly number[], signal: AbortSignal): Promise<ReadonlyMap<number, BrokerDisks>>
 
   /** Null if it does not exist. */
   topic(name: string, signal: AbortSignal): Promise<TopicFacts | null>

@@ -9,6 +9,7 @@ import { Cluster } from '@samsa/kafka-client/cluster'
 import { describeCluster, unregisterBroker } from '@samsa/kafka-client/cluster-state'
 import { changeConfigs, describeConfigs } from '@samsa/kafka-client/configs'
 import { isUnknownTopic, KafkaError } from '@samsa/kafka-client/errors'
+import { replicaSizes } from '@samsa/kafka-client/log-dirs'
 import {
   alterReassignments,
   describePartitions,
@@ -22,6 +23,7 @@ import { addPartitions, deleteTopics, type NewTopic } from '@samsa/kafka-client/
 import { alterScram, describeScram, type ScramName } from '@samsa/kafka-client/users'
 import {
   AdminError,
+  type BrokerDisks,
   type ClusterAdmin,
   type ClusterFacts,
   type Reassignment,
@@ -101,6 +103,10 @@ export class KafkaAdmin implements ClusterAdmin {
         reassigning: reassignments.length,
       }
     })
+  }
+
+  disks(brokers: readonly number[], signal: AbortSignal): Promise<Map<number, BrokerDisks>> {
+    return this.#ask(signal, (cluster) => replicaSizes(cluster, brokers, []))
   }
 
   async topic(name: string, signal: AbortSignal): Promise<TopicFacts | null> {

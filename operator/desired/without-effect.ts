@@ -19,6 +19,13 @@ export function withoutEffect({ spec }: KafkaCluster): string[] {
         'brokers with a listener that is not internal',
       ],
     ),
+    ...nodePools.map(
+      (pool): Check => [
+        pool.volumes.some(({ autoGrow }) => autoGrow !== undefined) && !hasRole(pool, 'broker'),
+        `autoGrow of pool ${pool.name}`,
+        'the role broker',
+      ],
+    ),
     [
       updatePolicy?.windows !== undefined && updatePolicy.type !== 'Window',
       'updatePolicy.windows',

@@ -11,6 +11,12 @@ const volume = object(
     size: required(
       text({ description: 'Such as 100Gi. It can grow, not shrink.', format: 'quantity' }),
     ),
+    autoGrow: object(
+      {
+        maxSize: required(text({ description: 'It grows no further.', format: 'quantity' })),
+      },
+      { description: "A broker's volume grows by half whenever it is 80 % full." },
+    ),
     class: text({ description: "StorageClass; the cluster's default when absent." }),
     accessMode: oneOf(['ReadWriteOnce', 'ReadWriteOncePod'], {
       description:

@@ -1,5 +1,5 @@
-// Step: creates volume claims and grows them, also in use; adopts those that a removed node or a
-// deleted cluster of the same name left. Never shrinks or deletes a volume.
+// Step: creates volume claims and grows them, also in use and when they fill; adopts those that a
+// removed node or a deleted cluster of the same name left. Never shrinks or deletes a volume.
 
 import {
   annotationKeys,
@@ -23,12 +23,15 @@ import {
 import { bad, good } from '../status/conditions.ts'
 import { volumeLoss } from './lost-volumes.ts'
 import type { Pass, Step } from './step.ts'
+import { grownSize, spaceFinding, type VolumeSpace, volumeSpace } from './volume-space.ts'
 
+const unknownAgainMs = 2_000
 const growingAgainMs = 5_000
 /** Checked less often: the user has to act first. */
 const problemAgainMs = 30_000
 
 interface Outcome {
+  readonly spaces: readonly VolumeSpace[]
   readonly problems: string[]
   readonly growing: string[]
 }
@@ -36,7 +39,7 @@ interface Outcome {
 export const storage: Step = {
   condition: 'StorageReady',
   async run(pass) {
-    const outcome: Outcome = { problems: [], growing: [] }
+    const outcome: Outcome = { spaces: await volumeSpace(pass), problems: [], growing: [] }
     const ids = clusterIdsOf(pass.claims)
     if (ids.length > 1) {
       const message = `volumes of different clusters: ${ids.join(', ')}; take the foreign ones away`
@@ -49,7 +52,13 @@ export const storage: Step = {
       await warn(pass, loss.reason, loss.message)
       return { finding: loss, againMs: problemAgainMs }
     }
-    const { problems, growing } = outcome
+    const { spaces, problems, growing } = outcome
+    const space = spaceFinding(spaces)
+    if (space !== null && space.status !== 'Unknown') await warn(pass, space.reason, space.message)
+    if (space?.status === 'False') {
+      const message = [space.message, ...problems].join('; ')
+      return { finding: { ...space, message }, againMs: growingAgainMs }
+    }
     if (problems.length > 0) {
       return { finding: bad('VolumeProblem', problems.join('; ')), againMs: problemAgainMs }
     }
@@ -57,7 +66,8 @@ export const storage: Step = {
       const message = `growing: ${growing.join(', ')}`
       return { finding: bad('VolumesGrowing', message), againMs: growingAgainMs }
     }
-    return { finding: good('VolumesReady'), againMs: null }
+    const againMs = space?.status === 'Unknown' ? unknownAgainMs : null
+    return { finding: space ?? good('VolumesReady'), againMs }
   },
 }
 
@@ -154,13 +164,19 @@ async function keepVolume(
 }
 
 async function grow(
-  { client, signal }: Pass,
+  { client, cluster, events, signal }: Pass,
   wanted: VolumeClaim,
   present: VolumeClaim,
-  { growing, problems }: Outcome,
+  { spaces, growing, problems }: Outcome,
 ): Promise<void> {
   const { name } = present.metadata
-  const size = wanted.spec?.resources?.requests?.storage ?? '0'
+  const given = wanted.spec?.resources?.requests?.storage ?? '0'
+  const grown =
+    grownSize(
+      present,
+      spaces.find(({ claim }) => claim === name),
+    ) ?? given
+  const size = quantityBytes(grown) > quantityBytes(given) ? grown : given
   const wantedBytes = quantityBytes(size)
   const asked = quantityBytes(present.spec?.resources?.requests?.storage ?? '0')
   const got = quantityBytes(present.status?.capacity?.storage ?? '0')
@@ -169,6 +185,8 @@ async function grow(
     try {
       await client.merge(kinds.volumeClaim, present, patch, signal)
       growing.push(name)
+      const note = `${name} grows to ${size}`
+      await events.record(cluster, { type: 'Normal', reason: 'VolumeGrows', action: 'Grow', note })
     } catch (error) {
       if (!(error instanceof KubeError) || isUnavailable(error) || isConflict(error)) throw error
       // Usually the storage class does not allow expansion.

@@ -1,6 +1,7 @@
 // DescribeLogDirs (key 35): the log directories of a broker and the replicas in them. KIP-113,
 // KIP-784 top-level error (v3), KIP-827 size of the volume (v4), cordoned directories (v5).
-// Samsa's own tagged field, which other implementations skip, lists stray logs (docs/DISKS.md).
+// Samsa's own tagged fields, which other implementations skip, list stray logs and mark directories
+// that refuse writes (docs/DISKS.md).
 
 import { message } from '../wire/message.ts'
 import {
@@ -18,6 +19,7 @@ import {
 
 /** Far above Kafka's own tags, which begin at 0. */
 export const straysTag = 21_314
+const fullTag = 21_315
 
 export const describeLogDirsRequest = message(
   { name: 'DescribeLogDirsRequest', versions: '1-5', flexible: '2+' },
@@ -68,6 +70,7 @@ export const describeLogDirsResponse = message(
         }),
         { since: 2, ignorable: true },
       ),
+      samsaIsFull: tagged(fullTag, boolean, { since: 2, ignorable: true }),
     }),
   },
 )

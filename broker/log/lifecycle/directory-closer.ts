@@ -44,9 +44,7 @@ export async function describeDirectory(
   arriving: readonly ReplicaMove[],
   strays: readonly StrayLog[],
 ): Promise<LogDirectoryDescription> {
-  const space = directory.online
-    ? await directory.disk.space(directory.path).catch(() => null)
-    : null
+  const space = directory.online ? await directory.space().catch(() => null) : null
   return {
     path: directory.path,
     directoryId: directory.directoryId,
@@ -54,6 +52,7 @@ export async function describeDirectory(
     isCordoned: directory.isCordoned,
     totalBytes: space?.totalBytes ?? -1,
     usableBytes: space?.usableBytes ?? -1,
+    isFull: directory.full,
     strays,
     logs: [
       ...Array.from(directory.logs.values(), ({ topic, partition, sizeBytes }) => {

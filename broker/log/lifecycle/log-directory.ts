@@ -15,7 +15,7 @@ import {
   logStartOffsetFile,
   recoveryPointFile,
 } from '../file-names.ts'
-import { spaceCheckIntervalMs } from '../limits.ts'
+import { reserveBytesMax, reserveShareMax, spaceCheckIntervalMs } from '../limits.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import type { LogManagerConfig } from '../log-manager.ts'
 import type { SegmentContext } from '../segment/segment-files.ts'
@@ -152,12 +152,26 @@ export class LogDirectory implements LogEnvironment {
 
   /** Bytes that may still be written, above the reserve. */
   async roomBytes(): Promise<number> {
-    const { usableBytes } = await this.disk.space(this.path)
-    return usableBytes - this.#config().logDirReserveBytes
+    const space = await this.disk.space(this.path)
+    return space.usableBytes - this.#reserveOf(space)
   }
 
-  #judgeSpace({ usableBytes }: DiskSpace): void {
-    const { logDirReserveBytes } = this.#config()
+  /** Also brings `full` up to date, unless a write has just failed for lack of space. */
+  async space(): Promise<DiskSpace> {
+    const space = await this.disk.space(this.path)
+    const isDue = this.clock.monotonicMs() - this.#spaceCheckedMs >= spaceCheckIntervalMs
+    if (isDue || !this.full) this.#judgeSpace(space)
+    return space
+  }
+
+  #reserveOf({ totalBytes }: DiskSpace): number {
+    const fitting = Math.min(reserveBytesMax, Math.floor(totalBytes * reserveShareMax))
+    return this.#config().logDirReserveBytes ?? fitting
+  }
+
+  #judgeSpace(space: DiskSpace): void {
+    const { usableBytes } = space
+    const logDirReserveBytes = this.#reserveOf(space)
     this.#roomBytes = usableBytes - logDirReserveBytes
     const isFull = usableBytes <= logDirReserveBytes
     if (isFull && !this.full) {

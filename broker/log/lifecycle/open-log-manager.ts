@@ -423,6 +423,7 @@ class DiskLogManager implements LogManager {
         isCordoned: false,
         totalBytes: -1,
         usableBytes: -1,
+        isFull: false,
         logs: [],
         strays: [],
       }

@@ -128,7 +128,8 @@ it('the operator makes the token of its PodMonitor, and an upgrade keeps it', as
   const token = async () =>
     atob(await here('get', 'secret', 'samsa-operator-metrics', '-o', 'jsonpath={.data.token}'))
   const statusFor = async (bearer: string) => {
-    const script = `fetch('http://127.0.0.1:8080/metrics', { headers: { authorization: 'Bearer ${bearer}' } })
+    const request = JSON.stringify({ headers: { authorization: `Bearer ${bearer}` } })
+    const script = `fetch('http://127.0.0.1:8080/metrics', ${request})
       .then(({ status }) => console.log(status))`
     return Number(await here('exec', 'deployment/samsa-operator', '--', 'node', '-e', script))
   }

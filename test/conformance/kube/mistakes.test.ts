@@ -15,6 +15,7 @@ let cluster: TestCluster
 
 const patiently = { timeout: 90_000, interval: 500 }
 const here = (...args: string[]) => kubectl('-n', cluster.namespace, ...args)
+const server = () => cluster.addresses.map(({ host, port }) => `${host}:${port}`).join()
 const untilReason = (reason: string) =>
   cluster.until((one) => conditionOf(one, 'Ready')?.reason === reason, reason)
 
@@ -51,9 +52,8 @@ describe('one node', () => {
   afterAll(() => cluster.close())
 
   it('a KafkaTopic keeps the configs of its topic, and leaves internal ones alone', async () => {
-    const server = cluster.addresses.map(({ host, port }) => `${host}:${port}`).join()
-    const described = () => samsaOutput(server, ['topic', 'describe', 'ledger'])
-    await samsaOutput(server, ['topic', 'create', 'ledger', '--config', 'retention.ms=-1'])
+    const described = () => samsaOutput(server(), ['topic', 'describe', 'ledger'])
+    await samsaOutput(server(), ['topic', 'create', 'ledger', '--config', 'retention.ms=-1'])
     await cluster.topic('ledger', {})
     const statusOf = async (name: string) =>
       (await read<KafkaTopic>(kinds.kafkaTopic, cluster.namespace, name))?.status
@@ -93,6 +93,21 @@ describe('one node', () => {
     await cluster.ready()
     expect(await here('get', 'pod', pod, '-o', 'jsonpath={.spec.tolerations}')).toContain('kafka')
     await here('delete', 'quota', 'tight')
+  })
+
+  it('says that its volume is full, and lets it grow to its limit', async () => {
+    // Stands in for records: the volumes of these nodes have no size of their own.
+    const config = { 'samsa.log.dir.reserve.bytes': String(2 ** 52) }
+    const volumes = [{ id: 0, size: '1Gi', autoGrow: { maxSize: '2Gi' } }]
+    await cluster.change({ config, nodePools: [combined(1, { volumes })] })
+    await untilReason('VolumeFull')
+    expect(await samsaOutput(server(), ['cluster', 'status'])).toContain(
+      'is full and refuses writes',
+    )
+    const size = () => here('get', 'pvc', '-o', 'jsonpath={..status.capacity.storage}')
+    await expect.poll(size, patiently).toBe('2Gi')
+    await cluster.change({ config: null })
+    await cluster.ready()
   })
 
   it('keeps a deleted claim until its volume is saved', () => deleteAndSaveClaims(1))

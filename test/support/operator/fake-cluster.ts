@@ -3,6 +3,7 @@
 
 import type { Acl } from '@samsa/kafka-client/acls'
 import type {
+  BrokerDisks,
   ClusterAdmin,
   ClusterFacts,
   ScramChange,
@@ -23,6 +24,8 @@ export class FakeCluster implements ClusterAdmin {
   readonly groups = new Map<string, Record<string, string>>()
   readonly voters = new Set<number>()
   readonly registered = new Set<number>()
+  /** By broker. */
+  readonly space = new Map<number, BrokerDisks>()
   readonly calls: string[] = []
   /** Voters that are behind the leader. */
   readonly lagging = new Set<number>()
@@ -81,6 +84,10 @@ export class FakeCluster implements ClusterAdmin {
       ),
       reassigning: this.reassigning,
     }
+  }
+
+  async disks(brokers: readonly number[]): Promise<Map<number, BrokerDisks>> {
+    return new Map(brokers.map((id) => [id, this.space.get(id) ?? { disks: [], failedDirs: [] }]))
   }
 
   async topic(name: string): Promise<TopicFacts | null> {

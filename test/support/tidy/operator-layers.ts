@@ -72,6 +72,7 @@ export const operator: readonly Layer[] = [
       'operator/rollout',
       'operator/status',
       'broker/config',
+      'kafka-client/log-dirs.ts',
     ],
     types: ['operator/resources'],
   },

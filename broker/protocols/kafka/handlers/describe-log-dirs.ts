@@ -20,6 +20,7 @@ export const describeLogDirs: Handler<'describeLogDirs'> = async (request, servi
       usableBytes: directory.usableBytes,
       isCordoned: directory.isCordoned,
       samsaStrays: directory.strays.map((log) => ({ ...log, topicId: log.topicId ?? zeroUuid })),
+      samsaIsFull: directory.isFull,
     })),
   }
 }

@@ -77,6 +77,15 @@ describe('a cluster', () => {
     expect(partitions.map(({ minInsyncReplicas }) => minInsyncReplicas)).toEqual([3, 3])
   })
 
+  it('tells when a disk refuses writes', async () => {
+    const isFull = async () => (await admin.disks([1], signal)).get(1)?.disks[0]?.isFull
+    expect(await isFull()).toBe(false)
+    await admin.setBrokerDefaults({ 'samsa.log.dir.reserve.bytes': String(2 ** 52) }, signal)
+    await expect.poll(isFull, { timeout: 30_000 }).toBe(true)
+    await admin.setBrokerDefaults({ 'samsa.log.dir.reserve.bytes': null }, signal)
+    await expect.poll(isFull, { timeout: 30_000 }).toBe(false)
+  })
+
   it('has its cluster-wide broker defaults set and removed', async () => {
     const changes = { 'log.retention.ms': '1000', 'message.max.bytes': '2000000' }
     await admin.setBrokerDefaults(changes, signal)

@@ -29,7 +29,10 @@ interface Fixture {
   readonly log: PartitionLog
 }
 
-async function open(reserveBytes = 0, flushMessages = Number.MAX_SAFE_INTEGER): Promise<Fixture> {
+async function open(
+  reserveBytes: number | null = 0,
+  flushMessages = Number.MAX_SAFE_INTEGER,
+): Promise<Fixture> {
   const disk = new MemoryDisk()
   const time = new FakeTime()
   const events = new RecordedEvents()
@@ -245,6 +248,20 @@ describe('a disk below its reserve', () => {
     disk.capacityBytes = 1_000_000
     await roomAgain(log, time)
     expect(manager.full).toBe(false)
+  })
+
+  it('has a tenth of a small disk as its reserve, and is described as full without a write', async () => {
+    const { disk, time, manager } = await open(null)
+    const isFullAt = async (usedShare: number) => {
+      disk.capacityBytes = Math.round(disk.usedBytes / usedShare)
+      time.advance(1500)
+      return (await manager.describe())[0]?.isFull
+    }
+    expect([await isFullAt(0.85), await isFullAt(0.95), await isFullAt(0.5)]).toEqual([
+      false,
+      true,
+      false,
+    ])
   })
 
   it('is noticed at once when writes use up the free space of the last check', async () => {

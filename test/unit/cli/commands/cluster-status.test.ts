@@ -1,7 +1,13 @@
 // `samsa cluster status`: the nodes and the problems that it reports.
 
 import { hintsOf } from '@samsa/cli/commands/cluster-status'
-import { healthOf, nodesOf, problemsOf, topicsBelow } from '@samsa/kafka-client/health'
+import {
+  diskWarnings,
+  healthOf,
+  nodesOf,
+  problemsOf,
+  topicsBelow,
+} from '@samsa/kafka-client/health'
 import type { PartitionState } from '@samsa/kafka-client/partitions'
 import type { Quorum } from '@samsa/kafka-client/quorum'
 import { describe, expect, it } from 'vitest'
@@ -42,7 +48,14 @@ const broker = (id: number, fenced = false) => ({
   rack: null,
   fenced,
 })
-const disk = { sizes: new Map(), usedBytes: 5, usableBytes: null, failedDirs: [], strays: [] }
+const disk = {
+  sizes: new Map(),
+  usedBytes: 5,
+  usableBytes: null,
+  disks: [],
+  failedDirs: [],
+  strays: [],
+}
 
 const textsOf = (...found: Parameters<typeof problemsOf>) =>
   problemsOf(...found).map(({ text }) => text)
@@ -108,6 +121,23 @@ describe('the nodes of a cluster', () => {
       '2 partitions with fewer replicas in sync than min.insync.replicas',
       '2 partitions with replicas out of sync',
     ])
+  })
+
+  it('have a problem if a disk is full, and a warning while their logs fill one', () => {
+    const use = (path: string, usableBytes: number, isFull = false) => {
+      return { path, totalBytes: 1_000, usableBytes, isFull }
+    }
+    const disks = [use('/a', 90, true), use('/b', 150), use('/c', 250)]
+    const filled = new Map([
+      [1, { ...disk, usedBytes: 800, disks }],
+      [2, { ...disk, disks: [use('/shared', 150)] }],
+    ])
+    const both = { ...state, brokers: [broker(1), broker(2)] }
+    const found = nodesOf({ state: both, quorum, partitions: [], sizes: filled, supports })
+    expect(textsOf(found, healthOf([], new Map()))).toEqual([
+      'broker 1: /a is full and refuses writes',
+    ])
+    expect(diskWarnings(filled)).toEqual(['broker 1: the disk of /b is 85 % full'])
   })
 
   it('have no problems listed if healthy; a cluster without brokers has one', () => {

@@ -9,7 +9,10 @@ const well = {
   ...surveyOf(['orders']),
   state: { clusterId: 'c', features: [], brokers: [broker] },
   sizes: new Map([
-    [1, { sizes: new Map(), usedBytes: 0, usableBytes: null, failedDirs: [], strays: [] }],
+    [
+      1,
+      { sizes: new Map(), usedBytes: 0, usableBytes: null, disks: [], failedDirs: [], strays: [] },
+    ],
   ]),
 }
 

@@ -12,6 +12,7 @@ const disk = (sizes: Record<string, number>) => {
     sizes: new Map(Object.entries(sizes)),
     usedBytes: 0,
     usableBytes: null,
+    disks: [],
     failedDirs: [],
     strays: [],
   }
