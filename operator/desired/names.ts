@@ -31,6 +31,8 @@ export const annotationKeys = {
   abandon: 'samsa.io/abandon-cluster-id',
   /** On pods: hash of all settings that need a restart. */
   restartHash: 'samsa.io/restart-hash',
+  /** On pods: names of the dynamic configs in the file that the node started with. */
+  startConfigs: 'samsa.io/start-configs',
   /**
    * On pods: the node holds leases in its data directories, so that no second process writes there.
    * Such a pod may be force-deleted (steps/lost-pods.ts).

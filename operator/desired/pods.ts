@@ -87,12 +87,14 @@ export function configSecret({ cluster, node, properties }: PodFacts): KubeObjec
 
 export function pod(facts: PodFacts): KubeObject {
   const { cluster, node, clusterId } = facts
+  const { dynamic } = facts.properties
   const name = podName(cluster.metadata.name, node)
   const spec = podSpec(facts, name)
   const hash = restartHash(facts, spec)
   const metadata = ownedMetadata(cluster, name, nodeLabels(cluster, node))
   const annotations = {
     [annotationKeys.restartHash]: hash,
+    ...(dynamic.length > 0 && { [annotationKeys.startConfigs]: dynamic.join() }),
     ...(clusterId !== null && { [annotationKeys.clusterId]: clusterId }),
   }
   // Not part of the hash: some Kubernetes distributions change the account's pull secrets.

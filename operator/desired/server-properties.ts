@@ -38,6 +38,8 @@ export interface NodeProperties {
   readonly overrides: readonly string[]
   /** The settings that need a restart, in a canonical form. */
   readonly restartKey: string
+  /** Names of the spec's configs that need none. */
+  readonly dynamic: readonly string[]
 }
 
 export const dataRoot = '/var/lib/samsa'
@@ -53,7 +55,8 @@ export function serverProperties(facts: NodeFacts): NodeProperties {
   const quorum = quorumSettings(facts)
   const fixed = [...identity, ...given.filter(([name]) => !facts.isDynamic(name))]
   const all = [...identity, ...quorum, ...given]
-  return { text: lines(all), overrides, restartKey: lines(fixed) }
+  const dynamic = given.map(([name]) => name).filter(facts.isDynamic)
+  return { text: lines(all), overrides, restartKey: lines(fixed), dynamic }
 }
 
 function identitySettings(facts: NodeFacts): [string, string][] {

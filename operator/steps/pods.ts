@@ -6,7 +6,7 @@ import { prefixOf } from '../desired/object-prefix.ts'
 import { configSecret, type PodFacts, pod } from '../desired/pods.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
-import { isOverdue, viewOf } from '../observe/pods.ts'
+import { isOverdue, type Pod, viewOf } from '../observe/pods.ts'
 import { decideRollout } from '../rollout/decide.ts'
 import type { RolloutDecision, RolloutNode } from '../rollout/facts.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
@@ -139,10 +139,6 @@ function sooner(a: number | null, b: number | null): number | null {
 function rolloutNode(pass: Pass, facts: PodFacts): RolloutNode {
   const { node, cluster } = facts
   const present = pass.pods.get(node.id)
-  const { annotations } = present?.metadata ?? {}
-  const wanted = pod(facts).metadata.annotations?.[annotationKeys.restartHash]
-  const isOther = present !== undefined && annotations?.[annotationKeys.restartHash] !== wanted
-  const isAsked = annotations?.[annotationKeys.restartAt] !== undefined
   return {
     id: node.id,
     pod: podName(cluster.metadata.name, node),
@@ -150,9 +146,19 @@ function rolloutNode(pass: Pass, facts: PodFacts): RolloutNode {
     isController: hasRole(node.pool, 'controller'),
     state: viewOf(present).state,
     isOverdue: isOverdue(present, pass.nowMs),
-    restartReason: isOther ? 'the pod is not what the spec says' : isAsked ? 'asked for' : null,
+    restartReason: present === undefined ? null : whyOutdated(present, facts),
     staysBecause: whyPodStays(pass, node.id),
   }
+}
+
+function whyOutdated({ metadata: { annotations = {} } }: Pod, facts: PodFacts): string | null {
+  const wanted = pod(facts).metadata.annotations?.[annotationKeys.restartHash]
+  if (annotations[annotationKeys.restartHash] !== wanted) return 'the pod is not what the spec says'
+  // Without the dynamic value, a node falls back on the one that it has read from its file.
+  const started = annotations[annotationKeys.startConfigs]?.split(',') ?? []
+  const removed = started.find((name) => !facts.properties.dynamic.includes(name))
+  if (removed !== undefined) return `it started with ${removed}, which the spec no longer has`
+  return annotations[annotationKeys.restartAt] === undefined ? null : 'asked for'
 }
 
 /** Continues with the other pods if the API server rejects one (quota, pod template). */

@@ -147,3 +147,16 @@ it.each([
   await stage.pass()
   expect(stage.condition('PodsReady')?.message).toContain(why)
 })
+
+it('a dynamic config that is removed restarts the nodes that have it from their file', async () => {
+  stage.change(specOf({ config: { 'log.retention.ms': 5_000 } }))
+  stage.deletePod('c-nodes-1')
+  await stage.settle()
+  before = stage.podUids()
+  stage.change(specOf())
+  await stage.settle()
+  expect(untouched()).toHaveLength(2)
+  expect(stage.events('PodReplaced')).toEqual([
+    expect.stringContaining('c-nodes-1: it started with log.retention.ms'),
+  ])
+})
