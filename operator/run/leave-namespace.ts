@@ -4,7 +4,7 @@
 
 import type { Logger } from '@samsa/proto/logger'
 import { isNotFound, KubeError } from '../kube/errors.ts'
-import { type Kind, type KubeObject, kinds } from '../kube/objects.ts'
+import { type Kind, kinds } from '../kube/objects.ts'
 import { homeOf } from '../reconcile/cluster-ref.ts'
 import {
   reconcileTopic,
@@ -26,13 +26,17 @@ export type LeavingOptions = TopicReconcilerOptions &
 /** Does nothing unless the namespace is being deleted. */
 export async function leaveNamespace(options: LeavingOptions, namespace: string): Promise<void> {
   if (!(await isTerminating(options, namespace))) return
+  const [topics, users] = await Promise.all([
+    options.client.list<KafkaTopic>(kinds.kafkaTopic, { namespace }),
+    options.client.list<KafkaUser>(kinds.kafkaUser, { namespace }),
+  ])
   const signal = AbortSignal.timeout(cleanUpWithinMs)
   const of = { ...options, namespace }
   await Promise.all([
-    release<KafkaTopic>(of, kinds.kafkaTopic, topicFinalizer, (topic) =>
+    release(of, kinds.kafkaTopic, topics.items, topicFinalizer, (topic) =>
       reconcileTopic(options, topic, signal),
     ),
-    release<KafkaUser>(of, kinds.kafkaUser, userFinalizer, (user) =>
+    release(of, kinds.kafkaUser, users.items, userFinalizer, (user) =>
       reconcileUser(options, user, signal),
     ),
   ])
@@ -50,13 +54,13 @@ async function isTerminating({ client }: LeavingOptions, namespace: string): Pro
   }
 }
 
-async function release<T extends (KafkaTopic | KafkaUser) & KubeObject>(
+async function release<T extends KafkaTopic | KafkaUser>(
   { client, log, namespace }: LeavingOptions & { readonly namespace: string },
   kind: Kind,
+  items: readonly T[],
   finalizer: string,
   cleanUp: (deleted: T) => Promise<number | null>,
 ): Promise<void> {
-  const { items } = await client.list<T>(kind, { namespace })
   const held = items.filter(({ metadata }) => metadata.finalizers?.includes(finalizer))
   const letGo = async (one: T) => {
     const { metadata } = one

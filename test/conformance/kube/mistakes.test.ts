@@ -100,13 +100,15 @@ describe('one node', () => {
     const config = { 'samsa.log.dir.reserve.bytes': String(2 ** 52) }
     const volumes = [{ id: 0, size: '1Gi', autoGrow: { maxSize: '2Gi' } }]
     await cluster.change({ config, nodePools: [combined(1, { volumes })] })
-    await untilReason('VolumeFull')
-    expect(await samsaOutput(server(), ['cluster', 'status'])).toContain(
-      'is full and refuses writes',
-    )
-    const size = () => here('get', 'pvc', '-o', 'jsonpath={..status.capacity.storage}')
-    await expect.poll(size, patiently).toBe('2Gi')
-    await cluster.change({ config: null })
+    try {
+      await untilReason('VolumeFull')
+      const status = () => samsaOutput(server(), ['cluster', 'status'])
+      await expect.poll(status, patiently).toContain('is full and refuses writes')
+      const size = () => here('get', 'pvc', '-o', 'jsonpath={..status.capacity.storage}')
+      await expect.poll(size, patiently).toBe('2Gi')
+    } finally {
+      await cluster.change({ config: null })
+    }
     await cluster.ready()
   })
 

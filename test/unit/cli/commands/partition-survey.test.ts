@@ -19,7 +19,10 @@ function clusterWith(replicas: readonly number[], { isFenced = false } = {}) {
     answers: {
       describeCluster: () => ({ errorCode: 0, brokers }),
       apiVersions: () => ({ finalizedFeatures: [] }),
-      describeLogDirs: () => ({ errorCode: 0, results: [{ errorCode: 0, topics: stored }] }),
+      describeLogDirs: () => ({
+        errorCode: 0,
+        results: [{ errorCode: 0, topics: stored, samsaStrays: [] }],
+      }),
     },
   })
   const toBroker = cluster.toBroker.bind(cluster)
