@@ -18,9 +18,16 @@ export interface Adoption {
 
 /** The copies that `logs` has of each partition of one topic: at most one a broker. */
 export function copiesByPartition(logs: readonly StrayLog[]): StrayLog[][] {
+  const brokers = [...new Set(logs.map(({ broker }) => broker))].sort((a, b) => a - b)
+  // Equal copies take turns, so that one broker does not lead all partitions.
+  const turnOf = ({ broker, partition }: StrayLog) =>
+    (brokers.indexOf(broker) + partition) % brokers.length
   const furthestFirst = logs.toSorted(
     (a, b) =>
-      b.latestEpoch - a.latestEpoch || b.logEndOffset - a.logEndOffset || b.sizeBytes - a.sizeBytes,
+      b.latestEpoch - a.latestEpoch ||
+      b.logEndOffset - a.logEndOffset ||
+      b.sizeBytes - a.sizeBytes ||
+      turnOf(a) - turnOf(b),
   )
   const byPartition = Map.groupBy(furthestFirst, ({ partition }) => partition)
   const count = logs.reduce((most, { partition }) => Math.max(most, partition + 1), 0)

@@ -208,7 +208,7 @@ export class StrayLogs implements Strays {
       this.#entries.delete(path)
       home.logs.set(name, log)
       await home.syncEntries()
-      await home.checkpointAll()
+      if (log.logStartOffset > 0) await home.checkpointLogStartOffsets()
       await home.disk.remove(join(folder, strayNoteFile))
       home.events.info({ topic, partition, from: path }, 'a stray log is served again')
       return log

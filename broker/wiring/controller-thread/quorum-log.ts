@@ -97,7 +97,10 @@ function quorumEvents({ events, onDamage }: QuorumLogOptions): QuorumEvents {
         'this controller has no part in a quorum yet, and waits to be added; ' +
           'the first of a new cluster is named in controller.quorum.voters',
       ),
-    refused: (peer, reason) => events.warn({ peer, reason }, 'a controller refuses this one'),
+    refused: (peer, reason) =>
+      peer === null
+        ? events.warn({ peer, reason }, 'a controller refuses this one')
+        : warnings.failed(peer, { reason: `it refuses this one: ${reason}` }),
     damaged: (what) => {
       onDamage()
       events.error({ what }, 'the metadata log is damaged: its content comes from the others')

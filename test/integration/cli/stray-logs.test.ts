@@ -97,3 +97,23 @@ it('keeps what an older copy of the metadata lacks, and serves it with the newer
   expect([await read('orders'), await read('later')]).toEqual(['added\n', 'later\n'])
   expect(await strays()).toEqual([])
 }, 90_000)
+
+it('lets only a user with ALTER on the cluster adopt or remove, and audits it', async () => {
+  const audited: string[] = []
+  const record = (fields: object) => void audited.push(JSON.stringify(fields))
+  await node.close()
+  const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+  const open = [authorizer, 'allow.everyone.if.no.acl.found=true', 'samsa.audit.events=change']
+  node = await startTestNode(open, { events: { info: record, warn: record } })
+  for (const topic of ['orders', 'junk']) await samsa(`produce -t ${topic}`, 'old\n')
+  await node.restart(loseMetadata)
+  await expect.poll(strays, patience).toHaveLength(2)
+  await samsa('log remove junk --execute')
+  await expect.poll(() => audited.join(), patience).toMatch(/stray log \S+junk-0\S+ deleted/)
+  await samsa('acl add --principal User:ANONYMOUS --on-cluster --operation Describe')
+  for (const command of ['adopt', 'remove']) {
+    const { stderr } = await run(`log ${command} orders --execute`)
+    expect(stderr).toContain('CLUSTER_AUTHORIZATION_FAILED')
+  }
+  expect(await strays()).toHaveLength(1)
+}, 90_000)
