@@ -42,8 +42,7 @@ export class HeldModel {
     for (const message of batch) {
       if (message.hold === 'none' && message.via === 'queue') {
         arrivals.push({ ...message, isOld: message.isOld && !holdsSome, isAborted, dueMs: 0 })
-      } else if (!isAborted)
-        arrivals.push(...this.#hold(message).map((one) => delivered(one, sentMs)))
+      } else if (!isAborted) arrivals.push(...this.#hold(message).map((one) => delivered(one, 0)))
     }
     const due = this.#take(({ hold }) => hold === 'short')
     return [...arrivals, ...due.map((one) => delivered(one, sentMs + shortDelayMs))]

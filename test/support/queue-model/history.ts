@@ -177,6 +177,8 @@ class History {
     const letters = this.#group.letters.filter((letter) => !this.#redriven.has(letter))
     this.#note('redrive', letters.length)
     await this.#real.redrive()
+    // The second run must send nothing.
+    await this.#real.redrive()
     for (const letter of letters) this.#redriven.add(letter)
     const fresh = { via: 'queue', ttl: 'none', isOld: false, isAborted: false, dueMs: 0 } as const
     await this.#arrive(
