@@ -5,13 +5,14 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
 import { setAside } from '@samsa/proto/record/dead-letter'
+import { plainHeaders, priorityHeader } from '@samsa/proto/record/queue-headers'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { KafkaError } from './errors.ts'
 import { redriveBytesMax, redriveRefusalsMax } from './limits.ts'
 import { Producer } from './producer.ts'
-import type { NewRecord, ReadRecord } from './records.ts'
+import type { Header, NewRecord, ReadRecord } from './records.ts'
 import type { RedriveNotes } from './redrive-notes.ts'
 import { mayBeQueue, originalOf, sourceOf } from './redrive-originals.ts'
 
@@ -88,7 +89,7 @@ export class RedriveSender {
     const isQueue = this.#isQueue.get(topic) ?? (await mayBeQueue(this.#cluster, topic))
     this.#isQueue.set(topic, isQueue)
     const { key, value } = original
-    const headers = isQueue ? setAside(original.headers) : original.headers
+    const headers = isQueue ? forQueue(original.headers) : original.headers
     // The topic may have been created again with fewer partitions.
     const partition = (await this.#cluster.topic(topic)).partitions[original.partition]?.index
     return { letter, topic, record: { key, value, headers, partition, timestampMs: undefined } }
@@ -152,6 +153,18 @@ export class RedriveSender {
   #refuse({ partition, offset }: ReadRecord, { message: reason }: Error): undefined {
     const count = ++this.result.refused
     if (count <= redriveRefusalsMax) this.result.refusals.push({ partition, offset, reason })
+  }
+}
+
+function forQueue(given: readonly Header[]): Header[] {
+  const headers = setAside(given)
+  try {
+    plainHeaders(headers, { forShareGroups: true })
+    return headers
+  } catch (error) {
+    if (!(error instanceof RecordError)) throw error
+    // The priority was stored before the topic checked it, and would be refused for ever.
+    return setAside(headers, [priorityHeader])
   }
 }
 

@@ -165,6 +165,24 @@ it('redrives to a queue without the headers that would expire it or replace anot
   ])
 })
 
+it('redrives a message with a priority that its topic has come to refuse', async () => {
+  const { name, send, reject, sendBack } = await openQueue()
+  await send([{ headers: { 'x-priority': 'high' } }])
+  await reject(1)
+  await samsa('config', 'set', '--topic', name, 'queue.enable=true')
+  expect((await sendBack()).code).toBe(0)
+  expect((await read(name))[1]?.headers).toEqual({ '__dlq.original.x-priority': 'high' })
+})
+
+it('redrives nothing if it cannot take notes', async () => {
+  const { letters, send, reject, sendBack, values } = await openQueue()
+  await send([{ value: 'a' }])
+  await reject(1)
+  await samsa('config', 'set', '--topic', letters, 'max.message.bytes=70')
+  expect(await sendBack()).toMatchObject({ code: 1, stderr: expect.stringMatching(letters) })
+  expect(await values()).toEqual(['a'])
+})
+
 it('makes letters of expired messages though no worker fetches and nobody asks', async () => {
   const group = [copies, 'errors.deadletterqueue.expired.enable=true']
   const { letters, worker, send, lettersCome } = await openQueue({ topic: queue, group })

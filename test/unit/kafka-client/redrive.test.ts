@@ -1,7 +1,9 @@
-// A redrive from a dead-letter topic with a batch that cannot be read.
+// A redrive from a dead-letter topic with a batch that cannot be read, and without optional rights.
 
 import { earliestTimestamp } from '@samsa/kafka-client/offsets'
 import { planRedrive, redrive } from '@samsa/kafka-client/redrive'
+import { mayBeQueue } from '@samsa/kafka-client/redrive-originals'
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import { setBaseOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { deadLetterHeaders, redrivenHeaders } from '@samsa/proto/record/dead-letter'
@@ -55,4 +57,10 @@ it('fails if a planned dead letter has become corrupt', async () => {
   damage()
   const options = { perSecondMax: 1_000, signal: cluster.signal, onSent: () => undefined }
   await expect(redrive(cluster, plan, options)).rejects.toThrow(/letters-0.*CORRUPT/)
+})
+
+it('takes a topic for a queue if it may not read its configs', async () => {
+  const results = [{ errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }]
+  const cluster = fakeCluster({ answers: { describeConfigs: () => ({ results }) } })
+  expect(await mayBeQueue(cluster, 'mails')).toBe(true)
 })

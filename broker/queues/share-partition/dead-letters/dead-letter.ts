@@ -10,7 +10,6 @@ import {
   setAside,
   standInKey,
 } from '@samsa/proto/record/dead-letter'
-import { priorityHeader } from '@samsa/proto/record/queue-headers'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { recordCursor } from '@samsa/proto/record/records'
 import type { DeadLetterReason } from '../window.ts'
@@ -78,11 +77,11 @@ export function deadLetter(
 
 /**
  * The letter in a form that compacted topics and queue topics (queue.enable) accept. Compacted
- * topics need a key, and delete a record without a value. Queue topics refuse invalid headers,
- * which the original's topic may never have checked.
+ * topics need a key, and delete a record without a value. Queue topics refuse invalid delay
+ * headers, which the original's topic may never have checked.
  */
 export function acceptable(letter: RecordInput, origin: Origin, offset: number): RecordInput {
-  const headers = setAside(letter.headers ?? [], [priorityHeader])
+  const headers = setAside(letter.headers ?? [])
   if (letter.key !== null) return { ...letter, headers }
   const key = standInKey(origin.topic, origin.partition, offset)
   return { ...letter, key, value: letter.value ?? Buffer.alloc(0), headers }
