@@ -141,7 +141,7 @@ const fixes = {
     'samsa cluster unregister ID.',
   directory:
     'The broker goes on without this disk. Replace the disk and restart the broker; the others ' +
-    'send it the replicas again.',
+    'send it the replicas again. Records that only this disk has are lost with it.',
   full: 'Enlarge the disk, shorten retention or delete topics. Writes then resume by themselves.',
   strays:
     'Their records are kept, but not served. samsa log strays says why; samsa log adopt serves ' +
