@@ -15,6 +15,8 @@ export interface IndexState {
 
 /** SQLite's own cache; the rest is left to the operating system's page cache. */
 const cacheKiB = 2048
+/** Pages of 4 KiB between two syncs. At SQLite's 1,000, every fold in bulk would wait for one. */
+const checkpointPages = 4_000
 
 export class IndexFile {
   readonly #db: DatabaseSync
@@ -36,6 +38,7 @@ export class IndexFile {
     this.#db.exec(`
       pragma locking_mode = exclusive; pragma journal_mode = wal; pragma synchronous = normal;
       pragma cache_size = -${cacheKiB}; pragma temp_store = memory;
+      pragma wal_autocheckpoint = ${checkpointPages};
     `)
     const known = this.get('pragma user_version')?.['user_version']
     if (known !== 0 && known !== formatVersion) throw new Error('the index has another format')

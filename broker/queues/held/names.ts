@@ -5,16 +5,21 @@ import { hash } from 'node:crypto'
 
 /** Long enough to rule out collisions, even between deliberately chosen names. */
 const digestBytes = 16
+/** Only the keys of one name must differ, and whoever chooses those can cancel them anyway. */
+const keyBytes = 8
 
-const noKey = Buffer.alloc(digestBytes)
-const lastKey = Buffer.alloc(digestBytes, 0xff)
+const noKey = Buffer.alloc(keyBytes)
+const lastKey = Buffer.alloc(keyBytes, 0xff)
 
 export function nameDigest(name: Buffer | string): Buffer {
   return hash('sha256', name, 'buffer').subarray(0, digestBytes)
 }
 
 export function keyedName(name: Buffer, key: Buffer | null): Buffer {
-  return Buffer.concat([nameDigest(name), key === null ? noKey : nameDigest(key)])
+  return Buffer.concat(
+    [nameDigest(name), key === null ? noKey : nameDigest(key)],
+    digestBytes + keyBytes,
+  )
 }
 
 /** The first and last of this name with any key. `name` is a keyed name, or a name's digest. */
