@@ -5,6 +5,7 @@
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
+import { heldRecords } from '@samsa/kafka-client/held'
 import { partitionOfKey } from '@samsa/kafka-client/partitioner'
 import type { Producer } from '@samsa/kafka-client/producer'
 import type { Header } from '@samsa/kafka-client/records'
@@ -83,6 +84,9 @@ export async function checkTopic(
   if (isQueue === 'true') return
   // With delivery.target, the headers are passed on to the target topic.
   if ((await configOf(cluster, topic, 'delivery.target')) !== '') return
+  // With queue.enable=false, the records that still wait can be cancelled.
+  const question = { name: null, limit: 0 }
+  if (cancel.length > 0 && (await heldRecords(cluster, topic, question)) !== null) return
   throw new CommandError(
     `${topic} passes over these options until it is a queue: ` +
       `samsa config set queue.enable=true --topic ${topic}`,

@@ -288,6 +288,21 @@ describe('held records and their topic', () => {
     await vi.waitFor(async () => expect(await values(target)).toEqual(['delayed', 'new']), until)
   })
 
+  it('cancels what waits, and takes no more, with queue.enable=false', async () => {
+    await create('closing', { 'queue.enable': 'true' })
+    const delayed = record('a', { 'x-delay-ms': 3_600_000, 'x-delay-id': 'a' })
+    await produce('closing', [delayed])
+    await samsa('config', 'set', 'queue.enable=false', '--topic', 'closing')
+    const refused = { errorCode: errorCodes.INVALID_RECORD }
+    await vi.waitFor(
+      async () => expect(await produce('closing', [delayed])).toMatchObject(refused),
+      until,
+    )
+    expect(await samsa('produce', '--topic', 'closing', '--cancel', 'a')).toMatchObject({ code: 0 })
+    expect(JSON.parse((await samsa('topic', 'held', 'closing', '--json')).stdout).count).toBe(0)
+    expect(await values('closing')).toEqual([])
+  })
+
   it('refuses a record that its target would refuse', async () => {
     await create('small', { 'max.message.bytes': '1000' })
     await create('small.later', { 'delivery.target': 'small' })
