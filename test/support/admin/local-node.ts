@@ -102,6 +102,7 @@ export async function startLocalNode(
   const services = {
     nodeId: 1,
     config: () => current.broker,
+    topicConfig: (topic: string) => current.topic(topic),
     metadata: () => controller.image(),
     controller,
     producerIds: new ProducerIds(1, controller),
