@@ -332,6 +332,8 @@ export interface OpenRow {
 export interface TransactionsView {
   readonly transactions: readonly TransactionRow[]
   readonly open: readonly OpenRow[]
+  /** Partitions that could not be asked for their open transactions. */
+  readonly unread: number
 }
 
 export interface AclRow {

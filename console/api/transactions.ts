@@ -46,7 +46,7 @@ type Open = Omit<OpenRow, 'transactionalId' | 'isHanging'>
  * its last record must also be `oldMs` old.
  */
 async function view({ cluster, seen }: Call): Promise<TransactionsView> {
-  const held = await seen.listings.run(async () => await heldPartitions(cluster))
+  const { held, unread } = await seen.listings.run(async () => await heldPartitions(cluster))
   const open = await openIn(cluster, held)
   const transactions = await known(cluster, new Set(open.map(({ producerId }) => producerId)))
   const owners = new Map(transactions.map((one) => [one.producerId, one]))
@@ -56,6 +56,7 @@ async function view({ cluster, seen }: Call): Promise<TransactionsView> {
   const hanging = new Set(suspects.map(keyOf).filter((key) => still.has(key)))
   return {
     transactions,
+    unread,
     open: open.map((one): OpenRow => {
       const transactionalId = owners.get(one.producerId)?.transactionalId ?? null
       return { ...one, transactionalId, isHanging: hanging.has(keyOf(one)) }
@@ -106,8 +107,14 @@ async function known(
   })
 }
 
-/** The first `askedMax` partitions whose last stable offset is below their end offset. */
-async function heldPartitions(cluster: Cluster): Promise<PartitionWithLeader[]> {
+/**
+ * The first `askedMax` partitions whose last stable offset is below their end offset, and the
+ * number of those for which that is not known.
+ */
+async function heldPartitions(
+  cluster: Cluster,
+): Promise<{ held: PartitionWithLeader[]; unread: number }> {
+  let unread = 0
   const all = await allPartitions(cluster)
   const held: PartitionWithLeader[] = []
   for (let from = 0; from < all.length && held.length < askedMax; from += comparedAtOnce) {
@@ -116,10 +123,11 @@ async function heldPartitions(cluster: Cluster): Promise<PartitionWithLeader[]> 
     const ends = await logEnds(cluster, led, latestTimestamp)
     for (const one of led) {
       const key = `${one.topic}-${one.partition}`
-      if ((stable.offsets.get(key) ?? 0) < (ends.offsets.get(key) ?? 0)) held.push(one)
+      if (!ends.offsets.has(key)) unread++
+      else if ((stable.offsets.get(key) ?? 0) < (ends.offsets.get(key) ?? 0)) held.push(one)
     }
   }
-  return held.slice(0, askedMax)
+  return { held: held.slice(0, askedMax), unread }
 }
 
 /** A separate function, so that the far larger metadata can be freed while the caller waits. */

@@ -2,7 +2,7 @@
 // for one that is read to its end. Pure.
 
 import type { Lag } from '../model.ts'
-import type { Survey } from './survey.ts'
+import { type Survey, shareStateTopic } from './survey.ts'
 
 export interface TopicLag extends Lag {
   readonly topic: string
@@ -48,6 +48,7 @@ export function lagsOf(
 /** Whether some groups may be missing from the survey, as their coordinator does not answer. */
 export function lacksGroups({ partitions, ends }: Survey): boolean {
   return partitions.some(({ topic, index }) => {
-    return topic === '__consumer_offsets' && !ends.has(`${topic}-${index}`)
+    const isOfGroups = topic === '__consumer_offsets' || topic === shareStateTopic
+    return isOfGroups && !ends.has(`${topic}-${index}`)
   })
 }

@@ -18,6 +18,8 @@ import {
 } from '@samsa/kafka-client/partitions'
 import { describeQuorum, type Quorum } from '@samsa/kafka-client/quorum'
 
+export const shareStateTopic = '__share_group_state'
+
 export interface Survey {
   readonly timeMs: number
   readonly state: ClusterState
@@ -62,7 +64,12 @@ export async function takeSurvey(
     .map(({ id }) => id)
   const sizes = await unlessRefused(replicaSizes(cluster, up), new Map<number, BrokerSizes>())
   const groups = await unlessRefused(listGroups(cluster, silent), [])
-  const committed = await offsetsOfGroups(cluster, groups)
+  // A broker would wait half a minute for the state of a share group in an offline partition.
+  const isStateThere = described.every(({ topic, index }) => {
+    return topic !== shareStateTopic || offsets.has(`${topic}-${index}`)
+  })
+  const asked = groups.filter(({ type }) => isStateThere || type.toLowerCase() !== 'share')
+  const committed = await offsetsOfGroups(cluster, asked)
   const read = new Set([...committed.values()].flatMap((all) => all.map(({ topic }) => topic)))
   const ofRead = led.filter(({ topic }) => read.has(topic))
   const starts = await logEnds(cluster, ofRead, earliestTimestamp)

@@ -51,26 +51,16 @@ export interface Lag {
 }
 
 export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSources): void {
-  let latest: readonly Lag[] = []
-  let underway: Promise<void> | undefined
-  const refresh = async () => {
-    latest = await groupLags(sources)
-  }
-  // The registry collects its metrics at the same time, so both gauges share one refresh.
-  const fresh = async () => {
-    underway ??= refresh().finally(() => {
-      underway = undefined
-    })
-    await settledWithin(underway, waitMsMax, sources.timers)
-    return latest
-  }
+  // Apart, as the state of share groups may be out of reach for long.
+  const committed = refreshed(() => groupLags(sources), sources.timers)
+  const shared = refreshed(() => shareGroupLags(sources), sources.timers)
   const gauge: InstanceType<typeof Gauge> = new Gauge({
     name: 'samsa_group_lag_records',
-    help: `Records that a group has not committed or finished, the ${seriesMax} largest.`,
+    help: 'Records that a group has not committed or finished; the largest lags.',
     labelNames: ['group', 'topic'],
     registers: [registry],
     async collect() {
-      const lags = await fresh()
+      const lags = (await Promise.all([committed(), shared()])).flat()
       gauge.reset()
       for (const { group, topic, records } of lags) gauge.set({ group, topic }, records)
     },
@@ -81,7 +71,7 @@ export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSou
     labelNames: ['group', 'topic', 'state'],
     registers: [registry],
     async collect() {
-      const lags = await fresh()
+      const lags = await shared()
       byState.reset()
       for (const { group, topic, backlogs = [] } of lags) {
         for (const backlog of backlogs) {
@@ -90,6 +80,22 @@ export function registerGroupLag(registry: MetricsRegistry, sources: GroupLagSou
       }
     },
   })
+}
+
+/** Returns a function that gives fresh lags, or the last ones; its callers share one refresh. */
+function refreshed(find: () => Promise<Lag[]>, timers: Timers): () => Promise<readonly Lag[]> {
+  let latest: readonly Lag[] = []
+  let underway: Promise<void> | undefined
+  const refresh = async () => {
+    latest = await find()
+  }
+  return async () => {
+    underway ??= refresh().finally(() => {
+      underway = undefined
+    })
+    await settledWithin(underway, waitMsMax, timers)
+    return latest
+  }
 }
 
 async function settledWithin(work: Promise<void>, ms: number, timers: Timers): Promise<void> {
@@ -102,17 +108,20 @@ async function settledWithin(work: Promise<void>, ms: number, timers: Timers): P
 /** Sorted by lag, largest first. Partitions with an unknown lag are left out. */
 export async function groupLags(sources: Omit<GroupLagSources, 'timers'>): Promise<Lag[]> {
   const byTopic = Map.groupBy(sources.committed(), ({ topic }) => topic)
-  const jobs = [
-    ...[...byTopic].map(
-      ([name, groups]) =>
-        () =>
-          lagsOf(sources, name, groups),
-    ),
-    ...sources.shared().map((shared) => () => shareLagOf(sources, shared)),
-  ]
+  return await largest([...byTopic], ([name, groups]) => lagsOf(sources, name, groups))
+}
+
+async function shareGroupLags(sources: GroupLagSources): Promise<Lag[]> {
+  return await largest(sources.shared(), (shared) => shareLagOf(sources, shared))
+}
+
+async function largest<T>(
+  topics: readonly T[],
+  find: (topic: T) => Promise<Lag[]>,
+): Promise<Lag[]> {
   const lags: Lag[] = []
-  for (let at = 0; at < jobs.length; at += topicsAtOnce) {
-    const found = await Promise.all(jobs.slice(at, at + topicsAtOnce).map((job) => job()))
+  for (let at = 0; at < topics.length; at += topicsAtOnce) {
+    const found = await Promise.all(topics.slice(at, at + topicsAtOnce).map(find))
     lags.push(...found.flat())
   }
   return lags.sort((a, b) => b.records - a.records).slice(0, seriesMax)

@@ -6,7 +6,7 @@ import { Dialog, useDialog } from '../parts/dialog.ts'
 import { empty, failure, link, loading, name, state, useTitle } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
 import { send, useAnswer } from '../server.ts'
-import { count, duration, visible } from '../text/format.ts'
+import { count, counted, duration, visible } from '../text/format.ts'
 
 const freshMs = 10_000
 
@@ -23,12 +23,13 @@ export function Transactions({ mayChange }: { readonly mayChange: boolean }): JS
   const { dialog, open } = useDialog()
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   const hanging = data.open.filter(({ isHanging }) => isHanging)
+  const lack = `transactions may be missing: ${counted(data.unread, 'partition')} cannot be read`
   const abort = (row: OpenRow) => open((onClose) => h(Abort, { row, onClose, onDone: reload }))
   return h(
     'div',
     null,
     h('div', { class: 'title' }, h('h1', null, 'Transactions')),
-    failure(error),
+    failure(error ?? (data.unread === 0 ? undefined : new Error(lack))),
     hanging.length > 0
       ? h(
           'section',

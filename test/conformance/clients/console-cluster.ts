@@ -120,6 +120,8 @@ export function clusterTests(stage: Stage): void {
     await eventually(() => browser.figure('Records').textContent()).toBe('at least 2')
     expect(await browser.figure('In sync').textContent()).toBe('2 of 3')
     await inspect(browser, 'records-without-leader')
+    await stage.open('/transactions')
+    await browser.shows(/Transactions may be missing: \d+ partitions cannot be read/)
   })
 
   it('shows the lag that is known, as the commands do, which fail for the rest', async () => {

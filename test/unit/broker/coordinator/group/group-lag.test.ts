@@ -1,6 +1,7 @@
 // Consumer lag of groups, computed from committed offsets and partition end offsets.
 
-import { groupLags } from '@samsa/broker/coordinator/group/group-lag'
+import { groupLags, registerGroupLag } from '@samsa/broker/coordinator/group/group-lag'
+import { Registry } from '@samsa/broker/runtime/prometheus'
 import { expect, it } from 'vitest'
 
 const committed = (groupId: string, topic: string, offsets: readonly (number | bigint)[]) => ({
@@ -14,7 +15,6 @@ async function lags(groups: readonly ReturnType<typeof committed>[], end = 100) 
   const asked: string[] = []
   const found = await groupLags({
     committed: () => groups,
-    shared: () => [],
     image: () => ({ topicsByName: new Map(topics) }),
     endOffsets: async ({ name }: { name: string }, partitions: readonly number[]) => {
       asked.push(`${name}:${partitions.join()}`)
@@ -57,4 +57,22 @@ it('reports only the 1,000 largest lags, largest first', async () => {
 it('has no series for a group of which no partition has a known end', async () => {
   const offline = { ...committed('a', 'orders', []), partitions: new Map([[2, { offset: 0 }]]) }
   expect((await lags([offline])).found).toEqual([])
+})
+
+it('has the lag of consumer groups while the state of a share group is out of reach', async () => {
+  const registry = new Registry()
+  registerGroupLag(registry, {
+    committed: () => [committed('billing', 'orders', [90])],
+    image: () => ({ topicsByName: new Map(topics) }),
+    endOffsets: async () => new Map([[0, 100]]),
+    shared: () => [{ groupId: 'workers', topic: { name: 'mails' }, partitions: [0] }],
+    shareLags: () => new Promise(() => undefined),
+    timers: {
+      schedule: (_: number, action: () => void) => {
+        setImmediate(action)
+        return { cancel: () => undefined }
+      },
+    },
+  } as unknown as Parameters<typeof registerGroupLag>[1])
+  expect(await registry.metrics()).toContain('{group="billing",topic="orders"} 10\n')
 })
