@@ -116,13 +116,16 @@ export class DevCluster {
   }
 
   /**
-   * Log lines above `info` from this program's nodes, except those caused by an overloaded machine.
+   * Log lines above `info` from this program's nodes, except those caused by an overloaded machine,
+   * and those about a peer that is not running, which the steps stop on purpose.
    */
   warnings(of: Program): LogLine[] {
     const isStarved = ({ msg, reason }: LogLine) =>
       reason === 'session timed out' || msg === 'the controller has fenced this broker'
+    const isStoppedPeer = ({ reason }: LogLine) => reason === 'nothing listens there'
     return this.#linesOf(of).filter(
-      (line) => line.level !== 'info' && line.level !== 'debug' && !isStarved(line),
+      (line) =>
+        line.level !== 'info' && line.level !== 'debug' && !isStarved(line) && !isStoppedPeer(line),
     )
   }
 
