@@ -51,8 +51,10 @@ async function view({ cluster, seen }: Call): Promise<TransactionsView> {
   const transactions = await known(cluster, new Set(open.map(({ producerId }) => producerId)))
   const owners = new Map(transactions.map((one) => [one.producerId, one]))
   const suspects = open.filter((one) => !mayEnd(one, owners.get(one.producerId)))
-  const places = new Map(suspects.map((one) => [`${one.topic}-${one.partition}`, one]))
-  const still = new Set((await openIn(cluster, [...places.values()])).map(keyOf))
+  const places = held.filter(({ topic, partition }) => {
+    return suspects.some((one) => one.topic === topic && one.partition === partition)
+  })
+  const still = new Set((await openIn(cluster, places)).map(keyOf))
   const hanging = new Set(suspects.map(keyOf).filter((key) => still.has(key)))
   return {
     transactions,
@@ -139,10 +141,9 @@ async function allPartitions(cluster: Cluster): Promise<PartitionWithLeader[]> {
 
 async function openIn(
   cluster: Cluster,
-  partitions: readonly Pick<PartitionWithLeader, 'topic' | 'partition'>[],
+  partitions: readonly PartitionWithLeader[],
 ): Promise<Open[]> {
-  const asked = partitions.map(async ({ topic, partition }) => {
-    const leader = await cluster.leaderOf(topic, partition)
+  const asked = partitions.map(async ({ topic, partition, leader }) => {
     const found = await openTransactionsIn(cluster, leader, { topic, partition })
     return found.map(({ producerId, startOffset, lastTimestampMs }): Open => {
       return { topic, partition, producerId, startOffset, lastMs: lastTimestampMs }
