@@ -1,10 +1,11 @@
 // This version takes over a cluster created by the last release's chart and operator.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { kubectl } from '../../support/kube/kube.ts'
 import { KubeLoad } from '../../support/kube/kube-load.ts'
 import { PodWatch } from '../../support/kube/pod-watch.ts'
 import { helmInstall } from '../../support/kube/release.ts'
-import { TestCluster } from '../../support/kube/test-cluster.ts'
+import { conditionOf, TestCluster } from '../../support/kube/test-cluster.ts'
 
 let cluster: TestCluster
 
@@ -30,4 +31,23 @@ it('upgrading the operator keeps all records and replaces each pod once, in turn
   expect(refusals.get('NOT_ENOUGH_REPLICAS')).toBeUndefined()
   expect(watch.awayMax).toBe(1)
   expect([...watch.replaced.values()]).toEqual([1, 1, 1])
+})
+
+it('nodes of the last release restart under this operator, and found no second cluster', async () => {
+  const pinned = await TestCluster.start('pinned', { version: 'released' })
+  const here = (...args: string[]) => kubectl('-n', pinned.namespace, ...args)
+  try {
+    const load = await KubeLoad.start(pinned)
+    const { acked } = await load.judge('before all pods stop')
+    await here('delete', 'pods', '--all')
+    await pinned.inSync(load.topic, 120_000)
+    expect(await load.readAgain(pinned)).toEqual({ anomalies: [], records: acked })
+    await here('delete', 'pvc', '--all', '--wait=false')
+    await here('delete', 'pods', '--all')
+    await pinned.until((one) => conditionOf(one, 'Ready')?.reason === 'VolumesLost', 'the loss')
+    const log = () => here('logs', 'samsa-nodes-0')
+    await expect.poll(log, { timeout: 90_000, interval: 500 }).toContain('waits to be added')
+  } finally {
+    await pinned.close()
+  }
 })

@@ -33,6 +33,7 @@ const stuck = ({
 
 describe('a spec whose pods cannot run', () => {
   const goodImage = `${image().repository}:${image().tag}`
+  const huge = { memory: '9Ti' }
   const container = (over: object) => ({
     nodePools: [
       combined(3, { template: { pod: { spec: { containers: [{ name: 'samsa', ...over }] } } } }),
@@ -42,7 +43,7 @@ describe('a spec whose pods cannot run', () => {
   it.each([
     ['an image that cannot be pulled', { image: 'nowhere.invalid/samsa:none' }],
     ['a command that exits at once', { command: ['samsa', 'no-such-command'] }],
-    ['more memory than any node has (scenario 7)', { resources: { requests: { memory: '9Ti' } } }],
+    ['more memory than any node has (scenario 7)', { resources: { requests: huge, limits: huge } }],
   ])('with %s: the cluster recovers within 60 s of the fix (scenario 6)', async (_what, over) => {
     await cluster.change(container(over))
     await cluster.until(
