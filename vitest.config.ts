@@ -1,58 +1,77 @@
-// Test projects. `unit` needs only Node and npm and is what `npm test` runs; the other suites need
-// more (Java, Go, kcat, root) and have their own npm scripts.
+// Test projects. `unit` and `isolated` are `npm test`. They, `integration` and `encryption` need only
+// Node and npm; `conformance` needs more (Java, Go, kcat, root) and has an npm script per suite.
 
+import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vitest/config'
 import { ChangedFirst } from './scripts/changed-first.ts'
 
-/** As nodes are started: see broker/runtime/garbage.ts. */
-const execArgv = ['--expose-gc']
-const setupFiles = ['test/support/fresh-seed.ts']
+const root = fileURLToPath(new URL('.', import.meta.url))
 
-const threads = fileURLToPath(new URL('test/support/built-threads.ts', import.meta.url))
-const resolve = { alias: [{ find: /^.*\/runtime\/thread-entry\.ts$/, replacement: threads }] }
+/** A real node and a real cluster. */
+const smoke = [
+  'test/integration/cli/npm-start.test.ts',
+  'test/integration/broker/data-path.test.ts',
+  'test/integration/broker/partition/replica/three-nodes.test.ts',
+]
+/** They repeat their work with a crash at every step, which takes long. */
+const crashes = 'test/{unit,property}/**/*crash*.test.ts'
+const pure = globSync(['test/{unit,property,scenario}/**/*.test.ts', 'test/*.test.ts'], {
+  cwd: root,
+  exclude: [crashes],
+})
+/** A module cannot be replaced once another file has loaded it. */
+const mocking = pure.filter((path) => readFileSync(root + path, 'utf8').includes('vi.mock('))
+
+function project(name: string, test: object) {
+  const threads = {
+    find: /^.*\/runtime\/thread-entry\.ts$/,
+    replacement: `${root}test/support/built-threads.ts`,
+  }
+  return {
+    resolve: { alias: [threads] },
+    test: {
+      name,
+      // As nodes are started: see broker/runtime/garbage.ts.
+      execArgv: ['--expose-gc'],
+      setupFiles: ['test/support/fresh-seed.ts'],
+      testTimeout: 30_000,
+      hookTimeout: 30_000,
+      ...test,
+    },
+  }
+}
 
 export default defineConfig({
   test: {
     sequence: { sequencer: ChangedFirst },
     projects: [
+      // Its files share processes: one for each would take as long as all their tests.
+      project('unit', {
+        include: pure,
+        exclude: mocking,
+        isolate: false,
+        setupFiles: ['test/support/fresh-seed.ts', 'test/support/shared-process.ts'],
+      }),
+      project('isolated', { include: [...mocking, ...smoke] }),
+      project('integration', {
+        include: ['test/{integration,simulation,fuzz}/**/*.test.ts', crashes],
+        exclude: smoke,
+      }),
+      // Runs suites again with encrypted segments; they must pass unchanged.
+      project('encryption', {
+        env: { SAMSA_TEST_ENCRYPTION: '1' },
+        include: [
+          'test/unit/broker/log/**/{crash,disk-partition-log,faults,read,retention}.test.ts',
+          'test/unit/broker/log/**/{background-writes,segment-scan,transactions,truncation}.test.ts',
+          'test/unit/broker/log/{move,recovery}/**/*.test.ts',
+          'test/property/broker/log/**/*.test.ts',
+          'test/integration/broker/log/**/*.test.ts',
+          'test/integration/broker/{data-path,transactions}.test.ts',
+          'test/integration/broker/partition/replica/**/*.test.ts',
+        ],
+      }),
       {
-        resolve,
-        test: {
-          name: 'unit',
-          execArgv,
-          setupFiles,
-          include: [
-            'test/{unit,property,scenario,simulation,integration,fuzz}/**/*.test.ts',
-            'test/*.test.ts',
-          ],
-          testTimeout: 30_000,
-          hookTimeout: 30_000,
-        },
-      },
-      {
-        // Runs suites again with encrypted segments; they must pass unchanged.
-        resolve,
-        test: {
-          name: 'encryption',
-          execArgv,
-          setupFiles,
-          env: { SAMSA_TEST_ENCRYPTION: '1' },
-          include: [
-            'test/unit/broker/log/**/{crash,disk-partition-log,faults,read,retention}.test.ts',
-            'test/unit/broker/log/**/{background-writes,segment-scan,transactions,truncation}.test.ts',
-            'test/unit/broker/log/{move,recovery}/**/*.test.ts',
-            'test/property/broker/log/**/*.test.ts',
-            'test/integration/broker/log/**/*.test.ts',
-            'test/integration/broker/{data-path,transactions}.test.ts',
-            'test/integration/broker/partition/replica/**/*.test.ts',
-          ],
-          testTimeout: 30_000,
-          hookTimeout: 30_000,
-        },
-      },
-      {
-        resolve,
         test: {
           name: 'conformance',
           include: ['test/conformance/**/*.test.ts'],

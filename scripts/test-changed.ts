@@ -1,10 +1,10 @@
-// `npm run test:changed`: the part of `npm test` that belongs to the files being worked on.
+// `npm run test:changed`: the unit and integration tests of the files being worked on.
 
 import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { filesChangedSince, testsOf } from './tests-of.ts'
 
-const help = `Runs the tests in the folders of changed files. npm test runs all.
+const help = `Runs the tests in the folders of changed files. They need only Node and npm.
 
 Usage: npm run test:changed -- [COMMIT]
 
@@ -19,7 +19,8 @@ function main(since = 'HEAD'): number {
   const all = globSync('test/**/*.test.ts', { exclude: ['test/conformance/**'] })
   const tests = testsOf(changed, all)
   console.log(`${changed.length} changed files: ${tests.length} of ${all.length} test files`)
-  const vitest = ['run', '--project', 'unit', '--maxWorkers=100%', ...tests]
+  const projects = ['unit', 'isolated', 'integration'].map((name) => `--project=${name}`)
+  const vitest = ['run', ...projects, '--maxWorkers=100%', ...tests]
   return spawnSync('node_modules/.bin/vitest', vitest, { stdio: 'inherit' }).status ?? 1
 }
 
