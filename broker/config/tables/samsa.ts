@@ -33,8 +33,7 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     check: atLeast(0),
     dynamic: 'cluster-wide',
     effective:
-      'Free space of a log directory below which it refuses writes, before the disk is full. ' +
-      'Unless set, at most a tenth of the disk.',
+      'Free space of a log directory below which it refuses writes. Unless set, at most a tenth of the disk.',
   }),
   int('samsa.log.recovery.snapshot.interval.ms', 300_000, 'low', {
     check: atLeast(1),

@@ -34,6 +34,8 @@ describe('BrokerConfig', () => {
             ...least,
             listeners: 'SASL_SSL://:9092',
             'advertised.listeners': 'SASL_SSL://localhost:9092',
+            // Read only if it is set: its default follows the size of the disk.
+            'samsa.log.dir.reserve.bytes': '1',
           }),
         ),
       ),

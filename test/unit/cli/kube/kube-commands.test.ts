@@ -183,6 +183,7 @@ describe('kubectl samsa report', () => {
     const config = {
       'listener.name.own.plain.sasl.jaas.config': 'user_paul="hunter2"',
       'ssl.keystore.key': 'hunter2',
+      'ssl.keystore.certificate.chain': 'hunter2',
       'delegation.token.secret.key': 'hunter2',
     }
     stage.create(specOf({ nodePools: [poolOf(3, { template })], config }))
