@@ -182,8 +182,7 @@ describe('kubectl samsa report', () => {
     const template = { pod: { spec: { containers: [{ name: 'samsa', env }] } } }
     const config = {
       'listener.name.own.plain.sasl.jaas.config': 'user_paul="hunter2"',
-      'ssl.keystore.key': 'hunter2',
-      'ssl.keystore.certificate.chain': 'hunter2',
+      'listener.name.own.ssl.keystore.key': 'hunter2',
       'delegation.token.secret.key': 'hunter2',
     }
     stage.create(specOf({ nodePools: [poolOf(3, { template })], config }))
