@@ -65,7 +65,7 @@ function fingerprint(root) {
 
 /** @param {string} name */
 function isSource(name) {
-  return name !== 'node_modules' && !name.startsWith('.') && !name.includes('.node')
+  return name !== 'node_modules' && !name.startsWith('.') && !/\.(?:md$|node)/.test(name)
 }
 
 /**

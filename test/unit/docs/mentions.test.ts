@@ -7,7 +7,12 @@ import { optionName } from '@samsa/cli/command/options'
 import { type CommandEntry, commands } from '@samsa/cli/command/table'
 import { describe, expect, it } from 'vitest'
 
-const pages = ['README.md', 'CONTRIBUTING.md', 'SECURITY.md', ...globSync('docs/*.md')]
+const pages = [
+  'README.md',
+  'CONTRIBUTING.md',
+  'SECURITY.md',
+  ...globSync(['docs/*.md', '{cli,controller,operator,proto,broker/*}/README.md']),
+]
 /** Code blocks, which may be indented. */
 const block = /^ *```\w*\n([^]*?)^ *```$/gm
 
