@@ -1528,7 +1528,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -1545,7 +1545,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
@@ -1562,7 +1562,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"

@@ -16,7 +16,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   podSelector:
@@ -38,7 +38,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   maxUnavailable: 1
@@ -56,7 +56,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
 ---
 # Source: samsa/templates/crds/kafkaclusters.yaml
@@ -1586,7 +1586,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [samsa.io]
@@ -1625,7 +1625,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -1645,7 +1645,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [coordination.k8s.io]
@@ -1661,7 +1661,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -1681,7 +1681,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: kubectl
   annotations:
     samsa.io/definitions: "true"
@@ -1696,7 +1696,7 @@ spec:
       labels:
         app.kubernetes.io/name: samsa-operator
         app.kubernetes.io/instance: samsa
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.3.0"
         app.kubernetes.io/managed-by: kubectl
     spec:
       serviceAccountName: samsa-operator
@@ -1720,11 +1720,11 @@ spec:
               app.kubernetes.io/instance: samsa
       containers:
         - name: operator
-          image: "samsa:0.1.0"
+          image: "samsa:0.3.0"
           imagePullPolicy: IfNotPresent
           args:
             - operator
-            - --image=samsa:0.1.0
+            - --image=samsa:0.3.0
             - --lease-name=samsa-operator
             - --lease-namespace=samsa-system
             - --log-level=info

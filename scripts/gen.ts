@@ -1,5 +1,5 @@
-// `npm run gen`: writes the generated pages, gRPC modules, resource definitions and dashboard. They
-// are committed; tests check that they are up to date.
+// `npm run gen`: writes the generated pages, gRPC modules, resource definitions and dashboard, and
+// the version where it is repeated. They are committed; tests check that they are up to date.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -8,6 +8,7 @@ import { configurationFile, configurationPage } from './gen-configuration.ts'
 import { dashboard, dashboardFile } from './gen-dashboard.ts'
 import { grpcFiles } from './gen-grpc.ts'
 import { resourceFiles } from './gen-resources.ts'
+import { versionedFiles } from './gen-version.ts'
 
 const made = [
   ...(await grpcFiles()),
@@ -15,6 +16,7 @@ const made = [
   { path: configurationFile, text: configurationPage() },
   ...resourceFiles(),
   { path: dashboardFile, text: dashboard() },
+  ...versionedFiles(),
 ]
 
 for (const { path, text } of made) {

@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest'
 import { compatibilityPage } from '../scripts/gen-compatibility.ts'
 import { configurationPage } from '../scripts/gen-configuration.ts'
 import { grpcFiles } from '../scripts/gen-grpc.ts'
+import { versionedFiles } from '../scripts/gen-version.ts'
 import { rooms } from './support/tidy/broker-layers.ts'
 import { importCycle } from './support/tidy/cycles.ts'
 import { type Exception, exceptions } from './support/tidy/exceptions.ts'
@@ -265,6 +266,11 @@ describe('docs and generated files', () => {
     expectNone(stale.map(({ path }) => path))
     const names = readdirSync(join(repositoryDir, 'proto/grpc/gen'))
     expect(names.toSorted()).toEqual(made.map(({ path }) => basename(path)).toSorted())
+  })
+
+  it('packages, the chart and the pages have the version of package.json', () => {
+    const stale = versionedFiles().filter(({ path, text }) => readFileSync(path, 'utf8') !== text)
+    expectNone(stale.map(({ path }) => path))
   })
 
   it('hostile/README.md lists sixteen kinds of attack and links only to existing files', () => {

@@ -39,7 +39,7 @@ several replicas one is active and another takes over when it fails. SIGINT and 
 cleanly; clusters keep running without it.
 
 Example:
-  samsa operator --image samsa:0.1.0 --namespace streams`,
+  samsa operator --image samsa:dev --namespace streams`,
   async run({ options: { namespace, ...settings }, io }) {
     if (settings.metricsTokenFile !== undefined && settings.metricsTokenSecret !== undefined) {
       throw new CommandError('give --metrics-token-file or --metrics-token-secret, not both', 2)

@@ -4,6 +4,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { version } from '@samsa/kafka-client/version'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { exitOf, run, start } from '../../support/conformance/processes.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
@@ -16,7 +17,7 @@ const root = new URL('../../..', import.meta.url).pathname
 const kube = join(root, 'test/kube/kube')
 const work = mkdtempSync(join(tmpdir(), 'samsa-walk-'))
 const pushed = join(work, 'pushed')
-const image = 'samsa:0.1.0'
+const image = `samsa:${version()}`
 /** The first node's address, reachable from pods on all nodes. */
 const registryHost = process.env['SAMSA_KUBE_IP'] === 'ipv6' ? 'fd89::1' : '10.89.0.1'
 
@@ -105,7 +106,7 @@ describe('docs/START.md leads from nothing to the first record', () => {
     const ours = ['-A', '-l', 'app.kubernetes.io/name in (samsa, samsa-console, samsa-operator)']
     const images = ['-o', 'jsonpath={..spec.containers[*].image}']
     const used = new Set((await kubectl('get', 'pods', ...ours, ...images)).split(' '))
-    expect(used).toEqual(new Set([`${repository}:0.1.0`]))
+    expect(used).toEqual(new Set([`${repository}:${version()}`]))
     expect(registry.pulled.size > 0).toBe(isByRegistry)
     await walk(commands('kubectl delete'))
     await dropNamespace(releaseNamespace)
