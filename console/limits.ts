@@ -81,5 +81,3 @@ export const eventsAtOnceMax = 20
 
 /** A broker or controller that takes longer for a small request is shown as not answering. */
 export const promptAnswerMs = 5_000
-/** A voter that has not fetched from the quorum's leader for this long is shown as down. */
-export const voterSilenceMs = 10_000

@@ -139,6 +139,8 @@ const fixes = {
   broker:
     'Start it again, or look at its log if it runs. One that will not come back leaves by: ' +
     'samsa cluster unregister ID.',
+  controller:
+    'Start it again, or look at its log if it runs. The cluster needs a majority of them.',
   directory:
     'The broker goes on without this disk. Replace the disk and restart the broker; the others ' +
     'send it the replicas again. Records that only this disk has are lost with it.',
@@ -158,7 +160,11 @@ const fixes = {
     'network of the nodes that are out of sync.',
 }
 
-export function problemsOf(nodes: readonly NodeView[], health: Health): Problem[] {
+export function problemsOf(
+  nodes: readonly NodeView[],
+  health: Health,
+  quorum: Quorum | null = null,
+): Problem[] {
   const problems: Problem[] = []
   const add = (key: string, text: string, fix: string) => problems.push({ key, text, fix })
   if (!nodes.some(({ roles }) => roles.includes('broker'))) {
@@ -176,6 +182,12 @@ export function problemsOf(nodes: readonly NodeView[], health: Health): Problem[
     }
     if (strayLogs.length > 0) add(`strays-${id}`, straysText(id, strayLogs), fixes.strays)
   }
+  const silent = silentVoters(quorum)
+  // A node that is also a broker is reported as one.
+  for (const { id, state } of nodes) {
+    if (state === 'controller' && silent.includes(id))
+      add(`controller-${id}`, `controller ${id} is down`, fixes.controller)
+  }
   const { leaderless, offline, belowMinInsync, underReplicated } = health
   const say = (key: keyof typeof fixes, count: number, what: string) => {
     if (count > 0) add(key, `${counted(count, 'partition')} ${what}`, fixes[key])
@@ -185,6 +197,20 @@ export function problemsOf(nodes: readonly NodeView[], health: Health): Problem[
   say('belowMinInsync', belowMinInsync, 'with fewer replicas in sync than min.insync.replicas')
   say('underReplicated', underReplicated, 'with replicas out of sync')
   return problems
+}
+
+/** A voter that has not fetched from the quorum's leader for this long is shown as down. */
+const voterSilenceMs = 10_000
+
+/** By the clock of the quorum's leader, which reports the time of its answer as its own fetch. */
+function silentVoters(quorum: Quorum | null): number[] {
+  const voters = quorum?.members.filter(({ isVoter }) => isVoter) ?? []
+  const nowMs = Math.max(...voters.map(({ lastFetchMs }) => lastFetchMs))
+  return voters
+    .filter(
+      ({ id, lastFetchMs }) => id !== quorum?.leaderId && nowMs - lastFetchMs > voterSilenceMs,
+    )
+    .map(({ id }) => id)
 }
 
 /** Disks that will soon be full. One that others have filled is left out while it has room. */

@@ -39,7 +39,7 @@ export const clusterStatus = defineClientCommand({
   options: { check: flag('End with exit code 1 unless all is well.') },
   notes: `VERSIONS are the levels of metadata.version that a node's software supports; they differ
 during an upgrade.
-All is well when every broker is up, every partition has a working leader and all its replicas in
+All is well when every node is up, every partition has a working leader and all its replicas in
 sync, no disk is full or has failed, and no log is a stray. Disks that will soon be full, and topics
 with fewer replicas than default.replication.factor, are named too, but --check passes.`,
   async run({ options, cluster, io, json }) {
@@ -52,7 +52,7 @@ with fewer replicas than default.replication.factor, are named too, but --check 
     const reassigning = (await listReassignments(cluster)).length
     const nodes = nodesOf({ state, quorum, partitions, sizes, supports })
     const health = healthOf(partitions, await minInsyncReplicas(cluster, partitions))
-    const problems = problemsOf(nodes, health).map(({ text }) => text)
+    const problems = problemsOf(nodes, health, quorum).map(({ text }) => text)
     const copies = Math.min((await defaultCopies(cluster, [...sizes.keys()])) ?? 1, up.length)
     const fewCopies = { replicationFactor: copies, topics: topicsBelow(partitions, copies) }
     const warnings = diskWarnings(sizes)

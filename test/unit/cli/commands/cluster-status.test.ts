@@ -123,6 +123,17 @@ describe('the nodes of a cluster', () => {
     ])
   })
 
+  it('have a problem if a controller that is no broker does not follow the quorum', () => {
+    const led = (silentMs: number) => ({
+      ...quorum,
+      leaderId: 1,
+      members: quorum.members.map((one) => ({ ...one, lastFetchMs: one.id === 1 ? silentMs : 0 })),
+    })
+    const health = healthOf([], new Map())
+    expect(textsOf(nodes, health, led(11_000))).toContain('controller 4 is down')
+    expect(textsOf(nodes, health, led(1_000))).not.toContain('controller 4 is down')
+  })
+
   it('have a problem if a disk is full, and a warning while their logs fill one', () => {
     const use = (path: string, usableBytes: number, isFull = false) => {
       return { path, totalBytes: 1_000, usableBytes, isFull }
