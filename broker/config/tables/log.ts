@@ -69,7 +69,7 @@ export const logConfigs: readonly ConfigDefinition[] = [
   list('log.cleanup.policy', ['delete'], 'medium', {
     check: listOf({ of: ['compact', 'delete'], empty: 'allowed' }),
     dynamic: 'cluster-wide',
-    effective: 'Policy for old segments: delete, compact, both, or none if empty.',
+    effective: 'Policy for old segments: "delete", "compact" or "compact,delete"; none if empty.',
   }),
   int('log.index.size.max.bytes', 10_485_760, 'medium', {
     check: atLeast(4),

@@ -22,7 +22,7 @@ export const nodeConfigs: readonly ConfigDefinition[] = [
   }),
   list('process.roles', required, 'high', {
     check: listOf({ of: ['broker', 'controller'] }),
-    effective: 'Roles of this process: broker, controller or both.',
+    effective: 'Roles of this process: "broker", "controller" or "broker,controller".',
   }),
   string('broker.rack', null, 'medium', {
     effective:

@@ -16,7 +16,7 @@ import {
 export const topicConfigs: readonly ConfigDefinition[] = [
   list('cleanup.policy', ['delete'], 'medium', {
     check: listOf({ of: ['compact', 'delete'], empty: 'allowed' }),
-    effective: 'Policy for old segments: delete, compact, both, or none if empty.',
+    effective: 'Policy for old segments: "delete", "compact" or "compact,delete"; none if empty.',
   }),
   string('compression.type', 'producer', 'medium', {
     check: oneOf('uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'),
