@@ -3,8 +3,8 @@
 // broker, the cluster-wide broker configs (name ''), groups, client metrics subscriptions.
 // Differs from Kafka: loggers are refused with INVALID_REQUEST; an unknown resource type is an
 // error of that resource only, where Kafka refuses the whole request. Resources beyond 100,000
-// configs in one response (about 2,500 topics) get INVALID_REQUEST: ask in several requests, and
-// give one MirrorMaker fewer topics.
+// configs in one response get INVALID_REQUEST: ask in several requests. Topics without synonyms and
+// documentation, as MirrorMaker asks for them, may have 1,000,000 (about 23,000 topics).
 
 import { resourceTypeOf } from '@samsa/controller/configs'
 import {
@@ -27,7 +27,7 @@ import { BrokerError } from '../../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
-import { describedConfigsMax } from './limits.ts'
+import { describedConfigsMax, plainTopicConfigsMax } from './limits.ts'
 import { unknownType } from './shared/config-resources.ts'
 import { distinct } from './shared/distinct.ts'
 
@@ -38,11 +38,13 @@ type Config = Result['configs'][number]
 
 export const describeConfigs: Handler<'describeConfigs'> = async (request, services) => {
   const descriptions = new Descriptions(request, services)
-  let count = 0
+  const isPlain = !request.includeSynonyms && !request.includeDocumentation
+  const left = { plainTopics: plainTopicConfigsMax, others: describedConfigsMax }
   const results = await mapInTimeSlices(await distinct(request.resources, nameOf), (resource) => {
-    const result =
-      count < describedConfigsMax ? describe(resource, descriptions) : tooMuch(resource)
-    count += result.configs.length
+    const isTopic = resourceTypeOf(resource.resourceType) === 'topic'
+    const kind = isPlain && isTopic ? 'plainTopics' : 'others'
+    const result = left[kind] > 0 ? describe(resource, descriptions) : tooMuch(resource)
+    left[kind] -= result.configs.length
     return result
   })
   return { results }
@@ -126,10 +128,14 @@ class Descriptions {
     rowsOf: (overrides: ConfigOverrides) => ConfigRow[],
   ): readonly Config[] {
     const overrides = configOverrides(this.#services.metadata(), type, name)
-    if (overrides.size > 0) return this.#shown(rowsOf(overrides))
-    const inherited = this.#inherited.get(type) ?? this.#shown(rowsOf(overrides))
+    const inherited = this.#inherited.get(type) ?? this.#shown(rowsOf(new Map()))
     this.#inherited.set(type, inherited)
-    return inherited
+    if (overrides.size === 0) return inherited
+    // Only the configs that differ take memory until the response is encoded.
+    return this.#shown(rowsOf(overrides)).map((own, index) => {
+      const shared = inherited[index]
+      return shared?.value === own.value && !overrides.has(own.name) ? shared : own
+    })
   }
 
   #shown(rows: readonly ConfigRow[]): Config[] {

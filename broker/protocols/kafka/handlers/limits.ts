@@ -1,11 +1,17 @@
 // Limits on the responses of handlers.
 
 /**
- * Configs in a DescribeConfigs response, as many as 2,500 topics have. Needed because any group
- * name is valid and has default configs, so a small request could ask for a huge response. That
- * many take half a second of processor time (Node 24), in time slices.
+ * Configs in a DescribeConfigs response. Needed because any group name is valid and has default
+ * configs, so a small request could ask for a huge response. That many take half a second of
+ * processor time (Node 24), in time slices.
  */
 export const describedConfigsMax = 100_000
+
+/**
+ * Configs of topics without synonyms and documentation, which are counted apart: MirrorMaker asks
+ * for those of all its topics at once. One has about 40 bytes, and the topics must exist.
+ */
+export const plainTopicConfigsMax = 1_000_000
 
 /** Invalid records listed in a Produce response. */
 export const recordErrorsMax = 10_000
