@@ -5,6 +5,7 @@ import { configRecord } from './configs.ts'
 import { type DecideContext, type Decision, outcomeOf, Refusal } from './decision.ts'
 import { isReservedDirectory, type MetadataImage } from './image.ts'
 import { checkAssignment, refuseExcess } from './partitions.ts'
+import { skipUsedProducerIds } from './producer-ids.ts'
 import type { NewRecord } from './records/record.ts'
 import { defaultDirectory, isActive } from './replication/surroundings.ts'
 import type { AdoptTopic, AdoptTopicResult } from './requests.ts'
@@ -14,6 +15,7 @@ export function adoptTopic(
   image: MetadataImage,
   request: AdoptTopic,
   context: DecideContext,
+  nowMs: number,
 ): Decision<AdoptTopicResult> {
   const { topicId, validateOnly } = request
   const isFree =
@@ -26,7 +28,7 @@ export function adoptTopic(
     if (!isFree && !validateOnly) {
       throw new Refusal('INVALID_REQUEST', `The topic id ${topicId} cannot be used again.`)
     }
-    records = recordsOf(image, request, context)
+    records = [skipUsedProducerIds(image, nowMs), ...recordsOf(image, request, context)]
   })
   const response = { ...outcome, topicId: isFree ? topicId : context.newUuid() }
   return { records: validateOnly ? [] : records, response }

@@ -30,12 +30,13 @@ export function allocateProducerIds(
 }
 
 /**
- * For a cluster that is founded again, after its metadata was lost. Logs that are adopted remember
- * their producers, and would drop the records of a new one with the same id as duplicates. No
- * cluster uses up a thousand ids a millisecond.
+ * For an adoption, and for a cluster that is founded again. Logs that are adopted remember their
+ * producers, and would drop the records of a new one with the same id as duplicates. No cluster
+ * uses up a thousand ids a millisecond.
  */
-export function skipUsedProducerIds(nowMs: number): NewRecord {
-  return { type: 'producerIds', brokerId: -1, nextProducerId: Math.floor(nowMs) * 1000 }
+export function skipUsedProducerIds(image: MetadataImage, nowMs: number): NewRecord {
+  const nextProducerId = Math.max(image.nextProducerId, Math.floor(nowMs) * 1000)
+  return { type: 'producerIds', brokerId: -1, nextProducerId }
 }
 
 export function replayProducerIds(draft: MetadataDraft, record: RecordOf<'producerIds'>): void {

@@ -177,8 +177,10 @@ export class QuorumController implements Controller, MetadataLogListener {
     const { topicDefaults, firstUsers, newUuid } = this.#options
     const clusterId = this.#options.clusterId ?? newUuid()
     const records = bootstrapRecords(clusterId, topicDefaults, firstUsers?.())
-    if (this.#options.clusterId !== null) records.push(skipUsedProducerIds(this.#options.nowMs()))
-    await this.#decide(() => ({ records, response: undefined }))
+    await this.#decide((image) => {
+      const skip = this.#options.clusterId === null ? [] : skipUsedProducerIds(image, this.#nowMs())
+      return { records: records.concat(skip), response: undefined }
+    })
   }
 
   #checkCluster({ clusterId }: MetadataImage): void {
@@ -228,7 +230,7 @@ export class QuorumController implements Controller, MetadataLogListener {
   }
 
   adoptTopic(request: AdoptTopic): Promise<AdoptTopicResult> {
-    return this.#decide((image) => adoptTopic(image, request, this.#context))
+    return this.#decide((image) => adoptTopic(image, request, this.#context, this.#nowMs()))
   }
 
   deleteTopics(request: DeleteTopics): Promise<DeleteTopicResult[]> {

@@ -37,8 +37,9 @@ export function copiesByPartition(logs: readonly StrayLog[]): StrayLog[][] {
   return Array.from({ length: count }, (_, partition) => {
     const copies: StrayLog[] = []
     for (const log of byPartition.get(partition) ?? []) {
-      // As a follower, a log that has diverged would lose what it was kept for.
-      const isUsable = copies.length === 0 || log.reason !== 'diverged'
+      // As a follower, a log that has diverged would lose what it was kept for, and so may one
+      // whose end is not known.
+      const isUsable = copies.length === 0 || (log.reason !== 'diverged' && log.logEndOffset >= 0)
       if (isUsable && !copies.some(({ broker }) => broker === log.broker)) copies.push(log)
     }
     return copies

@@ -9,6 +9,12 @@ import type { ProducerIdBlock } from '@samsa/controller/requests'
 /** The next block is fetched when this share of the current one is left, as in Kafka. */
 const prefetchShare = 0.1
 
+/**
+ * A block this far below the cluster's next id is given up: the controller has skipped the ids that
+ * adopted logs may remember.
+ */
+const behindMax = 1_000_000_000
+
 export class ProducerIds {
   readonly #nodeId: number
   readonly #controller: Controller
@@ -41,14 +47,15 @@ export class ProducerIds {
 
   /** Whether an id is available; switches to the prefetched block if necessary. */
   #hasNext(): boolean {
-    if (this.#next < this.#end) return true
+    const lowest = this.#controller.image().nextProducerId - behindMax
+    if (this.#next < this.#end && this.#next >= lowest) return true
     if (this.#prefetched === undefined) return false
     const { first, count } = this.#prefetched
     this.#prefetched = undefined
     this.#next = first
     this.#end = first + count
     this.#blockSize = count
-    return true
+    return first >= lowest
   }
 
   #fetch(): Promise<void> {

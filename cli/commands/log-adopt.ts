@@ -36,12 +36,14 @@ Examples:
   async run({ options, positionals, cluster, io, json }) {
     const given = options.config.map((pair) => parsePair('--config', pair))
     const configs = Object.fromEntries(given.map(([key, value]) => [key, plainValue(key, value)]))
-    const { logs, silent } = await chooseStrays(cluster, positionals, options)
-    if (silent !== null) throw new CommandError(silent)
+    const logs = await chooseStrays(cluster, positionals, options)
     const byTopic = [...Map.groupBy(logs, ({ topic }) => topic)]
     if (options.as !== undefined && byTopic.length > 1)
       throw new UsageError('--as is for one topic')
     const adoptions = byTopic.map(([topic, own]) => adoptionOf(options.as ?? topic, own, configs))
+    // A coordinator that starts first would take other topics for deleted, and leave their
+    // transactions open.
+    adoptions.sort((a, b) => compactedTopics.indexOf(a.name) - compactedTopics.indexOf(b.name))
     // All are checked before the first is created.
     for (const validateOnly of options.execute ? [true, false] : [true]) {
       for (const adoption of adoptions) {

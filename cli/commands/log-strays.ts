@@ -48,7 +48,7 @@ them under another name: samsa log adopt TOPIC --as NAME. Logs that are served a
 Example:
   samsa log remove orders --brokers 2 --execute`,
   async run({ options, positionals, cluster, io, json }) {
-    const { logs } = await chooseStrays(cluster, positionals, options)
+    const logs = await chooseStrays(cluster, positionals, options)
     if (options.execute) for (const log of logs) await removeLog(cluster, log)
     if (json) return await printJson(io, { logs, removed: options.execute })
     await printStrays(io, logs)
@@ -87,20 +87,19 @@ function isNamed({ topic, path }: StrayLog, name: string): boolean {
   return topic === name || path === name || path.endsWith(`/${name}`)
 }
 
-/** The logs that a command is to change; throws if a name has none. */
+/** The logs that a command is to change; throws if a name has none, or a broker is silent. */
 export async function chooseStrays(
   cluster: Cluster,
   names: readonly string[],
   options: Values<typeof choiceOptions>,
-): Promise<Found> {
+): Promise<readonly StrayLog[]> {
   if (options.all === names.length > 0)
     throw new UsageError('name topics or folders, or give --all')
-  const found = await findStrays(cluster, names, options)
-  const unknown = names.find((name) => !found.logs.some((log) => isNamed(log, name)))
-  if (unknown === undefined) return found
-  throw new CommandError(
-    found.silent ?? `${unknown} has no stray logs; samsa log strays lists them`,
-  )
+  const { logs, silent } = await findStrays(cluster, names, options)
+  if (silent !== null) throw new CommandError(silent)
+  const unknown = names.find((name) => !logs.some((log) => isNamed(log, name)))
+  if (unknown === undefined) return logs
+  throw new CommandError(`${unknown} has no stray logs; samsa log strays lists them`)
 }
 
 export async function printStrays(io: Io, logs: readonly StrayLog[]): Promise<void> {

@@ -44,7 +44,9 @@ it('keeps the logs when the metadata is lost, reports them, and adopts them', as
   expect((await run('log adopt --all')).stderr).toContain('--execute creates topic orders (3 part')
   expect((await run('log adopt orders -c retension.ms=1 --execute')).code).toBe(1)
   expect(await strays()).toHaveLength(7)
-  await samsa('log adopt --all --execute')
+  const adopted = JSON.parse(await samsa('log adopt --all --execute --json')) as unknown
+  // A coordinator that starts first would take the other topics for deleted.
+  expect(adopted).toMatchObject({ topics: [{ name: 'orders' }, { name: '__consumer_offsets' }] })
   // Its producer would have the id of the first, and be taken for a retry.
   await samsa('produce -t orders -p 1', 'second\n')
   await node.restart()
@@ -52,6 +54,20 @@ it('keeps the logs when the metadata is lost, reports them, and adopts them', as
   expect(await samsa('consume -t orders --group billing --max-messages 1')).toBe('second\n')
   expect(await samsa('config get --topic orders')).toMatch(/retention.ms +-1/)
   expect((await run('cluster status --check')).code).toBe(0)
+}, 90_000)
+
+it('gives no producer an id that a log from another cluster remembers', async () => {
+  for (const topic of ['other', 'orders']) await samsa(`produce -t ${topic}`, 'first\n')
+  await node.restart(() => {
+    for (const path of [metadata(), join(node.dataDir, 'meta.properties')]) {
+      rmSync(path, { recursive: true })
+    }
+  })
+  // The broker has a block of ids from here on.
+  await samsa('produce -t other', 'new\n')
+  await samsa('log adopt orders --execute')
+  await samsa('produce -t orders', 'second\n')
+  expect(await read('orders')).toBe('first\nsecond\n')
 }, 90_000)
 
 it('adopts under another name, or removes, logs whose name a client has taken', async () => {
@@ -64,6 +80,8 @@ it('adopts under another name, or removes, logs whose name a client has taken', 
   await samsa('log adopt orders --as orders-old --execute')
   expect([await read('orders-old'), await read('orders')]).toEqual(['old\n', 'new\n'])
   expect((await run('log remove junk')).stderr).toContain('lost for good')
+  const partly = await run('log remove junk --brokers 1,2 --execute')
+  expect([partly.code, partly.stderr]).toEqual([1, expect.stringContaining('2 does not answer')])
   expect(await strays()).toHaveLength(1)
   await samsa('log remove junk --execute')
   expect(await strays()).toEqual([])

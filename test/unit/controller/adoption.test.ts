@@ -13,7 +13,7 @@ const brokers = imageWith([{ id: 1 }, { id: 2 }, { id: 3, fenced: true }])
 function adopt(image: MetadataImage, changes: Partial<AdoptTopic> = {}) {
   const topic = { name: 'orders', topicId, leaderEpoch: 8, replicas: [[2, 1], [1]], configs: [] }
   const request = { ...topic, validateOnly: false, ...changes }
-  const { records, response } = adoptTopic(image, request, decideContext())
+  const { records, response } = adoptTopic(image, request, decideContext(), 0)
   return { ...response, records, image: applied(image, records) }
 }
 
@@ -39,7 +39,7 @@ it('never uses the id of a topic that exists or was deleted, and proposes anothe
   }
 })
 
-it('takes the furthest copy first, equal ones in turn, and no diverged one as a follower', () => {
+it('takes the furthest copy first, equal ones in turn, and no follower that may be cut', () => {
   const rest = { path: '', topic: 'orders', topicId, sizeBytes: 1, logStartOffset: 0 }
   const log = (partition: number, broker: number, changes = {}) => {
     const end = { logEndOffset: 10, latestEpoch: 3 }
@@ -55,7 +55,9 @@ it('takes the furthest copy first, equal ones in turn, and no diverged one as a 
     log(3, 2),
     log(4, 1, { reason: 'diverged' }),
     log(4, 2, { reason: 'diverged', logEndOffset: 11 }),
+    log(5, 1, { logEndOffset: -1, latestEpoch: -1 }),
+    log(5, 2),
   ])
   const brokersOf = copies.map((logs) => logs.map(({ broker }) => broker))
-  expect(brokersOf).toEqual([[1, 2], [2, 1], [], [2, 1], [2]])
+  expect(brokersOf).toEqual([[1, 2], [2, 1], [], [2, 1], [2], [2]])
 })
