@@ -37,7 +37,7 @@ export function checkConfigFeatures(
     throw new Refusal(
       'INVALID_CONFIG',
       `${name} needs ${feature}=1: once all nodes are upgraded, run ` +
-        `kafka-features.sh upgrade --feature ${feature}=1`,
+        `samsa cluster features ${feature}=1 (or kafka-features.sh upgrade --feature ${feature}=1)`,
     )
   }
 }

@@ -79,6 +79,44 @@ export async function supportedFeatures(
   return new Map((await Promise.all(asked)).flat())
 }
 
+export interface Feature {
+  readonly name: string
+  /** 0: off. */
+  readonly level: number
+  /** The highest level that all brokers which answer support. */
+  readonly supported: number
+}
+
+/** The features that are on, or that any broker has. */
+export async function listFeatures(cluster: Cluster): Promise<Feature[]> {
+  const { brokers, features } = await describeCluster(cluster)
+  const up = brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
+  const ofBrokers = [...(await supportedFeatures(cluster, up)).values()]
+  const names = new Set([...features, ...ofBrokers.flat()].map(({ name }) => name))
+  return [...names].sort().map((name) => {
+    const highest = ofBrokers.map((all) => all.find((one) => one.name === name)?.max ?? 0)
+    const level = features.find((one) => one.name === name)?.level ?? 0
+    return { name, level, supported: highest.length === 0 ? level : Math.min(...highest) }
+  })
+}
+
+const upgradeTypes = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const
+
+/** Sets all these levels, or none. */
+export async function updateFeatures(
+  cluster: Cluster,
+  levels: ClusterState['features'],
+  type: keyof typeof upgradeTypes,
+): Promise<void> {
+  const featureUpdates = levels.map(({ name, level }) => {
+    return { feature: name, maxVersionLevel: level, upgradeType: upgradeTypes[type] }
+  })
+  await cluster.retrying(async () => {
+    const answer = await cluster.toController('updateFeatures', { featureUpdates })
+    throwIfError(answer.errorCode, 'the features', answer.errorMessage)
+  })
+}
+
 export async function unregisterBroker(cluster: Cluster, brokerId: number): Promise<void> {
   await cluster.retrying(async () => {
     const answer = await cluster.toController('unregisterBroker', { brokerId })

@@ -87,6 +87,11 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('../commands/cluster-status.ts')).clusterStatus,
   },
   {
+    name: 'cluster features',
+    summary: 'Show the feature levels; raise them after an upgrade.',
+    load: async () => (await import('../commands/cluster-features.ts')).clusterFeatures,
+  },
+  {
     name: 'cluster unregister',
     summary: 'Remove a broker that will not come back.',
     load: async () => (await import('../commands/cluster-unregister.ts')).clusterUnregister,

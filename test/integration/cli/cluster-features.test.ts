@@ -1,0 +1,45 @@
+// Features are shown, raised and lowered without Kafka's tools.
+
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
+import { startTestNode, type TestNode } from '../../support/node.ts'
+
+let node: TestNode
+beforeAll(async () => {
+  node = await startTestNode([])
+})
+afterAll(() => node.close())
+
+const held = 'samsa.held.version'
+const patience = { timeout: 20_000 }
+const run = (line: string) => runSamsaAt(node.port, `cluster features ${line}`.split(' '))
+const samsa = (line: string) => samsaOutput(node.port, line.split(' '))
+const shown = async () => JSON.parse((await run('--json')).stdout) as unknown[]
+const atLevel = (level: number) => ({ name: held, level, supported: 1 })
+
+it('lowers a feature only as far as asked, lists it while it is off, and raises it', async () => {
+  expect(await shown()).toContainEqual(atLevel(1))
+  await samsa('topic create mails --config queue.enable=true')
+  expect(await run(`${held}=0`)).toMatchObject({ stderr: expect.stringContaining('--downgrade') })
+  expect(await run(`${held}=0 --downgrade`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('records that wait in topic mails'),
+  })
+  expect((await run(`${held}=0 --downgrade --unsafe`)).code).toBe(0)
+  await expect.poll(shown, patience).toContainEqual(atLevel(0))
+  expect(await samsa('cluster features')).toMatch(/^samsa\.held\.version +0 +1$/m)
+  expect((await run(`${held}=1`)).code).toBe(0)
+  await expect.poll(shown, patience).toContainEqual(atLevel(1))
+})
+
+it.each([
+  ['samsa.hold.version=1', held],
+  [`${held}=one`, 'is not a level'],
+  [`${held}=2`, 'only supports versions 0-1'],
+  [`${held}=0 --unsafe`, '--unsafe goes with --downgrade'],
+  ['--downgrade', 'name a feature'],
+])('refuses %s', async (line, reason) => {
+  const { code, stderr } = await run(line)
+  expect(stderr).toContain(reason)
+  expect(code).not.toBe(0)
+})
