@@ -1,10 +1,9 @@
 // Step: sets the spec's broker configs that need no restart as cluster-wide dynamic configs, and
 // removes those that the spec no longer has. Reports what in the spec is invalid or has no effect.
 
-import { recordLoss } from '../cluster/record-loss.ts'
 import { withoutEffect } from '../desired/without-effect.ts'
-import { deletingRecords } from '../kube/event-recorder.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
+import { announceDynamicLoss } from './announce-loss.ts'
 import { checkConfig, isDynamicConfig } from './node-config.ts'
 import type { Pass, Step } from './step.ts'
 
@@ -27,7 +26,7 @@ export const dynamicConfig: Step = {
     for (const name of Object.keys(present)) if (!(name in wanted)) changes[name] = null
     const names = Object.keys(changes)
     if (names.length > 0) {
-      if (pass.live.partitions.length > 0) await announceLoss(pass, present)
+      if (pass.live.partitions.length > 0) await announceDynamicLoss(pass, present)
       await pass.admin.setBrokerDefaults(changes, pass.signal)
       const note = `changed without a restart: ${names.join(', ')}`
       const event = { type: 'Normal', reason: 'ConfigChanged', action: 'Configure', note } as const
@@ -45,18 +44,6 @@ async function applied({ cluster, events }: Pass, ignored: readonly string[]): P
     await events.record(cluster, { type: 'Warning', reason: 'NoEffect', action: 'Configure', note })
   }
   return good('NoEffect', note)
-}
-
-async function announceLoss(
-  { cluster, events }: Pass,
-  present: Readonly<Record<string, string>>,
-): Promise<void> {
-  const after = cluster.spec.config ?? {}
-  const fixed = Object.entries(after).filter(([name]) => !isDynamicConfig(name))
-  const before = { ...Object.fromEntries(fixed), ...present }
-  const loss = recordLoss({ topic: {}, broker: before }, { topic: {}, broker: after })
-  if (loss === null) return
-  await events.record(cluster, deletingRecords(`topics without a setting of their own: ${loss}`))
 }
 
 function wantedDefaults({ cluster }: Pass): Record<string, string> {

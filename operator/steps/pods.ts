@@ -10,6 +10,7 @@ import { isOverdue, type Pod, viewOf } from '../observe/pods.ts'
 import { decideRollout } from '../rollout/decide.ts'
 import type { RolloutDecision, RolloutNode } from '../rollout/facts.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
+import { announceFixedLoss } from './announce-loss.ts'
 import { closeBudget } from './disruption.ts'
 import { forceAwayLost, takeAwayAbandoned, takeAwayEnded } from './lost-pods.ts'
 import { doomedNodes, whyPodStays } from './lost-volumes.ts'
@@ -103,6 +104,7 @@ async function keepConfigs(
   { isValid, taken }: { readonly isValid: boolean; readonly taken: string[] },
 ): Promise<Set<number>> {
   const { cluster, client, signal } = pass
+  if (isValid) await announceFixedLoss(pass)
   const unconfigured = new Set<number>()
   for (const one of facts) {
     const wanted = configSecret(one)

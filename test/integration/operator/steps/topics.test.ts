@@ -75,3 +75,14 @@ it('a shorter default retention is announced, and a longer one is not', async ()
     expect.stringContaining('retention.ms falls from no limit to 604800000'),
   ])
 })
+
+it('so is one that takes a restart, before any pod is replaced', async () => {
+  stage.change(specOf({ config: { 'log.retention.hours': 1_000 } }))
+  await stage.settle()
+  expect(stage.events('RecordsWillBeDeleted')).toEqual([])
+  stage.change(specOf({ config: { 'log.retention.hours': 1 } }))
+  await stage.pass()
+  expect(stage.events('RecordsWillBeDeleted')).toEqual([
+    expect.stringContaining('retention.ms falls from 3600000000 to 3600000'),
+  ])
+})
