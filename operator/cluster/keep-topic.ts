@@ -42,6 +42,10 @@ export interface KeptTopic {
   readonly problem: string | null
 }
 
+export function asText(config: GivenConfigs = {}): Configs {
+  return Object.fromEntries(Object.entries(config).map(([key, value]) => [key, String(value)]))
+}
+
 /** Why no resource may manage the topic; null if one may. */
 export function internalRefusal(name: string): string | null {
   if (!isInternalTopic(name)) return null
@@ -75,9 +79,7 @@ async function keep(
 ): Promise<KeptTopic> {
   const { admin, signal } = keeper
   const { name, partitions = -1, replicas = -1 } = wanted
-  const config = Object.fromEntries(
-    Object.entries(wanted.config ?? {}).map(([key, value]) => [key, String(value)]),
-  )
+  const config = asText(wanted.config)
   const present = await admin.topic(name, signal)
   if (present === null) {
     await admin.createTopic({ name, partitions, replicas, config }, signal)

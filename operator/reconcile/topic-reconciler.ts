@@ -4,7 +4,7 @@
 // is gone.
 
 import { AdminError, type ClusterAdmin } from '../cluster/admin.ts'
-import { internalRefusal, type KeptTopic, keepTopic } from '../cluster/keep-topic.ts'
+import { asText, internalRefusal, type KeptTopic, keepTopic } from '../cluster/keep-topic.ts'
 import type { KubeClient } from '../kube/client.ts'
 import { isNotFound, isUnavailable, isUndeclared } from '../kube/errors.ts'
 import { deletingRecords, type EventRecorder } from '../kube/event-recorder.ts'
@@ -15,7 +15,7 @@ import { planReplicas } from '../rollout/replica-moves.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import { clusterKeyOf, homeOf, namespaceRefusal, olderRival } from './cluster-ref.ts'
 import type { Patience } from './patience.ts'
-import { writeStatus } from './write-status.ts'
+import { isSame, writeStatus } from './write-status.ts'
 
 export const topicFinalizer = 'samsa.io/topic'
 
@@ -111,9 +111,8 @@ async function keepGroups(
 ): Promise<string | null> {
   let problem: string | null = null
   for (const { name, config } of groups) {
-    const values = Object.entries(config).map(([key, value]) => [key, String(value)])
     try {
-      await admin.setGroupConfig(name, Object.fromEntries(values), signal)
+      await admin.setGroupConfig(name, asText(config), signal)
     } catch (error) {
       if (!(error instanceof AdminError) || error.code === 'UNREACHABLE') throw error
       problem ??= error.message
@@ -132,6 +131,12 @@ function refusalOf(
   const name = nameInKafka(topic)
   const internal = internalRefusal(name)
   if (internal !== null) return bad('InternalTopic', internal)
+  // Each would revert the other's configs.
+  const listed = cluster.spec.topics?.find((one) => one.name === name)
+  if (listed !== undefined && !isSame(asText(listed.config), asText(topic.spec.config))) {
+    const where = `spec.topics of KafkaCluster ${cluster.metadata.name}`
+    return bad('ResourceConflict', `topic ${name} has other configs in ${where}: remove it there`)
+  }
   const key = clusterKeyOf(topic)
   const rivals = [...topicsNamed(name)].filter(
     (one) =>

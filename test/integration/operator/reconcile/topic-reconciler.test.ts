@@ -144,6 +144,17 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.get('t')?.replicas).toHaveLength(2)
   })
 
+  it('leaves a topic to spec.topics of the cluster, unless both want the same configs', async () => {
+    const listed = (config: object) =>
+      ({ ...owner, spec: { topics: [{ name: 't', config }] } }) as unknown as KafkaCluster
+    create('t', { clusterRef, config: { 'retention.ms': 5 } })
+    owner = listed({ 'retention.ms': -1 })
+    expect(await pass('t')).toBe('ResourceConflict')
+    expect(cluster.topics.has('t')).toBe(false)
+    owner = listed({ 'retention.ms': '5' })
+    expect(await pass('t')).toBe('Ready')
+  })
+
   it('comes from another namespace only where the cluster allows it', async () => {
     create('t', { clusterRef: { name: 'c', namespace: 'ns' } }, 'apps')
     expect(await pass('t', 'apps')).toBe('NamespaceNotAllowed')
