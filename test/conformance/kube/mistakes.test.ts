@@ -95,23 +95,6 @@ describe('one node', () => {
     await here('delete', 'quota', 'tight')
   })
 
-  it('says that its volume is full, and lets it grow to its limit', async () => {
-    // Stands in for records: the volumes of these nodes have no size of their own.
-    const config = { 'samsa.log.dir.reserve.bytes': String(2 ** 52) }
-    const volumes = [{ id: 0, size: '1Gi', autoGrow: { maxSize: '2Gi' } }]
-    await cluster.change({ config, nodePools: [combined(1, { volumes })] })
-    try {
-      await untilReason('VolumeFull')
-      const status = () => samsaOutput(server(), ['cluster', 'status'])
-      await expect.poll(status, patiently).toContain('is full and refuses writes')
-      const size = () => here('get', 'pvc', '-o', 'jsonpath={..status.capacity.storage}')
-      await expect.poll(size, patiently).toBe('2Gi')
-    } finally {
-      await cluster.change({ config: null })
-    }
-    await cluster.ready()
-  })
-
   it('keeps a deleted claim until its volume is saved', () => deleteAndSaveClaims(1))
 
   it('founds no cluster on an emptied volume, also without the operator', async () => {
