@@ -9,7 +9,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { exitOf, start } from '../test/support/conformance/processes.ts'
-import { releasedCommit } from '../test/support/month/program.ts'
+import { releasedCommits } from '../test/support/month/program.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const imagesDir = join(root, '.cache/kube-images')
@@ -36,6 +36,7 @@ const ownSuites = [
   'ip-families',
   'nodes',
   'frozen-node',
+  'full-volume',
   'drains',
   'api-server',
   'blocked',
@@ -104,8 +105,10 @@ async function runOnOwnNodes(choice: Choice): Promise<number> {
       process.env['SAMSA_KUBE_IMAGES'] === 'kept' && archives.map(pathOf).every(existsSync)
     if (!areKept) await step('building the images', 'images', imagesDir)
     if (choice.names.length === 0 ? isAll : choice.names.includes('released')) {
-      await step('building that of the last release', 'images', imagesDir, releasedCommit)
-      archives.push('samsa-released')
+      for (const commit of releasedCommits) {
+        await step(`building that of release ${commit}`, 'images', imagesDir, commit)
+        archives.push(commit)
+      }
     }
     await step('loading them into the nodes', 'kube', 'load', ...archives.map(pathOf))
     const env = {
@@ -113,7 +116,7 @@ async function runOnOwnNodes(choice: Choice): Promise<number> {
       PATH: `${bin}:${process.env['PATH'] ?? ''}`,
       SAMSA_KUBE_IMAGE: 'samsa:test',
       SAMSA_KUBE_KCAT_IMAGE: 'samsa-kcat:test',
-      SAMSA_KUBE_RELEASED_CHART: join(imagesDir, 'charts/samsa'),
+      SAMSA_KUBE_RELEASED_CHARTS: imagesDir,
     }
     return await runSuites(choice, env, first)
   } finally {

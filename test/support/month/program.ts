@@ -6,8 +6,9 @@ import { join } from 'node:path'
 import { run } from '../conformance/processes.ts'
 import { cacheDir, repositoryDir, samsaMain } from '../conformance/target.ts'
 
-/** Every later release must stay compatible with this commit's data and programs. */
-export const releasedCommit = '269dc6f'
+/** Every later release must stay compatible with these commits' data and programs. */
+export const releasedCommits = ['269dc6f', '38a3b9f'] as const
+export const [releasedCommit] = releasedCommits
 
 export interface Program {
   readonly name: string
@@ -28,7 +29,7 @@ export const thisProgram: Program = {
   main: samsaMain,
 }
 
-export async function releasedProgram(commit = releasedCommit): Promise<Program> {
+export async function releasedProgram(commit: string = releasedCommit): Promise<Program> {
   const directory = join(cacheDir, 'released', commit)
   if (!existsSync(directory)) await checkOut(commit, directory)
   return programIn(directory, commit)
