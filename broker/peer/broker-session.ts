@@ -141,9 +141,10 @@ export class BrokerSession {
     })
   }
 
-  /** Registers again, after the registration data changed. */
+  /** Sends the registration. Call it after its data changed. */
   update(): void {
-    if (this.#stream !== null) this.#stream.write({ register: this.#options.registration() })
+    const allowedSilenceMs = this.#state?.allowedSilenceMs ?? 0
+    this.#stream?.write({ register: { ...this.#options.registration(), allowedSilenceMs } })
   }
 
   /**
@@ -206,7 +207,7 @@ export class BrokerSession {
     const { address } = this.#options.follower.leader()
     const mayConnect = this.#started && !this.#closed && this.#stream === null
     if (!mayConnect || address === null) return
-    const { addresses, registration } = this.#options
+    const { addresses } = this.#options
     this.#target = address
     this.#silentIntervals = 0
     this.#isAnswered = false
@@ -224,7 +225,7 @@ export class BrokerSession {
     })
     stream.on('error', (error) => ended(error.message))
     stream.on('end', () => ended('the stream ended'))
-    stream.write({ register: registration() })
+    this.update()
     this.#scheduleHeartbeat()
   }
 
@@ -247,8 +248,9 @@ export class BrokerSession {
     const { timers, heartbeatMs, sessionTimeoutMs } = this.#options
     this.#heartbeat = timers.schedule(heartbeatMs, () => {
       if (this.#stream === null) return
-      // The failure of a host breaks no stream.
-      if (++this.#silentIntervals * heartbeatMs >= sessionTimeoutMs) {
+      // The failure of a host breaks no stream. Half of a grown timeout is left for a new one.
+      const allowedMs = Math.max(sessionTimeoutMs, (this.#state?.allowedSilenceMs ?? 0) / 2)
+      if (++this.#silentIntervals * heartbeatMs >= allowedMs) {
         const address = this.#target === null ? '' : addressText(this.#target)
         this.#warnings.failed('controller', { address, reason: 'it does not answer' })
         this.#drop()

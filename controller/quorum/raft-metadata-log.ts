@@ -8,6 +8,7 @@ import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { DescribeResponseInit } from '@samsa/proto/grpc/gen/raft'
 import { assert } from '@samsa/raft/core/assert'
 import { membersOf, noVoters, votersOf } from '@samsa/raft/core/configuration'
+import type { Misjudgment } from '@samsa/raft/core/effects'
 import { defaultRaftOptions, type RaftOptions } from '@samsa/raft/core/options'
 import {
   type Configuration,
@@ -76,6 +77,8 @@ export interface QuorumEvents {
   /** The log's disk is full and writes wait, or there is space again. */
   diskFull(isFull: boolean): void
   quorumChanged(voters: readonly VoterId[]): void
+  /** A voter that was given up for its silence was alive. */
+  misjudged?(misjudgment: Misjudgment): void
 }
 
 export interface QuorumOptions {
@@ -434,6 +437,10 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     this.#options.events.damaged(what)
   }
 
+  onMisjudged(misjudgment: Misjudgment): void {
+    this.#options.events.misjudged?.(misjudgment)
+  }
+
   onDiskFull(isFull: boolean): void {
     this.#options.events.diskFull(isFull)
   }
@@ -511,6 +518,11 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
       const why = `Leadership was not transferred: ${error.reason}.`
       throw new ControllerError('ELIGIBLE_LEADERS_NOT_AVAILABLE', why, { cause: error })
     }
+  }
+
+  /** How long the leader, or its quorum, may be silent at least. */
+  get electionTimeoutMs(): number {
+    return this.#node?.status.allowedSilenceMs ?? 0
   }
 
   status(): QuorumStatus {

@@ -79,6 +79,7 @@ export class BrokerSessions {
   #clocks: NodeClocks | null = null
   #stopTicks = () => {}
   #ticksAtRest = false
+  #misjudgedCount = 0
   readonly #unsubscribe: () => void
 
   constructor(options: BrokerSessionsOptions) {
@@ -93,6 +94,15 @@ export class BrokerSessions {
 
   counts(): SessionCounts {
     return this.#tracker.counts()
+  }
+
+  get sessionTimeoutMs(): number {
+    return this.#tracker.sessionTimeoutMs(this.#options.clock.nowMs())
+  }
+
+  /** Live brokers that this controller has fenced for a silence within the longest timeout. */
+  get misjudgedCount(): number {
+    return this.#misjudgedCount
   }
 
   leaderChanged({ leaderId, epoch, predecessor }: QuorumLeader): void {
@@ -154,7 +164,8 @@ export class BrokerSessions {
       const { epoch } = await this.#options.controller.registerBroker(registrationOf(register))
       // Another controller may have become active during the registration.
       if (this.#activeEpoch === null || this.#activeEpoch !== epochOfActivity) throw notController()
-      return this.#opened({ brokerId: register.brokerId, epoch, stream, lastAnswer: null })
+      const { brokerId, allowedSilenceMs } = register
+      return this.#opened({ brokerId, epoch, stream, lastAnswer: null }, allowedSilenceMs)
     } catch (error) {
       if (!(error instanceof ControllerError)) throw error
       const { brokerId } = register
@@ -183,14 +194,14 @@ export class BrokerSessions {
     )
   }
 
-  #opened(session: OpenSession): BrokerProcess {
+  #opened(session: OpenSession, allowedSilenceMs: number): BrokerProcess {
     const { brokerId, epoch } = session
     // The same process on a new connection, or the process that this one replaces.
     this.#open.get(brokerId)?.stream.end()
     this.#open.set(brokerId, session)
     this.#refused.delete(brokerId)
     this.#awaitedAtStart.delete(brokerId)
-    this.#step({ type: 'opened', brokerId, epoch })
+    this.#step({ type: 'opened', brokerId, epoch, allowedSilenceMs })
     this.#answer(session, 0)
     return session
   }
@@ -236,7 +247,8 @@ export class BrokerSessions {
       const committedOffset = controller.image().offset
       const now = { monotonicMs: clock.nowMs(), wallMs: clock.wallMs() }
       const nowMs = this.#clocks?.referenceMs(session.brokerId, now) ?? 0
-      const answer = { ...state, heartbeatId, committedOffset, nowMs }
+      const allowedSilenceMs = this.#tracker.grownTimeoutMs(now.monotonicMs)
+      const answer = { ...state, heartbeatId, committedOffset, nowMs, allowedSilenceMs }
       return session.stream.send({ state: answer })
     }
     this.#open.delete(session.brokerId)
@@ -260,6 +272,14 @@ export class BrokerSessions {
       case 'fence': {
         this.#logFencing(effect, effect.reason)
         return void this.#ask(effect, 'fence', () => controller.fenceBroker(brokerId, epoch))
+      }
+      case 'misjudged': {
+        this.#misjudgedCount++
+        const { sessionTimeoutMs } = this
+        return this.#options.events.warn(
+          { broker: brokerId, silentMs: Math.round(effect.silentMs), sessionTimeoutMs },
+          'a fenced broker was slow, not dead: the session timeout grows for a while; check its CPU',
+        )
       }
       case 'unfence':
         this.#options.events.info({ broker: brokerId, brokerEpoch: epoch }, 'taking a broker in')

@@ -34,8 +34,8 @@ export type SessionInput =
       readonly offset: number
       readonly brokers: readonly BrokerStanding[]
     }
-  /** The broker registered over a new stream. */
-  | ({ readonly type: 'opened' } & BrokerProcess)
+  /** The broker registered over a new stream, with what its last controller allowed, or 0. */
+  | ({ readonly type: 'opened'; readonly allowedSilenceMs: number } & BrokerProcess)
   | ({
       readonly type: 'heartbeat'
       readonly appliedOffset: number
@@ -73,10 +73,14 @@ export type SessionEffect =
   | ({ readonly type: 'probe' } & BrokerProcess)
   /** Move its leaderships away and report how many remain (`shutDown`). */
   | ({ readonly type: 'shutDown' } & BrokerProcess)
+  /** Report that it was alive when it was fenced, and that the session timeout has grown. */
+  | ({ readonly type: 'misjudged'; readonly silentMs: number } & BrokerProcess)
 
 export interface SessionOptions {
   /** A broker without a heartbeat for this long is fenced; SessionTracker has the exceptions. */
   readonly sessionTimeoutMs: number
+  /** After a live broker was fenced, the timeout grows up to this, or to twice the usual one. */
+  readonly sessionTimeoutMaxMs: number
   /**
    * For this long after all brokers were down, the timeout is at least `warmUpTimeoutMs`. They all
    * load partitions and accept clients before the JIT has warmed up, and each fenced broker adds to
@@ -104,6 +108,8 @@ export interface SessionOptions {
  */
 export const defaultSessionOptions: SessionOptions = {
   sessionTimeoutMs: 1_000,
+  // Still below the 9 s of Kafka.
+  sessionTimeoutMaxMs: 8_000,
   warmUpMs: 20_000,
   warmUpTimeoutMs: 3_000,
   claimMs: 100,

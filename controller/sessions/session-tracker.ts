@@ -1,7 +1,8 @@
 // Decides which brokers are alive, on the active controller. Pure: inputs and the time in, effects
 // out. Owns only the sessions; the fencing state comes from the metadata. Does not count its own
-// stalls as silence of the brokers.
+// stalls as silence of the brokers, and allows more silence after it has fenced a live one.
 
+import { AllowedSilence } from '@samsa/raft/core/allowed-silence'
 import { assertNever } from '../assert.ts'
 import type { BrokerId } from '../image.ts'
 import type {
@@ -27,7 +28,9 @@ interface Session {
    */
   awaitedUntilMs: number
   lastContactMs: number
-  /** The timeout was doubled because most other brokers were silent as well. */
+  /** It was fenced for its silence, and has not been heard since. */
+  hasTimedOut: boolean
+  /** The timeout was extended because most other brokers were silent as well. */
   hasExtendedTimeout: boolean
   /** The metadata offset that the broker must have applied before it is unfenced. */
   requiredOffset: number
@@ -65,6 +68,8 @@ export class SessionTracker {
   readonly #options: SessionOptions
   /** One for each registered broker while this controller is active; empty otherwise. */
   readonly #sessions = new Map<BrokerId, Session>()
+  /** One for all brokers: they share machines, limits and load. */
+  readonly #allowedSilence: AllowedSilence
   #active = false
   #offset = -1
   #lastInputMs = Number.NEGATIVE_INFINITY
@@ -73,6 +78,17 @@ export class SessionTracker {
 
   constructor(options: SessionOptions) {
     this.#options = options
+    const { sessionTimeoutMs: usualMs, sessionTimeoutMaxMs: maxMs } = options
+    this.#allowedSilence = new AllowedSilence({ usualMs, maxMs })
+  }
+
+  sessionTimeoutMs(nowMs: number): number {
+    return this.#allowedSilence.ms(nowMs)
+  }
+
+  /** The session timeout while it is longer than usual; otherwise 0. */
+  grownTimeoutMs(nowMs: number): number {
+    return this.#allowedSilence.grownMs(nowMs)
   }
 
   step(nowMs: number, input: SessionInput): SessionEffect[] {
@@ -96,7 +112,7 @@ export class SessionTracker {
   isAlive(brokerId: BrokerId, nowMs: number): boolean {
     const session = this.#sessions.get(brokerId)
     if (session === undefined) return false
-    if (session.connected) return nowMs <= session.lastContactMs + this.#options.sessionTimeoutMs
+    if (session.connected) return nowMs <= session.lastContactMs + this.sessionTimeoutMs(nowMs)
     return !session.fenced && nowMs < session.awaitedUntilMs
   }
 
@@ -155,6 +171,7 @@ export class SessionTracker {
     switch (input.type) {
       case 'opened':
         session.connected = true
+        this.#allowedSilence.adopt(nowMs, input.allowedSilenceMs)
         return this.#contact(session, nowMs)
       case 'heartbeat':
         session.appliedOffset = input.appliedOffset
@@ -230,6 +247,7 @@ export class SessionTracker {
       connected: false,
       awaitedUntilMs,
       lastContactMs: nowMs,
+      hasTimedOut: false,
       hasExtendedTimeout: false,
       requiredOffset: this.#offset,
       appliedOffset: -1,
@@ -252,7 +270,14 @@ export class SessionTracker {
   }
 
   #contact(session: Session, nowMs: number): void {
+    const { brokerId, epoch } = session
+    const silentMs = nowMs - session.lastContactMs
+    if (!session.hasTimedOut) this.#allowedSilence.silenceEnded(nowMs, silentMs)
+    else if (this.#allowedSilence.misjudged(nowMs, silentMs)) {
+      this.#effects.push({ type: 'misjudged', brokerId, epoch, silentMs })
+    }
     session.lastContactMs = nowMs
+    session.hasTimedOut = false
     session.hasExtendedTimeout = false
   }
 
@@ -287,7 +312,8 @@ export class SessionTracker {
 
   #fenceOverdue(nowMs: number): void {
     const leastMs = nowMs < this.#warmUpEndMs ? this.#options.warmUpTimeoutMs : 0
-    const sessionTimeoutMs = Math.max(this.#options.sessionTimeoutMs, leastMs)
+    const usualMs = Math.max(this.#options.sessionTimeoutMs, leastMs)
+    const sessionTimeoutMs = Math.max(usualMs, this.sessionTimeoutMs(nowMs))
     const unfenced = this.#unfenced()
     const silentFor = (ms: number) => (session: Session) => nowMs > session.lastContactMs + ms
     const overdue = unfenced.filter(silentFor(sessionTimeoutMs))
@@ -300,11 +326,12 @@ export class SessionTracker {
       // Keep the last broker: no other could take over.
       if (remaining === 1 && session.connected) return
       // Most brokers silent at once points to this controller's network rather than theirs
-      // (KAFKA-15019), so they get another session timeout.
+      // (KAFKA-15019), so they get the usual timeout once more.
       if (isMass) session.hasExtendedTimeout = true
-      const grantedMs = session.hasExtendedTimeout ? 2 * sessionTimeoutMs : sessionTimeoutMs
+      const grantedMs = sessionTimeoutMs + (session.hasExtendedTimeout ? usualMs : 0)
       if (!silentFor(grantedMs)(session)) continue
       remaining--
+      session.hasTimedOut = true
       this.#fence(session, 'session timed out')
     }
   }

@@ -47,6 +47,12 @@ export type MembershipRefusal =
   | 'notCaughtUp'
   | 'noChange'
 
+export interface Misjudgment {
+  readonly peer: VoterId
+  readonly silentMs: number
+  readonly allowedSilenceMs: number
+}
+
 export type Effect =
   | Persist
   | Send
@@ -67,6 +73,8 @@ export type Effect =
    */
   | { readonly type: 'leaderReady'; readonly term: Term; readonly index: LogIndex }
   | { readonly type: 'steppedDown'; readonly term: Term; readonly reason: string }
+  /** A peer that was given up for its silence was alive, so more silence is allowed. */
+  | ({ readonly type: 'misjudged' } & Misjudgment)
   | {
       readonly type: 'leaderChanged'
       readonly term: Term

@@ -1,6 +1,7 @@
 // Decides when a voter starts its next election: at a random time after it last heard the leader,
 // later where the leader's messages have been late, sooner when the leader is known to be down.
 
+import type { AllowedSilence } from './allowed-silence.ts'
 import type { RaftOptions } from './options.ts'
 import { Patience } from './patience.ts'
 
@@ -8,14 +9,18 @@ export class ElectionTimer {
   readonly #options: RaftOptions
   readonly #random: () => number
   readonly #patience: Patience
+  readonly #allowedSilence: AllowedSilence
   #dueMs = 0
   /** Whether the timer was already postponed for a stall of this voter since its last restart. */
   #wasPostponed = false
+  /** Whether the timer was last set by a message of the leader. */
+  #awaitsLeader = false
   /** Until this time the short delays for a leader that is down apply. */
   #hurryUntilMs = Number.NEGATIVE_INFINITY
 
   /** `random` is uniform in [0, 1), and differs between voters. */
-  constructor(options: RaftOptions, random: () => number) {
+  constructor(options: RaftOptions, random: () => number, allowedSilence: AllowedSilence) {
+    this.#allowedSilence = allowedSilence
     this.#options = options
     this.#random = random
     this.#patience = new Patience(options)
@@ -45,7 +50,8 @@ export class ElectionTimer {
 
   /** How long after its last message the leader's lease lasts. */
   leaseMs(nowMs: number): number {
-    return this.#patience.factor(nowMs) * this.#options.electionTimeoutMinMs
+    const lateMs = this.#patience.factor(nowMs) * this.#options.electionTimeoutMinMs
+    return Math.max(lateMs, this.#allowedSilence.ms(nowMs))
   }
 
   /** The election is known to be lost: retry soon when the leader is known to be down. */
@@ -60,6 +66,7 @@ export class ElectionTimer {
   #dueIn(nowMs: number, leastMs: number, mostMs: number): void {
     this.#dueMs = nowMs + leastMs + Math.floor(this.#random() * (mostMs - leastMs))
     this.#wasPostponed = false
+    this.#awaitsLeader = false
   }
 
   /**
@@ -71,7 +78,11 @@ export class ElectionTimer {
     if (this.#wasPostponed) return
     this.#wasPostponed = true
     const { electionTimeoutMinMs } = this.#options
-    this.#dueMs = Math.max(this.#dueMs, nowMs + Math.min(stalledMs, electionTimeoutMinMs))
+    // `stalledMs` is only the part after the deadline, and the leader may have stalled as well.
+    const graceMs = this.#awaitsLeader
+      ? Math.max(electionTimeoutMinMs, this.#allowedSilence.ms(nowMs) / 2)
+      : Math.min(stalledMs, electionTimeoutMinMs)
+    this.#dueMs = Math.max(this.#dueMs, nowMs + graceMs)
   }
 
   /** Starts the election at once, for a voter that is the whole quorum. */
@@ -86,8 +97,16 @@ export class ElectionTimer {
 
   /** `silentMs`: time since the previous message of the same leader; null for its first. */
   leaderHeard(nowMs: number, silentMs: number | null): void {
-    if (silentMs !== null) this.#patience.silenceEnded(nowMs, silentMs)
+    if (silentMs !== null) {
+      this.#patience.silenceEnded(nowMs, silentMs)
+      this.#allowedSilence.silenceEnded(nowMs, silentMs)
+    }
     this.#hurryUntilMs = Number.NEGATIVE_INFINITY
-    this.restart(nowMs)
+    // Only the wait for a known leader grows: an election without a result is repeated soon.
+    const { electionTimeoutMinMs, electionTimeoutMaxMs } = this.#options
+    const spreadMs = this.#patience.factor(nowMs) * (electionTimeoutMaxMs - electionTimeoutMinMs)
+    const leaseMs = this.leaseMs(nowMs)
+    this.#dueIn(nowMs, leaseMs, leaseMs + spreadMs)
+    this.#awaitsLeader = true
   }
 }

@@ -47,6 +47,8 @@ export class Leadership {
   #heartbeatDueMs: number
   #transfer: Transfer | null = null
   #uncommittedBytes = 0
+  /** How long the quorum had been silent at the last tick. */
+  #quorumSilentMs = 0
   /**
    * This disk's durable index and the time when it last advanced, or when everything committed was
    * durable.
@@ -207,17 +209,26 @@ export class Leadership {
     this.#ownDisk = { ...this.#ownDisk, atMs: this.#ownDisk.atMs + stalledMs }
   }
 
+  /** The followers that have been silent for too long, and since when. */
+  silentFollowers(nowMs: number): Map<VoterId, number> {
+    const allowedMs = this.#parts.allowedSilence.ms(nowMs)
+    const all = [...this.#progress].map(([id, { silentFromMs }]) => [id, silentFromMs] as const)
+    return new Map(all.filter(([, sinceMs]) => nowMs - sinceMs >= allowedMs))
+  }
+
   /**
    * Sends heartbeats and retries, and checks deadlines. Returns the reason when this voter must
    * step down.
    */
   tick(nowMs: number): string | null {
-    const { options, outbox, rules, log, id } = this.#parts
+    const { options, outbox, rules, log, id, allowedSilence } = this.#parts
     const heardMs = rules.reached(log.configuration, (voter) =>
       voter === id ? nowMs : (this.#progress.get(voter)?.silentFromMs ?? 0),
     )
     const silentMs = nowMs - heardMs
-    const isOver = rules.hasLostQuorum(silentMs, options.electionTimeoutMinMs)
+    if (silentMs < this.#quorumSilentMs) allowedSilence.silenceEnded(nowMs, this.#quorumSilentMs)
+    this.#quorumSilentMs = silentMs
+    const isOver = rules.hasLostQuorum(silentMs, allowedSilence.ms(nowMs))
     if (isOver) return `no quorum heard for ${silentMs} ms`
     const hangingMs = this.#diskHangingMs(nowMs)
     if (hangingMs >= hangingTimeouts * options.electionTimeoutMaxMs) {
@@ -253,14 +264,16 @@ export class Leadership {
   }
 
   #heartbeat(nowMs: number): void {
-    const { log, options } = this.#parts
+    const { log, options, allowedSilence } = this.#parts
+    const allowedSilenceMs = allowedSilence.grownMs(nowMs)
+    const grown = allowedSilenceMs > 0 && { allowedSilenceMs }
     this.#round++
     this.#heartbeatDueMs = nowMs + options.heartbeatMs
     if (this.#isEstablished) this.#reads.roundBegins(this.#round, log.commit)
     for (const [to, { match }] of this.#progress) {
       const commit = Math.min(match, log.commit)
       const message = { type: 'heartbeat', term: this.term, commit, round: this.#round } as const
-      this.#parts.outbox.send(to, message)
+      this.#parts.outbox.send(to, { ...message, ...grown })
     }
     if (this.#transfer !== null) this.#transfer.isTimeoutNowSent = false
   }

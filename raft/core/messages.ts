@@ -57,6 +57,8 @@ export interface Heartbeat {
   readonly commit: LogIndex
   /** Ascending; an answer proves that the sender still led when this round began. */
   readonly round: number
+  /** The silence that the leader allows, if it has grown (allowed-silence.ts). */
+  readonly allowedSilenceMs?: number
 }
 
 export interface HeartbeatAck {

@@ -9,7 +9,8 @@ export interface RaftOptions {
    * A voter that hears no leader for a random time between these two starts an election. The lower
    * one is also the lease: for that long after hearing from a leader a voter grants no vote, except
    * in a leadership transfer. Timeouts and lease grow up to twofold after late heartbeats
-   * (patience.ts). A leader that hears no quorum for `electionTimeoutMinMs` steps down.
+   * (patience.ts). A leader that hears no quorum for `electionTimeoutMinMs` steps down. After a
+   * live peer was given up, that time and the lease grow up to `allowedSilenceMaxMs`.
    */
   readonly electionTimeoutMinMs: number
   readonly electionTimeoutMaxMs: number
@@ -66,6 +67,9 @@ export const defaultRaftOptions: RaftOptions = {
   snapshotChunkBytes: 256 * 1024,
   snapshotRetryMs: 300,
 }
+
+/** Limit of the silence that voters learn to allow: a leader that hangs is replaced after it. */
+export const allowedSilenceMaxMs = 5_000
 
 export function checkOptions(options: RaftOptions): void {
   const { heartbeatMs, electionTimeoutMinMs, electionTimeoutMaxMs } = options

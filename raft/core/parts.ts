@@ -1,5 +1,6 @@
 // State and settings that the parts of a voter share.
 
+import type { AllowedSilence } from './allowed-silence.ts'
 import type { Durability } from './durability.ts'
 import type { RaftLog } from './log.ts'
 import type { RaftOptions } from './options.ts'
@@ -14,4 +15,5 @@ export interface VoterParts {
   readonly log: RaftLog
   readonly durability: Durability
   readonly outbox: Outbox
+  readonly allowedSilence: AllowedSilence
 }

@@ -44,6 +44,8 @@ export interface VoterStatus {
   readonly snapshot: SnapshotDescriptor | null
   /** The voter that leadership is being transferred to. */
   readonly transferTarget: VoterId | null
+  /** How long a leader, or its quorum, may be silent at least. */
+  readonly allowedSilenceMs: number
   /** The leader's view of its followers; empty on other voters. */
   readonly followers: ReadonlyMap<VoterId, FollowerStatus>
 }
@@ -56,6 +58,7 @@ export function voterStatus(of: {
   readonly log: RaftLog
   readonly durability: Durability
   readonly leadership: Leadership | null
+  readonly allowedSilenceMs: number
 }): VoterStatus {
   const { ballot, role, leader, followed, log, durability, leadership } = of
   const followers = new Map<VoterId, FollowerStatus>()
@@ -68,6 +71,7 @@ export function voterStatus(of: {
     leader,
     followed,
     followers,
+    allowedSilenceMs: of.allowedSilenceMs,
     term: ballot.term,
     votedFor: ballot.votedFor,
     damagedInTerm: ballot.damagedInTerm,

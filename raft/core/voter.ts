@@ -2,6 +2,7 @@
 // and when it starts an election; leadership.ts has its work as a leader, following.ts as a
 // follower. Never waits, reads no clock, does no I/O; throws only when an invariant is broken.
 
+import { AllowedSilence } from './allowed-silence.ts'
 import { assert, assertNever } from './assert.ts'
 import { Ballot } from './ballot.ts'
 import { isVoter, votersOf } from './configuration.ts'
@@ -13,11 +14,12 @@ import type { Input } from './inputs.ts'
 import { Leadership } from './leadership.ts'
 import { RaftLog } from './log.ts'
 import type { Message, RequestVote, Vote } from './messages.ts'
-import { checkOptions, type RaftOptions } from './options.ts'
+import { allowedSilenceMaxMs, checkOptions, type RaftOptions } from './options.ts'
 import { Outbox } from './outbox.ts'
 import type { VoterParts } from './parts.ts'
 import { rules as productionRules, type Rules } from './rules.ts'
 import { type VoterStatus, voterStatus } from './status.ts'
+import { Suspicions } from './suspicions.ts'
 import type { LogIndex, RestoredState, SnapshotDescriptor, Term, VoterId } from './types.ts'
 
 interface Candidacy {
@@ -50,6 +52,7 @@ export class Voter {
   readonly #ballot: Ballot
   readonly #following: Following
   readonly #electionTimer: ElectionTimer
+  readonly #suspicions = new Suspicions()
   #role: Role = { type: 'follower' }
   #leader: VoterId | null = null
   #nowMs: number
@@ -63,7 +66,9 @@ export class Voter {
     checkOptions(options)
     this.id = id
     this.#nowMs = setup.nowMs
-    this.#electionTimer = new ElectionTimer(options, setup.random)
+    const usualMs = options.electionTimeoutMinMs
+    const allowedSilence = new AllowedSilence({ usualMs, maxMs: allowedSilenceMaxMs })
+    this.#electionTimer = new ElectionTimer(options, setup.random, allowedSilence)
     const ballot = new Ballot(restored.hardState, restored.damaged)
     const log = new RaftLog(restored)
     assert(log.last.term <= ballot.term, 'no entry is of a later term than the voter')
@@ -72,7 +77,7 @@ export class Voter {
     ballot.onChange(() => outbox.ballotChanged())
     if (restored.damaged) outbox.ballotChanged()
     this.#ballot = ballot
-    this.#parts = { id, options, rules, log, durability, outbox }
+    this.#parts = { id, options, rules, log, durability, outbox, allowedSilence }
     this.#following = new Following(this.#parts, setup.checksum)
     const others = [...votersOf(log.configuration)].filter((voter) => voter !== id)
     if (others.length === 0) this.#electionTimer.expire(this.#nowMs)
@@ -116,6 +121,7 @@ export class Voter {
       log,
       durability,
       leadership,
+      allowedSilenceMs: this.#parts.allowedSilence.ms(this.#nowMs),
     })
   }
 
@@ -148,8 +154,10 @@ export class Voter {
   #discountOwnStall(): void {
     const stalledMs = this.#nowMs - this.nextDeadlineMs
     if (stalledMs < this.#parts.options.heartbeatMs / 2) return
-    if (this.#role.type === 'leader') this.#role.leadership.discountStall(stalledMs)
-    else this.#electionTimer.postpone(this.#nowMs, stalledMs)
+    if (this.#role.type !== 'leader') return this.#electionTimer.postpone(this.#nowMs, stalledMs)
+    this.#role.leadership.discountStall(stalledMs)
+    // For the followers it was a silence.
+    this.#parts.allowedSilence.silenceEnded(this.#nowMs, stalledMs)
   }
 
   #take(input: Input): void {
@@ -206,9 +214,13 @@ export class Voter {
 
   #tick(): void {
     if (this.#role.type === 'leader') {
-      const reason = this.#role.leadership.tick(this.#nowMs)
-      if (reason !== null) this.#follow(null, reason)
+      const { leadership } = this.#role
+      const reason = leadership.tick(this.#nowMs)
+      if (reason === null) return
+      this.#suspicions.followersGivenUp(leadership.term, leadership.silentFollowers(this.#nowMs))
+      this.#follow(null, reason)
     } else if (this.#nowMs >= this.#electionTimer.dueMs) {
+      this.#suspicions.leaderGivenUp()
       this.#startPreVote()
     }
   }
@@ -218,6 +230,7 @@ export class Voter {
    * needless elections (dissertation, 6.4.1): a false alarm cannot make two leaders.
    */
   #peerDown(peer: VoterId): void {
+    this.#suspicions.peerDown(peer)
     if (this.#role.type !== 'follower' || this.#leader !== peer) return
     this.#setLeader(null)
     this.#downPeer = peer
@@ -272,7 +285,16 @@ export class Voter {
     }
   }
 
+  #noteMisjudgment(peer: VoterId, message: Message): void {
+    const { allowedSilence, outbox } = this.#parts
+    const silentMs = this.#suspicions.heard(peer, message, this.#nowMs)
+    if (silentMs === null || !allowedSilence.misjudged(this.#nowMs, silentMs)) return
+    const allowedSilenceMs = allowedSilence.ms(this.#nowMs)
+    outbox.emit({ type: 'misjudged', peer, silentMs, allowedSilenceMs })
+  }
+
   #receive(from: VoterId, message: Message): void {
+    this.#noteMisjudgment(from, message)
     if (from === this.#downPeer) this.#downPeer = null
     if (message.type === 'requestVote') return this.#voteAsked(from, message)
     if (message.type === 'vote') return this.#voted(from, message)
@@ -283,6 +305,7 @@ export class Voter {
         this.#hearLeader(from)
         return this.#following.append(from, message)
       case 'heartbeat':
+        this.#parts.allowedSilence.adopt(this.#nowMs, message.allowedSilenceMs ?? 0)
         this.#hearLeader(from)
         return this.#following.heartbeat(from, message)
       case 'snapshotChunk':
@@ -352,6 +375,7 @@ export class Voter {
     const silentMs = heardMs === undefined ? null : this.#nowMs - heardMs
     this.#follow(from, '')
     this.#followed = { leader: from, heardMs: this.#nowMs }
+    this.#suspicions.leaderHeard(from, this.#nowMs)
     this.#electionTimer.leaderHeard(this.#nowMs, silentMs)
   }
 

@@ -87,8 +87,9 @@ export function fromWire(wire: PeerMessage): Message | null {
       return { type: 'appendRejected', term, rejectedIndex, hintIndex, hintTerm }
     }
     case 'heartbeat': {
-      const { term, commit, round } = wire.heartbeat
-      return { type: 'heartbeat', term, commit, round }
+      const { term, commit, round, allowedSilenceMs } = wire.heartbeat
+      const grown = allowedSilenceMs > 0 && { allowedSilenceMs }
+      return { type: 'heartbeat', term, commit, round, ...grown }
     }
     case 'heartbeatAck': {
       const { term, round } = wire.heartbeatAck

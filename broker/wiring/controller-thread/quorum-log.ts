@@ -109,6 +109,11 @@ function quorumEvents({ events, onDamage }: QuorumLogOptions): QuorumEvents {
       isFull
         ? events.error({}, 'the disk of the metadata log is full: its writes wait for room')
         : events.info({}, 'the disk of the metadata log has room again'),
+    misjudged: ({ peer, silentMs, allowedSilenceMs }) =>
+      events.warn(
+        { peer, silentMs: Math.round(silentMs), electionTimeoutMs: allowedSilenceMs },
+        'a controller was slow, not dead: the election timeout grows for a while; check its CPU',
+      ),
     quorumChanged: (voters) => events.info({ voters }, 'the controller quorum has changed'),
   }
 }

@@ -91,6 +91,7 @@ export type Register = {
   logDirs: string[]
   features: FeatureRange[]
   previousBrokerEpoch: number
+  allowedSilenceMs: number
 }
 export interface RegisterInit {
   readonly clusterId?: string | null
@@ -101,6 +102,7 @@ export interface RegisterInit {
   readonly logDirs?: readonly string[] | null
   readonly features?: readonly FeatureRangeInit[] | null
   readonly previousBrokerEpoch?: number | null
+  readonly allowedSilenceMs?: number | null
 }
 export const Register: Codec<RegisterInit, Register>
 
@@ -163,6 +165,7 @@ export type BrokerState = {
   heartbeatId: number
   committedOffset: number
   nowMs: number
+  allowedSilenceMs: number
 }
 export interface BrokerStateInit {
   readonly epoch?: number | null
@@ -171,6 +174,7 @@ export interface BrokerStateInit {
   readonly heartbeatId?: number | null
   readonly committedOffset?: number | null
   readonly nowMs?: number | null
+  readonly allowedSilenceMs?: number | null
 }
 export const BrokerState: Codec<BrokerStateInit, BrokerState>
 

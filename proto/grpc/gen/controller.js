@@ -701,6 +701,7 @@ const samsa = $root.samsa = (() => {
             Register.prototype.logDirs = $util.emptyArray;
             Register.prototype.features = $util.emptyArray;
             Register.prototype.previousBrokerEpoch = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            Register.prototype.allowedSilenceMs = 0;
 
             let $oneOfFields;
 
@@ -736,6 +737,8 @@ const samsa = $root.samsa = (() => {
                         $root.samsa.controller.FeatureRange.encode(message.features[i], writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.previousBrokerEpoch != null && $Object.hasOwnProperty.call(message, "previousBrokerEpoch") && (typeof message.previousBrokerEpoch === "object" ? message.previousBrokerEpoch.low || message.previousBrokerEpoch.high : message.previousBrokerEpoch !== 0))
                     writer.uint32(64).sint64(message.previousBrokerEpoch);
+                if (message.allowedSilenceMs != null && $Object.hasOwnProperty.call(message, "allowedSilenceMs") && message.allowedSilenceMs !== 0)
+                    writer.uint32(72).uint32(message.allowedSilenceMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -834,6 +837,15 @@ const samsa = $root.samsa = (() => {
                                 message.previousBrokerEpoch = value;
                             else
                                 delete message.previousBrokerEpoch;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.allowedSilenceMs = value;
+                            else
+                                delete message.allowedSilenceMs;
                             continue;
                         }
                     }
@@ -1310,6 +1322,7 @@ const samsa = $root.samsa = (() => {
             BrokerState.prototype.heartbeatId = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             BrokerState.prototype.committedOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             BrokerState.prototype.nowMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            BrokerState.prototype.allowedSilenceMs = 0;
 
             BrokerState.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1330,6 +1343,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(40).sint64(message.committedOffset);
                 if (message.nowMs != null && $Object.hasOwnProperty.call(message, "nowMs") && (typeof message.nowMs === "object" ? message.nowMs.low || message.nowMs.high : message.nowMs !== 0))
                     writer.uint32(48).int64(message.nowMs);
+                if (message.allowedSilenceMs != null && $Object.hasOwnProperty.call(message, "allowedSilenceMs") && message.allowedSilenceMs !== 0)
+                    writer.uint32(56).uint32(message.allowedSilenceMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1415,6 +1430,15 @@ const samsa = $root.samsa = (() => {
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.allowedSilenceMs = value;
+                            else
+                                delete message.allowedSilenceMs;
                             continue;
                         }
                     }

@@ -162,11 +162,13 @@ export type Heartbeat = {
   term: number
   commit: number
   round: number
+  allowedSilenceMs: number
 }
 export interface HeartbeatInit {
   readonly term?: number | null
   readonly commit?: number | null
   readonly round?: number | null
+  readonly allowedSilenceMs?: number | null
 }
 export const Heartbeat: Codec<HeartbeatInit, Heartbeat>
 

@@ -1293,6 +1293,7 @@ const samsa = $root.samsa = (() => {
             Heartbeat.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             Heartbeat.prototype.commit = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             Heartbeat.prototype.round = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Heartbeat.prototype.allowedSilenceMs = 0;
 
             Heartbeat.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1307,6 +1308,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(16).uint64(message.commit);
                 if (message.round != null && $Object.hasOwnProperty.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
                     writer.uint32(24).uint64(message.round);
+                if (message.allowedSilenceMs != null && $Object.hasOwnProperty.call(message, "allowedSilenceMs") && message.allowedSilenceMs !== 0)
+                    writer.uint32(32).uint32(message.allowedSilenceMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1365,6 +1368,15 @@ const samsa = $root.samsa = (() => {
                                 message.round = value;
                             else
                                 delete message.round;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.allowedSilenceMs = value;
+                            else
+                                delete message.allowedSilenceMs;
                             continue;
                         }
                     }

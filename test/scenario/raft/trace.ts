@@ -114,6 +114,8 @@ export function describeEffect(effect: Effect): string | null {
       return `BECAME LEADER of term ${effect.term}`
     case 'leaderReady':
       return `leader of term ${effect.term} is ready at ${effect.index}`
+    case 'misjudged':
+      return `allows ${effect.allowedSilenceMs} ms of silence`
     case 'steppedDown':
       return `STEPPED DOWN in term ${effect.term}: ${effect.reason}`
     case 'leaderChanged':

@@ -6,7 +6,7 @@ import { hasQuorum } from '@samsa/raft/core/configuration'
 import type { Effect, Send } from '@samsa/raft/core/effects'
 import type { Input } from '@samsa/raft/core/inputs'
 import type { Message } from '@samsa/raft/core/messages'
-import type { RaftOptions } from '@samsa/raft/core/options'
+import { allowedSilenceMaxMs, type RaftOptions } from '@samsa/raft/core/options'
 import type { Rules } from '@samsa/raft/core/rules'
 import type { Configuration, VoterId } from '@samsa/raft/core/types'
 import { Voter } from '@samsa/raft/core/voter'
@@ -433,7 +433,9 @@ export class SimulatedNode {
     const { voters } = status.configuration
     const isTicked = inputs.some(({ type }) => type === 'tick')
     if (!isTicked || !voters.includes(this.id)) return
-    const limitMs = 1.5 * this.#world.options.electionTimeoutMaxMs
+    const { electionTimeoutMinMs, electionTimeoutMaxMs } = this.#world.options
+    const grownByMs = Math.min(status.allowedSilenceMs, allowedSilenceMaxMs) - electionTimeoutMinMs
+    const limitMs = 1.5 * electionTimeoutMaxMs + grownByMs
     const near = voters.filter(
       (id) => id === this.id || nowMs - (this.#contacts.get(id) ?? nowMs) <= limitMs,
     )

@@ -218,6 +218,7 @@ export class BrokerRun {
       logDirs: [directoryId],
       features: [...supportedFeatures],
       previousBrokerEpoch: this.#previousBrokerEpoch,
+      allowedSilenceMs: 0,
     }
   }
 

@@ -79,10 +79,10 @@ export class SessionCluster {
     this.input({ type: 'activated', offset: this.offset, brokers, predecessor })
   }
 
-  connect(id: number): void {
+  connect(id: number, allowedSilenceMs = 0): void {
     const broker = this.broker(id)
     broker.connected = true
-    this.input({ type: 'opened', brokerId: id, epoch: broker.epoch })
+    this.input({ type: 'opened', brokerId: id, epoch: broker.epoch, allowedSilenceMs })
   }
 
   breakStream(id: number): void {
@@ -142,6 +142,7 @@ export class SessionCluster {
   #carryOut(effect: SessionEffect): void {
     const { brokerId, epoch } = effect
     const broker = this.broker(brokerId)
+    if (effect.type === 'misjudged') return
     if (effect.type === 'probe') {
       return this.input({ type: 'probed', brokerId, epoch, refused: broker.refuses })
     }

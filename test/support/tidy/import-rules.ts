@@ -55,7 +55,11 @@ const controller: readonly Layer[] = [
     packages: ['@grpc/grpc-js', 'node:zlib'],
   },
   // Streams and sockets around the pure session logic.
-  { path: 'controller/sessions', values: ['controller/assert.ts'], types: ['controller/image.ts'] },
+  {
+    path: 'controller/sessions',
+    values: ['controller/assert.ts', 'raft/core/allowed-silence.ts'],
+    types: ['controller/image.ts'],
+  },
   {
     path: 'controller/service',
     values: ['controller', 'proto/grpc', 'proto/kafka/errors.ts'],

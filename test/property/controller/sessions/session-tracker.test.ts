@@ -97,7 +97,7 @@ describe('broker sessions', () => {
     )
   })
 
-  it('fence dead brokers and unfence live ones within two session timeouts plus 1 s', () => {
+  it('fence dead brokers and unfence live ones within the timeout in force, the usual one and 1 s', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 40 }), (life) => {
         const cluster = new SessionCluster(5)
@@ -111,7 +111,12 @@ describe('broker sessions', () => {
             cluster.breakStream(id)
           }
         }
-        cluster.run(2 * cluster.options.sessionTimeoutMs + 500)
+        // The first heartbeats show which fencings were mistakes.
+        cluster.run(250)
+        const { sessionTimeoutMs, sessionTimeoutMaxMs } = cluster.options
+        const timeoutMs = cluster.tracker.sessionTimeoutMs(cluster.nowMs)
+        expect(timeoutMs).toBeLessThanOrEqual(sessionTimeoutMaxMs)
+        cluster.run(timeoutMs + sessionTimeoutMs + 250)
         for (const broker of cluster.brokers.values()) broker.appliedOffset = cluster.offset
         cluster.run(500)
         for (const { alive, fenced } of cluster.brokers.values()) expect(fenced).toBe(!alive)

@@ -63,6 +63,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   plain('appended', { matchIndex: number }),
   plain('appendRejected', { rejectedIndex: number, hintIndex: number, hintTerm: number }),
   plain('heartbeat', { commit: number, round: number }),
+  plain('heartbeat', { commit: number, round: number, allowedSilenceMs: fc.integer({ min: 1 }) }),
   plain('heartbeatAck', { round: number }),
   plain('snapshotProgress', { index: number, receivedBytes: number }),
   plain('timeoutNow', {}),

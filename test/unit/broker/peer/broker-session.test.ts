@@ -10,7 +10,9 @@ import { FakeTime } from '../../../support/fake-time.ts'
 class Stream extends EventEmitter {
   lastHeartbeatId = 0
   isCancelled = false
-  write({ heartbeat }: { heartbeat?: { id: number } }): void {
+  readonly registers: object[] = []
+  write({ heartbeat, register }: { heartbeat?: { id: number }; register?: object }): void {
+    if (register !== undefined) this.registers.push(register)
     if (heartbeat !== undefined) this.lastHeartbeatId = heartbeat.id
   }
   end(): void {
@@ -93,4 +95,15 @@ it('warns when the controller stays silent', () => {
   const { time, warned } = registered()
   time.advance(30_000)
   expect(warned).toMatchObject([{ address: '127.0.0.1:14000', reason: 'it does not answer' }])
+})
+
+it('keeps its stream for half of a grown timeout, and passes that on when it registers', () => {
+  const { session, stream, state, time } = registered()
+  stream.emit('data', { answer: 'state', state: { ...state, allowedSilenceMs: 6_000 } })
+  time.advance(2_900)
+  // The next controller may not know of the longer timeout.
+  expect([stream.isCancelled, session.isFencedFromCluster()]).toEqual([false, true])
+  time.advance(200)
+  expect(stream.isCancelled).toBe(true)
+  expect(stream.registers).toEqual([{ allowedSilenceMs: 0 }, { allowedSilenceMs: 6_000 }])
 })

@@ -354,3 +354,80 @@ describe('a fencing that the controller could not commit', () => {
     expect(cluster.broker(1).fenced).toBe(true)
   })
 })
+
+describe('after a live broker was fenced', () => {
+  function stall(cluster: SessionCluster, id: number, ms: number): void {
+    const broker = cluster.broker(id)
+    broker.alive = false
+    cluster.run(ms)
+    Object.assign(broker, { alive: true, appliedOffset: cluster.offset })
+    cluster.run(500)
+  }
+
+  function afterStall(ms: number): SessionCluster {
+    const cluster = new SessionCluster(3)
+    stall(cluster, 2, ms)
+    expect(cluster.fencings.splice(0)).toHaveLength(1)
+    expect(cluster.broker(2).fenced).toBe(false)
+    return cluster
+  }
+
+  const timeoutOf = ({ tracker, nowMs }: SessionCluster) => tracker.sessionTimeoutMs(nowMs)
+
+  it('the mistake is reported, and such a stall fences no broker again', () => {
+    const cluster = afterStall(2_000)
+    for (const id of [2, 3, 1]) stall(cluster, id, 3_000)
+    expect(cluster.fencings).toEqual([])
+    expect(cluster.asked.filter(({ type }) => type === 'misjudged')).toMatchObject([
+      { brokerId: 2 },
+    ])
+  })
+
+  it('a killed broker is fenced at once', () => {
+    const cluster = afterStall(5_000)
+    cluster.kill(2)
+    expect(cluster.fencings).toMatchObject([{ atMs: cluster.nowMs, reason: 'connection refused' }])
+  })
+
+  it('a broker that hangs is fenced within the longest timeout', () => {
+    const cluster = afterStall(7_000)
+    cluster.broker(2).alive = false
+    cluster.run(7_500)
+    expect(cluster.fencings).toEqual([])
+    cluster.run(600)
+    expect(cluster.fencings).toMatchObject([{ brokerId: 2, reason: 'session timed out' }])
+  })
+
+  it('the timeout stays up while brokers stall, and is the usual one half an hour later', () => {
+    const cluster = afterStall(2_000)
+    for (let stalls = 0; stalls < 10; stalls++) {
+      cluster.run(300_000)
+      stall(cluster, 1, 2_000)
+    }
+    expect(cluster.fencings).toEqual([])
+    cluster.run(1_800_000)
+    expect(timeoutOf(cluster)).toBe(1_000)
+  })
+
+  it('the next controller learns the timeout from any broker', () => {
+    const { tracker, nowMs } = afterStall(2_000)
+    const next = new SessionCluster(3)
+    next.connect(1, tracker.grownTimeoutMs(nowMs))
+    stall(next, 2, 3_000)
+    expect(next.fencings).toEqual([])
+  })
+
+  it('nothing changes if it was away for longer than the longest timeout', () => {
+    expect(timeoutOf(afterStall(10_000))).toBe(1_000)
+  })
+
+  it('nothing changes if it returns as a new process', () => {
+    const cluster = new SessionCluster(3)
+    cluster.broker(2).alive = false
+    cluster.run(2_000)
+    Object.assign(cluster.broker(2), { alive: true, epoch: 7 })
+    cluster.commit()
+    cluster.connect(2)
+    expect([cluster.fencings.length, timeoutOf(cluster)]).toEqual([1, 1_000])
+  })
+})

@@ -141,6 +141,14 @@ describe('a follower that stalled', () => {
     expect(voter.nextDeadlineMs).toBeLessThanOrEqual(5_000 + electionTimeoutMinMs)
   })
 
+  it('gives a leader that stalled with it a whole timeout, however little its timer was late', () => {
+    const voter = makeVoter()
+    heartbeat(voter, 0)
+    const wokenMs = voter.nextDeadlineMs + heartbeatMs
+    voter.step(wokenMs, { type: 'tick' })
+    expect(silenceUntilItStands(voter, wokenMs)).toBe(electionTimeoutMinMs)
+  })
+
   it('eventually starts an election, even if its timers are always late', () => {
     const voter = makeVoter()
     heartbeat(voter, 0)
@@ -184,5 +192,55 @@ describe('a follower whose leader has sent late heartbeats', () => {
     patience.silenceEnded(14_000, 200)
     expect(patience.factor(20_000)).toBe(2)
     expect(patience.factor(60_000)).toBe(1)
+  })
+})
+
+describe('a peer that was given up', () => {
+  const ack = { type: 'heartbeatAck', term: 1, round: 1 } as const
+
+  function leaderWithoutQuorum(): Voter {
+    const voter = makeLeader(0)
+    while (voter.status.role === 'leader') voter.step(voter.nextDeadlineMs, { type: 'tick' })
+    return voter
+  }
+
+  function followerWithoutLeader(): Voter {
+    const voter = makeVoter()
+    heartbeat(voter, 0)
+    silenceUntilItStands(voter, 0)
+    return voter
+  }
+
+  it('and leads after all is allowed twice that silence', () => {
+    const voter = followerWithoutLeader()
+    heartbeat(voter, 1_500)
+    expect(silenceUntilItStands(voter, 1_500)).toBeGreaterThanOrEqual(3_000)
+  })
+
+  it('and answers late is reported, and allowed twice that silence', () => {
+    const voter = leaderWithoutQuorum()
+    const effects = voter.step(1_000, { type: 'message', from: other, message: ack })
+    const misjudged = { type: 'misjudged', peer: other, silentMs: 1_000, allowedSilenceMs: 2_000 }
+    expect(effects).toContainEqual(misjudged)
+  })
+
+  it('changes nothing if its process had ended', () => {
+    const voter = followerWithoutLeader()
+    voter.step(700, { type: 'peerDown', peer: other })
+    heartbeat(voter, 1_500)
+    expect(voter.status.allowedSilenceMs).toBe(electionTimeoutMinMs)
+  })
+
+  it('changes nothing if it did not get the heartbeats', () => {
+    const voter = leaderWithoutQuorum()
+    const message = { type: 'heartbeat', term: 2, commit: 0, round: 1 } as const
+    voter.step(1_000, { type: 'message', from: other, message })
+    expect(voter.status.allowedSilenceMs).toBe(electionTimeoutMinMs)
+  })
+
+  it('changes nothing after a long outage', () => {
+    const voter = followerWithoutLeader()
+    heartbeat(voter, 10_000)
+    expect(voter.status.allowedSilenceMs).toBe(electionTimeoutMinMs)
   })
 })
