@@ -276,7 +276,9 @@ spec:
                           - nodeport
                           - loadbalancer
                           - cluster-ip
-                        description: "internal and cluster-ip: from within Kubernetes, by the names of pods or by a Service for each broker. nodeport and loadbalancer: from outside."
+                          - ingress
+                          - tlsroute
+                        description: "internal and cluster-ip: from within Kubernetes, by the names of pods or by a Service for each broker. nodeport and loadbalancer: from outside. ingress and tlsroute: from outside, through one proxy for all brokers."
                       tls:
                         type: boolean
                         default: false
@@ -308,6 +310,11 @@ spec:
                       bootstrap:
                         type: object
                         properties:
+                          host:
+                            type: string
+                            maxLength: 253
+                            pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?\\.)*[a-z]([-a-z0-9]*[a-z0-9])?$"
+                            description: "Host of its Ingress or TLSRoute."
                           nodePort:
                             type: integer
                             format: int32
@@ -342,6 +349,11 @@ spec:
                               minimum: 0
                               maximum: 2147483647
                               description: "Node id of the broker."
+                            host:
+                              type: string
+                              maxLength: 253
+                              pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?\\.)*[a-z]([-a-z0-9]*[a-z0-9])?$"
+                              description: "Host of its Ingress or TLSRoute, in place of that from hostTemplate."
                             advertisedHost:
                               type: string
                               maxLength: 253
@@ -366,6 +378,62 @@ spec:
                         x-kubernetes-list-map-keys:
                           - nodeId
                         description: "Addresses of single brokers, where the ones found by the operator are wrong."
+                      hostTemplate:
+                        type: string
+                        maxLength: 253
+                        pattern: "^[a-z0-9.-]*(\\{nodeId\\}[a-z0-9.-]*)+$"
+                        description: "Host of the Ingress or TLSRoute of each broker; {nodeId} is its node id."
+                      class:
+                        type: string
+                        maxLength: 253
+                        minLength: 1
+                        description: "ingressClassName of its Ingresses."
+                      parentRefs:
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Gateway."
+                            namespace:
+                              type: string
+                              maxLength: 63
+                              description: "Its namespace; the cluster's when absent."
+                            sectionName:
+                              type: string
+                              maxLength: 253
+                              description: "Name of one of its listeners."
+                            port:
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 65535
+                              description: "Port of its listeners."
+                            kind:
+                              type: string
+                              maxLength: 63
+                              description: "Gateway when absent."
+                            group:
+                              type: string
+                              maxLength: 253
+                              description: "gateway.networking.k8s.io when absent."
+                          required:
+                            - name
+                        maxItems: 32
+                        minItems: 1
+                        x-kubernetes-list-type: atomic
+                        description: "The Gateways of its TLSRoutes."
+                      advertisedPortTemplate:
+                        type: string
+                        maxLength: 5
+                        pattern: "^[1-9][0-9]*$"
+                        description: "Port of the Ingress controller or Gateway, as \"9094\"; 443 when absent."
+                        x-kubernetes-validations:
+                          - rule: "int(self) <= 65535"
+                            message: "a port is 65535 at most"
                       advertisedHostTemplate:
                         type: string
                         maxLength: 253
@@ -377,7 +445,7 @@ spec:
                           type: string
                           maxLength: 1000
                         maxProperties: 30
-                        description: "Annotations of its Services, for external-dns and load balancers. Those with {nodeId} go to the Services of single brokers only, with the node id in its place."
+                        description: "Annotations of its Services, or else of its Ingresses or TLSRoutes, for external-dns and load balancers. Those with {nodeId} go to single brokers only, with the node id in its place."
                       ipFamilyPolicy:
                         type: string
                         enum:
@@ -419,6 +487,16 @@ spec:
                         message: "controller and grpc are names of listeners that nodes have for each other"
                       - rule: "!has(self.authentication) || self.authentication.type != 'tls' || self.tls"
                         message: "authentication by tls needs tls: true"
+                      - rule: "!(self.type in ['ingress', 'tlsroute']) || self.tls"
+                        message: "ingress and tlsroute need tls: true: the proxy routes by the host name in TLS"
+                      - rule: "!(self.type in ['ingress', 'tlsroute']) || (has(self.bootstrap) && has(self.bootstrap.host) && (has(self.hostTemplate) || has(self.brokers)))"
+                        message: "ingress and tlsroute need bootstrap.host, and hostTemplate or hosts in brokers"
+                      - rule: "self.type in ['ingress', 'tlsroute'] || !(has(self.hostTemplate) || has(self.advertisedPortTemplate) || (has(self.bootstrap) && has(self.bootstrap.host)) || (has(self.brokers) && self.brokers.exists(one, has(one.host))))"
+                        message: "host, hostTemplate and advertisedPortTemplate are for types ingress and tlsroute"
+                      - rule: "(self.type == 'tlsroute') == has(self.parentRefs)"
+                        message: "a listener of type tlsroute needs parentRefs, and no other has them"
+                      - rule: "self.type == 'ingress' || !has(self.class)"
+                        message: "class is for listeners of type ingress"
                       - rule: "!has(self.certificate) || self.tls"
                         message: "certificate needs tls: true"
                       - rule: "self.type == 'nodeport' || !has(self.bootstrap) || !has(self.bootstrap.nodePort)"
@@ -1610,6 +1688,12 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, update, delete]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingresses]
+    verbs: [get, list, create, patch, delete]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [tlsroutes]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [monitoring.coreos.com]
     resources: [podmonitors]
     verbs: [get, create, patch, delete]

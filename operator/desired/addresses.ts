@@ -1,5 +1,5 @@
-// The addresses of brokers on listeners with a Service for each broker: nodeport, loadbalancer and
-// cluster-ip. Pure.
+// The addresses of brokers on listeners with a Service for each broker, which are all but internal
+// ones, and the annotations that publish them. Pure.
 
 import type { Address } from '@samsa/proto/address'
 import type { ExposingService } from '../kube/objects.ts'
@@ -16,9 +16,39 @@ export const hostPlaceholder = '$(HOST_IP)'
 /** Placeholder for the node id in host names and annotations of listeners. */
 const nodeIdPlaceholder = '{nodeId}'
 
-export const namesNode = (template: string) => template.includes(nodeIdPlaceholder)
-export const forNode = (template: string, nodeId: number) =>
+const namesNode = (template: string) => template.includes(nodeIdPlaceholder)
+const forNode = (template: string, nodeId: number) =>
   template.replaceAll(nodeIdPlaceholder, String(nodeId))
+
+export type Annotations = Readonly<Record<string, string>>
+
+/** Leaves out annotations with the placeholder for a node id. */
+export function bootstrapAnnotations(listener: Listener | undefined): Annotations | undefined {
+  const { annotations, bootstrap } = listener ?? {}
+  if (annotations === undefined && bootstrap?.annotations === undefined) return undefined
+  const shared = Object.entries(annotations ?? {}).filter(([, value]) => !namesNode(value))
+  return { ...Object.fromEntries(shared), ...bootstrap?.annotations }
+}
+
+export function brokerAnnotations(
+  { annotations }: Listener,
+  nodeId: number,
+): Annotations | undefined {
+  if (annotations === undefined) return undefined
+  const own = Object.entries(annotations)
+  return Object.fromEntries(own.map(([key, value]) => [key, forNode(value, nodeId)] as const))
+}
+
+/** On Services that an Ingress or TLSRoute leads to: the type of their listener. */
+export const routeAnnotation = 'samsa.io/route'
+
+export const isRouted = ({ type }: Listener) => type === 'ingress' || type === 'tlsroute'
+export const routePortOf = (listener: Listener) => Number(listener.advertisedPortTemplate ?? 443)
+
+export function routeHostOf({ brokers, hostTemplate }: Listener, id: number): string | undefined {
+  const given = brokers?.find(({ nodeId }) => nodeId === id)?.host
+  return given ?? (hostTemplate === undefined ? undefined : forNode(hostTemplate, id))
+}
 
 /** By listener name, then by node id. */
 export type Exposed = ReadonlyMap<string, ReadonlyMap<number, Address>>
@@ -53,9 +83,10 @@ function addressOf(
   const given = listener.brokers?.find((broker) => broker.nodeId === nodeId)
   const { advertisedHostTemplate: template } = listener
   const templated = template === undefined ? undefined : forNode(template, nodeId)
-  const host = given?.advertisedHost ?? templated ?? placeOf(listener, service)
+  const host = given?.advertisedHost ?? templated ?? placeOf(listener, nodeId, service)
   const nodePort = service?.spec?.ports?.[0]?.nodePort ?? keptPort
-  const port = given?.advertisedPort ?? (listener.type === 'nodeport' ? nodePort : listener.port)
+  const ownPort = isRouted(listener) ? routePortOf(listener) : listener.port
+  const port = given?.advertisedPort ?? (listener.type === 'nodeport' ? nodePort : ownPort)
   return host === null || port === undefined ? null : { host, port }
 }
 
@@ -65,8 +96,15 @@ export function balancerOf(service: ExposingService | undefined): string | null 
   return ingress?.hostname ?? ingress?.ip ?? null
 }
 
-function placeOf({ type }: Listener, service: ExposingService | undefined): string | null {
-  switch (type) {
+function placeOf(
+  listener: Listener,
+  nodeId: number,
+  service: ExposingService | undefined,
+): string | null {
+  switch (listener.type) {
+    case 'ingress':
+    case 'tlsroute':
+      return routeHostOf(listener, nodeId) ?? null
     case 'nodeport':
       return hostPlaceholder
     case 'loadbalancer':

@@ -3,7 +3,7 @@
 import { addressText } from '@samsa/proto/address'
 import type { ExposingService } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { balancerOf, type Exposed, hostPlaceholder } from './addresses.ts'
+import { balancerOf, type Exposed, hostPlaceholder, isRouted, routePortOf } from './addresses.ts'
 import { bootstrapServiceName, type ClusterNode, hostOf, type Listener } from './names.ts'
 
 /** Limits in the schema of the status. */
@@ -54,6 +54,10 @@ function bootstrapOf(
   if (service === undefined) return null
   if (type === 'internal' || type === 'cluster-ip') {
     return `${bootstrapServiceName(cluster, listener)}.${cluster.metadata.namespace}.svc:${port}`
+  }
+  if (isRouted(listener)) {
+    const host = listener.bootstrap?.host
+    return host === undefined ? null : addressText({ host, port: routePortOf(listener) })
   }
   if (type === 'loadbalancer') {
     const host = balancerOf(service)

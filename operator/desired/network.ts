@@ -2,7 +2,13 @@
 
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { forNode, namesNode } from './addresses.ts'
+import {
+  type Annotations,
+  bootstrapAnnotations,
+  brokerAnnotations,
+  isRouted,
+  routeAnnotation,
+} from './addresses.ts'
 import { consoleService } from './console.ts'
 import {
   bootstrapServiceName,
@@ -31,6 +37,8 @@ interface ServicePort {
 const serviceTypes = {
   internal: 'ClusterIP',
   'cluster-ip': 'ClusterIP',
+  ingress: 'ClusterIP',
+  tlsroute: 'ClusterIP',
   nodeport: 'NodePort',
   loadbalancer: 'LoadBalancer',
 } as const
@@ -100,7 +108,7 @@ function bootstrapServices(cluster: KafkaCluster, nodePorts: NodePorts): KubeObj
         ...familyFields(listeners),
         ...externalFields(first),
       },
-      bootstrapAnnotations(first),
+      serviceAnnotations(first, bootstrapAnnotations(first)),
     )
   })
 }
@@ -127,25 +135,14 @@ function brokerService(
       ...familyFields([listener]),
       ...externalFields(listener),
     },
-    brokerAnnotations(listener, id),
+    serviceAnnotations(listener, brokerAnnotations(listener, id)),
   )
   return withTemplate(built, pool.template?.service) as KubeObject
 }
 
-type Annotations = Readonly<Record<string, string>>
-
-/** Leaves out annotations with the placeholder for a node id. */
-function bootstrapAnnotations(listener: Listener | undefined): Annotations | undefined {
-  const { annotations, bootstrap } = listener ?? {}
-  if (annotations === undefined && bootstrap?.annotations === undefined) return undefined
-  const shared = Object.entries(annotations ?? {}).filter(([, value]) => !namesNode(value))
-  return { ...Object.fromEntries(shared), ...bootstrap?.annotations }
-}
-
-function brokerAnnotations({ annotations }: Listener, nodeId: number): Annotations | undefined {
-  if (annotations === undefined) return undefined
-  const own = Object.entries(annotations)
-  return Object.fromEntries(own.map(([key, value]) => [key, forNode(value, nodeId)] as const))
+/** Those of the spec go to the route, if there is one. */
+function serviceAnnotations(listener: Listener | undefined, given: Annotations | undefined) {
+  return listener !== undefined && isRouted(listener) ? { [routeAnnotation]: listener.type } : given
 }
 
 /** Left to Kubernetes if no listener sets them. */
@@ -159,8 +156,7 @@ function familyFields(listeners: readonly Listener[]): Record<string, unknown> {
 }
 
 function externalFields(listener: Listener | undefined): Record<string, unknown> {
-  if (listener === undefined || listener.type === 'internal' || listener.type === 'cluster-ip')
-    return {}
+  if (listener === undefined || serviceTypes[listener.type] === 'ClusterIP') return {}
   const { externalTrafficPolicy, sourceRanges, type } = listener
   return {
     ...(externalTrafficPolicy !== undefined && { externalTrafficPolicy }),

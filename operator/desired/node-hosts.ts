@@ -3,7 +3,7 @@
 
 import type { ExposingService } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { balancerOf, type Exposed, hostPlaceholder } from './addresses.ts'
+import { balancerOf, type Exposed, hostPlaceholder, routeHostOf } from './addresses.ts'
 import {
   bootstrapServiceName,
   brokerServiceName,
@@ -40,6 +40,9 @@ export function nodeHosts(
     for (const alternative of listener.bootstrap?.alternativeNames ?? []) hosts.add(alternative)
     const balancer = balancerOf(services.get(bootstrap))
     if (balancer !== null) hosts.add(balancer)
+    for (const routed of [listener.bootstrap?.host, routeHostOf(listener, node.id)]) {
+      if (routed !== undefined) hosts.add(routed)
+    }
     for (const [id, { host }] of exposed.get(listener.name) ?? []) {
       // A bootstrap connection to the node port of one host may reach any broker.
       if (id !== node.id && listener.type !== 'nodeport') continue

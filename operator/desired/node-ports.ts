@@ -93,8 +93,8 @@ function toldByStatus({ status }: KafkaCluster, listener: Listener, id: number):
   return portIn(address, listener)
 }
 
-/** Null for the listener's own port, which is left over from another listener type. */
+/** Null for the listener's own port and for 443, which are left over from other listener types. */
 function portIn(address: string, listener: Listener): number | null {
   const port = Number(address.slice(address.lastIndexOf(':') + 1))
-  return Number.isInteger(port) && port > 0 && port !== listener.port ? port : null
+  return Number.isInteger(port) && port > 0 && port !== listener.port && port !== 443 ? port : null
 }

@@ -5,10 +5,27 @@ import { flag, integer, list, map, object, oneOf, required, text } from './schem
 /** A host name or IP address. Other characters would not survive in a certificate. */
 const hostPattern = '^([a-zA-Z0-9.*_-]+|[a-fA-F0-9:]+)$'
 
+/** As Ingress and Gateway API accept it: lower case, and no IP address. */
+const routeHostPattern = '^([a-z0-9]([-a-z0-9]*[a-z0-9])?\\.)*[a-z]([-a-z0-9]*[a-z0-9])?$'
+const isRouted = "self.type in ['ingress', 'tlsroute']"
+
+const parentRef = object({
+  name: required(text({ description: 'Name of the Gateway.', minLength: 1 })),
+  namespace: text({ description: "Its namespace; the cluster's when absent.", maxLength: 63 }),
+  sectionName: text({ description: 'Name of one of its listeners.' }),
+  port: integer({ description: 'Port of its listeners.', minimum: 1, maximum: 65_535 }),
+  kind: text({ description: 'Gateway when absent.', maxLength: 63 }),
+  group: text({ description: 'gateway.networking.k8s.io when absent.' }),
+})
+
 const broker = object({
   nodeId: required(
     integer({ description: 'Node id of the broker.', minimum: 0, maximum: 2_147_483_647 }),
   ),
+  host: text({
+    description: 'Host of its Ingress or TLSRoute, in place of that from hostTemplate.',
+    pattern: routeHostPattern,
+  }),
   advertisedHost: text({
     description: 'Host that clients are told to connect to.',
     pattern: hostPattern,
@@ -39,10 +56,11 @@ const listener = object(
       integer({ description: 'Port of the pods and Services.', minimum: 9092, maximum: 19_091 }),
     ),
     type: required(
-      oneOf(['internal', 'nodeport', 'loadbalancer', 'cluster-ip'], {
+      oneOf(['internal', 'nodeport', 'loadbalancer', 'cluster-ip', 'ingress', 'tlsroute'], {
         description:
           'internal and cluster-ip: from within Kubernetes, by the names of pods or by a Service ' +
-          'for each broker. nodeport and loadbalancer: from outside.',
+          'for each broker. nodeport and loadbalancer: from outside. ingress and tlsroute: from ' +
+          'outside, through one proxy for all brokers.',
       }),
     ),
     tls: flag({ description: 'Connections are encrypted.', default: false }),
@@ -66,6 +84,10 @@ const listener = object(
     ),
     bootstrap: object(
       {
+        host: text({
+          description: 'Host of its Ingress or TLSRoute.',
+          pattern: routeHostPattern,
+        }),
         nodePort: integer({
           description: "Port on Kubernetes' nodes, for listeners of type nodeport.",
           minimum: 1,
@@ -88,14 +110,31 @@ const listener = object(
       maxItems: 500,
       identity: { key: 'nodeId' },
     }),
+    hostTemplate: text({
+      description: 'Host of the Ingress or TLSRoute of each broker; {nodeId} is its node id.',
+      pattern: '^[a-z0-9.-]*(\\{nodeId\\}[a-z0-9.-]*)+$',
+    }),
+    class: text({ description: 'ingressClassName of its Ingresses.', minLength: 1 }),
+    parentRefs: list(parentRef, {
+      description: 'The Gateways of its TLSRoutes.',
+      minItems: 1,
+      maxItems: 32,
+    }),
+    advertisedPortTemplate: text({
+      description: 'Port of the Ingress controller or Gateway, as "9094"; 443 when absent.',
+      pattern: '^[1-9][0-9]*$',
+      maxLength: 5,
+      rules: [{ cel: 'int(self) <= 65535', message: 'a port is 65535 at most' }],
+    }),
     advertisedHostTemplate: text({
       description: 'Host that clients are told for each broker; {nodeId} stands for its node id.',
       pattern: '^[a-zA-Z0-9.{}_-]+$',
     }),
     annotations: map(text({ maxLength: 1000 }), {
       description:
-        'Annotations of its Services, for external-dns and load balancers. Those with {nodeId} go ' +
-        'to the Services of single brokers only, with the node id in its place.',
+        'Annotations of its Services, or else of its Ingresses or TLSRoutes, for external-dns and ' +
+        'load balancers. Those with {nodeId} go to single brokers only, with the node id in its ' +
+        'place.',
       maxEntries: 30,
     }),
     ipFamilyPolicy: oneOf(['SingleStack', 'PreferDualStack', 'RequireDualStack'], {
@@ -125,6 +164,26 @@ const listener = object(
       {
         cel: "!has(self.authentication) || self.authentication.type != 'tls' || self.tls",
         message: 'authentication by tls needs tls: true',
+      },
+      {
+        cel: `!(${isRouted}) || self.tls`,
+        message: 'ingress and tlsroute need tls: true: the proxy routes by the host name in TLS',
+      },
+      {
+        cel: `!(${isRouted}) || (has(self.bootstrap) && has(self.bootstrap.host) && (has(self.hostTemplate) || has(self.brokers)))`,
+        message: 'ingress and tlsroute need bootstrap.host, and hostTemplate or hosts in brokers',
+      },
+      {
+        cel: `${isRouted} || !(has(self.hostTemplate) || has(self.advertisedPortTemplate) || (has(self.bootstrap) && has(self.bootstrap.host)) || (has(self.brokers) && self.brokers.exists(one, has(one.host))))`,
+        message: 'host, hostTemplate and advertisedPortTemplate are for types ingress and tlsroute',
+      },
+      {
+        cel: "(self.type == 'tlsroute') == has(self.parentRefs)",
+        message: 'a listener of type tlsroute needs parentRefs, and no other has them',
+      },
+      {
+        cel: "self.type == 'ingress' || !has(self.class)",
+        message: 'class is for listeners of type ingress',
       },
       {
         cel: '!has(self.certificate) || self.tls',

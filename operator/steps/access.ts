@@ -1,5 +1,5 @@
-// Step: applies the PodDisruptionBudget, NetworkPolicy and Services in each pass. An object of the
-// same name that does not belong to the cluster stays unchanged, and the condition names it.
+// Step: applies the PodDisruptionBudget, NetworkPolicy, Services and routes in each pass. An object
+// of the same name that does not belong to the cluster stays unchanged, and the condition names it.
 
 import { exposedAddresses } from '../desired/addresses.ts'
 import { listenerStatuses } from '../desired/listener-status.ts'
@@ -10,6 +10,7 @@ import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts
 import { bad, good } from '../status/conditions.ts'
 import { keepBudget } from './disruption.ts'
 import { applyOwn, currentName, nameTaken, takenAgainMs } from './own-objects.ts'
+import { applyRoutes, deleteOtherRoutes } from './routes.ts'
 import type { Pass, Step } from './step.ts'
 
 /** A node port is released shortly after its Service is deleted. */
@@ -24,7 +25,9 @@ export const access: Step = {
     const budget = await keepBudget(pass, taken)
     const policy = networkPolicy(cluster, await currentName(pass, kinds.networkPolicy))
     await applyOwn(pass, kinds.networkPolicy, policy, taken)
+    await deleteOtherRoutes(pass, (name) => isInUse(pass, pass.services.get(name)))
     const { made, withoutPort, refused } = await applyServices(pass, taken)
+    const routed = await applyRoutes(pass, made)
     if (budget.refusal !== null) refused.push(budget.refusal)
     if (withoutPort.length > 0) {
       // Keep the listeners in the status: the next pass reads the node ports from there.
@@ -33,14 +36,14 @@ export const access: Step = {
       return { finding: bad(portRefused, message), againMs: refusedAgainMs }
     }
     const status = { listeners: listenersOf(pass, made) }
+    const againMs = Math.min(budget.againMs, routed.againMs ?? budget.againMs)
     if (taken.length > 0) {
-      const againMs = Math.min(takenAgainMs, budget.againMs)
-      return { finding: bad(nameTaken, [...taken, ...refused].join('; ')), againMs, status }
+      const finding = bad(nameTaken, [...taken, ...refused].join('; '))
+      return { finding, againMs: Math.min(takenAgainMs, againMs), status }
     }
-    const { againMs } = budget
     if (refused.length > 0) return { finding: bad('Refused', refused.join('; ')), againMs, status }
     const count = nodes.filter(({ pool }) => hasRole(pool, 'broker')).length
-    const finding = good('ServicesApplied', `${count} brokers can be reached`)
+    const finding = routed.finding ?? good('ServicesApplied', `${count} brokers can be reached`)
     return { finding, againMs, status }
   },
 }
@@ -110,14 +113,18 @@ function wasRefused({ cluster }: Pass): boolean {
 }
 
 async function deleteOthers(pass: Pass, wanted: ReadonlySet<string>): Promise<void> {
-  const { cluster, client, services: present, surplus, pods, signal } = pass
+  const { cluster, client, services: present, signal } = pass
   for (const service of present.values()) {
-    const id = Number(service.spec?.selector?.[labelKeys.nodeId] ?? Number.NaN)
-    const isInUse = pods.has(id) && surplus.some((node) => node.id === id)
-    if (isOwnedBy(cluster, service) && !isInUse && !wanted.has(service.metadata.name)) {
+    const stays = isInUse(pass, service) || wanted.has(service.metadata.name)
+    if (!stays && isOwnedBy(cluster, service))
       await client.delete(kinds.service, service, {}, signal)
-    }
   }
+}
+
+/** Whether it leads to a broker that is being removed and still runs. */
+function isInUse({ surplus, pods }: Pass, service: ExposingService | undefined): boolean {
+  const id = Number(service?.spec?.selector?.[labelKeys.nodeId] ?? Number.NaN)
+  return pods.has(id) && surplus.some((node) => node.id === id)
 }
 
 function listenersOf(pass: Pass, made: readonly ExposingService[]) {

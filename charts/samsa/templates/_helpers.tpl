@@ -96,6 +96,15 @@ samsa.io/definitions was installed by chart 0.1.0 and counts as having them.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, update, delete]
+- apiGroups: [networking.k8s.io]
+  resources: [ingresses]
+  verbs: [get, list, create, patch, delete]
+{{- /* The role admin lacks this right, so the owner of a namespace may be unable to grant it. */}}
+{{- if or .Values.clusterWide .Values.tlsRoutes }}
+- apiGroups: [gateway.networking.k8s.io]
+  resources: [tlsroutes]
+  verbs: [get, list, create, patch, delete]
+{{- end }}
 - apiGroups: [monitoring.coreos.com]
   resources: [podmonitors]
   verbs: [get, create, patch, delete]
