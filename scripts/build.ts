@@ -34,6 +34,7 @@ const inlined: readonly string[] = [
   '@kubernetes/client-node',
   '@peculiar/x509',
   'reflect-metadata',
+  'croner',
   // Bundled into the console's page.
   'preact',
   'uplot',

@@ -1,43 +1,43 @@
-// Maintenance windows: a cron expression for their start (UTC) and a duration. Pure.
+// Maintenance windows: a cron expression for their start, a time zone and a duration. Pure: croner
+// only computes times here, and starts no timer.
+
+import { Cron } from 'croner'
 
 export interface Window {
   readonly schedule: string
+  readonly timeZone?: string
   readonly durationMinutes: number
 }
 
 const minuteMs = 60_000
 
-interface CronField {
-  readonly min: number
-  readonly max: number
-}
-
-const fields: readonly CronField[] = [
-  { min: 0, max: 59 },
-  { min: 0, max: 23 },
-  { min: 1, max: 31 },
-  { min: 1, max: 12 },
-  { min: 0, max: 7 },
-]
+const fields = [
+  { name: 'minute (0-59)', min: 0, max: 59 },
+  { name: 'hour (0-23)', min: 0, max: 23 },
+  { name: 'day of the month (1-31)', min: 1, max: 31 },
+  { name: 'month (1-12, JAN-DEC)', min: 1, max: 12 },
+  { name: 'day of the week (0-7, SUN-SAT)', min: 0, max: 7 },
+] as const
 
 export class WindowError extends Error {
   override readonly name = 'WindowError'
 }
 
 /** Whether the window is open: it started less than its duration ago. */
-export function isOpen({ schedule, durationMinutes }: Window, nowMs: number): boolean {
-  const matches = parseSchedule(schedule)
-  const now = Math.floor(nowMs / minuteMs)
-  for (let minute = now; minute > now - durationMinutes; minute--) {
-    if (matches(new Date(minute * minuteMs))) return true
-  }
-  return false
+export function isOpen(window: Window, nowMs: number): boolean {
+  const startMs = nextStartMs(window, nowMs - window.durationMinutes * minuteMs)
+  return startMs !== null && startMs <= nowMs
 }
 
-/** Why the schedule is invalid; null if it is valid. */
-export function problemOf({ schedule }: Window): string | null {
+/** Null if it never opens again, as on February 30. */
+export function nextStartMs(window: Window, afterMs: number): number | null {
+  return cronOf(window).nextRun(new Date(afterMs))?.getTime() ?? null
+}
+
+/** Why the window is invalid; null if it is valid. */
+export function problemOf(window: Window): string | null {
   try {
-    parseSchedule(schedule)
+    cronOf(window)
     return null
   } catch (error) {
     if (error instanceof WindowError) return error.message
@@ -45,44 +45,55 @@ export function problemOf({ schedule }: Window): string | null {
   }
 }
 
-/**
- * Five fields: minute, hour, day of month, month, day of week. Each is a comma-separated list of
- * `*`, `a` or `a-b`, each with an optional step `/n`.
- */
-export function parseSchedule(schedule: string): (time: Date) => boolean {
-  const parts = schedule.trim().split(/\s+/)
-  if (parts.length !== fields.length) {
+function cronOf({ schedule, timeZone }: Window): Cron {
+  const given = schedule.trim().split(/\s+/)
+  if (given.length !== fields.length) {
     throw new WindowError(`'${schedule}' is not a cron expression: it needs five fields`)
   }
-  const sets = parts.map((part, index) => parseField(part, fields[index] as CronField, schedule))
-  const [minutes, hours, days, months, weekdays] = sets as [Set, Set, Set, Set, Set]
-  const isEveryDay = parts[2] === '*'
-  const isEveryWeekday = parts[4] === '*'
-  return (time) => {
-    if (!minutes.has(time.getUTCMinutes()) || !hours.has(time.getUTCHours())) return false
-    if (!months.has(time.getUTCMonth() + 1)) return false
-    const isDay = days.has(time.getUTCDate())
-    const isWeekday = weekdays.has(time.getUTCDay()) || (time.getUTCDay() === 0 && weekdays.has(7))
-    // If both are restricted, one of them must match, as in cron.
-    if (!isEveryDay && !isEveryWeekday) return isDay || isWeekday
-    return isDay && isWeekday
+  const parts = fields.map((field, index) => {
+    const part = withoutSteps(given[index] ?? '', field)
+    if (isPattern(fields.map((other) => (other === field ? part : '*')).join(' '))) return part
+    throw new WindowError(`'${given[index]}' in '${schedule}' is no ${field.name}`)
+  })
+  if (timeZone !== undefined && !isTimeZone(timeZone)) {
+    throw new WindowError(`'${timeZone}' is no time zone: use a name such as Europe/Berlin`)
   }
+  const zone = timeZone === undefined ? { utcOffset: 0 } : { timezone: timeZone }
+  return new Cron(parts.join(' '), { ...zone, fixedTimeRule: 'no-wildcard' })
 }
 
-type Set = ReadonlySet<number>
+/**
+ * Writes numbers with a step as a list, to keep what they mean in released versions. These accept
+ * `5/15` and steps beyond a field's range, end their weeks on 7, so that `1/2` includes Sunday, and
+ * take only a lone `*` for an unrestricted day.
+ */
+function withoutSteps(part: string, { min, max }: (typeof fields)[number]): string {
+  if (part === '*') return part
+  const items = part.split(',').map((item) => {
+    const match = /^(?:\*|(\d+)(?:-(\d+))?)\/(\d+)$/.exec(item === '*' ? '*/1' : item)
+    if (match === null) return item
+    const [first, last, step] = [Number(match[1] ?? min), Number(match[2] ?? max), Number(match[3])]
+    if (first > last || last > max || step < 1) return item
+    const length = Math.floor((last - first) / step) + 1
+    return Array.from({ length }, (_, index) => first + index * step).join()
+  })
+  return items.join()
+}
 
-function parseField(text: string, { min, max }: CronField, schedule: string): Set {
-  const values = new Set<number>()
-  for (const part of text.split(',')) {
-    const match = /^(?:\*|(\d+)(?:-(\d+))?)(?:\/(\d+))?$/.exec(part)
-    const first = match?.[1] === undefined ? min : Number(match[1])
-    const isSingle = match?.[1] !== undefined && match[2] === undefined && match[3] === undefined
-    const last = match?.[2] !== undefined ? Number(match[2]) : isSingle ? first : max
-    const step = Number(match?.[3] ?? 1)
-    if (match === null || first < min || last > max || first > last || step < 1) {
-      throw new WindowError(`'${part}' in '${schedule}' is out of ${min}-${max} or no cron field`)
-    }
-    for (let value = first; value <= last; value += step) values.add(value)
+function isPattern(pattern: string): boolean {
+  // With a colon, croner would read a date.
+  return !pattern.includes(':') && succeeds(() => new Cron(pattern))
+}
+
+function isTimeZone(timeZone: string): boolean {
+  return succeeds(() => new Intl.DateTimeFormat('en', { timeZone }))
+}
+
+function succeeds(parse: () => unknown): boolean {
+  try {
+    parse()
+    return true
+  } catch {
+    return false
   }
-  return values
 }

@@ -39,8 +39,13 @@ const authority = object(
 
 const window = object({
   schedule: required(
-    text({ description: 'When it opens, as a cron line in UTC.', maxLength: 100 }),
+    text({ description: 'When it opens, as a cron line: `0 3 * * SAT,SUN`.', maxLength: 100 }),
   ),
+  timeZone: text({
+    description: 'Time zone of the schedule, such as Europe/Berlin; UTC when absent.',
+    minLength: 1,
+    maxLength: 64,
+  }),
   durationMinutes: required(
     integer({ description: 'How long it stays open.', minimum: 1, maximum: 10_080 }),
   ),

@@ -2,7 +2,7 @@
 // in a maintenance window.
 
 import { annotationKeys } from '../desired/names.ts'
-import { isOpen, parseSchedule, type Window, WindowError } from '../desired/windows.ts'
+import { isOpen, nextStartMs, type Window, WindowError } from '../desired/windows.ts'
 import type { Pass } from './step.ts'
 
 export interface HeldBack {
@@ -14,9 +14,8 @@ export interface HeldBack {
   readonly forMs: number | null
 }
 
-const minuteMs = 60_000
 /** Windows further away are found by later passes. */
-const lookAheadMinutes = 24 * 60
+const lookAheadMs = 24 * 3_600_000
 
 /** Why planned replacements have to wait; null if they need not. */
 export function heldBack({ cluster, nowMs }: Pass): HeldBack | null {
@@ -53,11 +52,7 @@ function outsideOf(windows: readonly Window[], nowMs: number): HeldBack | null {
 }
 
 function untilOpen(windows: readonly Window[], nowMs: number): number | null {
-  const starts = windows.map(({ schedule }) => parseSchedule(schedule))
-  const thisMinute = Math.floor(nowMs / minuteMs)
-  for (let minute = thisMinute + 1; minute <= thisMinute + lookAheadMinutes; minute++) {
-    const time = new Date(minute * minuteMs)
-    if (starts.some((isStart) => isStart(time))) return minute * minuteMs - nowMs
-  }
-  return null
+  const starts = windows.flatMap((window) => nextStartMs(window, nowMs) ?? [])
+  const untilMs = Math.min(...starts) - nowMs
+  return untilMs <= lookAheadMs ? untilMs : null
 }

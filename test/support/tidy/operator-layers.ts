@@ -31,6 +31,7 @@ export const operator: readonly Layer[] = [
     types: ['operator/kube/objects.ts', 'operator/resources'],
     packages: ['node:crypto'],
   },
+  { path: 'operator/desired/windows.ts', packages: ['croner'] },
   // The broker's code defines the names that a node's certificate must contain.
   {
     path: 'operator/desired/inner-security.ts',

@@ -207,12 +207,12 @@ describe('the certificates of a cluster', () => {
   })
 
   it('are created and renewed in time even if a window schedule is invalid', async () => {
-    const windows = [{ schedule: '0 3 * * SUN', durationMinutes: 60 }]
+    const windows = [{ schedule: '0 3 * * SON', durationMinutes: 60 }]
     stage.create(specOf({ certificates: { windows } }))
     await stage.pass()
     expect(stage.names('v1/secrets')).toContain('c-nodes-0-identity')
     expect(stage.condition('CertificatesReady')?.status).toBe('False')
-    expect(stage.condition('CertificatesReady')?.message).toContain("'SUN' in '0 3 * * SUN'")
+    expect(stage.condition('CertificatesReady')?.message).toContain("'SON' in '0 3 * * SON'")
     stage.nowMs += 340 * dayMs
     await stage.pass()
     expect(bundle()).toHaveLength(1)

@@ -277,12 +277,12 @@ describe('a rolling restart', () => {
     stage.create(specOf(policyOf('0 3 * * 0')))
     await stage.settle()
     const before = stage.podUids()
-    stage.change(specOf({ ...policyOf('0 3 * * SUN'), ...needsRestart }))
+    stage.change(specOf({ ...policyOf('0 3 * * SON'), ...needsRestart }))
     stage.server.store.delete(podPlace(1))
     for (let count = 0; count < 3; count++) await stage.pass()
     expect(stage.podUids().filter((uid) => before.includes(uid))).toHaveLength(2)
     expect(stage.names('v1/pods')).toHaveLength(3)
-    expect(stage.status().rollout?.blockedBy?.[0]).toContain("'SUN' in '0 3 * * SUN'")
+    expect(stage.status().rollout?.blockedBy?.[0]).toContain("'SON' in '0 3 * * SON'")
   })
 
   it('is triggered by an annotation on the cluster or on one pod', async () => {
