@@ -1,5 +1,6 @@
 # Samsa's only image: the node, the tools and the operator are subcommands of `samsa`. Runs as a
-# non-root user on a read-only root file system; data goes to the volume at /data.
+# non-root user on a read-only root file system; data goes to the volume at /data. Any user id in
+# group 0 can write there, as OpenShift expects.
 
 ARG NODE_IMAGE=docker.io/library/node:24-bookworm-slim
 
@@ -46,7 +47,7 @@ RUN printf '%s\n' '#!/bin/sh' \
     'exec node --expose-gc $floor /opt/samsa/dist/cli/main.js "$@"' \
     > /usr/local/bin/samsa \
  && chmod 755 /usr/local/bin/samsa \
- && install -d -o 1000 -g 1000 /data
+ && install -d -o 1000 -g 0 -m 775 /data
 USER 1000:1000
 WORKDIR /data
 VOLUME /data

@@ -42,6 +42,15 @@ nodeSelector: {}
 tolerations: []
 affinity: {}
 podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+# Fields that replace those of the operator's pod, such as runAsUser. Pods of clusters have
+# `template.pod` for that.
+podSecurityContext: {}
+
+# If true, the pods of the operator, the nodes and the console name no user or group id, because the
+# platform assigns them. If unset, it is true for a new release on OpenShift.
+assignedUserIds:
 
 serviceAccount:
   annotations: {}

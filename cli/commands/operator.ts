@@ -1,7 +1,7 @@
 // `samsa operator`: runs the Kubernetes operator for KafkaClusters, KafkaTopics and KafkaUsers.
 
 import { defineCommand } from '../command/command.ts'
-import { choice, integer, repeated, required, text, withDefault } from '../command/options.ts'
+import { choice, flag, integer, repeated, required, text, withDefault } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 
 export const operator = defineCommand({
@@ -16,6 +16,7 @@ export const operator = defineCommand({
       'NAME',
       'A Secret that opens its registry, in the namespace of each cluster.',
     ),
+    assignedUserIds: flag('Pods name no user or group id: the platform assigns them (OpenShift).'),
     namespace: repeated('NAME', 'A namespace to manage; all if omitted.'),
     leaseName: withDefault(text('NAME', 'Lease that elects the active replica.'), 'samsa-operator'),
     leaseNamespace: text('NAME', "Where it is; the operator's own namespace when absent."),

@@ -20,6 +20,7 @@ export interface OperatorSettings {
   readonly image: string
   readonly imagePullPolicy: NodeImage['pullPolicy']
   readonly imagePullSecret: readonly string[]
+  readonly assignedUserIds: boolean
   readonly leaseName: string
   /** Defaults to the pod's namespace. */
   readonly leaseNamespace: string | undefined
@@ -58,6 +59,7 @@ export async function serveOperator(settings: OperatorSettings, io: Io): Promise
         name: settings.image,
         pullPolicy: settings.imagePullPolicy,
         pullSecrets: settings.imagePullSecret,
+        hasAssignedUser: settings.assignedUserIds,
       },
       instance,
       lease: {

@@ -142,7 +142,7 @@ function podSpec({ cluster, listener, image, account }: ConsoleFacts): Record<st
     serviceAccountName: account.name,
     ...pullSecretsOf(image, account.pullSecrets),
     enableServiceLinks: false,
-    securityContext: restrictedPod,
+    securityContext: restrictedPod(image),
     volumes: [
       {
         name: 'config',

@@ -1,4 +1,4 @@
-// The container image of nodes, with its pull policy and pull secrets. Pure.
+// The container image of nodes, with its pull policy, pull secrets and user. Pure.
 
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 
@@ -7,6 +7,8 @@ export interface NodeImage {
   readonly pullPolicy: 'Always' | 'IfNotPresent' | 'Never'
   /** Names of Secrets in the namespace of each cluster. */
   readonly pullSecrets: readonly string[]
+  /** The platform chooses the user and group ids that it runs with. */
+  readonly hasAssignedUser?: boolean
 }
 
 /** The operator's image; with the tag of the spec's version, if it has one. */

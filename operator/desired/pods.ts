@@ -142,7 +142,7 @@ function podSpec(facts: PodFacts, name: string): Record<string, unknown> {
     serviceAccountName: facts.account.name,
     ...pullSecretsOf(image),
     enableServiceLinks: false,
-    securityContext: restrictedPod,
+    securityContext: restrictedPod(image),
     topologySpreadConstraints: [
       {
         maxSkew: 1,

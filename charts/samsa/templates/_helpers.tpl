@@ -73,6 +73,29 @@ samsa.io/definitions was installed by chart 0.1.0 and counts as having them.
 {{- end }}
 {{- end }}
 
+{{/*
+Whether the platform assigns user ids: true or false. A release with fixed ids on OpenShift keeps them:
+it has been granted a constraint such as anyuid, which would assign none.
+*/}}
+{{- define "samsa.assignedUserIds" -}}
+{{- if kindIs "bool" .Values.assignedUserIds }}{{ .Values.assignedUserIds }}
+{{- else if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
+  {{- $release := lookup "apps/v1" "Deployment" .Release.Namespace (include "samsa.name" .) }}
+  {{- or (not $release) (contains "--assigned-user-ids" (toJson $release.spec)) }}
+{{- else }}false
+{{- end }}
+{{- end }}
+
+{{- define "samsa.podSecurityContext" -}}
+{{- $context := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- if ne (include "samsa.assignedUserIds" . | trim) "true" }}
+  {{- /* Only fsGroup can read mounted Secrets. */}}
+  {{- $context = merge $context (dict "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000) }}
+{{- end }}
+{{- range $key, $value := .Values.podSecurityContext }}{{ $_ := set $context $key $value }}{{ end }}
+{{- toYaml $context }}
+{{- end }}
+
 {{/* The operator's RBAC rules for the namespaces that it watches. */}}
 {{- define "samsa.rules" -}}
 - apiGroups: [samsa.io]

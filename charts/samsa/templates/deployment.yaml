@@ -13,6 +13,12 @@ spec:
   template:
     metadata:
       labels: {{- include "samsa.labels" . | nindent 8 }}
+        {{- range $key, $value := .Values.podLabels }}
+        {{- if hasKey (include "samsa.labels" $ | fromYaml) $key }}
+        {{- fail (printf "the chart sets the label %s: take it out of podLabels" $key) }}
+        {{- end }}
+        {{ $key | quote }}: {{ $value | quote }}
+        {{- end }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -23,14 +29,10 @@ spec:
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        # Only this group can read mounted Secrets.
-        fsGroup: 1000
-        seccompProfile:
-          type: RuntimeDefault
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . | quote }}
+      {{- end }}
+      securityContext: {{- include "samsa.podSecurityContext" . | nindent 8 }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -58,6 +60,9 @@ spec:
             {{- end }}
             {{- range .Values.imagePullSecrets }}
             - --image-pull-secret={{ .name }}
+            {{- end }}
+            {{- if eq (include "samsa.assignedUserIds" . | trim) "true" }}
+            - --assigned-user-ids
             {{- end }}
             - --lease-name={{ include "samsa.name" . }}
             - --lease-namespace={{ .Release.Namespace }}

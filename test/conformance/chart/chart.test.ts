@@ -5,6 +5,8 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { helm, kubeVersion, manifests } from '../../../scripts/gen-manifests.ts'
 
+const deploymentFile = 'templates/deployment.yaml'
+
 const render = (...set: string[]) =>
   helm([
     'template',
@@ -55,6 +57,38 @@ describe('the chart', () => {
     expect(kindsOf(stdout, 'PodDisruptionBudget')).toHaveLength(1)
     expect(kindsOf(stdout, 'NetworkPolicy')).toHaveLength(1)
     expect(kindsOf(stdout, 'PodMonitor')).toHaveLength(0)
+  })
+
+  it('leaves user ids to OpenShift, unless told otherwise', () => {
+    const deployment = (...more: string[]) =>
+      helm(['template', 'samsa', 'charts/samsa', ...kubeVersion, '-s', deploymentFile, ...more])
+        .stdout
+    const openShift = ['--api-versions', 'security.openshift.io/v1']
+    for (const text of [deployment(...openShift), deployment('--set', 'assignedUserIds=true')]) {
+      expect(text).toContain('- --assigned-user-ids')
+      expect(text).toContain('runAsNonRoot: true')
+      expect(text).not.toMatch(/runAsUser|runAsGroup|fsGroup/)
+    }
+    for (const text of [deployment(), deployment(...openShift, '--set', 'assignedUserIds=false')]) {
+      expect(text).not.toContain('--assigned-user-ids')
+      expect(text.match(/(runAsUser|runAsGroup|fsGroup): 1000$/gm)).toHaveLength(3)
+    }
+  })
+
+  it("sets the security context, priority and labels of the operator's pod", () => {
+    const context = 'podSecurityContext={"runAsUser":1000680000,"runAsGroup":0}'
+    const set = ['--set-json', context, '--set', 'priorityClassName=high,podLabels.team=a']
+    const { stdout } = helm(['template', 'samsa', 'charts/samsa', ...kubeVersion, ...set])
+    const [, pod = ''] = kindsOf(stdout, 'Deployment')[0]?.split('\n  template:') ?? []
+    expect(pod).toMatch(
+      /fsGroup: 1000\s+runAsGroup: 0\s+runAsNonRoot: true\s+runAsUser: 1000680000/,
+    )
+    expect(pod).toContain('priorityClassName: "high"')
+    expect(stdout.match(/"team": "a"/g)).toHaveLength(1)
+    expect(pod).toContain('"team": "a"')
+    expect(render('podSecurityContext.runAsUsr=5').stderr).toContain('runAsUsr')
+    const own = render('podLabels.app\\.kubernetes\\.io/name=x')
+    expect(own.stderr).toContain('take it out of podLabels')
   })
 
   it('renders an install for some namespaces without cluster-scoped objects', () => {
