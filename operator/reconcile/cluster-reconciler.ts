@@ -30,6 +30,7 @@ import { webConsole } from '../steps/console.ts'
 import { disruptionFinding, openIfForced } from '../steps/disruption.ts'
 import { drain } from '../steps/drain.ts'
 import { dynamicConfig } from '../steps/dynamic-config.ts'
+import { secretMetadata } from '../steps/given-metadata.ts'
 import { monitoring } from '../steps/monitoring.ts'
 import { pods } from '../steps/pods.ts'
 import { quorum } from '../steps/quorum.ts'
@@ -53,6 +54,7 @@ const steps: readonly Step[] = [
   rebalance,
   drain,
   webConsole,
+  secretMetadata,
 ]
 
 export interface ClusterReconcilerOptions {

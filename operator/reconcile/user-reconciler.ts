@@ -21,6 +21,7 @@ import { isPair, readCertificate } from '../pki/read.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
+import { followTemplate, templateRefused } from '../steps/given-metadata.ts'
 import { clusterKeyOf, homeOf, namespaceRefusal, olderRival } from './cluster-ref.ts'
 import {
   type Access,
@@ -128,14 +129,17 @@ async function keep(
   if (made.problem !== null) {
     return { credentials: bad('NoCredentials', made.problem), againMs, status: known }
   }
-  if (made.data !== null) {
-    await options.client.apply(kinds.secret, secretOf(user, secretName, made.data), signal)
-  }
+  const { client } = options
+  const wanted = made.data === null ? null : secretOf(user, secretName, made.data)
+  const secret = wanted === null ? present : await client.apply(kinds.secret, wanted, signal)
+  const template = user.spec.template?.secret
+  const refused =
+    secret && (await followTemplate({ client, signal }, kinds.secret, secret, template))
   const until = made.untilMs === null ? {} : { certificateNotAfter: isoSeconds(made.untilMs) }
   const access = await keepAccess(options, { user, cluster, secretName, signal })
   return {
     credentials: good('CredentialsReady', `in Secret ${secretName}`),
-    access: access.problem,
+    access: access.problem ?? (refused === null ? null : bad(templateRefused, refused)),
     againMs: againAfter(access),
     status: { ...access.known, secretName, ...until },
   }

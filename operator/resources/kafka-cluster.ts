@@ -11,6 +11,7 @@ import {
   updatePolicy,
 } from './cluster-policies.ts'
 import { listeners } from './listeners.ts'
+import { secretTemplates } from './metadata-template.ts'
 import { nodePools } from './node-pools.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
 import { flag, integer, list, object, oneOf, required, text } from './schema.ts'
@@ -128,6 +129,7 @@ const spec = object(
     encryption,
     metrics,
     console: webConsole,
+    template: secretTemplates,
     updatePolicy,
     deletionPolicy,
     rebalance,

@@ -1,5 +1,6 @@
 // KafkaUser: a user of a cluster, with credentials in a Secret, ACLs and quotas.
 
+import { metadataTemplate } from './metadata-template.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
 import { flag, integer, list, object, oneOf, required, text } from './schema.ts'
 import { conditions, observedGeneration, secretKey } from './shared.ts'
@@ -143,12 +144,20 @@ const spec = object(
       description: 'Removes what the user had before and this spec does not name.',
     }),
     secretName: text({ description: "Name of the user's Secret; the user's own when absent." }),
+    template: object(
+      { secret: metadataTemplate("For the user's Secret.") },
+      { description: "Changes to the operator's own objects." },
+    ),
   },
   {
     rules: [
       {
         cel: 'has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName) || self.secretName == oldSelf.secretName)',
         message: 'secretName cannot change: applications read it',
+      },
+      {
+        cel: 'has(self.authentication) || !has(self.template) || !has(self.template.secret)',
+        message: 'template.secret needs authentication: a user without it has no Secret',
       },
     ],
   },

@@ -1,5 +1,6 @@
 // Node pools of a KafkaCluster: nodes with the same roles, volumes and resources.
 
+import { metadataTemplate } from './metadata-template.ts'
 import { integer, list, object, oneOf, opaque, required, text } from './schema.ts'
 import { dnsLabel } from './shared.ts'
 
@@ -79,6 +80,7 @@ const nodePool = object(
             'tolerations, may also stand at the top.',
         }),
         service: opaque({ description: 'Merged into the Services of its nodes.' }),
+        persistentVolumeClaim: metadataTemplate('For the volume claims of its nodes.'),
       },
       { description: "Changes to the operator's own objects." },
     ),

@@ -1,6 +1,7 @@
 // Step: creates volume claims and grows them, also in use and when they fill; adopts those that a
 // removed node or a deleted cluster of the same name left. Never shrinks or deletes a volume.
 
+import { type MetadataTemplate, withGivenMetadata } from '../desired/given-metadata.ts'
 import {
   annotationKeys,
   type ClusterNode,
@@ -21,6 +22,7 @@ import {
   type VolumeClaim,
 } from '../observe/volumes.ts'
 import { bad, good } from '../status/conditions.ts'
+import { followTemplate } from './given-metadata.ts'
 import { volumeLoss } from './lost-volumes.ts'
 import type { Pass, Step } from './step.ts'
 import { grownSize, spaceFinding, type VolumeSpace, volumeSpace } from './volume-space.ts'
@@ -94,12 +96,17 @@ function clusterIdOn({ cluster, clusterId, live, pods }: Pass, node: ClusterNode
 }
 
 async function keepVolumes(pass: Pass, node: ClusterNode, outcome: Outcome): Promise<void> {
+  const template = node.pool.template?.persistentVolumeClaim
   for (const wanted of volumeClaims(pass.cluster, node, clusterIdOn(pass, node))) {
     const present = pass.claims.find(({ metadata }) => metadata.name === wanted.metadata.name)
     try {
-      if (present === undefined) await makeOrAdopt(pass, wanted, outcome)
+      if (present === undefined) await makeOrAdopt(pass, wanted, template, outcome)
       else if (isBeingDeleted(present)) outcome.growing.push(goingText(present))
-      else await keepVolume(pass, wanted, present, outcome)
+      else {
+        await keepVolume(pass, wanted, present, outcome)
+        const problem = await followTemplate(pass, kinds.volumeClaim, present, template)
+        if (problem !== null) outcome.problems.push(problem)
+      }
     } catch (error) {
       // Changed since it was read: the next pass tries again.
       if (isConflict(error)) {
@@ -118,13 +125,14 @@ const goingText = ({ metadata }: VolumeClaim) => `${metadata.name} (its predeces
 async function makeOrAdopt(
   pass: Pass,
   wanted: KubeObject,
+  template: MetadataTemplate | undefined,
   { problems, growing }: Outcome,
 ): Promise<void> {
   const { client, signal, cluster, events, clusterId } = pass
   const { name, namespace, labels } = wanted.metadata
   const present = await client.get<VolumeClaim>(kinds.volumeClaim, namespace, name, signal)
   if (present === null) {
-    await client.create(kinds.volumeClaim, wanted, signal)
+    await client.create(kinds.volumeClaim, withGivenMetadata(wanted, template), signal)
     // A node whose pod exists is only getting a further volume.
     const id = nodeIdOf(wanted) ?? -1
     const hasRun = clusterId !== null && cluster.status?.nodes?.some((node) => node.id === id)

@@ -91,6 +91,22 @@ describe('a KafkaUser with a password', () => {
     expect(user('alice').status).toMatchObject({ username: 'alice', secretName: 'alice' })
   })
 
+  it("keeps its template's labels on the Secret, until they are taken out", async () => {
+    const metadataOf = () => stage.server.store.get(secretPlace('alice')).metadata
+    const metadata = { labels: { team: 'a' }, annotations: { copy: 'yes' } }
+    create('alice', { template: { secret: { metadata } } })
+    await pass('alice')
+    expect(metadataOf()).toMatchObject(metadata)
+    rotate('alice', '1')
+    await pass('alice')
+    expect(metadataOf()).toMatchObject(metadata)
+    const { password } = secret('alice')
+    stage.server.store.mergePatch(place('alice'), { spec: { template: null } })
+    expect((await pass('alice')).ready).toBe('Ready')
+    expect(JSON.stringify(metadataOf())).not.toMatch(/team|copy/)
+    expect(secret('alice')['password']).toBe(password)
+  })
+
   it('gets a SCRAM credential on the brokers that matches the password', async () => {
     create('alice')
     await pass('alice')

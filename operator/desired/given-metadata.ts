@@ -1,0 +1,52 @@
+// Labels and annotations that a spec gives to claims and Secrets. Pure. Each object lists the keys
+// that it got this way, so that they can be removed without touching those of other tools.
+
+import type { KubeObject, Metadata } from '../kube/objects.ts'
+import { merged } from './template.ts'
+
+type Given = Pick<Metadata, 'labels' | 'annotations'>
+
+export interface MetadataTemplate {
+  readonly metadata?: Given
+}
+
+const listKeys = {
+  labels: 'samsa.io/template-labels',
+  annotations: 'samsa.io/template-annotations',
+} as const
+
+/** The template's labels and annotations, and the lists of their keys. */
+function wantedOf({ metadata = {} }: MetadataTemplate = {}): Required<Given> {
+  const annotations = { ...metadata.annotations }
+  for (const part of ['labels', 'annotations'] as const) {
+    const keys = Object.keys(metadata[part] ?? {})
+    if (keys.length > 0) annotations[listKeys[part]] = keys.sort().join()
+  }
+  return { labels: metadata.labels ?? {}, annotations }
+}
+
+/** For a new object. */
+export function withGivenMetadata(object: KubeObject, template?: MetadataTemplate): KubeObject {
+  if (template === undefined) return object
+  return merged(object, { metadata: wantedOf(template) }) as KubeObject
+}
+
+/** The merge patch that makes an object follow the template; null if it does. */
+export function metadataPatch(present: Metadata, template?: MetadataTemplate): object | null {
+  const wanted = wantedOf(template)
+  const listed = (key: string) => present.annotations?.[key]?.split(',') ?? []
+  const changes = (part: keyof Given, former: readonly string[]) => {
+    const [is, shall] = [entriesOf(present[part]), entriesOf(wanted[part])]
+    const keys = [...former, ...shall.keys()].filter((key) => is.get(key) !== shall.get(key))
+    return keys.map((key) => [key, shall.get(key) ?? null] as const)
+  }
+  const labels = changes('labels', listed(listKeys.labels))
+  const lists = Object.values(listKeys)
+  const annotations = changes('annotations', [...listed(listKeys.annotations), ...lists])
+  if (labels.length + annotations.length === 0) return null
+  return {
+    metadata: { labels: Object.fromEntries(labels), annotations: Object.fromEntries(annotations) },
+  }
+}
+
+const entriesOf = (values: Given['labels'] = {}) => new Map(Object.entries(values))

@@ -1,0 +1,53 @@
+// Labels and annotations that users give to the operator's claims and Secrets, in Strimzi's form.
+
+import { map, object, text } from './schema.ts'
+
+const ownLabels = ['name', 'instance', 'managed-by'].map((name) => `'app.kubernetes.io/${name}'`)
+
+const labels = map(
+  text({ maxLength: 63, pattern: '^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$' }),
+  {
+    description: 'Labels to add.',
+    maxEntries: 64,
+    rules: [
+      {
+        cel: `self.all(key, !key.startsWith('samsa.io/') && ${ownLabels.map((own) => `key != ${own}`).join(' && ')})`,
+        message:
+          'the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and ' +
+          'managed-by: choose other keys',
+      },
+    ],
+  },
+)
+
+const annotations = map(text({ maxLength: 4096 }), {
+  description: 'Annotations to add.',
+  maxEntries: 64,
+  rules: [
+    {
+      cel: "self.all(key, !key.startsWith('samsa.io/'))",
+      message: 'the annotations samsa.io/* cannot be part of a template: choose other keys',
+    },
+  ],
+})
+
+export const metadataTemplate = (description: string) =>
+  object(
+    {
+      metadata: object(
+        { labels, annotations },
+        { description: 'Also for existing objects. What is taken out here is removed from them.' },
+      ),
+    },
+    { description },
+  )
+
+export const secretTemplates = object(
+  {
+    secret: metadataTemplate('For all Secrets that the operator makes for the cluster.'),
+    clusterCaCert: metadataTemplate(
+      'For the Secret with the authority that clients trust, in addition to `secret`.',
+    ),
+  },
+  { description: "Changes to the operator's own objects." },
+)
