@@ -24,6 +24,9 @@ spec:
       storage: true
       subresources:
         status: {}
+        scale:
+          specReplicasPath: ".spec.scaleTo"
+          statusReplicasPath: ".status.brokers"
       additionalPrinterColumns:
         - name: Ready
           type: string
@@ -173,6 +176,35 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Merged into the Services of its nodes."
+                          persistentVolumeClaim:
+                            type: object
+                            properties:
+                              metadata:
+                                type: object
+                                properties:
+                                  labels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                      pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                                    maxProperties: 64
+                                    description: "Labels to add."
+                                    x-kubernetes-validations:
+                                      - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                        message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                                  annotations:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 4096
+                                    maxProperties: 64
+                                    description: "Annotations to add."
+                                    x-kubernetes-validations:
+                                      - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                        message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                                description: "Also for existing objects. What is taken out here is removed from them."
+                            description: "For the volume claims of its nodes."
                         description: "Changes to the operator's own objects."
                     required:
                       - name
@@ -194,6 +226,12 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                   description: "Groups of nodes with the same roles, volumes and resources."
+                scaleTo:
+                  type: integer
+                  format: int32
+                  minimum: 1
+                  maximum: 500
+                  description: "Set by `kubectl scale`, not in manifests. The operator moves it into `replicas` of the pool of brokers."
                 listeners:
                   type: array
                   items:
@@ -610,7 +648,12 @@ spec:
                           schedule:
                             type: string
                             maxLength: 100
-                            description: "When it opens, as a cron line in UTC."
+                            description: "When it opens, as a cron line: `0 3 * * SAT,SUN`."
+                          timeZone:
+                            type: string
+                            maxLength: 64
+                            minLength: 1
+                            description: "Time zone of the schedule, such as Europe/Berlin; UTC when absent."
                           durationMinutes:
                             type: integer
                             format: int32
@@ -693,6 +736,68 @@ spec:
                           description: "Merged into its Service."
                       description: "Changes to the operator's own objects."
                   description: "Pages for browsers that show and change the cluster. People log in as its users. Where no listener asks for names and passwords, only `kubectl port-forward` reaches them."
+                template:
+                  type: object
+                  properties:
+                    secret:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For all Secrets that the operator makes for the cluster."
+                    clusterCaCert:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the Secret with the authority that clients trust, in addition to `secret`."
+                  description: "Changes to the operator's own objects."
                 updatePolicy:
                   type: object
                   properties:
@@ -711,7 +816,12 @@ spec:
                           schedule:
                             type: string
                             maxLength: 100
-                            description: "When it opens, as a cron line in UTC."
+                            description: "When it opens, as a cron line: `0 3 * * SAT,SUN`."
+                          timeZone:
+                            type: string
+                            maxLength: 64
+                            minLength: 1
+                            description: "Time zone of the schedule, such as Europe/Berlin; UTC when absent."
                           durationMinutes:
                             type: integer
                             format: int32
@@ -782,6 +892,17 @@ spec:
                   message: "default.replication.factor cannot be above the number of brokers"
                 - rule: "!has(self.console) || self.listeners.exists(one, (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || one.authentication.type != 'tls'))"
                   message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none; console.listener can only name one of these"
+                - rule: "!has(self.scaleTo) || self.nodePools.exists_one(pool, 'broker' in pool.roles)"
+                  message: "kubectl scale needs a cluster with one pool of brokers: change replicas of a pool in spec.nodePools instead"
+                - rule: "!has(self.scaleTo) || oldSelf.hasValue()"
+                  optionalOldSelf: true
+                  message: "scaleTo, which kubectl scale sets, cannot go with new replicas of the pool: remove it, or wait until the operator has done so"
+                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.all(pool, !('broker' in pool.roles) || oldSelf.nodePools.exists(old, old.name == pool.name && old.replicas == pool.replicas))"
+                  message: "scaleTo, which kubectl scale sets, cannot go with new replicas of the pool: remove it, or wait until the operator has done so"
+                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.filter(pool, 'controller' in pool.roles).map(pool, 'broker' in pool.roles ? self.scaleTo : pool.replicas).sum() in [1, 3, 5, 7]"
+                  message: "these brokers are controllers too, of which there must be 1, 3, 5 or 7: scale to such a number, or add a pool with the role broker alone"
+                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || !has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.scaleTo"
+                  message: "there cannot be fewer brokers than default.replication.factor: lower it first"
             status:
               type: object
               properties:
@@ -1520,11 +1641,46 @@ spec:
                   type: string
                   maxLength: 253
                   description: "Name of the user's Secret; the user's own when absent."
+                template:
+                  type: object
+                  properties:
+                    secret:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the user's Secret."
+                  description: "Changes to the operator's own objects."
               required:
                 - clusterRef
               x-kubernetes-validations:
                 - rule: "has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName) || self.secretName == oldSelf.secretName)"
                   message: "secretName cannot change: applications read it"
+                - rule: "has(self.authentication) || !has(self.template) || !has(self.template.secret)"
+                  message: "template.secret needs authentication: a user without it has no Secret"
             status:
               type: object
               properties:
@@ -1631,6 +1787,9 @@ rules:
   - apiGroups: [samsa.io]
     resources: [kafkaclusters, kafkatopics, kafkausers]
     verbs: [create, patch, update, delete, deletecollection]
+  - apiGroups: [samsa.io]
+    resources: [kafkaclusters/scale]
+    verbs: [get, patch, update]
 ---
 # Source: samsa/templates/people.yaml
 apiVersion: rbac.authorization.k8s.io/v1

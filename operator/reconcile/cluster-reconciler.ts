@@ -38,6 +38,7 @@ import { rebalance } from '../steps/rebalance.ts'
 import type { Pass, Step, StepResult } from '../steps/step.ts'
 import { storage } from '../steps/storage.ts'
 import { topics } from '../steps/topics.ts'
+import { takeScaleRequest } from './scale-request.ts'
 import { withPools } from './surplus-nodes.ts'
 import { isSame } from './write-status.ts'
 
@@ -78,10 +79,12 @@ export async function reconcileCluster(
   signal: AbortSignal,
 ): Promise<number | null> {
   const { client } = options
-  const found = await client.get<KafkaCluster>(kinds.kafkaCluster, namespace, name, signal)
+  const read = await client.get<KafkaCluster>(kinds.kafkaCluster, namespace, name, signal)
   // Kubernetes deletes the cluster's objects by their owner references; volume claims are owned
   // only with deletionPolicy Delete.
-  if (found === null || found.metadata.deletionTimestamp !== undefined) return null
+  if (read === null || read.metadata.deletionTimestamp !== undefined) return null
+  // Also while paused: it is the user's edit of the spec.
+  const found = await takeScaleRequest(options, read, signal)
   if (found.spec.paused) {
     const paused = new Map([['Ready', unknown('Paused', 'spec.paused is true')]])
     await writeStatus(options, found, paused, {}, signal)

@@ -14,6 +14,7 @@ import { listeners } from './listeners.ts'
 import { secretTemplates } from './metadata-template.ts'
 import { nodePools } from './node-pools.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
+import { scalePaths, scaleRules, scaleTo } from './scale.ts'
 import { flag, integer, list, object, oneOf, required, text } from './schema.ts'
 import {
   adoptedConfigs,
@@ -111,6 +112,7 @@ const spec = object(
       maxLength: 63,
     }),
     nodePools: required(nodePools),
+    scaleTo,
     listeners: required(listeners),
     config,
     topics: list(inlineTopic, {
@@ -167,6 +169,7 @@ const spec = object(
         message: 'default.replication.factor cannot be above the number of brokers',
       },
       consoleRule,
+      ...scaleRules,
     ],
   },
 )
@@ -274,6 +277,7 @@ export const kafkaCluster = defineResource({
   rules: clusterName,
   spec,
   status,
+  scale: scalePaths,
   columns: [
     { name: 'Ready', type: 'string', path: '.status.conditions[?(@.type=="Ready")].status' },
     { name: 'Brokers', type: 'integer', path: '.status.readyBrokers' },

@@ -23,6 +23,9 @@ rules:
   - apiGroups: [samsa.io]
     resources: [kafkaclusters, kafkatopics, kafkausers]
     verbs: [create, patch, update, delete, deletecollection]
+  - apiGroups: [samsa.io]
+    resources: [kafkaclusters/scale]
+    verbs: [get, patch, update]
 {{- if not .Values.clusterWide }}
 {{- /*
 Not with clusterWide: a cluster-wide operator rules out other operators, and it trusts the user name in

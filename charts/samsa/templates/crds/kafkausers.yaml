@@ -236,11 +236,46 @@ spec:
                   type: string
                   maxLength: 253
                   description: "Name of the user's Secret; the user's own when absent."
+                template:
+                  type: object
+                  properties:
+                    secret:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the user's Secret."
+                  description: "Changes to the operator's own objects."
               required:
                 - clusterRef
               x-kubernetes-validations:
                 - rule: "has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName) || self.secretName == oldSelf.secretName)"
                   message: "secretName cannot change: applications read it"
+                - rule: "has(self.authentication) || !has(self.template) || !has(self.template.secret)"
+                  message: "template.secret needs authentication: a user without it has no Secret"
             status:
               type: object
               properties:
