@@ -106,8 +106,10 @@ async function runOnOwnNodes(choice: Choice): Promise<number> {
     if (!areKept) await step('building the images', 'images', imagesDir)
     if (choice.names.length === 0 ? isAll : choice.names.includes('released')) {
       for (const commit of releasedCommits) {
-        await step(`building that of release ${commit}`, 'images', imagesDir, commit)
         archives.push(commit)
+        // A release does not change, and its charts are written after its image.
+        if (existsSync(join(imagesDir, commit))) continue
+        await step(`building that of release ${commit}`, 'images', imagesDir, commit)
       }
     }
     await step('loading them into the nodes', 'kube', 'load', ...archives.map(pathOf))
