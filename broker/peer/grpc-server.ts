@@ -65,7 +65,7 @@ export class GrpcServer {
   readonly #onRefused: (host: string, reason: string) => void
   #closed = false
 
-  /** `onRefused` learns of every refused TLS connection; the log gets only some. */
+  /** `onRefused` learns of every certificate refused for a connection or call; the log gets some. */
   constructor(onRefused: (host: string, reason: string) => void = () => {}) {
     this.#onRefused = onRefused
   }
@@ -126,12 +126,22 @@ export class GrpcServer {
 
   /** Whether the caller may act as that node. In plaintext, every caller may. */
   isNode(call: PeerCall, nodeId: number): boolean {
-    return this.#secured === null || this.#nodes.get(call.getPeer())?.has(nodeId) === true
+    if (this.#secured === null || this.#nodes.get(call.getPeer())?.has(nodeId)) return true
+    this.#refuseCall(call, `its certificate is not for node ${nodeId}`)
+    return false
+  }
+
+  #refuseCall(call: PeerCall, reason: string): void {
+    const peer = call.getPeer()
+    // The certificate of a closed connection is not known any more.
+    if (!this.#nodes.has(peer)) return
+    this.#onRefused(callerHost({ remoteAddress: peer.slice(0, peer.lastIndexOf(':')) }), reason)
   }
 
   #guard(handler: Handler | undefined): Handler {
     const guarded: UntypedHandler = (call, answer) => {
       if (this.#isOfNode(call.getPeer())) return (handler as UntypedHandler)(call, answer)
+      this.#refuseCall(call, 'its certificate is for no node')
       const refusal = { code: status.PERMISSION_DENIED, details: 'only nodes may ask for this' }
       if (answer === undefined) call.emit('error', refusal)
       else answer(refusal)

@@ -5,7 +5,6 @@ import { endpointFields } from '@samsa/controller/endpoints'
 import { supportedFeatures } from '@samsa/controller/features'
 import { type Endpoint, registeredDirectories } from '@samsa/controller/image'
 import type { RegisterInit } from '@samsa/proto/grpc/gen/controller'
-import type { Audit } from '../access/audit/audit.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { NetworkServer } from '../network/server.ts'
@@ -105,8 +104,8 @@ export class BrokerRole {
     const logs = await this.#openLogs(descriptors.logFiles)
     this.#phase = 'the partitions are being opened'
     const replication = await this.#startReplication(logs)
-    const { patterns, coordinators, brokers, audit, largeBatches } = parts
-    for (const part of [patterns, coordinators, brokers, audit, largeBatches]) {
+    const { patterns, coordinators, brokers, auditTopic, largeBatches } = parts
+    for (const part of [patterns, coordinators, brokers, auditTopic, largeBatches]) {
       await opened.add(() => part.close())
     }
     const services = makeServices(parts, replication.replicas, () => this.#held)
@@ -160,10 +159,6 @@ export class BrokerRole {
       if (!partition.online) offline++
     }
     return offline === 0 ? null : `${offline} partitions are offline`
-  }
-
-  get audit(): Audit {
-    return this.#parts.audit.audit
   }
 
   /** Metrics pushed by clients, as Prometheus text. */
@@ -238,9 +233,9 @@ export class BrokerRole {
   }
 
   async #openGrpc(services: Services): Promise<number | null> {
-    const { coordinators, audit, grpc } = this.#parts
+    const { coordinators, auditTopic, grpc } = this.#parts
     coordinators.serve(services, grpc)
-    audit.serve(grpc)
+    auditTopic.serve(grpc)
     serveShareLeaders(services, grpc)
     serveEndOffsets(services, grpc)
     const { grpcListener } = this.#parts.file

@@ -2,6 +2,7 @@
 
 import type { Logger } from '@samsa/proto/logger'
 import { DecodeError } from '@samsa/proto/wire/errors'
+import { refusedCertificate } from '../access/audit/event.ts'
 import type { ListenerTls } from '../access/security/tls/listener-tls.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { LogManager } from '../log/log-manager.ts'
@@ -93,8 +94,8 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
       else connectionClosed(events, connection, cause)
     },
     onConnectionRefused: ({ by, ...refused }) => {
-      const event = by === 'tls' ? certificateLogIn('failed-log-in') : { event: 'denied' as const }
-      services.audit.record({ ...event, principal: '', ...refused })
+      if (by === 'tls') services.audit.record(refusedCertificate(refused))
+      else services.audit.record({ event: 'denied', principal: '', ...refused })
     },
   })
   const shared = { services, pool: server.pool, observer: metrics }
@@ -119,11 +120,7 @@ function connectionOpened({ logIn, audit }: Services, connection: Connection): v
   logIn.onOpened(connection)
   const { principal, remoteHost: host, listener } = connection
   if (principal === anonymous || logIn.sessionOf(connection) !== undefined) return
-  audit.record({ ...certificateLogIn('log-in'), principal, host, listener })
-}
-
-function certificateLogIn<E extends 'log-in' | 'failed-log-in'>(event: E) {
-  return { event, mechanism: 'SSL' } as const
+  audit.record({ event: 'log-in', mechanism: 'SSL', principal, host, listener })
 }
 
 /** Protocol errors and disconnects of clients are logged at debug; other errors are bugs. */

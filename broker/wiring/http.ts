@@ -2,7 +2,7 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
-import type { AuditEvent } from '../access/audit/event.ts'
+import { type AuditEvent, refusedCertificate } from '../access/audit/event.ts'
 import { clusterResource } from '../access/authorization/acl.ts'
 import { HttpGate } from '../access/security/http/gate.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
@@ -116,10 +116,7 @@ async function openKeys(tls: TlsConfig, { events, tell }: NodeHttpOptions): Prom
     tls: {
       material: keys.material,
       clientAuth: tls.clientAuth,
-      onRefused: (host, reason) => {
-        const where = { host, listener: httpName }
-        tell({ event: 'failed-log-in', principal: '', ...where, mechanism: 'SSL', reason })
-      },
+      onRefused: (host, reason) => tell(refusedCertificate({ host, listener: httpName, reason })),
       principalOf: (socket) => principalOf(socket, rules),
       watch: (use) => keys.watch(use),
     },

@@ -8,6 +8,7 @@ import type { HttpServer } from '../protocols/http/http-server.ts'
 import { keepTicksFast } from '../runtime/garbage.ts'
 import { Registry } from '../runtime/prometheus.ts'
 import { randomUuid } from '../runtime/uuid.ts'
+import { AuditLog } from './audit-log.ts'
 import type { BrokerRole } from './broker-role.ts'
 import type { ClusterLink, ClusterLinkOptions, ReachedController } from './cluster-link.ts'
 import { startControllerThread } from './controller.ts'
@@ -79,6 +80,7 @@ class Node {
   readonly #link: ClusterLinkOptions
   readonly #keys: OpenedKeys
   readonly #registry = new Registry()
+  readonly #auditLog: AuditLog
   readonly #opened: Opened
   #closing: Promise<void> | null = null
   #fail: (error: Error) => void = () => {}
@@ -99,6 +101,8 @@ class Node {
     // Cannot reject: nothing has been closed yet.
     void this.#opened.add(() => keys.close())
     this.#file = options.config
+    this.#auditLog = new AuditLog(this.#file, this.#registry, options.auditEvents ?? options.events)
+    void this.#opened.add(() => this.#auditLog.audit.close())
     this.#link = {
       config: options.config,
       identity,
@@ -150,7 +154,7 @@ class Node {
   }
 
   async #startController(): Promise<ReachedController> {
-    const { thread, port } = await startControllerThread(this.#link)
+    const { thread, port } = await startControllerThread(this.#link, this.#auditLog.audit)
     this.#thread = thread
     await this.#opened.add(() => thread.close())
     return { port, calls: thread.calls }
@@ -167,7 +171,7 @@ class Node {
       keys: this.#keys,
       registry: this.#registry,
       events,
-      auditEvents: this.#options.auditEvents ?? events,
+      auditLog: this.#auditLog,
       onLogLevel: (level) => this.#options.onLogLevel?.(level),
       onFault,
     })
@@ -185,7 +189,7 @@ class Node {
       http: this.#file.http,
       image: () => client.image(),
       events: this.#options.events,
-      tell: (event) => this.#broker?.audit.record(event),
+      tell: (event) => this.#auditLog.audit.record(event),
       registry: this.#registry,
       moreMetrics: () => this.#broker?.telemetryText() ?? '',
       notReady: () => this.#notReady(),

@@ -1,6 +1,8 @@
 // The parts of a broker that exist before its logs are opened. Making them opens nothing.
 
+import { grpcListenerName } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
+import { refusedCertificate } from '../access/audit/event.ts'
 import { ClientQuotas } from '../access/quota/client-quotas.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { CurrentConfig } from '../config/current-config.ts'
@@ -16,7 +18,8 @@ import { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
 import { Patterns } from '../runtime/pattern-thread/patterns.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import { NodeAudit } from './audit.ts'
+import { AuditTopic } from './audit.ts'
+import type { AuditLog } from './audit-log.ts'
 import type { ClusterLink } from './cluster-link.ts'
 import { Coordinators } from './coordinators.ts'
 import type { OpenedKeys } from './node-keys.ts'
@@ -29,14 +32,14 @@ export interface PartsOptions {
   readonly registry: MetricsRegistry
   readonly heapBytesMax: number
   readonly events: Logger
-  readonly auditEvents: Logger
+  readonly auditLog: AuditLog
 }
 
 export type BrokerParts = ReturnType<typeof makeParts>
 
 /** `replicas` is called only once the logs are open. */
 export function makeParts(options: PartsOptions, replicas: () => ReplicaManager) {
-  const { file, cluster, keys, registry, heapBytesMax, events, auditEvents } = options
+  const { file, cluster, keys, registry, heapBytesMax, events, auditLog: log } = options
   const { nodeId } = file
   const { client } = cluster
   const { monotonicMs } = systemClock
@@ -48,7 +51,6 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
   const patterns = new Patterns(systemTimers)
   const shared = { nodeId, config, image, authorizer, patterns, producerIds, brokers, events }
   const security: SecurityOptions = { file, current: () => config.broker, image, events }
-  const audit = new NodeAudit({ file, client, brokers, replicas, registry, events, auditEvents })
   return {
     ...shared,
     file,
@@ -57,7 +59,8 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
     security,
     traffic: new TrafficMetrics(registry, monotonicMs),
     coordinators: new Coordinators({ ...shared, replicas, heapBytesMax }),
-    audit,
+    audit: log.audit,
+    auditTopic: new AuditTopic({ file, client, brokers, replicas, log, events }),
     telemetry: new ClientTelemetry({
       image,
       monotonicMs,
@@ -73,15 +76,8 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
     }),
     largeBatches: new LargeBatches(systemTimers),
     time: new ClusterTime(systemClock),
-    grpc: new GrpcServer((host, reason) => {
-      const where = { host, listener: file.nodeSecurity.brokerListener }
-      audit.audit.record({
-        event: 'failed-log-in',
-        principal: '',
-        ...where,
-        mechanism: 'SSL',
-        reason,
-      })
-    }),
+    grpc: new GrpcServer((host, reason) =>
+      log.audit.record(refusedCertificate({ listener: grpcListenerName, host, reason })),
+    ),
   }
 }

@@ -28,7 +28,7 @@ export function makeServices(
 ): NodeServices {
   const { nodeId, config, image, brokers, largeBatches, events } = parts
   const delegationTokens = makeDelegationTokens(parts.security)
-  const { audit } = parts.audit
+  const { audit } = parts
   const { groups, transactions, shareState } = parts.coordinators
   const { persister } = shareState
   const lookUps = new LookUps(largeBatches)

@@ -29,3 +29,10 @@ export interface AuditEvent {
 export interface AuditLine extends AuditEvent {
   readonly count: number
 }
+
+/** A TLS connection that was refused for its certificate, or failed in its handshake. */
+export function refusedCertificate(
+  refusal: Required<Pick<AuditEvent, 'host' | 'listener' | 'reason'>>,
+): AuditEvent {
+  return { event: 'failed-log-in', principal: '', ...refusal, mechanism: 'SSL' }
+}

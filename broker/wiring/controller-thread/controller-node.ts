@@ -53,6 +53,8 @@ export interface ControllerNodeOptions {
   readonly calls: MessagePort | null
   readonly keys: OpenedKeys
   readonly events: Logger
+  /** Learns of every refused certificate. */
+  readonly onRefused: (host: string, reason: string) => void
   readonly onFault: (error: Error) => void
 }
 
@@ -88,7 +90,7 @@ export class ControllerNode {
   readonly #controller: QuorumController
   readonly #feed: MetadataFeed
   readonly #sessions: BrokerSessions
-  readonly #server = new GrpcServer()
+  readonly #server: GrpcServer
   readonly #ownBroker: OwnBroker | null
   /** Addresses of the other controllers. */
   readonly #addresses: ControllerAddresses
@@ -108,6 +110,7 @@ export class ControllerNode {
   constructor(options: ControllerNodeOptions) {
     const { config, directoryId, events } = options
     this.#options = options
+    this.#server = new GrpcServer(options.onRefused)
     const image = () => this.#controller.image()
     const ownAddress = () => this.#ownAddress()
     const onDamage = () => {

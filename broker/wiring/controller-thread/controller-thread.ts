@@ -33,6 +33,8 @@ export class ControllerThreadError extends Error {
 export interface ControllerThreadOptions extends Omit<ControllerThreadData, 'settings' | 'calls'> {
   readonly config: BrokerConfig
   readonly events: Logger
+  /** Learns of every refused certificate. */
+  readonly onRefused: (host: string, reason: string) => void
 }
 
 /**
@@ -47,6 +49,7 @@ const entry = threadEntry(import.meta.url, 'controller-thread')
 
 export class ControllerThread {
   readonly #events: Logger
+  readonly #onRefused: ControllerThreadOptions['onRefused']
   readonly #worker: Worker
   readonly #exited: Promise<void>
   #hasExited = false
@@ -64,8 +67,9 @@ export class ControllerThread {
   /** Resolves with the port of its gRPC server once that is open. */
   readonly listening: Promise<number>
 
-  constructor({ config, events, ...identity }: ControllerThreadOptions) {
+  constructor({ config, events, onRefused, ...identity }: ControllerThreadOptions) {
     this.#events = events
+    this.#onRefused = onRefused
     this.listening = new Promise((resolve, reject) => {
       this.#listening = { resolve, reject }
     })
@@ -124,6 +128,8 @@ export class ControllerThread {
         return this.#failed(new ControllerThreadError(message.reason))
       case 'log':
         return this.#events[message.level](message.fields, message.message)
+      case 'refused':
+        return this.#onRefused(message.host, message.reason)
       case 'status':
         this.#statusRequests.get(message.id)?.(message.status)
         this.#statusRequests.delete(message.id)

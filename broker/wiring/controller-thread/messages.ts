@@ -26,6 +26,8 @@ export type FromControllerThread =
       readonly fields: object
       readonly message: string
     }
+  /** A certificate was refused. */
+  | { readonly type: 'refused'; readonly host: string; readonly reason: string }
   | { readonly type: 'status'; readonly id: number; readonly status: ControllerStatus }
   /** Everything is closed: the thread may end. */
   | { readonly type: 'closed' }

@@ -70,7 +70,8 @@ async function run(): Promise<void> {
   // Threads cannot share loaded keys, so this one reads the controllers' key files itself.
   const nodeSecurity = { ...config.nodeSecurity, brokers: null }
   const keys = await openKeys({ nodeId: config.nodeId, nodeSecurity }, events)
-  const node = new ControllerNode({ config, ...identity, keys, events, onFault: fail })
+  const onRefused = (host: string, reason: string) => tell({ type: 'refused', host, reason })
+  const node = new ControllerNode({ config, ...identity, keys, events, onRefused, onFault: fail })
   let closing: Promise<void> | null = null
   const close = async () => {
     try {

@@ -72,6 +72,7 @@ export class ControllersInProcess {
       calls: null,
       keys: plainKeys,
       events: this.events,
+      onRefused: () => {},
       onFault: (error) => {
         throw error
       },

@@ -141,6 +141,13 @@ const reasons = () =>
     return message === 'a connection between nodes was refused' ? [String(reason)] : []
   })
 
+async function untilAudited(nodeId: number, listener: string, why: string): Promise<void> {
+  const reason = expect.stringContaining(why)
+  const event = { event: 'failed-log-in', host: '127.0.0.1', listener, reason }
+  const line = { nodeId, message: 'audit', fields: expect.objectContaining(event) }
+  await vi.waitFor(() => expect(nodes.lines).toContainEqual(line), { timeout: 4_000 })
+}
+
 describe('a node', () => {
   it('does not start with the certificate of another one', async () => {
     nodes.files(4).show(await nodes.authority.sign('samsa-node-3'))
@@ -194,12 +201,8 @@ describe('an inter-node port', () => {
     for (const port of [nodes.controllerPort(2), nodes.grpcPort(2)]) {
       expect(await codeOfDescribe(caller(port, shown))).toBe(status.UNAVAILABLE)
     }
-    const audited = () => nodes.lines.filter(({ message }) => message === 'audit')
-    const reason = expect.stringContaining('untrusted certificate')
-    const fields = expect.objectContaining({ event: 'failed-log-in', reason })
-    await vi.waitFor(() =>
-      expect(audited()).toContainEqual({ nodeId: 2, message: 'audit', fields }),
-    )
+    await untilAudited(2, 'CONTROLLER', 'untrusted certificate')
+    await untilAudited(2, 'SAMSA_GRPC', 'untrusted certificate')
   })
 
   it('serves only the storage API to a certificate without a node name', async () => {
@@ -219,6 +222,8 @@ describe('an inter-node port', () => {
     const hello = { clusterId: nodes.node(3).clusterId, leaderId: 3, brokerId: 2, brokerEpoch: 1 }
     const first = { events: [{ hello: { ...hello, throttledRate: 0 } }] }
     expect(await codeOfStream(client, Replication.follow, first)).toBe(status.PERMISSION_DENIED)
+    await untilAudited(3, 'CONTROLLER', 'for no node')
+    await untilAudited(3, 'SAMSA_GRPC', 'for no node')
   })
 
   it('refuses a node that claims the id of another node', async () => {
@@ -244,6 +249,8 @@ describe('an inter-node port', () => {
     const broker = caller(nodes.grpcPort(1), shown)
     const first = { events: [{ hello: follows }] }
     expect(await codeOfStream(broker, Replication.follow, first)).toBe(status.FAILED_PRECONDITION)
+    await untilAudited(1, 'CONTROLLER', 'is not for node 2')
+    await untilAudited(1, 'SAMSA_GRPC', 'is not for node 2')
   })
 })
 
