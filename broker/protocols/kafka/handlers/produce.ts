@@ -5,7 +5,7 @@
 // batch is written (and flushed, if the topic requires it), acks=all when all in-sync replicas have
 // it. Without a controller, a broker refuses writes unless all other replicas follow it.
 // Differs from Kafka: a compressed batch may hold 32 MiB, or eight times max.message.bytes if more;
-// invalid records are listed up to 1,000 per batch and 10,000 in all; over 10,000 topics and
+// invalid records are listed up to 1,000 per batch and 10,000 in all; over 250,000 topics and
 // partitions close the connection; a sequence gap behind a batch that got a retriable error gets
 // NOT_ENOUGH_REPLICAS once, and new producers get it while producers take half of a node's heap.
 
@@ -25,8 +25,10 @@ import { type AckTerms, whenAcked } from '../../../partition/io/append.ts'
 import type { Leading } from '../../../partition/replica/leading.ts'
 import type { Partition } from '../../../partition/replica/partition.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { atOnce, inTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext, RequestOf } from './handler.ts'
+import { producedAtOnceMax } from './limits.ts'
 import { emptyResult, type PartitionResult, ProduceAnswer } from './shared/produce-answer.ts'
 import { joinError, joinTransaction } from './shared/transactional-appends.ts'
 
@@ -278,20 +280,30 @@ class ProduceWork {
 export const produce: Handler<'produce'> = async (request, services, context) => {
   const { acks, topicData } = request
   const refusal = refusalOf(acks)
+  const count = topicData.reduce((sum, { partitionData }) => sum + 1 + partitionData.length, 0)
+  // The connection's next request waits for a wide one (request/wide-produces.ts).
+  const isWide = count > producedAtOnceMax
   const answer = new ProduceAnswer()
   const work = new ProduceWork(services, request, context.apiVersion, answer)
-  for (const topic of topicData) {
-    const image = findTopic(topic, services, context)
-    const closed = isOpenTo(context, image?.name) ? null : 'INVALID_TOPIC_EXCEPTION'
-    const partitionResponses = topic.partitionData.map(({ index, records }) => {
-      const result = emptyResult(index)
-      const unknownId = image === undefined && context.apiVersion >= 13
-      const found = unknownId ? 'UNKNOWN_TOPIC_ID' : services.replicas.writable(image, index)
-      work.start(refusal ?? closed ?? found, { topicId: image?.id ?? '', records }, result)
-      return result
-    })
-    answer.topics.push({ name: topic.name, topicId: topic.topicId, partitionResponses })
+  function* startAll(): Generator<void, void, void> {
+    for (const topic of topicData) {
+      const image = findTopic(topic, services, context)
+      const closed = isOpenTo(context, image?.name) ? null : 'INVALID_TOPIC_EXCEPTION'
+      const partitionResponses: PartitionResult[] = []
+      for (const { index, records } of topic.partitionData) {
+        const result = emptyResult(index)
+        const unknownId = image === undefined && context.apiVersion >= 13
+        const found = unknownId ? 'UNKNOWN_TOPIC_ID' : services.replicas.writable(image, index)
+        work.start(refusal ?? closed ?? found, { topicId: image?.id ?? '', records }, result)
+        partitionResponses.push(result)
+        if (isWide) yield
+      }
+      answer.topics.push({ name: topic.name, topicId: topic.topicId, partitionResponses })
+      if (isWide) yield
+    }
   }
+  if (isWide) await inTimeSlices(startAll())
+  else atOnce(startAll())
   work.startTransactional()
   await work.finish()
   if (acks !== acksNone) return answer.response(services, context)

@@ -24,6 +24,7 @@ import type { ResponsePart } from '../../../runtime/file-range.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { recordChanges, recordDecisions } from '../audit/requests.ts'
 import type { RequestContext } from '../handlers/handler.ts'
+import { producedElementsMax } from '../handlers/limits.ts'
 import type { Services } from '../services.ts'
 import type { ServedApi } from './api-table.ts'
 import {
@@ -36,6 +37,7 @@ import {
 import { untilTopicsKnown } from './new-topics.ts'
 import { type PlainOptions, servePlainProduce } from './plain-produce/plain-produce.ts'
 import { ConnectionRequestContext } from './request-context.ts'
+import { isWide, WideProduces } from './wide-produces.ts'
 
 /** The requests allowed before the log-in, on a listener that requires one. */
 const logInApis: ReadonlySet<number> = new Set([
@@ -52,15 +54,10 @@ const fetchApis: ReadonlySet<number> = new Set([apis.fetch.key, apis.shareFetch.
 const throttleTimeMaxMs = 2 ** 31 - 1
 
 /**
- * Requests of at least this size, except Produce, are decoded in steps that yield to the event
- * loop.
+ * Requests of at least this size are decoded in steps that yield to the event loop; Produce only if
+ * it is wide, because its batches must keep their order with those of the next request.
  */
 const largeRequestBytes = 64 * 1024
-/**
- * Most topics and partitions in a Produce request: it is processed without yielding, so that its
- * batches keep their order with those of the next request.
- */
-const producedElementsMax = 10_000
 const fixedHeaderBytes = 8
 
 /** A request that cannot be answered; its connection is closed. */
@@ -88,6 +85,7 @@ interface DecodedRequest extends AnsweredRequest {
   readonly clientId: string | null
   /** Positioned after the header. */
   readonly reader: Reader
+  readonly isLarge: boolean
   readonly startedAtMs: number
 }
 
@@ -106,6 +104,7 @@ export interface DispatcherOptions {
 export class Dispatcher implements ConnectionService {
   readonly #options: DispatcherOptions
   readonly #plain: PlainOptions
+  readonly #wide = new WideProduces()
 
   constructor(options: DispatcherOptions) {
     const { services, observer } = options
@@ -134,6 +133,8 @@ export class Dispatcher implements ConnectionService {
   }
 
   serve(incoming: IncomingRequest): Promise<OutgoingResponse> {
+    const before = this.#wide.endOf(incoming.connection)
+    if (before !== undefined) return before.then(() => this.serve(incoming))
     return servePlainProduce(incoming, this.#plain) ?? this.#serveAny(incoming)
   }
 
@@ -155,13 +156,19 @@ export class Dispatcher implements ConnectionService {
       if (apiKey === apis.apiVersions.key) return { chunks: unsupportedApiVersions(correlationId) }
       throw unservedVersion(frame, api, apiVersion)
     }
-    const { quotas, clock } = this.#options.services
-    const startedAtMs = clock.monotonicMs()
-    const elementsMax = apiKey === apis.produce.key ? producedElementsMax : messageElementsMax
+    const startedAtMs = this.#options.services.clock.monotonicMs()
+    const isProduce = apiKey === apis.produce.key
+    const elementsMax = isProduce ? producedElementsMax : messageElementsMax
     const reader = new Reader(frame, 0, frame.length, elementsMax, textBytesMax)
     const { clientId } = requestHeader.decode(reader, requestHeaderVersion(api.request, apiVersion))
-    const asked = { api, apiVersion, correlationId, clientId, reader, startedAtMs }
-    if (!quotas.enforced) return this.#answer(incoming, asked, null)
+    const isLarge = isProduce ? isWide(reader, apiVersion) : frame.length >= largeRequestBytes
+    const asked = { api, apiVersion, correlationId, clientId, reader, isLarge, startedAtMs }
+    if (!(isProduce && isLarge)) return this.#answerTimed(incoming, asked)
+    return this.#wide.run(connection, () => this.#answerTimed(incoming, asked))
+  }
+
+  #answerTimed(incoming: IncomingRequest, asked: DecodedRequest): Promise<OutgoingResponse> {
+    if (!this.#options.services.quotas.enforced) return this.#answer(incoming, asked, null)
     const busyTime = new BusyTime()
     return busyTime.ofAll(() => this.#answer(incoming, asked, busyTime))
   }
@@ -171,10 +178,9 @@ export class Dispatcher implements ConnectionService {
     asked: DecodedRequest,
     busyTime: BusyTime | null,
   ): Promise<OutgoingResponse> {
-    const { frame, connection, receivedAtMs } = incoming
-    const { api, apiVersion, clientId, reader, startedAtMs } = asked
+    const { connection, receivedAtMs } = incoming
+    const { api, apiVersion, clientId, reader, isLarge, startedAtMs } = asked
     const { pool, services, observer } = this.#options
-    const isLarge = frame.length >= largeRequestBytes && api.key !== apis.produce.key
     const request: unknown = isLarge
       ? await inTimeSlices(api.request.decodeInSteps(reader, apiVersion))
       : api.request.decode(reader, apiVersion)
