@@ -241,6 +241,8 @@ export interface HeldView {
   readonly count: number | null
   /** The next ones to be delivered. */
   readonly records: readonly HeldRow[]
+  /** The partitions that `count` and `records` lack. */
+  readonly unread: readonly UnreadPartition[]
 }
 
 export interface GroupRow {

@@ -3,11 +3,13 @@
 // leaders report them. Only Samsa has such topics.
 
 import { delayHeaders } from '@samsa/proto/record/delay'
+import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
-import { throwIfError } from './errors.ts'
+import { isRetriable, KafkaError, throwIfError } from './errors.ts'
 import { Producer } from './producer.ts'
 import { readRecord } from './record-pages.ts'
 import type { ReadRecord } from './records.ts'
+import { preferWhole, type Unread, unreadError } from './unread.ts'
 
 export interface HeldRecord {
   readonly partition: number
@@ -37,22 +39,60 @@ export interface Held {
   readonly records: readonly HeldRecord[]
 }
 
+export interface ReadableHeld extends Held {
+  /** The partitions whose records are neither listed nor counted. */
+  readonly unread: readonly Unread[]
+}
+
 export interface HeldQuestion {
   /** Only records with this x-delay-id. */
   readonly name: string | null
   readonly limit: number
 }
 
-/** Returns the topic's held records; null if it is not a topic that holds records back. */
+/**
+ * Returns all of the topic's held records, or throws; null if it is not a topic that holds records
+ * back.
+ */
 export async function heldRecords(
   cluster: Cluster,
   topic: string,
   question: HeldQuestion,
 ): Promise<Held | null> {
+  const ask = async () => {
+    const held = await readableHeld(cluster, topic, question)
+    const [missing] = held?.unread ?? []
+    if (missing !== undefined) throw missing.error
+    return held
+  }
+  return await cluster.retrying(ask, { topics: [topic], unknownTopicPatienceMs: 0 })
+}
+
+/** Like `readableHeld`, but waits a few seconds for missing leaders. */
+export async function preferAllHeld(
+  cluster: Cluster,
+  topic: string,
+  question: HeldQuestion,
+): Promise<ReadableHeld | null> {
+  let attempts = 0
+  const ask = async () => {
+    if (attempts++ > 0) await cluster.retrying(() => cluster.refresh([topic]))
+    return await readableHeld(cluster, topic, question)
+  }
+  return await preferWhole(cluster, ask, (held) => held === null || held.unread.length === 0)
+}
+
+/** The held records of the partitions that can be read. Does not wait for missing leaders. */
+export async function readableHeld(
+  cluster: Cluster,
+  topic: string,
+  question: HeldQuestion,
+): Promise<ReadableHeld | null> {
   const { partitions } = await cluster.topic(topic)
-  const asked = partitions.map(({ index }) => heldIn(cluster, topic, index, question))
-  const found = (await Promise.all(asked)).filter((one) => one !== null)
-  if (found.length === 0) return null
+  const asked = partitions.map(({ index }) => heldOrUnread(cluster, topic, index, question))
+  const answers = (await Promise.all(asked)).filter((one) => one !== null)
+  if (answers.length === 0) return null
+  const found = answers.filter((one) => 'count' in one)
   const records = found.flatMap((one) => one.records)
   records.sort(
     (a, b) =>
@@ -62,7 +102,26 @@ export async function heldRecords(
     count: found.reduce((sum, { count }) => sum + count, 0),
     nowMs: Math.min(...found.map(({ nowMs }) => nowMs)),
     records: records.slice(0, question.limit),
+    unread: answers.filter((one) => 'error' in one),
   }
+}
+
+async function heldOrUnread(
+  cluster: Cluster,
+  topic: string,
+  partition: number,
+  question: HeldQuestion,
+): Promise<Held | Unread | null> {
+  const unreadIf = (isUnread: (error: unknown) => boolean) => (error: unknown) => {
+    if (isUnread(error)) return { topic, partition, error }
+    throw error
+  }
+  const ask = () => heldIn(cluster, topic, partition, question).catch(unreadIf(isLeaderless))
+  return await cluster.retrying(ask, { topics: [topic] }).catch(unreadIf(isRetriable))
+}
+
+export function isLeaderless(error: unknown): boolean {
+  return error instanceof KafkaError && error.kafkaError === 'LEADER_NOT_AVAILABLE'
 }
 
 async function heldIn(
@@ -71,23 +130,18 @@ async function heldIn(
   partition: number,
   { name, limit }: HeldQuestion,
 ): Promise<Held | null> {
-  return await cluster.retrying(
-    async () => {
-      const leader = await cluster.leaderOf(topic, partition)
-      const { response } = await cluster.toBroker(leader, 'describeProducers', {
-        topics: [{ name: topic, partitionIndexes: [partition] }],
-        samsaHeld: { name, recordsMax: limit },
-      })
-      const row = response.topics[0]?.partitions[0]
-      throwIfError(row?.errorCode ?? 0, `${topic}-${partition}`, row?.errorMessage ?? null)
-      const held = row?.samsaHeld ?? null
-      const records = held?.records.map(({ name: named, key, ...one }) => {
-        return { ...one, partition, name: textOf(named), key: textOf(key) }
-      })
-      return held && { ...held, records: records ?? [] }
-    },
-    { topics: [topic] },
-  )
+  const leader = await cluster.leaderOf(topic, partition)
+  const { response } = await cluster.toBroker(leader, 'describeProducers', {
+    topics: [{ name: topic, partitionIndexes: [partition] }],
+    samsaHeld: { name, recordsMax: limit },
+  })
+  const row = response.topics[0]?.partitions[0]
+  throwIfError(row?.errorCode ?? 0, `${topic}-${partition}`, row?.errorMessage ?? null)
+  const held = row?.samsaHeld ?? null
+  const records = held?.records.map(({ name: named, key, ...one }) => {
+    return { ...one, partition, name: textOf(named), key: textOf(key) }
+  })
+  return held && { ...held, records: records ?? [] }
 }
 
 function textOf(bytes: Buffer | null): string | null {
@@ -137,20 +191,36 @@ export interface Cancelled {
   readonly late: number
 }
 
-/** Cancels the records with this x-delay-id, in whichever partitions they wait. */
+/**
+ * Cancels the records with this x-delay-id, in whichever partitions they wait. If some partitions
+ * cannot be read, cancels in the others and then throws.
+ */
 export async function cancelNamed(
   cluster: Cluster,
   topic: string,
   name: string,
 ): Promise<Cancelled> {
   const question = { name, limit: namedMax }
-  const records = (await heldRecords(cluster, topic, question))?.records ?? []
-  if (records.length === 0) return { found: 0, late: 0 }
+  const { records = [], unread = [] } = (await preferAllHeld(cluster, topic, question)) ?? {}
+  const late = records.length === 0 ? 0 : await cancelListed(cluster, topic, name, records)
+  if (unread.length === 0) return { found: records.length, late }
+  const missed = late === 0 ? '' : ` and ${late} fell due before`
+  const text = `${records.length - late} cancelled${missed}, but more of this name may wait`
+  throw new ClientError(`${text}: ${unreadError(unread).message}`)
+}
+
+/** Returns how many of the records fell due before the cancellation. */
+async function cancelListed(
+  cluster: Cluster,
+  topic: string,
+  name: string,
+  records: readonly HeldRecord[],
+): Promise<number> {
   const partitions = new Set(records.map(({ partition }) => partition))
   await cancelHeld(cluster, topic, { name, partitions })
-  const nowMs = (await heldRecords(cluster, topic, question))?.nowMs ?? Number.POSITIVE_INFINITY
-  const late = records.filter(({ isOnItsWay, dueMs }) => isOnItsWay || dueMs <= nowMs)
-  return { found: records.length, late: late.length }
+  const after = await readableHeld(cluster, topic, { name, limit: 0 })
+  const nowMs = after?.nowMs ?? Number.POSITIVE_INFINITY
+  return records.filter(({ isOnItsWay, dueMs }) => isOnItsWay || dueMs <= nowMs).length
 }
 
 /** Adds name and key from the log, where the leader has left them out. */

@@ -4,11 +4,13 @@
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import {
   cancelNamed,
-  type Held,
   type HeldRecord,
-  heldRecords,
+  preferAllHeld,
+  type ReadableHeld,
+  readableHeld,
   withName,
 } from '@samsa/kafka-client/held'
+import { unreadError } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { integer, text, withDefault } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
@@ -30,6 +32,7 @@ export const topicHeld = defineClientCommand({
     cancel: text('NAME', 'Cancel the records with this x-delay-id.'),
   },
   notes: `The topic is the one that the records were sent to, with delivery.target or queue.enable.
+If a partition cannot be read, the command serves the others, names that one, and fails.
 
 Examples:
   samsa topic held orders.later
@@ -42,31 +45,30 @@ Examples:
       else await note(io, `cancelled ${cancelled} of the name '${cancel}'`)
       return
     }
-    const held = await heldIn(cluster, topic, { name, limit })
+    const held = holding(topic, await preferAllHeld(cluster, topic, { name, limit }))
     const records: HeldRecord[] = []
     for (const record of held.records) records.push(await withName(cluster, topic, record))
-    if (json) return await printJson(io, { topic, count: held.count, records })
-    await printTable<HeldRecord>(
-      io,
-      [
-        { title: 'DUE', value: dueCell },
-        { title: 'PARTITION', value: ({ partition }) => partition },
-        { title: 'OFFSET', value: ({ offset }) => offset },
-        { title: 'NAME', value: (record) => record.name },
-        { title: 'KEY', value: ({ key }) => key },
-      ],
-      records,
-    )
-    await note(io, `${held.count} not delivered yet`)
+    const { count, unread } = held
+    if (json) await printJson(io, { topic, count, records })
+    else {
+      await printTable<HeldRecord>(
+        io,
+        [
+          { title: 'DUE', value: dueCell },
+          { title: 'PARTITION', value: ({ partition }) => partition },
+          { title: 'OFFSET', value: ({ offset }) => offset },
+          { title: 'NAME', value: (record) => record.name },
+          { title: 'KEY', value: ({ key }) => key },
+        ],
+        records,
+      )
+      await note(io, `${unread.length > 0 ? 'at least ' : ''}${count} not delivered yet`)
+    }
+    if (unread.length > 0) throw unreadError(unread)
   },
 })
 
-async function heldIn(
-  cluster: Cluster,
-  topic: string,
-  question: { readonly name: string | null; readonly limit: number },
-): Promise<Held> {
-  const held = await heldRecords(cluster, topic, question)
+function holding(topic: string, held: ReadableHeld | null): ReadableHeld {
   if (held !== null) return held
   throw new CommandError(
     `topic ${topic} holds nothing back: it has neither delivery.target nor queue.enable`,
@@ -76,7 +78,7 @@ async function heldIn(
 /** Returns the number cancelled; throws if none was found, or if it was too late for one. */
 async function cancelAll(cluster: Cluster, topic: string, name: string): Promise<number> {
   // Called only for its error, in case the topic does not hold records.
-  await heldIn(cluster, topic, { name, limit: 0 })
+  holding(topic, await readableHeld(cluster, topic, { name, limit: 0 }))
   const { found, late } = await cancelNamed(cluster, topic, name)
   if (found === 0) throw new CommandError(`nothing named '${name}' waits in ${topic}`)
   if (late === 0) return found

@@ -2,12 +2,12 @@
 // deliver. They list the next ones, and cancel those with a given name (the header x-delay-id).
 // Only Samsa has such topics.
 
-import { cancelNamed, heldRecords, withName } from '@samsa/kafka-client/held'
+import { cancelNamed, isLeaderless, readableHeld, withName } from '@samsa/kafka-client/held'
 import { HttpError, TooLateError } from '../http/errors.ts'
 import { textField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import { heldListedMax, previewBytes } from '../limits.ts'
-import type { HeldRow, HeldView } from '../model.ts'
+import type { HeldRow, HeldView, UnreadPartition } from '../model.ts'
 import { queueRead } from './records.ts'
 
 export const heldRoutes: readonly Route[] = [
@@ -22,14 +22,17 @@ async function list(call: Call): Promise<HeldView> {
   // The cached topic may lack partitions that were added since.
   await cluster.refresh([topic])
   const name = query.get('name') || null
-  const held = await heldRecords(cluster, topic, { name, limit: heldListedMax })
-  if (held === null) return { count: null, records: [] }
+  const held = await readableHeld(cluster, topic, { name, limit: heldListedMax })
+  if (held === null) return { count: null, records: [], unread: [] }
   const records: HeldRow[] = []
   for (const record of held.records) {
     const named = await queueRead(call, async () => await withName(cluster, topic, record))
     records.push({ ...named, key: named.key?.slice(0, previewBytes) ?? null })
   }
-  return { count: held.count, records }
+  const unread = held.unread.map(({ partition, error }): UnreadPartition => {
+    return { partition, reason: isLeaderless(error) ? 'no leader' : 'no answer' }
+  })
+  return { count: held.count, records, unread }
 }
 
 async function cancel({ cluster, names, fields }: Call): Promise<{ cancelled: number }> {

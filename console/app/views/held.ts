@@ -10,6 +10,7 @@ import { type Column, Table } from '../parts/table.ts'
 import { useTyped } from '../parts/typed.ts'
 import { send, useAnswer } from '../server.ts'
 import { count, counted, time, visible } from '../text/format.ts'
+import { unreadText } from '../text/words.ts'
 
 export interface HeldProps {
   readonly topic: string
@@ -33,11 +34,16 @@ export function Held({ topic, query, mayChange }: HeldProps): JSX.Element {
     'div',
     null,
     h(Filter, { wanted, onSame: reload }),
-    failure(error),
+    failure(error ?? lackOf(data)),
     data === undefined && error === undefined ? loading() : null,
     data === undefined ? null : list(data, columnsOf(topic, mayChange ? cancel : null), wanted),
     dialog,
   )
+}
+
+function lackOf(held: HeldView | undefined): Error | undefined {
+  const unread = held?.unread ?? []
+  return unread.length === 0 ? undefined : new Error(unreadText(unread))
 }
 
 interface FilterProps {
@@ -68,10 +74,13 @@ function Filter({ wanted, onSame }: FilterProps): JSX.Element {
 
 function list(held: HeldView, columns: readonly Column<HeldRow>[], wanted: string): JSX.Element {
   const { records } = held
+  const isWhole = held.unread.length === 0
   if (records.length === 0) {
+    const none = wanted === '' ? 'No message' : `No message named “${visible(wanted)}”`
+    if (!isWhole) return empty(`${none} waits in the partitions that can be read.`)
     return wanted === ''
-      ? empty('No message waits.', 'All that were sent have been delivered or cancelled.')
-      : empty(`No message named “${visible(wanted)}” waits.`, 'The whole name must match.')
+      ? empty(`${none} waits.`, 'All that were sent have been delivered or cancelled.')
+      : empty(`${none} waits.`, 'The whole name must match.')
   }
   const all = held.count ?? 0
   // The count is of the whole topic, whatever the filter.
@@ -86,7 +95,11 @@ function list(held: HeldView, columns: readonly Column<HeldRow>[], wanted: strin
       keyOf: ({ partition, offset }) => `${partition}-${offset}`,
       columns,
     }),
-    h('p', { class: 'hint' }, `${count(all)} not delivered yet${shown}.`),
+    h(
+      'p',
+      { class: 'hint' },
+      `${isWhole ? '' : 'At least '}${count(all)} not delivered yet${shown}.`,
+    ),
   )
 }
 
@@ -153,6 +166,6 @@ function CancelHeld({ path, name, onClose, onDone }: CancelHeldProps): JSX.Eleme
       // Reload after a failure too: some messages may have been cancelled, and others delivered.
       onAction: async () => await send(`${path}/cancel`, { name }).finally(onDone),
     },
-    failure(error),
+    failure(error ?? lackOf(data)),
   )
 }

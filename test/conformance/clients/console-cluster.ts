@@ -81,6 +81,14 @@ export function clusterTests(stage: Stage): void {
     await addTopics(client, ['split'], { partitions: 3, copies: 1 })
     const records = [0, 1, 2].map((partition) => ({ partition, value: `of ${partition}` }))
     await write(client, 'split', records)
+    const configs = { 'delivery.target': 'split' }
+    await addTopics(client, ['split.later'], { partitions: 3, copies: 1, configs })
+    const headers = { 'x-delay-id': 'call', 'x-delay-ms': '3600000' }
+    await write(
+      client,
+      'split.later',
+      records.map((one) => ({ ...one, headers })),
+    )
     await resetOffsets(
       client,
       'splitters',
@@ -122,6 +130,25 @@ export function clusterTests(stage: Stage): void {
     await inspect(browser, 'records-without-leader')
     await stage.open('/transactions')
     await browser.shows(/Transactions may be missing: \d+ partitions cannot be read/)
+  })
+
+  it('shows and cancels the held messages that can be read, as the command does', async () => {
+    const { browser } = stage
+    const args = ['topic', 'held', 'split.later', '-b', stage.cluster.bootstrap]
+    expect(await runSamsa(args)).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/( call .*\n.*){2}/),
+      stderr: expect.stringMatching(/at least 2 not [^]*read: split.later-\d \(no leader\)/),
+    })
+    const page = await stage.open('/topics/split.later/held')
+    await browser.shows(/This list lacks partition \d \(no leader\)/)
+    await browser.shows('At least 2 not delivered yet.')
+    await page.getByRole('button', { name: 'Cancel delivery' }).first().click()
+    await browser.shows(/2 messages of this name will not be delivered/)
+    await page.getByRole('button', { name: 'Do not deliver' }).click()
+    await browser.shows(/2 cancelled, but more of this name may wait/i)
+    await stage.open('/topics/split.later/held')
+    await browser.shows('No message waits in the partitions that can be read.')
   })
 
   it('shows the lag that is known, as the commands do, which fail for the rest', async () => {

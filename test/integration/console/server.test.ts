@@ -122,7 +122,7 @@ it('lists held messages, and cancels them by delay id', async () => {
   expect(await post('/topics/later/held/cancel', { name: 'goes' })).toBe(200)
   expect(await held()).toEqual(['stays key-0'])
   expect(await post('/topics/later/held/cancel', { name: 'goes' })).toBe(404)
-  expect(await read('/topics/due/held')).toEqual({ count: null, records: [] })
+  expect(await read('/topics/due/held')).toEqual({ count: null, records: [], unread: [] })
 })
 
 it('sets and lists the quota of an address', async () => {
