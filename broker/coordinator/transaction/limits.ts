@@ -14,8 +14,8 @@ export function transactionalIdBytes(transactionalId: string): number {
   return 480 + 2 * transactionalId.length
 }
 
-/** Partitions of one transaction: its record must fit in a batch. */
-export const partitionsPerTransactionMax = 20_000
+/** Partitions of one transaction: about what fits in a record of 1 MiB, which limits Kafka. */
+export const partitionsPerTransactionMax = 250_000
 
 /** Markers in one request to another broker. */
 export const markersPerRequestMax = 5_000

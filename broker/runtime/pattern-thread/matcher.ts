@@ -4,8 +4,8 @@
 
 import { RE2JS, RE2JSException } from 're2js'
 
-/** Limit of a pattern's length, because its memory is proportional to it. */
-export const patternCharsMax = 4_096
+/** The longest string of a request, as in Kafka. The thread's heap limits a pattern's memory. */
+export const patternCharsMax = 32_767
 
 /** Limit for all texts of one MatchRequest; ordinary ones take a microsecond each. */
 const matchingMsMax = 2_000

@@ -2,7 +2,7 @@
 // (KIP-98), or for brokers, which send several transactions at once (v4) or only verify them
 // (KIP-890). KIP-588 PRODUCER_FENCED (v2).
 // Differs from Kafka: a producer that uses version 0, as librdkafka does, is told to abort after a
-// timeout and can continue, where Kafka fences it; a transaction has at most 20,000 partitions
+// timeout and can continue, where Kafka fences it; a transaction has at most 250,000 partitions
 // (POLICY_VIOLATION).
 
 import type { MetadataImage } from '@samsa/controller/image'

@@ -1,10 +1,9 @@
 // ConsumerGroupHeartbeat (key 68), versions 0-1: joins, keeps alive and removes members of consumer
 // protocol groups (KIP-848); topic patterns, and member ids chosen by the members (KIP-1082, v1).
 // Enabled by the feature group.version 1.
-// Differs from Kafka: patterns have at most 4,096 characters, and match nothing if 500 topics take
-// more than 2 s; changed racks of replicas alone do not bump the group epoch; a static member may
-// rejoin if it missed the response, and be replaced by another process once its connection has
-// closed.
+// Differs from Kafka: a pattern matches nothing if 500 topics take more than 2 s; changed racks of
+// replicas alone do not bump the group epoch; a static member may rejoin if it missed the response,
+// and be replaced by another process once its connection has closed.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { servesConsumerGroups } from '../../shared/group-features.ts'

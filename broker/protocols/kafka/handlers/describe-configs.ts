@@ -3,8 +3,8 @@
 // broker, the cluster-wide broker configs (name ''), groups, client metrics subscriptions.
 // Differs from Kafka: loggers are refused with INVALID_REQUEST; an unknown resource type is an
 // error of that resource only, where Kafka refuses the whole request. Resources beyond 100,000
-// configs in one response get INVALID_REQUEST: ask in several requests. Topics without synonyms and
-// documentation, as MirrorMaker asks for them, may have 1,000,000 (about 23,000 topics).
+// configs in one response get INVALID_REQUEST: ask in several requests. Topics may have 1,000,000
+// (about 23,000 topics).
 
 import { resourceTypeOf } from '@samsa/controller/configs'
 import {
@@ -27,7 +27,7 @@ import { BrokerError } from '../../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
-import { describedConfigsMax, plainTopicConfigsMax } from './limits.ts'
+import { describedConfigsMax, topicConfigsMax } from './limits.ts'
 import { unknownType } from './shared/config-resources.ts'
 import { distinct } from './shared/distinct.ts'
 
@@ -38,11 +38,9 @@ type Config = Result['configs'][number]
 
 export const describeConfigs: Handler<'describeConfigs'> = async (request, services) => {
   const descriptions = new Descriptions(request, services)
-  const isPlain = !request.includeSynonyms && !request.includeDocumentation
-  const left = { plainTopics: plainTopicConfigsMax, others: describedConfigsMax }
+  const left = { topics: topicConfigsMax, others: describedConfigsMax }
   const results = await mapInTimeSlices(await distinct(request.resources, nameOf), (resource) => {
-    const isTopic = resourceTypeOf(resource.resourceType) === 'topic'
-    const kind = isPlain && isTopic ? 'plainTopics' : 'others'
+    const kind = resourceTypeOf(resource.resourceType) === 'topic' ? 'topics' : 'others'
     const result = left[kind] > 0 ? describe(resource, descriptions) : tooMuch(resource)
     left[kind] -= result.configs.length
     return result

@@ -8,10 +8,10 @@
 export const describedConfigsMax = 100_000
 
 /**
- * Configs of topics without synonyms and documentation, which are counted apart: MirrorMaker asks
- * for those of all its topics at once. One has about 40 bytes, and the topics must exist.
+ * Configs of topics, which are counted apart: MirrorMaker and admin tools ask for those of all
+ * topics at once, and the topics must exist.
  */
-export const plainTopicConfigsMax = 1_000_000
+export const topicConfigsMax = 1_000_000
 
 /** Invalid records listed in a Produce response. */
 export const recordErrorsMax = 10_000

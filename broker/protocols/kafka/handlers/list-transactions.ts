@@ -1,8 +1,7 @@
 // ListTransactions (key 66), versions 0-2: the transactional ids of this coordinator (KIP-664),
 // filtered by state, producer id, duration (KIP-994, v1), or an RE2 pattern that matches the
 // complete id (KIP-1152, v2).
-// Differs from Kafka: a pattern has at most 4,096 characters, and is refused if matching 500 ids
-// takes more than 2 s.
+// Differs from Kafka: a pattern is refused if matching 500 ids takes more than 2 s.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Handler } from './handler.ts'

@@ -227,9 +227,11 @@ describe('a transaction', () => {
 
   it('has a limit on its partitions', () => {
     const producer = d.begin(id)
-    const many = Array.from({ length: 20_001 }, (_, index) => index)
-    expect(d.add(id, producer, ...many)).toBe('POLICY_VIOLATION')
-  })
+    const add = (from: number) =>
+      d.add(id, producer, ...Array.from({ length: 50_000 }, (_, index) => from + index))
+    for (let from = 0; from < 250_000; from += 50_000) expect(add(from)).toBe('NONE')
+    expect(d.add(id, producer, 250_000)).toBe('POLICY_VIOLATION')
+  }, 30_000)
 })
 
 describe('EndTxn of a client that keeps its epoch', () => {

@@ -22,8 +22,14 @@ describe('patterns', () => {
   it('are refused if invalid or too long', async () => {
     expect((await patterns.match('(', [])).problem).toContain('missing closing )')
     const long = 'a'.repeat(patternCharsMax + 1)
-    expect((await patterns.match(long, [])).problem).toBe('it has more than 4096 characters')
+    expect((await patterns.match(long, [])).problem).toBe('it has more than 32767 characters')
   })
+
+  it('may be as long as librdkafka makes them of a thousand subscriptions', async () => {
+    const pattern = Array.from({ length: 1_000 }, (_, n) => `(^orders-${n}-.*)`).join('|')
+    const texts = ['orders-999-eu']
+    expect(await patterns.match(pattern, [...texts, 'orders'])).toEqual({ problem: null, texts })
+  }, 30_000)
 
   it('do not block the event loop, however slow they are', async () => {
     // A different text each time, so that no earlier result can be reused.

@@ -23,23 +23,27 @@ async function describeAll(resourceType: number, resourceNames: string[], isVerb
   const resources = resourceNames.map((resourceName) => {
     return { resourceType, resourceName, configurationKeys: null }
   })
-  const request = { resources, includeSynonyms: isVerbose, includeDocumentation: false }
+  const request = { resources, includeSynonyms: isVerbose, includeDocumentation: isVerbose }
   const response = await node.ask('describeConfigs', 4, request)
   return (response as ResponseOf<'describeConfigs'>).results
 }
 
-it('describes thousands of topics at once, as MirrorMaker asks', async () => {
-  const results = await describeAll(topic, names)
-  const retentions = results.map(({ configs }) => configs.find((c) => c.name === 'retention.ms'))
-  expect(retentions.map((config) => config?.value)).toEqual(
-    names.map((_, index) => (index % 2 === 0 ? '604800000' : `${index}`)),
-  )
-}, 60_000)
+// MirrorMaker asks without synonyms; librdkafka and franz-go always ask with them.
+it.each([false, true])(
+  'describes thousands of topics at once (verbose: %s)',
+  async (isVerbose) => {
+    const results = await describeAll(topic, names, isVerbose)
+    const retentions = results.map(({ configs }) => configs.find((c) => c.name === 'retention.ms'))
+    expect(retentions.map((config) => config?.value)).toEqual(
+      names.map((_, index) => (index % 2 === 0 ? '604800000' : `${index}`)),
+    )
+  },
+  60_000,
+)
 
-it('limits groups, of which any name is valid, and topics with their synonyms', async () => {
+it('limits groups, of which any name is valid', async () => {
   const groups = Array.from({ length: 20_000 }, (_, index) => `g${index}`)
-  for (const results of [await describeAll(group, groups), await describeAll(topic, names, true)]) {
-    expect(results[0]?.errorCode).toBe(errorCodes.NONE)
-    expect(results.at(-1)?.errorCode).toBe(errorCodes.INVALID_REQUEST)
-  }
+  const results = await describeAll(group, groups)
+  expect(results[0]?.errorCode).toBe(errorCodes.NONE)
+  expect(results.at(-1)?.errorCode).toBe(errorCodes.INVALID_REQUEST)
 }, 60_000)
