@@ -28,7 +28,7 @@ import { BrokerError } from '../../../runtime/errors.ts'
 import { atOnce, inTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext, RequestOf } from './handler.ts'
-import { producedAtOnceMax } from './limits.ts'
+import { producedAtOnceMax } from './shared/limits.ts'
 import { emptyResult, type PartitionResult, ProduceAnswer } from './shared/produce-answer.ts'
 import { joinError, joinTransaction } from './shared/transactional-appends.ts'
 

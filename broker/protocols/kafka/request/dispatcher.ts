@@ -24,7 +24,7 @@ import type { ResponsePart } from '../../../runtime/file-range.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { recordChanges, recordDecisions } from '../audit/requests.ts'
 import type { RequestContext } from '../handlers/handler.ts'
-import { producedElementsMax } from '../handlers/limits.ts'
+import { producedElementsMax } from '../handlers/shared/limits.ts'
 import type { Services } from '../services.ts'
 import type { ServedApi } from './api-table.ts'
 import {

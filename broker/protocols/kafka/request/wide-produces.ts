@@ -6,7 +6,7 @@ import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
 import type { Connection } from '../../../network/connection.ts'
-import { producedAtOnceMax, wideProducesMax } from '../handlers/limits.ts'
+import { producedAtOnceMax, wideProducesMax } from '../handlers/shared/limits.ts'
 
 /** A topic without a name or partitions. */
 const elementBytesMin = 3
