@@ -4,6 +4,7 @@
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { BrokerError } from '../runtime/errors.ts'
 import { LogAppender } from './append/log-appender.ts'
+import { writePartitionMetadata } from './checkpoint/partition-metadata.ts'
 import { LogCleaning } from './cleaner/log-cleaning.ts'
 import { CurrentEnvironment } from './current-environment.ts'
 import type { LoadedLog } from './lifecycle/log-loader.ts'
@@ -124,6 +125,22 @@ export class DiskPartitionLog implements PartitionLog {
 
   get latestEpoch(): number {
     return this.#state.epochs.latest
+  }
+
+  get assignedEpoch(): number {
+    return this.#state.identity.assignedEpoch ?? -1
+  }
+
+  set assignedEpoch(leaderEpoch: number) {
+    this.#state.markAssigned(leaderEpoch)
+  }
+
+  saveAssignedEpoch(): Promise<void> {
+    return this.#upkeep.change(() => {
+      const { identity } = this.#state
+      const { disk } = this.#environment.context.files
+      return writePartitionMetadata(disk, identity.directory, identity)
+    })
   }
 
   get pendingBytes(): number {

@@ -80,18 +80,21 @@ export interface DamagedLog {
   readonly topic: string
   readonly partition: number
   readonly topicId: TopicId | null
+  readonly assignedEpoch?: number
   readonly directory: string
   readonly error: Error
   /** The encryption key is missing. The data is intact, so it must not be replaced. */
   readonly isLocked: boolean
 }
 
-/** A log on the disk; a damaged one has no epoch. */
+/** A log on the disk; a damaged one has no latest epoch and no end. */
 export interface StoredLog {
   readonly topic: string
   readonly partition: number
   readonly topicId: TopicId | null
   readonly latestEpoch?: number
+  readonly assignedEpoch?: number
+  readonly logEndOffset?: number
 }
 
 /** Whether a log stays in service, is deleted, or is set aside for that reason. */
@@ -156,14 +159,17 @@ export interface LogManager {
    * The partition's log, or the stray log that waits for it. A new one is created in the directory
    * that `moveTo` named, or else in the online one with the fewest logs. A log of the same name
    * with another topic id is set aside first. Rejects with KAFKA_STORAGE_ERROR if the log is
-   * damaged or offline, or no directory is online.
+   * damaged or offline, or no directory is online. `assignedEpoch` is for a new or returned log.
    */
   getOrCreate(
     topic: string,
     topicId: TopicId,
     partition: number,
     config: LogConfig,
+    assignedEpoch?: number,
   ): Promise<PartitionLog>
+  /** Raises the log's `assignedEpoch` at once, and stores it in the background. */
+  markAssigned(log: PartitionLog, leaderEpoch: number): void
   /**
    * Starts moving a partition's log to another log directory in the background; replaces an earlier
    * move. A log that does not exist yet will be created there. Rejects with LOG_DIR_NOT_FOUND,

@@ -16,6 +16,8 @@ export interface LogIdentity {
   readonly topicId: TopicId
   readonly partition: number
   readonly directory: string
+  /** See `PartitionLog`. Default: -1. */
+  readonly assignedEpoch?: number
 }
 
 export class LogState {
@@ -68,6 +70,10 @@ export class LogState {
 
   get identity(): LogIdentity {
     return this.#identity
+  }
+
+  markAssigned(assignedEpoch: number): void {
+    this.#identity = { ...this.#identity, assignedEpoch }
   }
 
   /** Call after the log's files have moved to another folder. */

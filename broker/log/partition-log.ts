@@ -217,6 +217,11 @@ export interface PartitionLog {
   readonly segmentCount: number
   /** The latest leader epoch, which may have no batch yet; -1 for an empty log without history. */
   readonly latestEpoch: number
+  /**
+   * A leader epoch in which this broker had the replica, since it last got it. -1 if that is not
+   * known, as for the logs of 0.2.0 and earlier.
+   */
+  readonly assignedEpoch?: number
   /** Bytes of appends held in memory until they are written. Receive less while it is high. */
   readonly pendingBytes: number
   /**

@@ -4,12 +4,13 @@
 
 import { join, sep } from 'node:path'
 import { forEachLimited } from '@samsa/proto/limited-tasks'
+import { readFileIfExists } from '../../disk/atomic-file.ts'
 import type { DirectoryLock, Disk, Folder } from '../../disk/disk.ts'
 import { isNotDirectory, isNotFound, isSystemError } from '../../disk/disk-errors.ts'
 import { KeyMissingError } from '../../disk/encryption/encrypted-disk.ts'
 import { unrecoveredOf } from '../checkpoint/clean-mark.ts'
 import { claimDirectory } from '../checkpoint/meta-properties.ts'
-import { readPartitionMetadata } from '../checkpoint/partition-metadata.ts'
+import { assignedEpochIn, readPartitionMetadata } from '../checkpoint/partition-metadata.ts'
 import { DiskPartitionLog } from '../disk-partition-log.ts'
 import {
   cleanShutdownFile,
@@ -24,7 +25,7 @@ import {
 } from '../file-names.ts'
 import { openLogsAtOnce } from '../limits.ts'
 import type { DamagedLog, LogManagerOptions } from '../log-manager.ts'
-import type { TopicId } from '../partition-log.ts'
+import type { LogIdentity } from '../log-state.ts'
 import { findSharedSegments, type SharedSegments } from '../segment/shared-segments.ts'
 import { type DirectoryOptions, LogDirectory } from './log-directory.ts'
 import { LogFolders } from './log-folder.ts'
@@ -150,34 +151,39 @@ class DirectoryOpener {
       throw error
     })
     if (folder === null) return
-    const metadata = folder.contents.get(partitionMetadataFile)
+    const metadata =
+      folder.contents.get(partitionMetadataFile) ??
+      (await readFileIfExists(disk, join(directory, partitionMetadataFile)))
     const topicId = await readPartitionMetadata(disk, directory, metadata)
     if (topicId === null) {
       if (isUnfinished(folder)) return disk.remove(directory)
       // Not a log, although it is named like one.
       if (!folder.names.some(parseOffsetFileName)) return
       const error = new Error(`${directory} has files but no partition.metadata`)
-      this.#keepApart(parsed, null, directory, error)
+      this.#keepApart({ ...parsed, topicId, directory, error })
       return
     }
+    const { topic, partition } = parsed
+    const identity = {
+      topic,
+      partition,
+      topicId,
+      directory,
+      assignedEpoch: assignedEpochIn(metadata),
+    }
     try {
-      const { topic, partition } = parsed
-      logs.set(name, await this.#load(name, { topic, partition, topicId, directory }, folder))
+      logs.set(name, await this.#load(name, identity, folder))
     } catch (error) {
       // Disk errors concern the whole directory; errors in the data only this log.
       if (isSystemError(error) || !(error instanceof Error)) throw error
-      this.#keepApart(parsed, topicId, directory, error)
+      this.#keepApart({ ...identity, error })
     }
   }
 
-  #keepApart(
-    { topic, partition }: { topic: string; partition: number },
-    topicId: TopicId | null,
-    directory: string,
-    error: Error,
-  ): void {
+  #keepApart(log: Omit<DamagedLog, 'isLocked'>): void {
+    const { topic, partition, directory, error } = log
     const isLocked = error instanceof KeyMissingError
-    this.#damaged.push({ topic, partition, topicId, directory, error, isLocked })
+    this.#damaged.push({ ...log, isLocked })
     const name = partitionDirectoryName(topic, partition)
     this.#directory.unloaded.set(name, {
       logStartOffset: this.#logStartOffsets.get(name) ?? 0,
@@ -189,11 +195,7 @@ class DirectoryOpener {
     this.#options.events.error(fields, `${what}: the partition is offline, its files are kept`)
   }
 
-  async #load(
-    name: string,
-    identity: { topic: string; partition: number; topicId: TopicId; directory: string },
-    folder: Folder,
-  ): Promise<DiskPartitionLog> {
+  async #load(name: string, identity: LogIdentity, folder: Folder): Promise<DiskPartitionLog> {
     const { clock, random, events, topicConfig } = this.#options
     const config = topicConfig(identity.topic)
     const logStartOffset = this.#logStartOffsets.get(name) ?? 0

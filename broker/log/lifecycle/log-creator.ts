@@ -18,6 +18,7 @@ export interface NewLog {
   readonly topic: string
   readonly topicId: TopicId
   readonly partition: number
+  readonly assignedEpoch?: number
   /** May change until the log exists. */
   config: LogConfig
 }
@@ -57,9 +58,9 @@ export class LogCreator {
 
   /** Adds the log to the directory. Rejects with KAFKA_STORAGE_ERROR. */
   async create(home: LogDirectory, log: NewLog): Promise<DiskPartitionLog> {
-    const { topic, topicId, partition } = log
+    const { topic, topicId, partition, assignedEpoch = -1 } = log
     const name = partitionDirectoryName(topic, partition)
-    const identity = { topic, topicId, partition, directory: join(home.path, name) }
+    const identity = { topic, topicId, partition, assignedEpoch, directory: join(home.path, name) }
     // Counted at once, so that logs created at the same time are spread over the directories.
     const count = (this.#creating.get(home) ?? 0) + 1
     this.#creating.set(home, count)
@@ -89,12 +90,12 @@ export class LogCreator {
     const { disk } = home
     this.#options.refuseWhenClosing()
     // The steps below are a dozen operations, and on a busy node each waits for the event loop.
-    const text = partitionMetadataText(log.topicId)
+    const text = partitionMetadataText(log)
     if (await disk.makeFolderWith(path, partitionMetadataFile, text)) return
     // A folder left by a failed creation or deletion does not belong to the new log.
     if ((await disk.status(path)) !== null) await this.#options.clear(home, path, log)
     await disk.makeDirectory(path)
-    await writePartitionMetadata(disk, path, log.topicId)
+    await writePartitionMetadata(disk, path, log)
   }
 }
 

@@ -34,6 +34,7 @@ import { OpenFiles } from '../segment/open-files.ts'
 import { StrayLogs } from '../stray/stray-logs.ts'
 import { Background } from '../upkeep/background.ts'
 import { startRecurringTasks } from '../upkeep/recurring-tasks.ts'
+import { AssignedEpochs } from './assigned-epochs.ts'
 import { closeDirectory, describeDirectory } from './directory-closer.ts'
 import { type LockedDirectory, lockDirectory, openDirectory } from './directory-opener.ts'
 import { settleDuplicates } from './duplicate-logs.ts'
@@ -112,6 +113,7 @@ class DiskLogManager implements LogManager {
   /** Separate, because removing hundreds of gigabytes may take seconds. */
   readonly #removals = new SerialTasks()
   readonly #background: Background
+  readonly #assignedEpochs: AssignedEpochs
   readonly cleaner: LogCleaner
   readonly producerMemory: ProducerMemory
   readonly openFiles: OpenFiles
@@ -125,6 +127,10 @@ class DiskLogManager implements LogManager {
       options.events.warn({ what, error }, 'work on logs in the background failed')
     }
     this.#background = new Background(options.timers, onError)
+    this.#assignedEpochs = new AssignedEpochs({
+      background: this.#background,
+      whileOpen: (log, work) => this.#whileOpen(log, work),
+    })
     this.#moves = new ReplicaMoves({
       ...options,
       fileWork: this.#fileWork,
@@ -283,13 +289,14 @@ class DiskLogManager implements LogManager {
     topicId: TopicId,
     partition: number,
     config: LogConfig,
+    assignedEpoch = -1,
   ): Promise<PartitionLog> {
     const name = partitionDirectoryName(topic, partition)
     // At a start every log is open already, and need not queue.
     const isSettled = this.#closing === null && !this.#changes.has(name)
     const open = isSettled ? this.#existing(name, topicId, config) : null
     if (open !== null) return open
-    const asked = { topic, topicId, partition, config }
+    const asked = { topic, topicId, partition, config, assignedEpoch }
     this.#asked.add(asked)
     try {
       return await this.#change(name, () => this.#findOrCreate(name, asked))
@@ -318,6 +325,23 @@ class DiskLogManager implements LogManager {
     if (!log.online) throw storageError(`${log.directory} is offline`)
     log.setConfig(config)
     return log
+  }
+
+  markAssigned(log: PartitionLog, leaderEpoch: number): void {
+    const placed = this.#placed(log)
+    if (placed !== undefined) this.#assignedEpochs.mark(placed.log, leaderEpoch)
+  }
+
+  #placed(log: PartitionLog): PlacedLog | undefined {
+    const name = partitionDirectoryName(log.topic, log.partition)
+    return this.#findAll(name).find((placed) => placed.log === log)
+  }
+
+  async #whileOpen(log: PartitionLog, work: () => Promise<void>): Promise<void> {
+    if (this.#closing !== null) return
+    await this.#change(partitionDirectoryName(log.topic, log.partition), async () => {
+      if (log.online && this.#placed(log) !== undefined) await work()
+    })
   }
 
   release(topic: string, partition: number, fateOf: FateOf): Promise<void> {

@@ -244,7 +244,7 @@ export class LogCopy {
     await onTarget(async () => {
       const path = join(this.#folder, leaderEpochFile)
       await replaceFile(this.#disk, path, epochs.encode(), 'durable')
-      await writePartitionMetadata(this.#disk, this.#folder, identity.topicId)
+      await writePartitionMetadata(this.#disk, this.#folder, identity)
       await this.#keepOnly(this.#names())
       await this.#disk.syncDirectory(this.#folder)
     })

@@ -95,7 +95,7 @@ export class ReplicaMoves {
     try {
       await this.#options.fileWork.run(async () => {
         await to.disk.makeDirectory(folder)
-        await writePartitionMetadata(to.disk, folder, log.topicId, 'rebuildable')
+        await writePartitionMetadata(to.disk, folder, log, 'rebuildable')
       })
     } catch (error) {
       throw storageError(`${folder} could not be made: ${blameFor(error, to)}`, error)

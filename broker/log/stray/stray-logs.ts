@@ -54,6 +54,7 @@ interface Named {
 interface WantedLog extends Named {
   readonly topicId: TopicId
   readonly config: LogConfig
+  readonly assignedEpoch?: number
 }
 
 export class StrayLogs implements Strays {
@@ -195,11 +196,11 @@ export class StrayLogs implements Strays {
   takeBack(path: string, wanted: WantedLog): Promise<DiskPartitionLog> {
     return this.#change(path, async (entry) => {
       const { home } = entry
-      const { topic, partition, topicId } = wanted
+      const { topic, partition } = wanted
       const name = partitionDirectoryName(topic, partition)
       const folder = join(home.path, name)
       await home.forget(name)
-      await writePartitionMetadata(home.disk, path, topicId)
+      await writePartitionMetadata(home.disk, path, wanted)
       await home.disk.rename(path, folder)
       const log = await load(entry, folder, wanted).catch(async (error: unknown) => {
         await home.disk.rename(folder, path)
@@ -240,7 +241,7 @@ async function closed(log: DiskPartitionLog): Promise<typeof notLoaded> {
 async function load(
   { home, note }: Entry,
   directory: string,
-  { topic, partition, topicId, config }: WantedLog,
+  { topic, partition, topicId, config, assignedEpoch = -1 }: WantedLog,
 ): Promise<DiskPartitionLog> {
   const loaded = await loadLog({
     context: home.context,
@@ -256,7 +257,8 @@ async function load(
     jitterMs: () => 0,
     events: home.events,
   })
-  const log = new DiskPartitionLog({ topic, partition, topicId, directory }, config, loaded, home)
+  const identity = { topic, partition, topicId, directory, assignedEpoch }
+  const log = new DiskPartitionLog(identity, config, loaded, home)
   log.updateHighWatermark(note.highWatermark)
   return log
 }

@@ -1,9 +1,10 @@
 // Decides from the metadata what becomes of a log on this broker. A log is deleted only if the
-// metadata records the removal of its topic or replica. That the metadata lacks it proves nothing:
-// the metadata may have been lost, or restored from an older copy. Pure.
+// metadata records the deletion of its topic, or a removal of its replica that came after the broker
+// last got it. That the metadata lacks it proves nothing: the metadata may have been lost, or
+// restored from an older copy. Pure.
 
 import { type BrokerId, type MetadataImage, wholeTopic } from '@samsa/controller/image'
-import type { FateOf } from '../../log/log-manager.ts'
+import type { FateOf, StoredLog } from '../../log/log-manager.ts'
 
 export interface FateOptions {
   readonly nodeId: BrokerId
@@ -20,7 +21,8 @@ export function fatesIn(image: MetadataImage, { nodeId, isCurrent }: FateOptions
     removed ??= removalsOf(image, nodeId)
     return removed.get(`${topicId} ${partition}`)
   }
-  return ({ topic: name, partition, topicId, latestEpoch = -1 }) => {
+  return (log) => {
+    const { topic: name, partition, topicId } = log
     const topic = image.topicsByName.get(name)
     const isAssigned = topic?.partitions[partition]?.replicas.includes(nodeId) === true
     // A log that has lost its id stays offline in its place.
@@ -28,10 +30,17 @@ export function fatesIn(image: MetadataImage, { nodeId, isCurrent }: FateOptions
     if (removedAtEpoch(topicId, wholeTopic) !== undefined) return 'delete'
     if (!isCurrent) return 'keep'
     if (topicId !== topic?.id) return 'unknown-topic'
-    // A log with a later epoch was a replica again after that removal.
     const epoch = removedAtEpoch(topicId, partition)
-    return epoch !== undefined && latestEpoch <= epoch ? 'delete' : 'not-assigned'
+    return epoch !== undefined && isFromBefore(log, epoch) ? 'delete' : 'not-assigned'
   }
+}
+
+/** Every removal ends its leader epoch, so a log with a later one was a replica again after it. */
+function isFromBefore(log: StoredLog, removalEpoch: number): boolean {
+  const { assignedEpoch = -1, latestEpoch = -1, logEndOffset } = log
+  // Without its mark nothing tells when the broker got it: a return need not bring new records.
+  if (assignedEpoch < 0 && logEndOffset !== 0) return false
+  return Math.max(assignedEpoch, latestEpoch) <= removalEpoch
 }
 
 /** The leader epoch of the last removal, by topic id and partition. */

@@ -257,6 +257,7 @@ export class ReplicaManager {
     for (const partition of this.#deferredOpenings) this.#open(partition)
     this.#deferredOpenings.clear()
     for (const partition of this.all()) {
+      this.#markAssigned(partition)
       partition.begin()
       if (partition.openError !== null) this.#recover(partition)
     }
@@ -274,6 +275,7 @@ export class ReplicaManager {
       } else if (isHere) {
         this.#isrReport.note(topic.name, known.image, image)
         known.update(image)
+        this.#markAssigned(known)
         if (known.openError !== null || this.#repairs.isDamaged(known)) this.#recover(known)
       } else {
         held[image.index] = undefined
@@ -315,10 +317,12 @@ export class ReplicaManager {
       this.#inOfflineDirectory.add(partition)
       partition.open(Promise.reject(new BrokerError('KAFKA_STORAGE_ERROR', 'its disk is offline')))
     } else {
-      partition.open(logs.getOrCreate(topic, topicId, index, topicConfig(topic)))
+      const assignedEpoch = this.#mayBegin ? partition.leaderEpoch : -1
+      partition.open(logs.getOrCreate(topic, topicId, index, topicConfig(topic), assignedEpoch))
     }
     void partition.opened.then(() => {
       this.#logChangeCount++
+      this.#markAssigned(partition)
       const isReported = this.#notCreated.delete(partition)
       if (partition.openError === null || partition.isGone) return
       if (!isReported) this.#reportUnusable(partition)
@@ -326,6 +330,16 @@ export class ReplicaManager {
       if (isMissing && !this.#inOfflineDirectory.has(partition)) this.#notCreated.add(partition)
       this.#recover(partition)
     })
+  }
+
+  /**
+   * A replica that returns may find its former log, if this broker has missed the removal. Only
+   * current metadata counts: an earlier epoch would let a removal delete what came after it.
+   */
+  #markAssigned({ log, image, isGone }: Partition): void {
+    if (!this.#mayBegin || log === null || isGone) return
+    const isAdded = image.addingReplicas.includes(this.#options.nodeId)
+    if (isAdded || log.assignedEpoch === -1) this.logs.markAssigned(log, image.leaderEpoch)
   }
 
   /**

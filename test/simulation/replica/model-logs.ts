@@ -90,6 +90,8 @@ export class ModelLogs implements LogManager {
     })
   }
 
+  markAssigned(): void {}
+
   updateConfigs(): void {}
 
   describe(): Promise<LogDirectoryDescription[]> {

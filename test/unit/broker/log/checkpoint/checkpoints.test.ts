@@ -202,7 +202,7 @@ describe('partition.metadata', () => {
   it('has Kafka’s format', async () => {
     const disk = new MemoryDisk()
     const id = 'wQvt2RSaRYuwT2FYia2L5A'
-    await writePartitionMetadata(disk, '/', id)
+    await writePartitionMetadata(disk, '/', { topicId: id })
     expect(disk.inode('/partition.metadata').bytes().toString()).toBe(
       `version: 0\ntopic_id: ${id}\n`,
     )

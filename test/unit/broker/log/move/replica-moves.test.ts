@@ -76,6 +76,19 @@ describe('a replica that moves', () => {
     expect(disk.files('/b').some((file) => file.includes('-future'))).toBe(false)
   })
 
+  it('keeps the epoch in which it was assigned', async () => {
+    const { manager, log, open } = await setUp()
+    await fill(log, 2)
+    manager.markAssigned(log, 7)
+    await manager.moveTo('events', 0, '/b')
+    await moved(manager, '/b')
+    await manager.close()
+    expect((await open()).get('events', 0)).toMatchObject({
+      directory: '/b/events-0',
+      assignedEpoch: 7,
+    })
+  })
+
   it('takes appends all the while, and loses none', async () => {
     const { manager, log, open, disk } = await setUp({ topicConfig: { segmentBytes: 7000 } })
     await fill(log, 30)

@@ -30,7 +30,14 @@ const deleted: NewRecord = { type: 'removeTopic', topicId }
 const again = created('orders', idOf('second'))
 
 function fateIn(image: MetadataImage, changes: Partial<StoredLog> = {}, isCurrent = true) {
-  const log = { topic: 'orders', partition: 0, topicId, latestEpoch: 4, ...changes }
+  const log = {
+    topic: 'orders',
+    partition: 0,
+    topicId,
+    latestEpoch: 4,
+    assignedEpoch: 4,
+    ...changes,
+  }
   const fate = fatesIn(image, { nodeId: 1, isCurrent })(log)
   const fromSnapshot = imageOfSnapshot(encodedSnapshot(image), image.offset, 1)
   expect(fatesIn(fromSnapshot, { nodeId: 1, isCurrent })(log)).toBe(fate)
@@ -63,6 +70,15 @@ describe('the fate of a log', () => {
       'not-assigned',
     ],
     ['written after its removal', [...orders, movedTo([2])], { latestEpoch: 6 }, 'not-assigned'],
+    ['assigned after its removal', [...orders, movedTo([2])], { assignedEpoch: 5 }, 'not-assigned'],
+    ['without a mark', [...orders, movedTo([2])], { assignedEpoch: -1 }, 'not-assigned'],
+    [
+      'without a mark or any record',
+      [...orders, movedTo([2])],
+      { assignedEpoch: -1, logEndOffset: 0 },
+      'delete',
+    ],
+    ['of a deleted topic, without a mark', [...orders, deleted], { assignedEpoch: -1 }, 'delete'],
   ])('%s', (_, records, log, fate) => {
     expect(fateIn(imageAfter(emptyImage, records), log)).toBe(fate)
   })

@@ -55,7 +55,8 @@ function start(changes: Partial<PartitionImage>, { present = false, isRegistered
     },
     all: () => [],
     release: (topic: string, index: number, fateOf: FateOf) => {
-      if (fateOf({ topic, partition: index, topicId }) === 'delete') deleted.push(topic)
+      if (fateOf({ topic, partition: index, topicId, assignedEpoch: 0 }) === 'delete')
+        deleted.push(topic)
       return Promise.resolve()
     },
     onDirectoryFailure: () => undefined,
