@@ -4,7 +4,7 @@
 // has at most one part in flight; a slow one does not delay the others. Owns the parts in flight.
 
 import type { SentPart } from './index-entries.ts'
-import { dueAsBefore, type Part, type Postponed } from './journal.ts'
+import { dueAsBefore, isRemoval, type Part, type Postponed, removalParts } from './journal.ts'
 import type { PlannedPart } from './plan-parts.ts'
 
 export type DeliveryEffect =
@@ -28,6 +28,8 @@ export interface Plan {
   readonly parts: readonly (PlannedPart & Pick<SentPart, 'topicId' | 'isQuestion'>)[]
   /** Time until the next record is due; null if there is none. */
   readonly nextDueInMs: number | null
+  /** Records whose removal the journal must tell (overtaken.ts). */
+  readonly removed?: readonly number[]
 }
 
 /**
@@ -97,7 +99,7 @@ export class Deliveries {
     return [{ type: 'plan', busy, limits: [...this.#limits.values()] }]
   }
 
-  planned({ parts, nextDueInMs }: Plan, nowMs: number): DeliveryEffect[] {
+  planned({ parts, nextDueInMs, removed = [] }: Plan, nowMs: number): DeliveryEffect[] {
     const producerId = this.#producerId
     const next = parts.map((part): Part => {
       const afterOffset = this.#lastOffsets.get(keyOf(part)) ?? -1
@@ -111,6 +113,7 @@ export class Deliveries {
       if (isIdle && !isLate) continue
       next.push({ ...one.part, offsets: [], postponed: postponed(one, nowMs) })
     }
+    next.push(...removalParts(removed))
     return next.length === 0 ? this.#rest(nextDueInMs) : [{ type: 'journal', parts: next }]
   }
 
@@ -129,7 +132,7 @@ export class Deliveries {
     const sends: DeliveryEffect[] = []
     for (const part of parts) {
       this.#underWay.delete(keyOf(part))
-      if (part.offsets.length === 0) continue
+      if (part.offsets.length === 0 || isRemoval(part)) continue
       this.#underWay.set(keyOf(part), { part, result: null })
       sends.push({ type: 'send', part })
     }

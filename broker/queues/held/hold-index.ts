@@ -18,6 +18,7 @@ import { IndexFile } from './index-file.ts'
 import { entryOf, listedOf, partOf, type Value, valuesOf } from './index-tables.ts'
 import type { Location } from './locations.ts'
 import { withAnyKey } from './names.ts'
+import { Overtaken } from './overtaken.ts'
 import { StoredOffsets } from './stored-offsets.ts'
 
 /**
@@ -39,6 +40,7 @@ type LocationRow = [offset: number, batch: number, start: number, stop: number, 
 export class HoldIndex {
   watcher: HoldWatcher | null = null
   readonly stored: StoredOffsets
+  readonly overtaken: Overtaken
   readonly #file: IndexFile
   #pending: number
   #cancelled = 0
@@ -49,6 +51,7 @@ export class HoldIndex {
   constructor(path: string) {
     this.#file = new IndexFile(path)
     this.stored = new StoredOffsets(this.#file)
+    this.overtaken = new Overtaken(this.#file)
     this.#pending = this.#file.state.pending
   }
 
@@ -75,7 +78,8 @@ export class HoldIndex {
 
   /** The oldest record that the log must keep; null if there is none. */
   get firstOffset(): number | null {
-    return this.stored.first()
+    const first = Math.min(this.stored.first() ?? never, this.overtaken.first() ?? never)
+    return first === never ? null : first
   }
 
   /** Earliest due time of the delayed records not known to be delivered; null if there are none. */
@@ -114,14 +118,15 @@ export class HoldIndex {
    * Adds a record, or applies a cancel, commit or rollback. Earlier records with a matching name
    * are replaced or cancelled, unless they are being delivered.
    */
-  add(entry: HeldEntry): void {
+  add(entry: HeldEntry, { isAtCommit = false } = {}): void {
     const { name, kind } = entry
-    const isHalf = kind === 'half' || kind === 'rollback'
+    const isHalf = kind !== 'record' && kind !== 'cancel'
     if (name !== null) {
       const names = entry.matchesAnyKey === true ? withAnyKey(name) : [name, name]
-      if (kind === 'commit') return this.#commit(names)
       // A half message can always be removed: only its question can be in flight.
       const which = `${byName} and ${isHalf ? 'asked is not null' : 'asked is null and due >= 0'}`
+      if (isAtCommit) this.overtaken.add(entry, which, names)
+      if (kind === 'commit') return this.#commit(names)
       if (this.watcher !== null) {
         const rows = this.#file.all(`select offset from ${which}`, ...names)
         for (const row of rows) this.watcher.onRemoved(Number(row['offset']), entry)
@@ -140,6 +145,7 @@ export class HoldIndex {
   /** `copy` is a carried record. It takes the place of its original, which a new index may lack. */
   carry(copy: HeldEntry, { offset, dueMs, asked, isNamed }: Waiting): void {
     this.#pending += 1 - this.#file.run('delete from held where offset = ?', offset)
+    this.overtaken.settle('offset = ?', [offset])
     this.#put({ ...copy, offset, dueMs, name: isNamed ? copy.name : null }, asked, copy.offset)
   }
 
@@ -210,7 +216,7 @@ export class HoldIndex {
     const rows = isCommit
       ? this.#file.all('select * from open where producer = ? order by offset', producerId)
       : []
-    for (const row of rows) this.add(entryOf(row))
+    for (const row of rows) this.add(entryOf(row), { isAtCommit: true })
     this.#file.run('delete from open where producer = ?', producerId)
   }
 
@@ -239,6 +245,7 @@ export class HoldIndex {
       const delivered = before.offsets.filter((offset) => !kept.has(offset))
       for (const { among, values } of selections(delivered)) {
         this.#pending -= this.#file.run(`delete from held where ${among}`, ...values)
+        this.overtaken.settle(among, values)
       }
     }
     if (offsets.length === 0) return this.#deletePart(topicId, partition)
@@ -339,6 +346,7 @@ export class HoldIndex {
       const uncarried = 'delete from held where offset < ? and stored is null'
       this.#pending -= this.#file.run(uncarried, offset)
       this.#file.run('delete from open where offset < ?', offset)
+      this.overtaken.forgetBefore(offset)
     })
   }
 

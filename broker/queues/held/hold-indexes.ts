@@ -25,6 +25,8 @@ export interface IndexStatus {
   readonly firstDueMs: number | null
   /** The log must keep this record and all that follow; null if it need not keep any. */
   readonly firstOffset: number | null
+  /** Records whose removal the leader must write to the journal (overtaken.ts). */
+  readonly removed: readonly number[]
 }
 
 export interface ListQuery {
@@ -37,7 +39,8 @@ type BatchPlace = { readonly path: string } & Pick<SentPart, 'topicId' | 'partit
 
 interface Answers {
   open: IndexStatus
-  fold: IndexStatus & { readonly events: readonly TraceEvent[] }
+  /** `hasSettled`: the batches tell an outcome for which the log has kept earlier ones. */
+  fold: IndexStatus & { readonly events: readonly TraceEvent[]; readonly hasSettled: boolean }
   plan: { readonly parts: readonly PlannedPart[]; readonly nextDueMs: number | null }
   parts: readonly SentPart[]
   /** The reads to do, and the offsets at which the part's records are stored. */
@@ -133,10 +136,12 @@ export class HoldIndexes {
         const { batches, passed, traced = null } = request
         const trace = traced === null ? null : new HoldTrace(traced)
         index.watcher = trace
+        const { settled } = index.overtaken
         if (passed !== null) index.change(passed, () => {})
         if (batches !== null) fold(index, bufferOf(batches), request)
         index.forgetBefore(request.logStartOffset)
-        return { ...statusOf(index), events: trace?.events ?? [] }
+        const hasSettled = index.overtaken.settled > settled
+        return { ...statusOf(index), events: trace?.events ?? [], hasSettled }
       }
       case 'plan':
         return this.#plan(request)
@@ -281,7 +286,14 @@ function keyOf({ topicId, partition }: BatchPlace): string {
 
 function statusOf(index: HoldIndex): IndexStatus {
   const { position, pending, cancelled, firstDueMs, firstOffset } = index
-  return { position, pending, cancelled, firstDueMs, firstOffset }
+  return {
+    position,
+    pending,
+    cancelled,
+    firstDueMs,
+    firstOffset,
+    removed: index.overtaken.removed(),
+  }
 }
 
 function bufferOf(bytes: Uint8Array): Buffer {

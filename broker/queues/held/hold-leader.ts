@@ -150,7 +150,7 @@ export class HoldLeader {
   }
 
   async #plan(given: Constraints): Promise<void> {
-    const { reachedMs } = this.#options
+    const { reachedMs, feed } = this.#options
     // Let the index thread build the batches first; it can plan while the targets append them.
     await Promise.all(this.#building)
     // Read the time before catching up, so that all cancels committed by then are applied.
@@ -165,7 +165,8 @@ export class HoldLeader {
     if (readUntilMs !== null) void this.#readAhead({ nextDueMs, readUntilMs }, given)
     const nextDueInMs = wakeAtMs === never ? null : Math.max(wakeAtMs - nowMs, 1)
     this.#rotation++
-    this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs }, nowMs) ?? [])
+    const removed = feed.status?.removed ?? []
+    this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs, removed }, nowMs) ?? [])
   }
 
   /** Builds the batches of the records that are due soon, and discards them. */

@@ -160,13 +160,16 @@ export class IndexFeed implements Indexes {
     return this.#passedBytes < passedBytesMax ? this.#status : this.#tell(log, null)
   }
 
-  async #tell({ logStartOffset }: PartitionLog, batches: Buffer | null): Promise<IndexStatus> {
+  async #tell(log: PartitionLog, batches: Buffer | null): Promise<IndexStatus> {
+    const { logStartOffset } = log
     const passed = batches === null ? (this.#status?.position ?? null) : null
     const questions = this.#questions()
     const facts = { path: this.path, isOwn: this.#isOwn, questions, logStartOffset }
     const traced = this.#tracing?.traced() ?? null
     const request = { type: 'fold', ...facts, batches, passed, traced } as const
-    const { events, ...status } = await this.#indexes.ask(request)
+    const { events, hasSettled, ...status } = await this.#indexes.ask(request)
+    // As with copies: retention may go on only once no power failure can take these batches.
+    if (hasSettled) await log.flush()
     for (const event of events) this.#tracing?.tell(event)
     this.#status = status
     this.#passedBytes = 0

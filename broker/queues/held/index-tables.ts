@@ -11,7 +11,7 @@ const locationColumns = 'batch integer, start integer, stop integer, checksum in
 // While a record is being delivered, `due` is -1 minus its due time. `asked` is set for half
 // messages: the number of questions to the producer, or -1 if the message was committed while a
 // question was being sent. `stored` is set for records that were carried to that offset. The
-// table `open` has the records of open transactions.
+// table `open` has the records of open transactions; for `overtaken` see overtaken.ts.
 export const schema = `
   create table if not exists held (
     offset integer primary key, due integer not null, size integer not null,
@@ -27,6 +27,10 @@ export const schema = `
     any_key integer not null, ${locationColumns},
     primary key (producer, offset)
   ) strict, without rowid;
+  create table if not exists overtaken (
+    offset integer primary key, kept integer not null, is_removed integer not null
+  ) strict;
+  create index if not exists overtaken_kept on overtaken (kept);
   create table if not exists part (
     topic_id text not null, partition integer not null, is_question integer not null,
     producer_id integer not null, after_offset integer not null, offsets text not null,
@@ -39,7 +43,7 @@ export const schema = `
 `
 
 /** Version of the file format; a file with another version is rebuilt. */
-export const formatVersion = 3
+export const formatVersion = 4
 
 export function listedOf(row: Row): ListedRecord {
   const [offset, due] = [Number(row['offset']), Number(row['due'])]

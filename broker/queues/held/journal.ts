@@ -7,7 +7,7 @@ import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { recordCursor } from '@samsa/proto/record/records'
 import { message } from '@samsa/proto/wire/message'
-import { array, boolean, int32, int64, uuid } from '@samsa/proto/wire/types'
+import { array, boolean, int32, int64, uuid, zeroUuid } from '@samsa/proto/wire/types'
 
 /**
  * The records for one target partition, sent as one batch in this order. Replaces the part in
@@ -36,6 +36,21 @@ export interface Postponed {
 
 /** As `Postponed.dueMs`: the record keeps its original due time. */
 export const dueAsBefore = -1
+
+/**
+ * Says that these records no longer wait (overtaken.ts), in a way that every release follows: by a
+ * part for no topic, which the next part of the same entry ends.
+ */
+export function removalParts(offsets: readonly number[]): Part[] {
+  if (offsets.length === 0) return []
+  const place = { topicId: zeroUuid, partition: -1, isQuestion: false }
+  const ended = { ...place, producerId: -1, afterOffset: -1, offsets: [], postponed: [] }
+  return [{ ...ended, offsets }, ended]
+}
+
+export function isRemoval({ topicId }: Part): boolean {
+  return topicId === zeroUuid
+}
 
 /** Beyond Kafka's types of control records: transactions have 0 and 1, KRaft the next ones. */
 const controlType = 0x5341

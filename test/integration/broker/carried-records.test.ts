@@ -1,4 +1,5 @@
-// Records that wait do not keep retention from deleting the others, and wait on as before.
+// Records that wait do not keep retention from deleting the others, and wait on as before. Those
+// that have ended do not return, whatever retention has deleted.
 
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -17,7 +18,13 @@ let node: TestNode
 let client: KafkaClient
 
 beforeAll(async () => {
-  node = await startTestNode(['log.retention.check.interval.ms=100', 'log.initial.task.delay.ms=0'])
+  node = await startTestNode([
+    'log.retention.check.interval.ms=100',
+    'log.initial.task.delay.ms=0',
+    'transaction.state.log.num.partitions=1',
+    'transaction.state.log.replication.factor=1',
+    'transaction.state.log.min.isr=1',
+  ])
   client = await node.connect()
 })
 afterAll(() => node.close())
@@ -70,6 +77,12 @@ async function consumed(topic: string) {
     ])
 }
 
+function removeIndexes(): void {
+  for (const file of readdirSync(node.dataDir, { recursive: true, encoding: 'utf8' })) {
+    if (/(?:held|delayed)\.index/.test(file)) rmSync(join(node.dataDir, file))
+  }
+}
+
 /** Writes three segments, and waits until retention has deleted the first. */
 async function outlive(topic: string): Promise<void> {
   const large = { value: Buffer.alloc(700_000) }
@@ -98,9 +111,7 @@ it.each([
 
   await samsa('topic', 'held', topic, '--cancel', 'b')
   await outlive(topic)
-  for (const file of readdirSync(node.dataDir, { recursive: true, encoding: 'utf8' })) {
-    if (/(?:held|delayed)\.index/.test(file)) rmSync(join(node.dataDir, file))
-  }
+  removeIndexes()
   await node.restart()
   client = await node.connect()
   const rest = waiting.filter(({ name }: { name: string }) => name !== 'b')
@@ -110,3 +121,52 @@ it.each([
   const delivered = [['half', ['own=kept', `x-created-at=${startMs}`]]]
   await vi.waitFor(async () => expect(await consumed(to)).toEqual(delivered), until)
 })
+
+const cancel = { 'x-delay-id': 'a', 'x-delay-cancel': 'yes' }
+const delayed = { 'x-delay-id': 'a', 'x-delay-ms': '3600000' }
+
+it('a new index knows what a transaction did to a later record', { timeout: 120_000 }, async () => {
+  const small = { 'retention.ms': '-1', 'retention.bytes': '600000', 'segment.bytes': '1048576' }
+  const cases = Object.entries({
+    cancelled: [cancel, delayed],
+    'rolled-back': [{ 'x-half-rollback': 'a' }, { 'x-half-id': 'a' }],
+    committed: [{ 'x-half-commit': 'a' }, { 'x-half-id': 'a' }],
+  } as const)
+  for (const [topic, [first, second]] of cases) {
+    await askForTopic(client, topic, { configs: { 'queue.enable': 'true', ...small } })
+    const commit = await begin(topic, { headers: first })
+    for (const _ of [0, 1]) await produce(topic, { value: Buffer.alloc(700_000) })
+    const offset = await produce(topic, { value: 'later', headers: second })
+    await commit()
+    await vi.waitFor(async () => expect(await startOf(topic)).toBeGreaterThan(0), until)
+    expect(await startOf(topic)).toBeLessThan(offset)
+  }
+  await node.restart(removeIndexes)
+  client = await node.connect()
+  for (const [topic] of cases) {
+    await vi.waitFor(async () => expect(await held(topic), topic).toEqual([]), { timeout: 10_000 })
+    expect(await consumed(topic)).toHaveLength(topic === 'committed' ? 1 : 0)
+  }
+})
+
+/** Sends the record in a transaction, and returns its commit. */
+async function begin(topic: string, record: QueueRecord) {
+  const transactionalId = topic
+  const { producerId, producerEpoch } = await vi.waitFor(async () => {
+    await client.send('findCoordinator', 4, { keyType: 1, coordinatorKeys: [transactionalId] })
+    const asked = { transactionalId, transactionTimeoutMs: 120_000 }
+    const answer = await client.send('initProducerId', 4, asked)
+    expect(answer.errorCode).toBe(0)
+    return answer
+  }, until)
+  const producer = { producerId, producerEpoch }
+  const records = queueBatch([record], { ...producer, baseSequence: 0, isTransactional: true })
+  const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }]
+  const request = { transactionalId, acks: -1, timeoutMs: 30_000, topicData }
+  const { responses } = await client.send('produce', 12, request)
+  expect(responses[0]?.partitionResponses[0]?.errorCode).toBe(0)
+  return async () => {
+    const ended = await client.send('endTxn', 5, { transactionalId, ...producer, committed: true })
+    expect(ended.errorCode).toBe(0)
+  }
+}

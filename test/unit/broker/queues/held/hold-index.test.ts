@@ -9,7 +9,12 @@ import { fold } from '@samsa/broker/queues/held/fold'
 import { HoldIndex } from '@samsa/broker/queues/held/hold-index'
 import { HoldIndexes } from '@samsa/broker/queues/held/hold-indexes'
 import { IndexFile } from '@samsa/broker/queues/held/index-file'
-import { dueAsBefore, journalBatch, type Part } from '@samsa/broker/queues/held/journal'
+import {
+  dueAsBefore,
+  journalBatch,
+  type Part,
+  removalParts,
+} from '@samsa/broker/queues/held/journal'
 import { nameDigest } from '@samsa/broker/queues/held/names'
 import { batchAttribute, setBaseOffset, setHoldBits } from '@samsa/proto/record/batch'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -255,7 +260,7 @@ describe('the index of a hold log', () => {
     made.close()
     // The first pages, which are read on opening, stay intact.
     const bytes = readFileSync(path)
-    writeFileSync(path, bytes.fill(0xff, 9 * 4096))
+    writeFileSync(path, bytes.fill(0xff, 11 * 4096))
     const indexes = new HoldIndexes()
     const open = () => indexes.answer({ type: 'open', path, isNew: false })
     const list = () => indexes.answer({ type: 'list', path, name: null, limit: 10_000 })
@@ -362,6 +367,39 @@ describe('carried records', () => {
     const producer = { producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }
     add([{ 'x-half-rollback': 'a' }], producer)
     expect(toCarry()).toEqual([2])
+  })
+})
+
+describe('a transaction that acts on a later record', () => {
+  function overtake(first: Headers, second: Headers): void {
+    const producer = { producerId: 9, producerEpoch: 0, timestampMs: 1 }
+    add([first], { ...producer, baseSequence: 0, isTransactional: true })
+    add([second])
+    addControl(encodeEndTransactionMarker({ type: 'commit', coordinatorEpoch: 0 }, producer))
+  }
+  const delayed = { 'x-delay-id': 'a', 'x-delay-ms': 5 }
+
+  it('keeps the log until the journal names the replaced record', () => {
+    overtake(delayed, delayed)
+    journal(part([0]), part([]))
+    expect([index.pending, index.firstOffset, index.overtaken.removed()]).toEqual([0, 0, [1]])
+    journal(...removalParts([1]))
+    expect([index.firstOffset, index.overtaken.removed(), index.parts()]).toEqual([null, [], []])
+  })
+
+  it('keeps the log until the committed half message is delivered', () => {
+    overtake({ 'x-half-commit': 'a' }, { 'x-half-id': 'a' })
+    expect([index.firstOffset, index.overtaken.removed()]).toEqual([0, []])
+    journal(part([1]), part([]))
+    expect(index.firstOffset).toBeNull()
+  })
+
+  it('is still to be named after a user has deleted the cancel', () => {
+    overtake({ 'x-delay-id': 'a', 'x-delay-cancel': 'yes' }, delayed)
+    index.forgetBefore(1)
+    expect([index.firstOffset, index.overtaken.removed()]).toEqual([1, [1]])
+    index.forgetBefore(2)
+    expect([index.firstOffset, index.overtaken.removed()]).toEqual([null, []])
   })
 })
 
