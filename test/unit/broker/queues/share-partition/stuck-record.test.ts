@@ -136,6 +136,29 @@ describe('behind a stuck record', () => {
     expect(queue.delivered.size).toBeGreaterThanOrEqual(21_000)
   })
 
+  it('delivery pauses at 20,000 adjacent records whose pauses end at different times', () => {
+    const leader = new Deliveries(0)
+    const request = { owner: 1, nowMs: 0, recordsMax: 500, batchSize: 500, isRecordLimited: true }
+    for (let from = 0; from < 30_000 && leader.fetchOffset(backsOff) !== null; from += 500) {
+      const batches = [{ first: from, last: from + 499 }]
+      leader.acquire({ from, end: from + 500, batches }, request, backsOff)
+      const released = Array.from({ length: 500 }, (_, index) => from + index).map((offset) => {
+        return {
+          firstOffset: offset,
+          lastOffset: offset,
+          acknowledgeTypes: [release],
+          delayMs: offset + 1,
+        }
+      })
+      leader.acknowledge(1, released, 0, backsOff)
+      leader.beginWrite()
+      leader.endWrite(true, 0, backsOff)
+    }
+    expect(leader.delayed).toBe(20_000)
+    leader.expireLocks(1, backsOff)
+    expect(leader.fetchOffset(backsOff)).toBe(0)
+  })
+
   it('all finished records count for the lag, and a new leader delivers none of them', () => {
     const queue = new Queue({ outcome: rejectsTenth })
     queue.work(10_000)
