@@ -28,19 +28,19 @@ export class RedriveNotes {
    * Call before a message is sent. The first call writes a note of no letters: if notes are
    * refused, each run would send the same messages again.
    */
-  async check(partition: number): Promise<void> {
+  async check(partition: number, timestampMs: number): Promise<void> {
     if (this.#producer !== null) return
     try {
-      await this.write(partition, [])
+      await this.write(partition, [], timestampMs)
     } catch (error) {
       if (!(error instanceof KafkaError) || error.kafkaError !== 'INVALID_RECORD') throw error
       this.close()
       this.#isCompacted = true
-      await this.write(partition, [])
+      await this.write(partition, [], timestampMs)
     }
   }
 
-  async write(partition: number, offsets: readonly number[]): Promise<void> {
+  async write(partition: number, offsets: readonly number[], timestampMs: number): Promise<void> {
     const { deadLetterTopic: topic, group } = this.#owner
     const ranges = rangesText(offsets.toSorted((a, b) => a - b))
     const headers = [
@@ -53,7 +53,7 @@ export class RedriveNotes {
       : { key: null, value: null }
     const options = { topic, acks: 'all', compression: 'none', deliveryTimeoutMs: 120_000 } as const
     this.#producer ??= await Producer.open(this.#cluster, options)
-    this.#producer.add({ ...content, headers, timestampMs: undefined, partition })
+    this.#producer.add({ ...content, headers, timestampMs, partition })
     await this.#producer.flush()
   }
 

@@ -7,6 +7,7 @@ import type { CompressionType } from '@samsa/proto/record/compression/codecs'
 import { setAside } from '@samsa/proto/record/dead-letter'
 import { plainHeaders, priorityHeader } from '@samsa/proto/record/queue-headers'
 import { RecordError } from '@samsa/proto/record/record-error'
+import { brokerTimeMs } from './broker-time.ts'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { KafkaError } from './errors.ts'
@@ -98,17 +99,20 @@ export class RedriveSender {
   async #sendAndNote(ready: readonly Ready[]): Promise<void> {
     const partition = ready[0]?.letter.partition
     if (partition === undefined) return
-    await this.#notes.check(partition)
+    // By a wrong clock the messages would be refused, expire, or be deleted early.
+    const timestampMs = await brokerTimeMs(this.#cluster)
+    await this.#notes.check(partition, timestampMs)
+    const stamped = ready.map((one) => ({ ...one, record: { ...one.record, timestampMs } }))
     const written: Ready[] = []
     // A producer only counts what it has written, so it must not mix partitions.
-    const lines = Map.groupBy(ready, ({ topic, record, letter }) => {
+    const lines = Map.groupBy(stamped, ({ topic, record, letter }) => {
       return `${topic}:${record.partition ?? `any-${letter.offset}`}`
     })
     try {
       for (const line of lines.values()) await this.#write(line, written, 'none')
     } finally {
       const offsets = written.map(({ letter }) => letter.offset)
-      if (offsets.length > 0) await this.#notes.write(partition, offsets)
+      if (offsets.length > 0) await this.#notes.write(partition, offsets, timestampMs)
       this.result.sent += offsets.length
     }
   }

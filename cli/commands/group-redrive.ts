@@ -1,6 +1,7 @@
 // `samsa group redrive`: sends the records in a share group's dead-letter topic (KIP-1191) back to
 // the topics that they come from. Shows what it would send first; can be stopped and started again.
 
+import { brokerTimeMs } from '@samsa/kafka-client/broker-time'
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
 import { planRedrive, type RedrivePart, redrive } from '@samsa/kafka-client/redrive'
@@ -43,12 +44,13 @@ Examples:
   async run({ options, positionals, cluster, io, json }) {
     const [group = ''] = positionals
     const deadLetters = options.deadLetters ?? (await topicOf(cluster, group))
+    const nowMs = await brokerTimeMs(cluster)
     const plan = await planRedrive(cluster, deadLetters, {
       group,
       topics: options.topic,
       reasons: options.reason === undefined ? [] : [options.reason],
-      fromMs: timeMs('--from', options.from) ?? Number.NEGATIVE_INFINITY,
-      toMs: timeMs('--to', options.to) ?? Number.POSITIVE_INFINITY,
+      fromMs: timeMs('--from', options.from, nowMs) ?? Number.NEGATIVE_INFINITY,
+      toMs: timeMs('--to', options.to, nowMs) ?? Number.POSITIVE_INFINITY,
     })
     const { parts, missingTopics } = plan
     if (!json) {
@@ -101,9 +103,9 @@ async function topicOf(
   throw new CommandError(`group ${group} has no ${topicConfig}: name the topic by --dead-letters`)
 }
 
-function timeMs(option: string, given: string | undefined): number | undefined {
+function timeMs(option: string, given: string | undefined, nowMs: number): number | undefined {
   if (given === undefined) return undefined
-  const target = parseTarget(option, given)
+  const target = parseTarget(option, given, nowMs)
   if (target.kind === 'time') return target.timeMs
   throw new UsageError(`${option} '${given}' is not a time: write 2026-01-31T12:00:00Z or -1h`)
 }

@@ -1,14 +1,19 @@
 // ApiVersions (key 18): what the broker speaks; the first request of every client. KIP-511 client
-// software (v3) and the answer in v0 to an unknown version, KIP-584 features (v3).
+// software (v3) and the answer in v0 to an unknown version, KIP-584 features (v3). Samsa adds the
+// broker's time, for a client that asks for it.
 
 import { message } from '../wire/message.ts'
 import { array, boolean, field, int16, int32, int64, string, tagged } from '../wire/types.ts'
+
+/** Far from the tags that Kafka will assign. */
+const timeTag = 21_313
 
 export const apiVersionsRequest = message(
   { name: 'ApiVersionsRequest', versions: '0-4', flexible: '3+' },
   {
     clientSoftwareName: field(string, { since: 3, ignorable: true }),
     clientSoftwareVersion: field(string, { since: 3, ignorable: true }),
+    samsaTime: tagged(timeTag, boolean, { since: 3, ignorable: true }),
   },
 )
 
@@ -42,5 +47,6 @@ export const apiVersionsResponse = message(
       { since: 3, ignorable: true },
     ),
     zkMigrationReady: tagged(3, boolean, { since: 3, ignorable: true }),
+    samsaTimeMs: tagged(timeTag, int64, { since: 3, default: -1, ignorable: true }),
   },
 )

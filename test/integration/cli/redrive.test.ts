@@ -1,8 +1,10 @@
 // Dead letters on a real node, from a worker that rejects messages to `samsa group redrive`, which
 // sends them back.
 
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { maxTimestamp } from '@samsa/proto/record/batch'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { runSamsa, samsaOutput } from '../../support/cli/run-cli.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
@@ -125,4 +127,36 @@ it.each([[[]], [['--json']]])('redrive %j fails if the records are gone', async 
   const args = ['group', 'redrive', group, '--dead-letters', letters, '--execute', ...format]
   const { code, stderr } = await runSamsa([...args, '-b', `127.0.0.1:${node.port}`])
   expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching('have no copy') })
+})
+
+it.each([
+  ['behind', -3],
+  ['ahead', 3],
+])('redrive goes by the clock of the brokers if its own is days %s', async (name, days) => {
+  const [source, letters] = [`source-${name}`, `letters-${name}`]
+  await samsa(['topic', 'create', source, letters])
+  const headers = Object.entries({ topic: source, partition: 0, offset: 0, group }).flatMap(
+    ([name, value]) => ['--header', `__dlq.errors.${name}=${value}`],
+  )
+  await samsa(['produce', '--topic', letters, ...headers], 'mail\n')
+  // The node shares the process, and keeps the right time.
+  const skewMs = new AsyncLocalStorage<number>()
+  const { now } = Date
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + (skewMs.getStore() ?? 0))
+  onTestFinished(() => clock.mockRestore())
+  const skewed = (...args: string[]) =>
+    skewMs.run(days * 86_400_000, () => redrive('--dead-letters', letters, '--execute', ...args))
+  const beforeMs = now()
+  expect(JSON.parse(await skewed('--from=-1h'))).toMatchObject({ sent: 1 })
+  const afterMs = now()
+  const client = await node.connect()
+  // The message, and the note that it was sent.
+  for (const [topic, fetchOffset] of [[source, 0] as const, [letters, 2] as const]) {
+    const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }]
+    const request = { maxWaitMs: 0, minBytes: 0, sessionEpoch: -1, topics: [{ topic, partitions }] }
+    const { responses } = await client.send('fetch', 12, request)
+    const timeMs = maxTimestamp(responses[0]?.partitions[0]?.records ?? Buffer.alloc(0), 0)
+    expect(timeMs).toBeGreaterThanOrEqual(beforeMs)
+    expect(timeMs).toBeLessThanOrEqual(afterMs)
+  }
 })

@@ -1,6 +1,7 @@
 // ApiVersions (key 18), versions 0-4: the supported APIs with their versions, and the finalized
 // features. KIP-511 client names, KIP-584 features, KIP-1022 features that start at version 0 (v4).
-// Differs from Kafka: nothing known.
+// Differs from Kafka: also returns the broker's time, if the request asks for it in Samsa's tagged
+// field `samsaTime`.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Handler } from './handler.ts'
@@ -25,6 +26,7 @@ export const apiVersions: Handler<'apiVersions'> = (request, services, context) 
     supportedFeatures: services.supportedFeatures
       .filter(({ minVersion }) => context.apiVersion >= 4 || minVersion > 0)
       .map((feature) => ({ ...feature })),
+    samsaTimeMs: request.samsaTime ? services.clock.nowMs() : -1,
     finalizedFeaturesEpoch: image.offset,
     finalizedFeatures: finalized.map(([name, level]) => ({
       name,
