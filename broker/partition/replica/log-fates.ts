@@ -1,7 +1,7 @@
 // Decides from the metadata what becomes of a log on this broker. A log is deleted only if the
-// metadata records the deletion of its topic, or a removal of its replica that came after the broker
-// last got it. That the metadata lacks it proves nothing: the metadata may have been lost, or
-// restored from an older copy. Pure.
+// metadata records the deletion of its topic, or a removal of its replica that came after the
+// broker last got it. That the metadata lacks it proves nothing: the metadata may have been lost,
+// or restored from an older copy. Pure.
 
 import { type BrokerId, type MetadataImage, wholeTopic } from '@samsa/controller/image'
 import type { FateOf, StoredLog } from '../../log/log-manager.ts'

@@ -1,7 +1,7 @@
 // The records of an index (hold-index.ts) that a transaction has cancelled, replaced or decided by
-// an earlier record of the log. Retention deletes that one first, and an index built then would miss
-// its effect. So the log keeps it until a later batch tells the outcome: the journal (journal.ts),
-// or a carried copy. Owns the table `overtaken`.
+// an earlier record of the log. Retention deletes that one first, and an index built then would
+// miss its effect. So the log keeps it until a later batch tells the outcome: the journal
+// (journal.ts), or a carried copy. Owns the table `overtaken`.
 
 import type { HeldEntry } from './index-entries.ts'
 import type { IndexFile } from './index-file.ts'
