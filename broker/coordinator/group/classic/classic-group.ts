@@ -37,6 +37,8 @@ export class ClassicGroup {
   /** Wall-clock time of the last change of state; null if an old record does not have it. */
   stateTimestampMs: number | null
   generationId = 0
+  /** The generation in the record that the group was loaded from; null if it was not loaded. */
+  loadedGenerationId: number | null = null
   protocolType: string | null = null
   protocolName: string | null = null
   leaderId: string | null = null

@@ -15,6 +15,7 @@ export function loadedGroup(groupId: string, metadata: GroupMetadata): ClassicGr
     currentStateTimestamp === -1 ? null : currentStateTimestamp,
   )
   group.generationId = metadata.generation
+  group.loadedGenerationId = metadata.generation
   group.protocolType = metadata.protocolType === '' ? null : metadata.protocolType
   group.protocolName = metadata.protocol
   for (const stored of metadata.members) group.add(loadedMember(stored, metadata.protocol ?? ''))

@@ -46,6 +46,9 @@ export function syncGroup(step: Step, { request, token, groupId }: SyncGroupEven
 
 function validateSync(group: ClassicGroup, request: SyncGroupRequest): KafkaErrorName | null {
   const error = validateMember(group, request.memberId, request.groupInstanceId)
+  if (error !== 'FENCED_INSTANCE_ID' && isOfLostGeneration(group, request)) {
+    return 'REBALANCE_IN_PROGRESS'
+  }
   if (error !== null) return error
   if (request.generationId !== group.generationId) return 'ILLEGAL_GENERATION'
   if (
@@ -55,6 +58,14 @@ function validateSync(group: ClassicGroup, request: SyncGroupRequest): KafkaErro
     return 'INCONSISTENT_GROUP_PROTOCOL'
   }
   return null
+}
+
+/**
+ * A generation is stored only with its assignment, so a load of the shard loses one that is between
+ * JoinGroup and SyncGroup. No member has its assignment, so all can rejoin and keep what they own.
+ */
+function isOfLostGeneration(group: ClassicGroup, { generationId }: SyncGroupRequest): boolean {
+  return group.generationId === group.loadedGenerationId && generationId > group.generationId
 }
 
 function differs(requested: string | null, actual: string | null): boolean {

@@ -47,6 +47,26 @@ describe('a reloaded shard', () => {
     expect(driver.take()).toEqual(['a heartbeat: ILLEGAL_GENERATION', 'a heartbeat: NONE'])
   })
 
+  it('tells the members of a generation that was lost before its SyncGroup to rejoin', () => {
+    const driver = stableGroup('a')
+    driver.join('b')
+    driver.join('a')
+    driver.restart()
+    driver.take()
+    driver.sync('a', 2)
+    driver.sync('b', 2)
+    driver.sync('a', 0)
+    expect(driver.take()).toEqual([
+      'a syncGroup: REBALANCE_IN_PROGRESS',
+      'b syncGroup: REBALANCE_IN_PROGRESS',
+      'a syncGroup: ILLEGAL_GENERATION',
+    ])
+    driver.join('a')
+    driver.take()
+    driver.sync('a', 3)
+    expect(driver.take()).toEqual(['a syncGroup: ILLEGAL_GENERATION'])
+  })
+
   it('restores groups that only have committed offsets', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
