@@ -23,6 +23,9 @@ interface ControllerFigures {
   readonly voterCount: number
   readonly connectedBrokers: number
   readonly followers: number
+  readonly sessionTimeoutMs: number
+  readonly electionTimeoutMs: number
+  readonly misjudgedBrokers: number
   readonly damageCount: number
   readonly eventLoopDelayMaxMs: number
 }
@@ -107,6 +110,21 @@ function registerController(registry: MetricsRegistry, controller: ControllerMet
     'samsa_controller_broker_session_count',
     'Brokers with an open session at this controller.',
     (status) => status.connectedBrokers,
+  )
+  gauge(
+    'samsa_controller_broker_session_timeout_seconds',
+    'How long a broker may be silent; it grows for a while after a live broker was fenced.',
+    (status) => status.sessionTimeoutMs / 1000,
+  )
+  gauge(
+    'samsa_controller_election_timeout_seconds',
+    'How long a controller may be silent; it grows for a while after a live one was given up.',
+    (status) => status.electionTimeoutMs / 1000,
+  )
+  gauge(
+    'samsa_controller_slow_broker_fencing_count',
+    'How often this controller fenced a broker that was only slow, since the start.',
+    (status) => status.misjudgedBrokers,
   )
   gauge(
     'samsa_controller_follower_count',

@@ -223,6 +223,9 @@ export class ControllerNode {
       voterCount: voters.length,
       connectedBrokers: this.#sessions.counts().connected,
       followers: this.#feed.followerCount,
+      sessionTimeoutMs: this.#sessions.sessionTimeoutMs,
+      electionTimeoutMs: this.#log.electionTimeoutMs,
+      misjudgedBrokers: this.#sessions.misjudgedCount,
       damageCount: this.#damageCount,
       eventLoopDelayMaxMs,
     }

@@ -45,6 +45,10 @@ export interface ControllerStatus {
   readonly voterCount: number
   readonly connectedBrokers: number
   readonly followers: number
+  /** The timeouts in force, which grow after a live node was taken for dead. */
+  readonly sessionTimeoutMs: number
+  readonly electionTimeoutMs: number
+  readonly misjudgedBrokers: number
   /** How often files of the metadata log were found damaged since the start. */
   readonly damageCount: number
   /** Largest delay of the thread's event loop since the last status. */

@@ -107,6 +107,27 @@ describe('a broker whose process is frozen', () => {
   }, 90_000)
 })
 
+describe('a broker that was fenced while it was only slow', () => {
+  it('makes this and the next active controller allow more silence', async () => {
+    const timeoutAt = (id: number) => metric(id, 'samsa_controller_broker_session_timeout_seconds')
+    await waitForAll()
+    const controller = await activeController()
+    const victim = ids.find((id) => id !== controller) ?? 0
+    const startMs = Date.now()
+    cluster.node(victim).pause()
+    await fencingOf(victim, startMs)
+    cluster.node(victim).resume()
+    const polling = { timeout: timeoutMs }
+    await expect.poll(() => timeoutAt(controller), polling).toBeGreaterThan(1)
+    const log = () => readFileSync(join(cluster.node(controller).dir, 'samsa.log'), 'utf8')
+    await expect.poll(log, polling).toContain('a fenced broker was slow, not dead')
+    await waitForAll()
+    await cluster.node(controller).stop()
+    await expect.poll(async () => timeoutAt(await activeController()), polling).toBeGreaterThan(1)
+    await cluster.node(controller).start()
+  }, 90_000)
+})
+
 describe('the active controller', () => {
   it('fails over when it is killed, and only the broker on its node is fenced', async () => {
     await waitForAll()
