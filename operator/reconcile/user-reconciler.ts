@@ -17,6 +17,7 @@ import {
 import { leafDue } from '../pki/decide.ts'
 import { makeLeaf } from '../pki/issue.ts'
 import { passwordOf, randomSecret } from '../pki/password.ts'
+import { keyStoreFiles, trustStoreFiles } from '../pki/pkcs12.ts'
 import { isPair, readCertificate } from '../pki/read.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
@@ -181,7 +182,7 @@ interface Facts {
 }
 
 interface Made {
-  /** New content of the Secret; null if it is unchanged. */
+  /** New content of the Secret, in base64; null if it is unchanged. */
   readonly data: SecretData | null
   readonly untilMs: number | null
   readonly problem: string | null
@@ -209,12 +210,12 @@ async function passwordSecret(
   const mechanism = user.spec.authentication?.type === 'scram-sha-256' ? '256' : '512'
   const login = 'org.apache.kafka.common.security.scram.ScramLoginModule'
   const jaas = `${login} required username="${name}" password="${escaped(password)}";`
-  const data = {
+  const data = encoded({
     username: name,
     password,
     'sasl.mechanism': `SCRAM-SHA-${mechanism}`,
     'sasl.jaas.config': jaas,
-  }
+  })
   return { data: isSame(data, user, present) ? null : data, untilMs: null, problem: null }
 }
 
@@ -255,7 +256,11 @@ async function certificateOf(
     const request = { commonName: user.metadata.name, hosts: [], ...validity }
     pair = await makeLeaf({ certificate, key, untilMs: signer.untilMs }, request)
   }
-  const data = { 'user.crt': pair.certificate, 'user.key': pair.key, 'ca.crt': bundle }
+  const data = {
+    ...encoded({ 'user.crt': pair.certificate, 'user.key': pair.key, 'ca.crt': bundle }),
+    ...keyStoreFiles(user.metadata.name, pair, present?.data),
+    ...trustStoreFiles(bundle, present?.data),
+  }
   const untilMs = readCertificate(pair.certificate)?.untilMs ?? null
   return { data: isSame(data, user, present) ? null : data, untilMs, problem: null }
 }
@@ -275,7 +280,7 @@ function secretOf(user: KafkaUser, name: string, data: SecretData): Secret {
     annotations: { [rotationAnnotation]: rotationOf(user) },
     ownerReferences: [owner],
   }
-  return { apiVersion: 'v1', kind: 'Secret', metadata: own, data: encoded(data) }
+  return { apiVersion: 'v1', kind: 'Secret', metadata: own, data }
 }
 
 /** The seed of a cluster's passwords; created when first needed. */
@@ -318,7 +323,7 @@ function isRotationDue(user: KafkaUser, present: Secret | null): boolean {
 /** False if the Secret must be written, even if only to set its owner. */
 function isSame(data: SecretData, user: KafkaUser, present: Secret | null): boolean {
   if (present === null || !isOwnedBy(user, present)) return false
-  return isSameData(data, decoded(present.data)) && !isRotationDue(user, present)
+  return isSameData(data, present.data ?? {}) && !isRotationDue(user, present)
 }
 
 const escaped = (text: string) => text.replaceAll('\\', '\\\\').replaceAll('"', '\\"')

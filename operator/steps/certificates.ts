@@ -33,6 +33,7 @@ import {
 } from '../pki/authority.ts'
 import { decideAuthority, leafDue } from '../pki/decide.ts'
 import { type KeyPair, makeAuthority, makeLeaf } from '../pki/issue.ts'
+import { trustStoreFiles } from '../pki/pkcs12.ts'
 import { type CertificateFacts, isPair, readCertificate } from '../pki/read.ts'
 import { bad, good } from '../status/conditions.ts'
 import { filesFor, type GivenCertificates, givenCertificates } from './given-certificates.ts'
@@ -94,9 +95,11 @@ export const certificates: Step = {
   },
 }
 
+const isForClients = (role: Role) => role === 'cluster' || role === 'clients'
+const bundleName = ({ cluster }: Pass, role: Role) => `${cluster.metadata.name}-${role}-ca-cert`
+
 function policyOf({ cluster }: Pass, role: Role) {
-  const isGivable = role === 'cluster' || role === 'clients'
-  const given = isGivable ? cluster.spec.certificates?.[role] : undefined
+  const given = isForClients(role) ? cluster.spec.certificates?.[role] : undefined
   const { generate = true, validityDays = 365, renewalDays = 30, secretName } = given ?? {}
   return { generate, validityDays, renewalDays, secretName }
 }
@@ -121,9 +124,8 @@ async function keepAuthority(
   const { name, namespace } = cluster.metadata
   const { generate, secretName } = policyOf(pass, role)
   const keysName = secretName ?? `${name}-${role}-ca`
-  const bundleName = `${name}-${role}-ca-cert`
   const keys = await client.get<Secret>(kinds.secret, namespace, keysName, signal)
-  const bundle = await client.get<Secret>(kinds.secret, namespace, bundleName, signal)
+  const bundle = await client.get<Secret>(kinds.secret, namespace, bundleName(pass, role), signal)
   if (bundle !== null && !(await isOurs(pass, bundle))) {
     outcome.problems.push(takenText(cluster, kinds.secret, bundle))
     return null
@@ -140,7 +142,7 @@ async function keepAuthority(
     outcome.problems.push(`Secret ${keysName} with the given authority is not there`)
     return null
   }
-  const trusted = await keepBundle(pass, bundleName, withTrusted(now, others), bundle)
+  const trusted = await keepBundle(pass, role, withTrusted(now, others), bundle)
   const facts = readCertificate(now['ca.crt'])
   const { 'ca.crt': certificate = '', 'ca.key': key = '' } = now
   if (facts === null || !isPair(facts, key)) {
@@ -155,19 +157,23 @@ async function keepAuthority(
 /** Writes the trusted certificates, with the time from which on they are distributed. */
 async function keepBundle(
   pass: Pass,
-  name: string,
+  role: Role,
   keys: SecretData,
   present: Secret | null,
 ): Promise<Secret | null> {
   const { client, nowMs, signal } = pass
   const before = present === null ? null : decoded(present.data)
   const trusted = { 'ca.crt': bundleOf(keys, before, nowMs) }
-  const isStamped = present?.metadata.annotations?.[trustedSince] !== undefined
-  if (isStamped && before?.['ca.crt'] === trusted['ca.crt']) return present
-  const made = secret(pass, name, trusted)
-  const annotations = { [trustedSince]: new Date(nowMs).toISOString() }
+  const isSame = before?.['ca.crt'] === trusted['ca.crt']
+  const since = isSame ? present?.metadata.annotations?.[trustedSince] : undefined
+  const store = isForClients(role) ? trustStoreFiles(trusted['ca.crt'], present?.data) : {}
+  const hasStore = Object.entries(store).every(([key, value]) => present?.data?.[key] === value)
+  if (since !== undefined && hasStore) return present
+  const made = secret(pass, bundleName(pass, role), trusted)
+  const annotations = { [trustedSince]: since ?? new Date(nowMs).toISOString() }
   const metadata = { ...made.metadata, annotations }
-  return client.apply<Secret>(kinds.secret, { ...made, metadata }, signal)
+  const whole = { ...made, metadata, data: { ...made.data, ...store } }
+  return client.apply<Secret>(kinds.secret, whole, signal)
 }
 
 /**

@@ -56,6 +56,11 @@ export const operator: readonly Layer[] = [
     path: 'operator/pki/issue.ts',
     packages: ['node:crypto', '@peculiar/x509', 'reflect-metadata'],
   },
+  {
+    path: 'operator/pki/pkcs12.ts',
+    values: ['operator/pki'],
+    packages: ['node:crypto', '@peculiar/asn1-cms', '@peculiar/asn1-pfx', '@peculiar/asn1-schema'],
+  },
   // The same Kafka client as the `samsa` command uses.
   {
     path: 'operator/cluster',

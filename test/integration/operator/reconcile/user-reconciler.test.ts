@@ -323,6 +323,44 @@ describe('a KafkaUser with a certificate', () => {
     expect(secret('tina')['user.crt']).not.toBe(first)
   })
 
+  it('gains PKCS12 stores for the certificate that it has, and writes them once', async () => {
+    create('tina', { authentication: { type: 'tls' } })
+    await stage.settle()
+    await pass('tina')
+    const { store } = stage.server
+    const stores = ['user.p12', 'user.password', 'ca.p12', 'ca.password']
+    const names = ['tina', 'c-cluster-ca-cert', 'c-clients-ca-cert']
+    // As an earlier release has left them.
+    const data = Object.fromEntries(stores.map((key) => [key, null]))
+    const before = names.map((name) => store.mergePatch(secretPlace(name), { data }))
+    const passes = async () => {
+      stage.nowMs += 60_000
+      await stage.pass()
+      await pass('tina')
+      return names.map((name) => store.get(secretPlace(name)))
+    }
+    const after = await passes()
+    expect(after).toMatchObject(
+      before.map((one) => ({
+        data: one['data'],
+        metadata: { annotations: one.metadata.annotations },
+      })),
+    )
+    expect(Object.keys(secret('tina'))).toEqual(expect.arrayContaining(stores))
+    expect(Object.keys(secret('c-cluster-ca-cert'))).toEqual(['ca.crt', 'ca.p12', 'ca.password'])
+    stage.server.requests.length = 0
+    expect(await passes()).toEqual(after)
+    expect(
+      stage.server.requests.filter((one) => /^PATCH .*secrets.(tina|.*-cert)$/.test(one)),
+    ).toEqual([])
+
+    const first = secret('tina')
+    rotate('tina', '1')
+    await pass('tina')
+    expect(secret('tina')['user.p12']).not.toBe(first['user.p12'])
+    expect(secret('tina')['user.password']).toBe(first['user.password'])
+  })
+
   it('is not ready once its CA has expired', async () => {
     create('tina', { authentication: { type: 'tls' } })
     for (let count = 0; count < 3; count++) await stage.pass()

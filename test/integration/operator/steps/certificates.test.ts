@@ -56,7 +56,7 @@ describe('the certificates of a cluster', () => {
     const leaf = readCertificate(dataOf('c-nodes-1-tls')['tls.crt'])
     expect(leaf?.hosts).toContain('c-nodes-1.c-kafka-nodes.ns.svc')
     expect(leaf?.hosts).toContain('c-kafka-bootstrap.ns.svc')
-    expect(Object.keys(dataOf('c-cluster-ca-cert'))).toEqual(['ca.crt'])
+    expect(Object.keys(dataOf('c-cluster-ca-cert'))).toEqual(['ca.crt', 'ca.p12', 'ca.password'])
   })
 
   it('include the bootstrap addresses on every broker', async () => {
