@@ -331,10 +331,73 @@ spec:
                               - tls
                               - scram-sha-256
                               - scram-sha-512
-                            description: "tls: by client certificates. scram-*: by names and passwords."
+                              - oauth
+                            description: "tls: by client certificates. scram-*: by names and passwords. oauth: by signed tokens."
+                          validIssuerUri:
+                            type: string
+                            maxLength: 500
+                            pattern: "^[^\\s,]+$"
+                            description: "oauth: the issuer that a token must name in `iss`."
+                          jwksEndpointUri:
+                            type: string
+                            maxLength: 500
+                            pattern: "^https://(([a-zA-Z0-9_-]+\\.)*[a-zA-Z][a-zA-Z0-9_-]*|((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])\\.){3}(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9]))(:([0-5]?[0-9]{1,4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[a-zA-Z0-9._~%/?&=:+@-]*)?$"
+                            description: "oauth: https URL of the issuer's public keys."
+                          jwksRefreshSeconds:
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            maximum: 86400
+                            description: "oauth: age at which the keys are fetched again; 300 when absent."
+                          checkAudience:
+                            type: boolean
+                            description: "oauth: a token must name `clientId` in `aud`. Otherwise it must have no `aud`."
+                          clientId:
+                            type: string
+                            maxLength: 253
+                            pattern: "^[^\\s,]+$"
+                            description: "oauth: the audience of the brokers."
+                          userNameClaim:
+                            type: string
+                            maxLength: 253
+                            pattern: "^[^\\s,]+$"
+                            description: "oauth: the claim with the name of the user; `sub` when absent."
+                          maxSecondsWithoutReauthentication:
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            description: "oauth: clients log in again after this time, or earlier if their token ends."
+                          tlsTrustedCertificates:
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                secretName:
+                                  type: string
+                                  maxLength: 253
+                                  minLength: 1
+                                  description: "Name of the Secret."
+                                certificate:
+                                  type: string
+                                  maxLength: 253
+                                  description: "Its key with certificates in PEM."
+                              required:
+                                - secretName
+                                - certificate
+                            maxItems: 10
+                            minItems: 1
+                            x-kubernetes-list-type: atomic
+                            description: "oauth: authorities of the server of the keys; the public ones when absent."
                         required:
                           - type
                         description: "How clients log in; not at all when absent."
+                        x-kubernetes-validations:
+                          - rule: "self.type != 'oauth' || (has(self.validIssuerUri) && has(self.jwksEndpointUri))"
+                            message: "authentication by oauth needs validIssuerUri and jwksEndpointUri"
+                          - rule: "self.type == 'oauth' || !(has(self.validIssuerUri) || has(self.jwksEndpointUri) || has(self.jwksRefreshSeconds) || has(self.checkAudience) || has(self.clientId) || has(self.userNameClaim) || has(self.maxSecondsWithoutReauthentication) || has(self.tlsTrustedCertificates))"
+                            message: "only authentication by oauth has other fields than type"
+                          - rule: "has(self.clientId) == (has(self.checkAudience) && self.checkAudience)"
+                            message: "clientId is the audience of tokens: set it together with checkAudience: true"
                       certificate:
                         type: object
                         properties:
@@ -525,6 +588,8 @@ spec:
                         message: "controller and grpc are names of listeners that nodes have for each other"
                       - rule: "!has(self.authentication) || self.authentication.type != 'tls' || self.tls"
                         message: "authentication by tls needs tls: true"
+                      - rule: "!has(self.authentication) || self.authentication.type != 'oauth' || self.tls"
+                        message: "authentication by oauth needs tls: true, or tokens could be read and used again"
                       - rule: "!(self.type in ['ingress', 'tlsroute']) || self.tls"
                         message: "ingress and tlsroute need tls: true: the proxy routes by the host name in TLS"
                       - rule: "!(self.type in ['ingress', 'tlsroute']) || (has(self.bootstrap) && has(self.bootstrap.host) && (has(self.hostTemplate) || has(self.brokers)))"
@@ -948,7 +1013,7 @@ spec:
                   message: "there must be one broker at least"
                 - rule: "!has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()"
                   message: "default.replication.factor cannot be above the number of brokers"
-                - rule: "!has(self.console) || self.listeners.exists(one, (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || one.authentication.type != 'tls'))"
+                - rule: "!has(self.console) || self.listeners.exists(one, (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))"
                   message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none; console.listener can only name one of these"
                 - rule: "!has(self.scaleTo) || self.nodePools.exists_one(pool, 'broker' in pool.roles)"
                   message: "kubectl scale needs a cluster with one pool of brokers: change replicas of a pool in spec.nodePools instead"
@@ -1591,6 +1656,14 @@ spec:
                       message: "validityDays and renewalDays are for tls: a password does not expire"
                     - rule: "!has(self.validityDays) || !has(self.renewalDays) || self.renewalDays < self.validityDays"
                       message: "renewalDays must be below validityDays"
+                username:
+                  type: string
+                  maxLength: 253
+                  pattern: "^[^\\s*]([^*]*[^\\s*])?$"
+                  description: "Name of a user without `authentication`, as the tokens of an OAuth issuer have it: alice@example.org. That of the KafkaUser when absent."
+                  x-kubernetes-validations:
+                    - rule: "!self.startsWith('CN=') && !self.startsWith('samsa:')"
+                      message: "names that begin with CN= or samsa: are for certificates and for Samsa itself"
                 superUser:
                   type: boolean
                   default: false
@@ -1737,6 +1810,10 @@ spec:
               x-kubernetes-validations:
                 - rule: "has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName) || self.secretName == oldSelf.secretName)"
                   message: "secretName cannot change: applications read it"
+                - rule: "!has(self.username) || !has(self.authentication)"
+                  message: "username is for users without authentication: others have the KafkaUser's name"
+                - rule: "has(self.username) == has(oldSelf.username) && (!has(self.username) || self.username == oldSelf.username)"
+                  message: "username cannot change: create another KafkaUser"
                 - rule: "has(self.authentication) || !has(self.template) || !has(self.template.secret)"
                   message: "template.secret needs authentication: a user without it has no Secret"
             status:

@@ -43,7 +43,8 @@ export function consoleListener({ spec }: KafkaCluster): Listener | null {
   const named = spec.console?.listener
   const usable = spec.listeners.filter(
     ({ name, authentication }) =>
-      authentication?.type !== 'tls' && (named === undefined || name === named),
+      !['tls', 'oauth'].includes(authentication?.type ?? 'none') &&
+      (named === undefined || name === named),
   )
   return usable.toSorted((a, b) => rankOf(a) - rankOf(b))[0] ?? null
 }

@@ -7,7 +7,7 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { encryptionVolumes } from './encryption.ts'
 import { imageOf, type NodeImage, pullSecretsOf } from './image.ts'
 import { identityPem, nodesAuthority, operatorAuthority } from './inner-security.ts'
-import { certificatesDir, clientsAuthority, listenerPem, nodePem } from './listener-security.ts'
+import { certificatesDir, clientsAuthority, givenFilesOf, nodePem } from './listener-security.ts'
 import { metricsTokenSource } from './metrics-access.ts'
 import {
   annotationKeys,
@@ -188,10 +188,7 @@ function certificateSources(owner: KafkaCluster, pod: string): unknown {
         ['tls.crt', 'tls.crt'],
         ['tls.key', 'tls.key'],
         [nodePem, nodePem],
-        ...owner.spec.listeners.flatMap(({ name, certificate }) => {
-          const file = listenerPem(name)
-          return certificate === undefined ? [] : [[file, file] as [string, string]]
-        }),
+        ...owner.spec.listeners.flatMap(givenFilesOf).map((file): [string, string] => [file, file]),
       ]),
       source(`${cluster}-cluster-ca-cert`, [['ca.crt', 'cluster-ca.crt']]),
       source(`${cluster}-clients-ca-cert`, [['ca.crt', clientsAuthority]]),

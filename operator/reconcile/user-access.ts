@@ -32,7 +32,7 @@ export interface UserReconcilerOptions {
   readonly events: EventRecorder
   readonly patience: Patience
   readonly clusterOf: (namespace: string, name: string) => KafkaCluster | undefined
-  /** All KafkaUsers with that name, in all namespaces. */
+  /** All KafkaUsers that claim that name, in all namespaces. */
   readonly usersNamed: (name: string) => Iterable<KafkaUser>
   readonly wallMs: () => number
 }

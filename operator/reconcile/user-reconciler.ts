@@ -5,7 +5,7 @@
 import { isOwnedBy, isRestored } from '../desired/names.ts'
 import type { KubeClient } from '../kube/client.ts'
 import { isConflict } from '../kube/errors.ts'
-import { kinds, type Metadata, type Secret } from '../kube/objects.ts'
+import { keyOf, kinds, type Metadata, type Secret } from '../kube/objects.ts'
 import {
   decoded,
   encoded,
@@ -32,6 +32,7 @@ import {
   letGo,
   type UserReconcilerOptions,
 } from './user-access.ts'
+import { claimedName } from './user-rights.ts'
 import { writeStatus } from './write-status.ts'
 
 /** Annotation of a KafkaUser: a changed value requests a new password or certificate. */
@@ -156,7 +157,8 @@ function conflictOf(
   user: KafkaUser,
   cluster: KafkaCluster,
 ): Finding | null {
-  const { name, uid } = user.metadata
+  const { uid } = user.metadata
+  const name = claimedName(user)
   const key = clusterKeyOf(user)
   const rivals = [...usersNamed(name)].filter(
     (one) => clusterKeyOf(one) === key && one.metadata.uid !== uid,
@@ -170,7 +172,7 @@ function conflictOf(
   const former = hasName(user) ? undefined : rivals.find(hasName)
   const owner = olderRival(user, allowed) ?? former
   if (owner === undefined) return null
-  const text = `user ${name} belongs to KafkaUser ${owner.metadata.namespace}/${name}`
+  const text = `user ${name} belongs to KafkaUser ${keyOf(owner)}`
   return bad('ResourceConflict', text)
 }
 

@@ -35,9 +35,12 @@ const everything: readonly (readonly [AclResourceType, string])[] = [
   ['cluster', clusterResource],
 ]
 
+/** The name that only one KafkaUser of a cluster may have. */
+export const claimedName = ({ metadata, spec }: KafkaUser) => spec.username ?? metadata.name
+
 /** The name of the user's principal, without the type. */
-export function usernameOf({ metadata, spec }: KafkaUser): string {
-  return spec.authentication?.type === 'tls' ? `CN=${metadata.name}` : metadata.name
+export function usernameOf(user: KafkaUser): string {
+  return user.spec.authentication?.type === 'tls' ? `CN=${user.metadata.name}` : claimedName(user)
 }
 
 export function asksForRights({ spec }: KafkaUser): boolean {

@@ -137,6 +137,18 @@ const spec = object(
       ),
     ),
     authentication,
+    username: text({
+      description:
+        'Name of a user without `authentication`, as the tokens of an OAuth issuer have it: ' +
+        'alice@example.org. That of the KafkaUser when absent.',
+      pattern: '^[^\\s*]([^*]*[^\\s*])?$',
+      rules: [
+        {
+          cel: "!self.startsWith('CN=') && !self.startsWith('samsa:')",
+          message: 'names that begin with CN= or samsa: are for certificates and for Samsa itself',
+        },
+      ],
+    }),
     superUser: flag({ description: 'May do everything.', default: false }),
     acls: list(acl, { description: 'The rights of the user.', maxItems: 200 }),
     quotas,
@@ -154,6 +166,14 @@ const spec = object(
       {
         cel: 'has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName) || self.secretName == oldSelf.secretName)',
         message: 'secretName cannot change: applications read it',
+      },
+      {
+        cel: '!has(self.username) || !has(self.authentication)',
+        message: "username is for users without authentication: others have the KafkaUser's name",
+      },
+      {
+        cel: 'has(self.username) == has(oldSelf.username) && (!has(self.username) || self.username == oldSelf.username)',
+        message: 'username cannot change: create another KafkaUser',
       },
       {
         cel: 'has(self.authentication) || !has(self.template) || !has(self.template.secret)',

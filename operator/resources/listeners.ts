@@ -1,5 +1,6 @@
 // The client listeners of a KafkaCluster.
 
+import { listenerAuthentication } from './listener-authentication.ts'
 import { flag, integer, list, map, object, oneOf, required, text } from './schema.ts'
 
 /** A host name or IP address. Other characters would not survive in a certificate. */
@@ -64,16 +65,7 @@ const listener = object(
       }),
     ),
     tls: flag({ description: 'Connections are encrypted.', default: false }),
-    authentication: object(
-      {
-        type: required(
-          oneOf(['none', 'tls', 'scram-sha-256', 'scram-sha-512'], {
-            description: 'tls: by client certificates. scram-*: by names and passwords.',
-          }),
-        ),
-      },
-      { description: 'How clients log in; not at all when absent.' },
-    ),
+    authentication: listenerAuthentication,
     certificate: object(
       {
         secretName: required(
@@ -164,6 +156,10 @@ const listener = object(
       {
         cel: "!has(self.authentication) || self.authentication.type != 'tls' || self.tls",
         message: 'authentication by tls needs tls: true',
+      },
+      {
+        cel: "!has(self.authentication) || self.authentication.type != 'oauth' || self.tls",
+        message: 'authentication by oauth needs tls: true, or tokens could be read and used again',
       },
       {
         cel: `!(${isRouted}) || self.tls`,

@@ -201,7 +201,7 @@ class RunningOperator implements Operator {
         if (isOtherSpec(now, before)) this.#term?.topic(key, now, before)
       },
       user: (key, now, before) => {
-        if (isOtherSpec(now, before)) this.#term?.user(key, now)
+        if (isOtherSpec(now, before)) this.#term?.user(key, now, before)
       },
       owned: (clusterKey) => this.#term?.owned(clusterKey),
       ownedByUser: (userKey) => this.#term?.ownedByUser(userKey),

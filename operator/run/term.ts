@@ -13,6 +13,7 @@ import { clusterKeyOf } from '../reconcile/cluster-ref.ts'
 import { Patience } from '../reconcile/patience.ts'
 import { nameInKafka, reconcileTopic } from '../reconcile/topic-reconciler.ts'
 import { reconcileUser } from '../reconcile/user-reconciler.ts'
+import { claimedName } from '../reconcile/user-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
@@ -131,10 +132,11 @@ export class Term {
     }
   }
 
-  user(key: string, now: KafkaUser | null): void {
+  user(key: string, now: KafkaUser | null, before: KafkaUser | null): void {
     if (now !== null) return this.#users.add(key, { preempt: true })
     this.#users.forget(key)
-    const name = key.slice(key.indexOf('/') + 1)
+    if (before === null) return
+    const name = claimedName(before)
     for (const other of this.#options.watches.usersNamed(name)) this.#users.add(keyOf(other))
   }
 

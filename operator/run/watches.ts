@@ -7,6 +7,7 @@ import { Informer } from '../kube/informer.ts'
 import { type Kind, type KubeObject, kinds } from '../kube/objects.ts'
 import { nameInKafka } from '../reconcile/topic-reconciler.ts'
 import { userLabel } from '../reconcile/user-reconciler.ts'
+import { claimedName } from '../reconcile/user-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
@@ -51,7 +52,7 @@ export class Watches {
   readonly #topics: Informer<KafkaTopic & KubeObject>[]
   readonly #users: Informer<KafkaUser & KubeObject>[]
   readonly #topicNames = new NameIndex<KafkaTopic>(nameInKafka)
-  readonly #userNames = new NameIndex<KafkaUser>(({ metadata }) => metadata.name)
+  readonly #userNames = new NameIndex<KafkaUser>(claimedName)
   readonly #owned: Informer<KubeObject>[]
   readonly #further: Informer<KubeObject>[]
   #isSynced = false

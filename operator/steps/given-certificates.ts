@@ -1,24 +1,25 @@
-// Listener certificates provided by users or cert-manager: reads them from their Secrets, which
-// stay unchanged, and adds them to the Secrets of the nodes.
+// Certificates provided by users or cert-manager, of listeners and of token issuers: reads them
+// from their Secrets, which stay unchanged, and adds them to the Secrets of the nodes.
 
-import { isListenerPem, listenerPem } from '../desired/listener-security.ts'
+import { isListenerPem, issuerPem, listenerPem } from '../desired/listener-security.ts'
 import { kinds, type Secret } from '../kube/objects.ts'
 import { decoded, type SecretData } from '../pki/authority.ts'
-import { isPair, readCertificate } from '../pki/read.ts'
+import { isPair, readCertificate, splitBundle } from '../pki/read.ts'
 import type { Pass } from './step.ts'
 
 export interface GivenCertificates {
-  /** PEM files with key and certificate chain, by file name. */
+  /** PEM files, with key and certificate chain or with an issuer's authorities, by file name. */
   readonly files: SecretData
   /** Their authorities (`ca.crt`), for Secrets that have one. */
   readonly authorities: readonly string[]
 }
 
 export async function givenCertificates(
-  { cluster, client, signal, nowMs }: Pass,
+  pass: Pass,
   problems: string[],
 ): Promise<GivenCertificates> {
-  const files: Record<string, string> = {}
+  const { cluster, client, signal, nowMs } = pass
+  const files = await issuerFiles(pass, problems)
   const authorities: string[] = []
   for (const { name, certificate } of cluster.spec.listeners) {
     if (certificate === undefined) continue
@@ -40,6 +41,29 @@ export async function givenCertificates(
     if (problem === null && root !== undefined) authorities.push(root)
   }
   return { files, authorities }
+}
+
+/** A listener with a problem gets no file: its previous one stays, or else no token is accepted. */
+async function issuerFiles(
+  { cluster, client, signal }: Pass,
+  problems: string[],
+): Promise<Record<string, string>> {
+  const { namespace } = cluster.metadata
+  const files: Record<string, string> = {}
+  for (const { name, authentication } of cluster.spec.listeners) {
+    const bundles: string[] = []
+    for (const { secretName, certificate } of authentication?.tlsTrustedCertificates ?? []) {
+      const secret = await client.get<Secret>(kinds.secret, namespace, secretName, signal)
+      const found = Object.entries(decoded(secret?.data)).find(([key]) => key === certificate)
+      const pems = splitBundle(found?.[1] ?? '').filter((pem) => readCertificate(pem) !== null)
+      const problem = secret === null ? 'is not there' : `has no PEM certificate in ${certificate}`
+      if (pems.length === 0) problems.push(`listener ${name}: Secret ${secretName} ${problem}`)
+      bundles.push(pems.join('\n'))
+    }
+    const isWhole = bundles.length > 0 && !bundles.includes('')
+    if (isWhole) files[issuerPem(name)] = `${bundles.join('\n')}\n`
+  }
+  return files
 }
 
 /**

@@ -128,6 +128,14 @@ spec:
                       message: "validityDays and renewalDays are for tls: a password does not expire"
                     - rule: "!has(self.validityDays) || !has(self.renewalDays) || self.renewalDays < self.validityDays"
                       message: "renewalDays must be below validityDays"
+                username:
+                  type: string
+                  maxLength: 253
+                  pattern: "^[^\\s*]([^*]*[^\\s*])?$"
+                  description: "Name of a user without `authentication`, as the tokens of an OAuth issuer have it: alice@example.org. That of the KafkaUser when absent."
+                  x-kubernetes-validations:
+                    - rule: "!self.startsWith('CN=') && !self.startsWith('samsa:')"
+                      message: "names that begin with CN= or samsa: are for certificates and for Samsa itself"
                 superUser:
                   type: boolean
                   default: false
@@ -274,6 +282,10 @@ spec:
               x-kubernetes-validations:
                 - rule: "has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName) || self.secretName == oldSelf.secretName)"
                   message: "secretName cannot change: applications read it"
+                - rule: "!has(self.username) || !has(self.authentication)"
+                  message: "username is for users without authentication: others have the KafkaUser's name"
+                - rule: "has(self.username) == has(oldSelf.username) && (!has(self.username) || self.username == oldSelf.username)"
+                  message: "username cannot change: create another KafkaUser"
                 - rule: "has(self.authentication) || !has(self.template) || !has(self.template.secret)"
                   message: "template.secret needs authentication: a user without it has no Secret"
             status:

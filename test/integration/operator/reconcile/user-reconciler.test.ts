@@ -9,6 +9,7 @@ import { isSignedBy, readCertificate } from '../../../../operator/pki/read.ts'
 import { Patience } from '../../../../operator/reconcile/patience.ts'
 import type { UserReconcilerOptions } from '../../../../operator/reconcile/user-access.ts'
 import { reconcileUser } from '../../../../operator/reconcile/user-reconciler.ts'
+import { claimedName } from '../../../../operator/reconcile/user-rights.ts'
 import type { KafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
 import type { KafkaUser } from '../../../../operator/resources/kafka-user.ts'
 import type { Json } from '../../../support/kube-api/field-sets.ts'
@@ -71,7 +72,7 @@ beforeEach(async () => {
       stage.server.store.find({ ...clusterPlace, namespace, name }) as unknown as
         | KafkaCluster
         | undefined,
-    usersNamed: (name) => all().filter(({ metadata }) => metadata.name === name),
+    usersNamed: (name) => all().filter((one) => claimedName(one) === name),
     patience: new Patience(),
     wallMs,
   }
@@ -382,6 +383,28 @@ describe('a KafkaUser with a certificate', () => {
     stage.nowMs += 2 * dayMs
     await pass('tina')
     expect(secret('tina')['user.crt']).not.toBe(first)
+  })
+})
+
+describe('a KafkaUser for the tokens of an issuer', () => {
+  it('gives rights to its username, which no other KafkaUser can have', async () => {
+    stage.change(specOf({ listeners, authorization: {} }))
+    const acls = [{ resource: { type: 'topic', name: 'orders' }, operations: ['Read'] }]
+    const named = (username: string) => ({ authentication: undefined, username, acls })
+    create('alice', named('alice@example.org'))
+    expect(await pass('alice')).toMatchObject({ ready: 'Ready' })
+    create('bob')
+    await pass('bob')
+    for (const [name, username] of Object.entries({ twin: 'alice@example.org', zed: 'bob' })) {
+      create(name, named(username))
+      expect(await pass(name)).toMatchObject({ ready: 'ResourceConflict' })
+    }
+    expect(stage.cluster.acls.map(({ principal }) => principal)).toEqual(['User:alice@example.org'])
+    stage.server.store.delete(place('alice'))
+    await pass('twin')
+    await reconcileUser(options, user('alice'), new AbortController().signal)
+    expect(stage.cluster.acls).toEqual([])
+    expect(await pass('twin')).toMatchObject({ ready: 'Ready' })
   })
 })
 
