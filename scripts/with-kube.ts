@@ -34,6 +34,7 @@ const furtherSuites = [
 const ownSuites = [
   'install',
   'ip-families',
+  'listeners',
   'nodes',
   'frozen-node',
   'full-volume',
