@@ -12,7 +12,7 @@ import {
   makeNamespace,
   read,
 } from '../../support/kube/kube.ts'
-import { helmInstall, leadingPod, releaseNamespace } from '../../support/kube/release.ts'
+import { chart, helmInstall, leadingPod, releaseNamespace } from '../../support/kube/release.ts'
 import { combined, separate, TestCluster } from '../../support/kube/test-cluster.ts'
 
 const namespace = 'platform'
@@ -100,6 +100,20 @@ it('runs the operator, the nodes and the console under an arbitrary user id', as
   await cluster.topic('orders', { partitions: 1, replicas: 1 })
 })
 
+it('leaves a release on OpenShift the user ids that it has', async () => {
+  const isAssigned = async (where: string) => {
+    const openShift = ['--dry-run=server', '--api-versions', 'security.openshift.io/v1']
+    const values = ['-n', where, '--set', 'clusterWide=false', '--kube-version', 'v1.34.1']
+    const { text } = await run('helm', ['template', 'samsa', chart, ...openShift, ...values])
+    return text.includes('--assigned-user-ids')
+  }
+  expect(await isAssigned(releaseNamespace)).toBe(true)
+  expect(await isAssigned(namespace)).toBe(true)
+  const fixed = ['deployment', 'samsa-operator', '--image=samsa', '--replicas=0']
+  await kubectl('-n', namespace, 'create', ...fixed)
+  expect(await isAssigned(namespace)).toBe(false)
+})
+
 it('labels claims and Secrets that exist, and removes only its own labels again', async () => {
   const all = async () => {
     const text = await kubectl('-n', namespace, 'get', 'pvc,secrets', '-o', 'json')
@@ -144,8 +158,12 @@ it('refuses to scale where an edit of the spec would be refused, or unclear', as
   expect(await scale('both', 0)).toContain('greater than or equal to 1')
   expect(await scale('both', 5)).toContain('scaled')
   await expect.poll(() => sizesOf('both'), soon).toEqual({ pools: [5] })
+  const input = JSON.stringify(paused('both', [combined(3)], { config }))
+  const serverSide = ['-n', namespace, 'apply', '--server-side', '--force-conflicts', '-f', '-']
+  await run('kubectl', serverSide, { input })
+  expect(await sizesOf('both')).toEqual({ pools: [3] })
   for (const name of ['both', 'new']) {
-    const refusal = await refusalOf(paused(name, [combined(3)], { scaleTo: 7 }))
+    const refusal = await refusalOf(paused(name, [combined(5)], { scaleTo: 7 }))
     expect(refusal).toContain('cannot go with new replicas of the pool')
   }
 })
