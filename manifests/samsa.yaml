@@ -1022,7 +1022,7 @@ spec:
                   message: "scaleTo, which kubectl scale sets, cannot go with new replicas of the pool: remove it, or wait until the operator has done so"
                 - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.all(pool, !('broker' in pool.roles) || oldSelf.nodePools.exists(old, old.name == pool.name && old.replicas == pool.replicas))"
                   message: "scaleTo, which kubectl scale sets, cannot go with new replicas of the pool: remove it, or wait until the operator has done so"
-                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.filter(pool, 'controller' in pool.roles).map(pool, 'broker' in pool.roles ? self.scaleTo : pool.replicas).sum() in [1, 3, 5, 7]"
+                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.map(pool, !('controller' in pool.roles) ? 0 : 'broker' in pool.roles ? self.scaleTo : pool.replicas).sum() in [1, 3, 5, 7]"
                   message: "these brokers are controllers too, of which there must be 1, 3, 5 or 7: scale to such a number, or add a pool with the role broker alone"
                 - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || !has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.scaleTo"
                   message: "there cannot be fewer brokers than default.replication.factor: lower it first"

@@ -35,8 +35,9 @@ export const scaleRules: readonly Rule[] = [
     message: twoSizes,
   },
   {
+    // After a `filter` the API server would not know the size of `roles`, and refuse the cost.
     cel: ofRequest(
-      "self.nodePools.filter(pool, 'controller' in pool.roles).map(pool, 'broker' in pool.roles ? self.scaleTo : pool.replicas).sum() in [1, 3, 5, 7]",
+      "self.nodePools.map(pool, !('controller' in pool.roles) ? 0 : 'broker' in pool.roles ? self.scaleTo : pool.replicas).sum() in [1, 3, 5, 7]",
     ),
     message:
       'these brokers are controllers too, of which there must be 1, 3, 5 or 7: scale to such a ' +
