@@ -23,6 +23,7 @@ export function brokerRecord(broker: BrokerImage): NewRecord {
     fenced: broker.fenced,
     inControlledShutdown: broker.inControlledShutdown,
     logDirs: broker.logDirs,
+    ...(broker.machine !== undefined && { samsaMachine: broker.machine }),
   }
 }
 
@@ -41,6 +42,7 @@ export function replayRegisterBroker(
       maxVersion: maxSupportedVersion,
     })),
     rack: record.rack,
+    ...(record.samsaMachine !== '' && { machine: record.samsaMachine }),
     logDirs: record.logDirs,
     fenced: record.fenced,
     inControlledShutdown: record.inControlledShutdown,

@@ -82,7 +82,7 @@ class Steps {
 type Standing = Pick<BrokerImage, 'epoch' | 'fenced' | 'inControlledShutdown'>
 
 function brokerImageOf(registration: BrokerRegistration, standing: Standing): BrokerImage {
-  const { brokerId, incarnationId, endpoints, features, rack, logDirs } = registration
+  const { brokerId, incarnationId, endpoints, features, rack, machine, logDirs } = registration
   const { epoch, fenced, inControlledShutdown } = standing
   return {
     id: brokerId,
@@ -91,6 +91,7 @@ function brokerImageOf(registration: BrokerRegistration, standing: Standing): Br
     endpoints,
     features,
     rack,
+    ...(machine !== undefined && { machine }),
     logDirs,
     fenced,
     inControlledShutdown,

@@ -33,6 +33,8 @@ export interface BrokerImage {
   readonly endpoints: readonly Endpoint[]
   readonly features: readonly FeatureRange[]
   readonly rack: string | null
+  /** Brokers with the same one fail together. Without it, a broker counts as alone on its own. */
+  readonly machine?: string
   /**
    * Ids of the online log directories, as 22 characters of base64. One placeholder entry stands for
    * all offline ones: see `registeredDirectories`.

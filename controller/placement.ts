@@ -1,6 +1,6 @@
 // Places the replicas of new partitions. Pure: takes brokers and a random function, returns lists
-// of broker ids with the leader first. Spreads replicas over racks, then over brokers, and prefers
-// unfenced brokers. Never places two replicas on one broker or chooses a fenced leader.
+// of broker ids with the leader first. Spreads replicas over racks, machines and brokers, and
+// prefers unfenced brokers. Never places two replicas on one broker or chooses a fenced leader.
 
 import { Refusal } from './decision.ts'
 import type { BrokerId, BrokerImage } from './image.ts'
@@ -23,7 +23,8 @@ export interface PlacementRequest {
  */
 export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   const { replicationFactor, random } = request
-  const racks = racksOf(request.brokers)
+  const brokers = [...request.brokers]
+  const racks = racksOf(brokers)
   let unfencedCount = 0
   let brokerCount = 0
   for (const rack of racks) {
@@ -44,14 +45,70 @@ export function placeReplicas(request: PlacementRequest): BrokerId[][] {
       `Unable to replicate the partition ${replicationFactor} time(s): All brokers are currently fenced.`,
     )
   }
+  const machines = new Set(brokers.map(machineOf))
+  const followers = machines.size < brokerCount ? new Followers(brokers) : null
   const placed: BrokerId[][] = []
   for (let index = 0; index < request.partitionCount; index++) {
     // After one pass over all brokers the combinations would repeat, so shuffle again.
     const stripe = index % unfencedCount
     if (stripe === 0) shuffleRacks(racks, random)
-    placed.push(placeOne(racks, stripe, replicationFactor))
+    placed.push(
+      followers === null
+        ? placeOne(racks, stripe, replicationFactor)
+        : followers.choose(placeOne(racks, stripe, brokerCount), replicationFactor),
+    )
   }
   return placed
+}
+
+/** A broker that names no machine counts as alone on its own. */
+export function machineOf({ id, machine }: BrokerImage): string | BrokerId {
+  return machine ?? id
+}
+
+const isAway = ({ fenced, inControlledShutdown }: BrokerImage) => fenced || inControlledShutdown
+
+/**
+ * Chooses followers where brokers share machines. Merely skipping such brokers would favour the
+ * first one of each machine, so it counts how often each has followed.
+ */
+class Followers {
+  readonly #brokers: ReadonlyMap<BrokerId, BrokerImage>
+  readonly #followed = new Map<BrokerId, number>()
+
+  constructor(brokers: readonly BrokerImage[]) {
+    this.#brokers = new Map(brokers.map((broker) => [broker.id, broker]))
+  }
+
+  /** `order` has all brokers, the leader first; it decides between equally good ones. */
+  choose(order: readonly BrokerId[], replicationFactor: number): BrokerId[] {
+    const left = order.flatMap((id) => this.#brokers.get(id) ?? [])
+    const chosen = left.splice(0, 1)
+    while (chosen.length < replicationFactor) {
+      const costs = left.map((broker) => ({ broker, cost: this.#cost(broker, chosen) }))
+      const { broker } = costs.reduce((best, one) => (isLower(one.cost, best.cost) ? one : best))
+      left.splice(left.indexOf(broker), 1)
+      chosen.push(broker)
+      this.#followed.set(broker.id, (this.#followed.get(broker.id) ?? 0) + 1)
+    }
+    return chosen.map(({ id }) => id)
+  }
+
+  /** The most important figure first. */
+  #cost(broker: BrokerImage, chosen: readonly BrokerImage[]): number[] {
+    let [inRack, onMachine] = [0, 0]
+    for (const other of chosen) {
+      if (other.rack === broker.rack) inRack++
+      if (machineOf(other) === machineOf(broker)) onMachine++
+    }
+    const followed = this.#followed.get(broker.id) ?? 0
+    return [Math.min(inRack, 1), onMachine, inRack, Number(isAway(broker)), followed]
+  }
+}
+
+function isLower(one: readonly number[], other: readonly number[]): boolean {
+  const at = one.findIndex((figure, index) => figure !== other[index])
+  return (one[at] ?? 0) < (other[at] ?? 0)
 }
 
 function racksOf(brokers: Iterable<BrokerImage>): Rack[] {
@@ -62,7 +119,7 @@ function racksOf(brokers: Iterable<BrokerImage>): Rack[] {
       rack = { unfenced: [], fenced: [] }
       racks.set(broker.rack, rack)
     }
-    if (broker.fenced || broker.inControlledShutdown) rack.fenced.push(broker.id)
+    if (isAway(broker)) rack.fenced.push(broker.id)
     else rack.unfenced.push(broker.id)
   }
   return [...racks.values()]

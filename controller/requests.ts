@@ -139,6 +139,8 @@ export interface BrokerRegistration {
   /** The feature levels that this broker supports. */
   readonly features: readonly FeatureRange[]
   readonly rack: string | null
+  /** Only sent in a broker's session. */
+  readonly machine?: string
   /** See `registeredDirectories`. */
   readonly logDirs: readonly string[]
   /** Whether the broker starts fenced, to be unfenced once it has caught up with the metadata. */

@@ -89,6 +89,7 @@ function nodeFields(values: BrokerValues) {
     isBroker: roles.includes('broker'),
     isController: roles.includes('controller'),
     brokerRack: values.string('broker.rack'),
+    machine: values.string('samsa.machine'),
   }
 }
 

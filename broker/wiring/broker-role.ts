@@ -255,13 +255,14 @@ export class BrokerRole {
   }
 
   #registration(): RegisterInit {
-    const { nodeId, brokerRack } = this.#parts.file
+    const { nodeId, brokerRack, machine } = this.#parts.file
     return {
       clusterId: this.#parts.image().clusterId,
       brokerId: nodeId,
       incarnationId: this.#options.incarnationId,
       endpoints: this.#endpoints.map(endpointFields),
       rack: brokerRack,
+      machine,
       logDirs: registeredDirectories({
         onlineIds: this.#logs?.onlineDirectoryIds ?? [],
         configuredCount: this.#parts.file.logDirs.length,

@@ -19,12 +19,15 @@ import {
   topicsBelow,
 } from '@samsa/kafka-client/health'
 import { replicaSizes } from '@samsa/kafka-client/log-dirs'
+import { machinesOf } from '@samsa/kafka-client/machines'
 import {
   describePartitions,
   listReassignments,
+  type PartitionName,
   type PartitionState,
   withOfflineLeaders,
 } from '@samsa/kafka-client/partitions'
+import { sharedMachines } from '@samsa/kafka-client/plan/shared-machines'
 import { describeQuorum, type Quorum } from '@samsa/kafka-client/quorum'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
@@ -40,8 +43,9 @@ export const clusterStatus = defineClientCommand({
   notes: `VERSIONS are the levels of metadata.version that a node's software supports; they differ
 during an upgrade.
 All is well when every node is up, every partition has a working leader and all its replicas in
-sync, no disk is full or has failed, and no log is a stray. Disks that will soon be full, and topics
-with fewer replicas than default.replication.factor, are named too, but --check passes.`,
+sync, no disk is full or has failed, and no log is a stray. Disks that will soon be full, replicas
+that share a machine (samsa.machine), and topics with fewer replicas than
+default.replication.factor are named too, but --check passes.`,
   async run({ options, cluster, io, json }) {
     const state = await describeCluster(cluster)
     const quorum = await describeQuorum(cluster)
@@ -49,13 +53,15 @@ with fewer replicas than default.replication.factor, are named too, but --check 
     const up = state.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
     const sizes = await replicaSizes(cluster, up)
     const supports = await supportedFeatures(cluster, up)
-    const reassigning = (await listReassignments(cluster)).length
+    const moves = await listReassignments(cluster)
+    const reassigning = moves.length
     const nodes = nodesOf({ state, quorum, partitions, sizes, supports })
     const health = healthOf(partitions, await minInsyncReplicas(cluster, partitions))
     const problems = problemsOf(nodes, health, quorum).map(({ text }) => text)
     const copies = Math.min((await defaultCopies(cluster, [...sizes.keys()])) ?? 1, up.length)
     const fewCopies = { replicationFactor: copies, topics: topicsBelow(partitions, copies) }
-    const warnings = diskWarnings(sizes)
+    const machines = await machinesOf(cluster, [...sizes.keys()])
+    const warnings = [...diskWarnings(sizes), ...machineWarnings(partitions, moves, machines)]
     if (json) {
       const { leaderId, epoch } = quorum
       const { clusterId, features } = state
@@ -86,6 +92,23 @@ async function minInsyncReplicas(
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   const values = await topicConfig(cluster, topics, 'min.insync.replicas')
   return new Map([...values].map(([topic, value]) => [topic, Number(value)]))
+}
+
+/** Leaves out partitions that are moving: they have their old and their new replicas. */
+function machineWarnings(
+  partitions: readonly PartitionState[],
+  moves: readonly PartitionName[],
+  machines: ReadonlyMap<number, string>,
+): string[] {
+  const nameOf = ({ topic, index }: PartitionName) => `${topic}-${index}`
+  const moving = new Set(moves.map(nameOf))
+  const settled = partitions.filter((partition) => !moving.has(nameOf(partition)))
+  const shared = sharedMachines(settled, machines)
+  if (shared === null) return []
+  const fix = shared.isAvoidable
+    ? 'to move them apart: samsa partition rebalance --execute'
+    : 'the brokers run on too few machines'
+  return [`${shared.text}; ${fix}`]
 }
 
 export interface FewCopies {

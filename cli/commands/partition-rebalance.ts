@@ -1,4 +1,4 @@
-// `samsa partition rebalance`: balances replicas and leaders over brokers and racks.
+// `samsa partition rebalance`: balances replicas and leaders over brokers, machines and racks.
 
 import { makePlan } from '@samsa/kafka-client/plan/plan'
 import { isChosen, parsePartitions } from '../command/arguments.ts'
@@ -18,9 +18,9 @@ export const partitionRebalance = defineClientCommand({
     ...moveOptions,
   },
   notes: `Shows the plan; with --execute also carries it out. Partitions are spread over racks
-first, then evenly by the number of replicas, then by bytes; leaders by number, then by the bytes
-they lead. Makes as few moves as possible. If topics are named only those move, but all count
-towards the load.
+and machines (samsa.machine) first, then evenly by the number of replicas, then by bytes; leaders by
+number, then by the bytes they lead. Makes as few moves as possible. If topics are named only those
+move, but all count towards the load.
 
 Examples:
   samsa partition rebalance

@@ -3,17 +3,18 @@
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type BrokerState, describeCluster } from '@samsa/kafka-client/cluster-state'
 import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/log-dirs'
+import { machinesOf } from '@samsa/kafka-client/machines'
 import {
   describePartitions,
   type PartitionName,
   type PartitionState,
 } from '@samsa/kafka-client/partitions'
-import type { PlanPartition } from '@samsa/kafka-client/plan/model'
+import type { PlanBroker, PlanPartition } from '@samsa/kafka-client/plan/model'
 import type { PartitionChoice } from '../command/arguments.ts'
 import { CommandError } from '../errors.ts'
 
 export interface Survey {
-  readonly brokers: readonly BrokerState[]
+  readonly brokers: readonly (BrokerState & PlanBroker)[]
   readonly partitions: readonly PlanPartition[]
 }
 
@@ -30,7 +31,11 @@ export async function survey(cluster: Cluster): Promise<Survey> {
       `the size of ${topic}-${index} is unknown: broker ${asked.join(', ')} cannot be reached`,
     )
   }
-  return { brokers, partitions: partitions.map((partition) => planned(partition, sizes)) }
+  const machines = await machinesOf(cluster, [...sizes.keys()])
+  return {
+    brokers: brokers.map((broker) => ({ ...broker, machine: machines.get(broker.id) })),
+    partitions: partitions.map((partition) => planned(partition, sizes)),
+  }
 }
 
 function planned(

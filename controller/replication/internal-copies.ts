@@ -12,6 +12,7 @@ import {
   type PartitionImage,
   type TopicImage,
 } from '../image.ts'
+import { machineOf } from '../placement.ts'
 import type { NewRecord } from '../records/record.ts'
 import { withPartitionChanges } from './config-effects.ts'
 import { changePartition, noLeader } from './partition-change.ts'
@@ -131,25 +132,29 @@ class TopicLoad {
     for (const { replicas } of topic.partitions) this.#count(replicas, 1)
   }
 
-  /** Chooses brokers for the missing replicas: other racks first, then the fewest replicas. */
+  /** Chooses brokers for the missing replicas: other racks, other machines, the fewest replicas. */
   choose(
     { replicas }: PartitionImage,
     brokers: readonly BrokerImage[],
     replicationFactor: number,
   ): BrokerId[] {
-    const racks = new Set(brokers.filter(({ id }) => replicas.includes(id)).map(({ rack }) => rack))
+    const holders = brokers.filter(({ id }) => replicas.includes(id))
+    const racks = new Set(holders.map(({ rack }) => rack))
+    const machines = new Set(holders.map(machineOf))
     const others = brokers.filter(({ id }) => !replicas.includes(id))
     const added: BrokerId[] = []
     while (replicas.length + added.length < replicationFactor && others.length > 0) {
       others.sort(
         (a, b) =>
           Number(racks.has(a.rack)) - Number(racks.has(b.rack)) ||
+          Number(machines.has(machineOf(a))) - Number(machines.has(machineOf(b))) ||
           (this.#held.get(a.id) ?? 0) - (this.#held.get(b.id) ?? 0) ||
           a.id - b.id,
       )
       const [best] = others.splice(0, 1)
       if (best === undefined) break
       racks.add(best.rack)
+      machines.add(machineOf(best))
       added.push(best.id)
     }
     return added

@@ -356,6 +356,7 @@ function registrationOf(register: Register): BrokerRegistration {
     endpoints: register.endpoints.map(endpointOf),
     features: register.features,
     rack: register.rack ?? null,
+    ...(register.machine !== '' && { machine: register.machine }),
     logDirs: register.logDirs,
     previousBrokerEpoch: register.previousBrokerEpoch,
     // The broker is unfenced once it has caught up.

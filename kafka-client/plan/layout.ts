@@ -23,6 +23,7 @@ export class Layout {
   readonly targets: readonly number[]
   readonly items: readonly Item[]
   readonly #racks: ReadonlyMap<number, string | null>
+  readonly #machines: ReadonlyMap<number, string | undefined>
   readonly #loads = new Map<number, Load>()
 
   /** `brokers`: all of the cluster; `targets`: those that may receive replicas. */
@@ -37,6 +38,7 @@ export class Layout {
     const { brokers, targets, isMovable = () => true } = options
     this.targets = [...new Set(targets)].sort((a, b) => a - b)
     this.#racks = new Map(brokers.map(({ id, rack }) => [id, rack]))
+    this.#machines = new Map(brokers.map(({ id, machine }) => [id, machine]))
     this.items = partitions.map((partition) => ({
       partition,
       isMovable: isMovable(partition),
@@ -62,6 +64,13 @@ export class Layout {
     return new Set(brokers.map((broker) => this.rackOf(broker))).size
   }
 
+  /** Whether one of `brokers`, other than `broker` itself, is on its machine. */
+  sharesMachine(broker: number, brokers: readonly number[]): boolean {
+    const machine = this.#machines.get(broker)
+    if (machine === undefined) return false
+    return brokers.some((id) => id !== broker && this.#machines.get(id) === machine)
+  }
+
   setReplicas(item: Item, replicas: readonly number[]): void {
     this.#count(item, -1)
     item.replicas = [...replicas]
@@ -82,9 +91,11 @@ export class Layout {
     )
   }
 
-  /** Whether `to` can replace `from` without reducing the item's number of racks. */
+  /** Whether `to` can replace `from` without reducing the item's number of racks or of machines. */
   canReplace(item: Item, from: number, to: number): boolean {
     if (!item.isMovable || item.replicas.includes(to)) return false
+    const joinsAnother = this.sharesMachine(to, item.replicas) && !this.sharesMachine(to, [from])
+    if (joinsAnother && !this.sharesMachine(from, item.replicas)) return false
     if (this.rackOf(from) === this.rackOf(to)) return true
     return this.rackCount(replaced(item.replicas, from, to)) >= this.rackCount(item.replicas)
   }

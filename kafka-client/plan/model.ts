@@ -5,6 +5,8 @@ import { ClientError } from '../client-error.ts'
 export interface PlanBroker {
   readonly id: number
   readonly rack: string | null
+  /** Without it, the broker counts as alone on its machine. */
+  readonly machine?: string | undefined
 }
 
 export interface PlanPartition {

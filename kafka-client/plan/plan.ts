@@ -4,7 +4,14 @@
 import { Layout } from './layout.ts'
 import { evenLeaderBytes, evenLeaders } from './leaders.ts'
 import { type Move, type Plan, type PlanBroker, PlanError, type PlanPartition } from './model.ts'
-import { evenBytes, evenCounts, resize, spreadRacks, vacateOtherBrokers } from './replicas.ts'
+import {
+  evenBytes,
+  evenCounts,
+  resize,
+  spreadMachines,
+  spreadRacks,
+  vacateOtherBrokers,
+} from './replicas.ts'
 
 export interface PlanRequest {
   /** All brokers of the cluster. */
@@ -44,6 +51,7 @@ export function makePlan(request: PlanRequest): Plan {
   if (onlyNeeded) return planOf(layout, request, before)
   if (!leadersOnly) {
     spreadRacks(layout)
+    spreadMachines(layout)
     evenCounts(layout)
     evenBytes(layout)
   }

@@ -1,6 +1,6 @@
 // Chooses the brokers of each partition: removes replicas from brokers that may not hold any, sets
-// the replication factor, spreads replicas over racks, then balances their number and, as far as
-// possible, their bytes. Each step makes as few changes as it can.
+// the replication factor, spreads replicas over racks and machines, then balances their number and,
+// as far as possible, their bytes. Each step makes as few changes as it can.
 
 import { nearSize, sortedBySize } from './by-size.ts'
 import type { Item, Layout } from './layout.ts'
@@ -57,13 +57,14 @@ export function resize(
   }
 }
 
-/** The target with the fewest replicas, preferably in a rack that `others` are not in. */
+/** The target with the fewest replicas, preferably in a rack and on a machine without `others`. */
 function bestTarget(layout: Layout, item: Item, others: readonly number[]): number {
   const racks = new Set(others.map((id) => layout.rackOf(id)))
   const candidates = layout.targets.filter((id) => !item.replicas.includes(id))
   const [best] = candidates.sort(
     (a, b) =>
       Number(racks.has(layout.rackOf(a))) - Number(racks.has(layout.rackOf(b))) ||
+      Number(layout.sharesMachine(a, others)) - Number(layout.sharesMachine(b, others)) ||
       byLoad(layout, a, b),
   )
   if (best !== undefined) return best
@@ -75,7 +76,7 @@ function bestTarget(layout: Layout, item: Item, others: readonly number[]): numb
 
 /**
  * The replica to remove: not the leader if possible, then one out of sync, one in a rack with
- * several, one on the fullest broker.
+ * several, one on a machine with several, one on the fullest broker.
  */
 function leastNeededReplica(layout: Layout, { replicas, partition }: Item): number {
   const racks = replicas.map((id) => layout.rackOf(id))
@@ -87,6 +88,7 @@ function leastNeededReplica(layout: Layout, { replicas, partition }: Item): numb
       Number(a === partition.leader) - Number(b === partition.leader) ||
       Number(isInSync(a)) - Number(isInSync(b)) ||
       Number(isLastOfRack(a)) - Number(isLastOfRack(b)) ||
+      Number(layout.sharesMachine(b, replicas)) - Number(layout.sharesMachine(a, replicas)) ||
       byLoad(layout, b, a),
   )
   if (first === undefined) throw new PlanError('a partition must have a replica')
@@ -113,6 +115,21 @@ export function spreadRacks(layout: Layout): void {
       )
       if (to === undefined || from === undefined) break
       layout.replace(item, from, to)
+    }
+  }
+}
+
+/** Spreads each partition over as many machines as possible, without giving up a rack. */
+export function spreadMachines(layout: Layout): void {
+  for (const item of layout.items) {
+    // From the end, so that the preferred leader stays.
+    for (const from of item.replicas.toReversed()) {
+      if (!layout.sharesMachine(from, item.replicas)) continue
+      const [to] = layout.targets
+        .filter((id) => !layout.sharesMachine(id, item.replicas))
+        .filter((id) => layout.canReplace(item, from, id))
+        .sort((a, b) => byLoad(layout, a, b))
+      if (to !== undefined) layout.replace(item, from, to)
     }
   }
 }

@@ -7,6 +7,11 @@ import { type ConfigDefinition, flag, int, list, long, password, string } from '
 export const auditKinds = ['log-in', 'failed-log-in', 'denied', 'allowed', 'change'] as const
 
 export const samsaConfigs: readonly ConfigDefinition[] = [
+  string('samsa.machine', null, 'medium', {
+    effective:
+      'Machine that this broker runs on, to keep replicas on different ones; also set by the ' +
+      'variable SAMSA_MACHINE.',
+  }),
   string('samsa.http.listener', null, 'medium', {
     check: hostAndPort,
     effective: 'host:port of /healthz, /readyz and /metrics; not served when unset.',

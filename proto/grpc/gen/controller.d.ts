@@ -92,6 +92,7 @@ export type Register = {
   features: FeatureRange[]
   previousBrokerEpoch: number
   allowedSilenceMs: number
+  machine: string
 }
 export interface RegisterInit {
   readonly clusterId?: string | null
@@ -103,6 +104,7 @@ export interface RegisterInit {
   readonly features?: readonly FeatureRangeInit[] | null
   readonly previousBrokerEpoch?: number | null
   readonly allowedSilenceMs?: number | null
+  readonly machine?: string | null
 }
 export const Register: Codec<RegisterInit, Register>
 

@@ -702,6 +702,7 @@ const samsa = $root.samsa = (() => {
             Register.prototype.features = $util.emptyArray;
             Register.prototype.previousBrokerEpoch = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             Register.prototype.allowedSilenceMs = 0;
+            Register.prototype.machine = "";
 
             let $oneOfFields;
 
@@ -739,6 +740,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(64).sint64(message.previousBrokerEpoch);
                 if (message.allowedSilenceMs != null && $Object.hasOwnProperty.call(message, "allowedSilenceMs") && message.allowedSilenceMs !== 0)
                     writer.uint32(72).uint32(message.allowedSilenceMs);
+                if (message.machine != null && $Object.hasOwnProperty.call(message, "machine") && message.machine !== "")
+                    writer.uint32(82).string(message.machine);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -846,6 +849,15 @@ const samsa = $root.samsa = (() => {
                                 message.allowedSilenceMs = value;
                             else
                                 delete message.allowedSilenceMs;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.machine = value;
+                            else
+                                delete message.machine;
                             continue;
                         }
                     }

@@ -40,6 +40,7 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
     endpoints,
     features,
     rack: fc.option(text, { nil: null }),
+    samsaMachine: fc.string(),
     fenced: fc.boolean(),
     inControlledShutdown: fc.boolean(),
     logDirs: uuids,

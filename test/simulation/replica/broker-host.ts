@@ -215,6 +215,7 @@ export class BrokerRun {
         { listener: grpcListenerName, ...endpoint },
       ],
       rack: null,
+      machine: '',
       logDirs: [directoryId],
       features: [...supportedFeatures],
       previousBrokerEpoch: this.#previousBrokerEpoch,

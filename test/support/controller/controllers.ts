@@ -73,6 +73,7 @@ export function applied(image: MetadataImage, records: readonly NewRecord[]): Me
 export interface BrokerSketch {
   readonly id: number
   readonly rack?: string | null
+  readonly machine?: string
   readonly fenced?: boolean
   readonly logDirs?: readonly string[]
   readonly features?: readonly FeatureRange[]
@@ -97,6 +98,7 @@ export function brokerRecordOf(sketch: BrokerSketch): NewRecord {
       maxSupportedVersion: maxVersion,
     })),
     rack,
+    samsaMachine: sketch.machine ?? '',
     fenced,
     logDirs,
   }

@@ -21,7 +21,10 @@ export interface ThreeNodes {
   close(): Promise<void>
 }
 
-export async function startThreeNodes(configs: readonly string[] = []): Promise<ThreeNodes> {
+export async function startThreeNodes(
+  configs: readonly string[] = [],
+  ownConfigs: (id: number) => readonly string[] = () => [],
+): Promise<ThreeNodes> {
   const dir = mkdtempSync(join(tmpdir(), 'samsa-three-'))
   const controllerPort = await freePort()
   const ids = [1, 2, 3]
@@ -34,7 +37,7 @@ export async function startThreeNodes(configs: readonly string[] = []): Promise<
     rmSync(dir, { recursive: true })
   }
   const start = async (id: number) => {
-    const text = configOf(id, join(dir, `node-${id}`), controllerPort)
+    const text = [...configOf(id, join(dir, `node-${id}`), controllerPort), ...ownConfigs(id)]
     const { config } = loadBrokerConfig({ text: [...text, ...configs].join('\n'), overrides: [] })
     nodes.set(id, await startNode({ config, events: silent }))
   }

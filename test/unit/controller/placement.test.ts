@@ -81,3 +81,47 @@ describe('the placement of replicas', () => {
     expect(() => place([{ id: 0, fenced: true }], 1, 1)).toThrow('All brokers are currently fenced')
   })
 })
+
+describe('brokers that share machines', () => {
+  /** One broker for each word: its machine, or rack/machine. */
+  const on = (places: string): BrokerSketch[] =>
+    places.split(' ').map((machine, id) => {
+      return { id, machine, rack: machine.includes('/') ? machine.slice(0, 1) : null }
+    })
+  const shuffled =
+    (random = seededRandom(1)) =>
+    (bound: number) =>
+      Math.floor(random() * bound)
+  const distinct = (brokers: BrokerSketch[], key: 'machine' | 'rack') => (ids: number[]) =>
+    new Set(ids.map((id) => brokers[id]?.[key])).size
+
+  it.each([
+    ['x x y y z z', 3, 3, 1],
+    ['x x x x y z', 3, 3, 1],
+    ['x x x y y y', 3, 2, 1],
+    ['x x x', 3, 1, 1],
+    ['a/x a/x a/y b/z b/z', 3, 3, 2],
+    ['a/x a/y a/w b/z b/z', 2, 2, 2],
+  ])('%s: %i replicas are on %i machines in %i racks', (places, factor, machines, racks) => {
+    const brokers = on(places)
+    const placed = place(brokers, 60, factor, shuffled())
+    expect(new Set(placed.map((ids) => new Set(ids).size))).toEqual(new Set([factor]))
+    expect(new Set(placed.map(distinct(brokers, 'machine')))).toEqual(new Set([machines]))
+    expect(new Set(placed.map(distinct(brokers, 'rack')))).toEqual(new Set([racks]))
+  })
+
+  it('lead and follow equally often', () => {
+    const placed = place(on('x x y y z z'), 6, 3)
+    expect(counts(placed.flat())).toEqual({ 0: 3, 1: 3, 2: 3, 3: 3, 4: 3, 5: 3 })
+    expect(new Set(placed.map(([leader]) => leader)).size).toBe(6)
+  })
+
+  it('are used while fenced only for a machine that has no other', () => {
+    const brokers = on('x x y y z').map((one) => ({ ...one, fenced: one.id >= 3 }))
+    for (const [leader, ...followers] of place(brokers, 12, 3, shuffled())) {
+      expect(leader).toBeLessThan(3)
+      expect(followers).toContain(4)
+      expect(followers).not.toContain(3)
+    }
+  })
+})

@@ -192,3 +192,41 @@ function bestLeaders(ids: readonly number[], lists: readonly (readonly number[])
   }
   return tryFrom(0)
 }
+
+describe('a plan for brokers that share machines', () => {
+  /** Up to three machines in each rack. */
+  const crowded = fc
+    .tuple(scenes({ racksMax: 2 }), fc.array(fc.nat(2), { minLength: 8, maxLength: 8 }))
+    .map(([{ brokers, partitions }, machines]) => ({
+      brokers: brokers.map((one, at) => ({ ...one, machine: `${one.rack}/${machines[at]}` })),
+      partitions,
+    }))
+  const machinesOf = ({ brokers }: Scene, ids: readonly number[]) =>
+    new Set(ids.map((id) => brokers.find((broker) => broker.id === id)?.machine)).size
+
+  it('uses as many racks and machines as possible, and is final', () => {
+    fc.assert(
+      fc.property(crowded, (scene) => {
+        const targets = idsOf(scene)
+        const partitions = carriedOut(scene, makePlan({ ...scene, targets }))
+        for (const { replicas } of partitions) {
+          for (const count of [racksOf, machinesOf]) {
+            expect(count(scene, replicas)).toBe(Math.min(replicas.length, count(scene, targets)))
+          }
+        }
+        expect(makePlan({ ...scene, partitions, targets }).moves).toEqual([])
+      }),
+    )
+  })
+
+  it.each([
+    ['drains', [1, 3], { targets: [1, 2, 4] }, [1, 4]],
+    ['adds', [1], { replicationFactor: 2 }, [1, 3]],
+    ['removes', [1, 2, 3], { replicationFactor: 2 }, [1, 3]],
+  ])('keeps replicas apart when it only %s one', (_what, replicas, request, wanted) => {
+    const brokers = ['x', 'x', 'y', 'z'].map((machine, at) => ({ id: at + 1, rack: null, machine }))
+    const partitions = [{ topic: 't', index: 0, replicas, leader: 1, sizeBytes: 0 }]
+    const all = { brokers, partitions, targets: [1, 2, 3, 4], onlyNeeded: true }
+    expect(makePlan({ ...all, ...request }).moves.map(({ to }) => to)).toEqual([wanted])
+  })
+})

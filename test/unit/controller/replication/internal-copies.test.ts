@@ -6,7 +6,7 @@ import {
   hasLostCopies,
 } from '@samsa/controller/replication/internal-copies'
 import { describe, expect, it } from 'vitest'
-import { applied } from '../../../support/controller/controllers.ts'
+import { applied, brokerRecordOf } from '../../../support/controller/controllers.ts'
 import {
   context,
   fence,
@@ -41,6 +41,14 @@ describe('an internal topic below its replication factor', () => {
     }
     for (const id of [2, 3, 4]) expect(held.get(id)).toBeGreaterThanOrEqual(5)
     expect(Math.max(...preferred.values())).toBeLessThanOrEqual(3)
+  })
+
+  it('gets them on other machines', () => {
+    const brokers = ['x', 'x', 'y', 'z'].map((machine, at) => ({ id: at + 1, machine }))
+    const { image } = grow(applied(withPartitions(singles(8)), brokers.map(brokerRecordOf)))
+    for (let index = 0; index < 8; index++) {
+      expect(partition(image, index).replicas.toSorted()).toEqual([1, 3, 4])
+    }
   })
 
   it('is reassigned ten partitions at a time', () => {
