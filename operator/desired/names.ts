@@ -29,6 +29,8 @@ export const annotationKeys = {
   clusterId: 'samsa.io/cluster-id',
   /** Set by users on a cluster, to its id: a new, empty cluster may be founded in its place. */
   abandon: 'samsa.io/abandon-cluster-id',
+  /** Set by users on a volume claim whose machine is gone (steps/give-up-claims.ts). */
+  giveUp: 'samsa.io/give-up',
   /** On pods: hash of all settings that need a restart. */
   restartHash: 'samsa.io/restart-hash',
   /** On pods: names of the dynamic configs in the file that the node started with. */

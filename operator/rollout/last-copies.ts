@@ -1,7 +1,7 @@
 // Decides whether a node's volumes may be lost: only if nodes that keep theirs have all its data.
 // Pure.
 
-import type { RolloutFacts } from './facts.ts'
+import type { PartitionFacts, QuorumFacts, RolloutFacts } from './facts.ts'
 
 /** Why node `id` is still needed; null if it is not. `doomed`: all nodes that lose volumes. */
 export function whyNeeded(
@@ -10,15 +10,25 @@ export function whyNeeded(
   live: RolloutFacts['live'],
 ): string | null {
   if (live === null) return 'the cluster cannot be asked who else has its data'
-  const isSafe = (other: number) => !doomed.has(other)
-  const { voters, caughtUp } = live.quorum
+  return lastVote(id, doomed, live.quorum) ?? lastRecords(id, doomed, live.partitions)
+}
+
+function lastVote(id: number, doomed: ReadonlySet<number>, quorum: QuorumFacts): string | null {
+  const { voters, caughtUp } = quorum
   // An empty controller becomes a voter again only by a decision of the majority.
-  const others = voters.filter((voter) => isSafe(voter) && caughtUp.includes(voter))
-  if (voters.includes(id) && 2 * others.length <= voters.length) {
-    return 'the controllers would have no majority without its metadata'
-  }
-  const [first, ...more] = live.partitions.filter(
-    ({ replicas, isr }) => replicas.includes(id) && !isr.some(isSafe),
+  const others = voters.filter((voter) => !doomed.has(voter) && caughtUp.includes(voter))
+  if (!voters.includes(id) || 2 * others.length > voters.length) return null
+  return 'the controllers would have no majority without its metadata'
+}
+
+/** Names the partitions that may lose records with the node; null if there are none. */
+export function lastRecords(
+  id: number,
+  doomed: ReadonlySet<number>,
+  partitions: readonly PartitionFacts[],
+): string | null {
+  const [first, ...more] = partitions.filter(
+    ({ replicas, isr }) => replicas.includes(id) && isr.every((other) => doomed.has(other)),
   )
   if (first === undefined) return null
   const rest = more.length === 0 ? '' : ` and of ${more.length} more partitions`

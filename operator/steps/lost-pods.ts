@@ -1,6 +1,7 @@
 // Deletes pods that have ended, those on Kubernetes nodes that do not answer and those of an
 // abandoned cluster, so that new pods can take their names. Leaves those that keep a deleted claim.
 
+import type { ClusterFacts } from '../cluster/admin.ts'
 import { annotationKeys } from '../desired/names.ts'
 import { kinds } from '../kube/objects.ts'
 import { hasEnded } from '../observe/pods.ts'
@@ -24,10 +25,7 @@ export async function forceAwayLost(pass: Pass): Promise<void> {
     const { deletionTimestamp, name } = one.metadata
     if (deletionTimestamp === undefined || whyPodStays(pass, id) !== null) continue
     const overMs = nowMs - Date.parse(deletionTimestamp)
-    const isAlive =
-      live.brokers.some((broker) => broker.id === id && !broker.isFenced) ||
-      live.quorum.caughtUp.includes(id)
-    if (isAlive || overMs < Math.max(leaseMs, lostNodeTimeoutSeconds * 1_000)) continue
+    if (isAlive(live, id) || overMs < Math.max(leaseMs, lostNodeTimeoutSeconds * 1_000)) continue
     if (one.metadata.annotations?.[annotationKeys.leases] !== 'true') {
       const fix = `taint ${one.spec?.nodeName} node.kubernetes.io/out-of-service once it is off`
       const note = `${name} may still write to its volumes: ${fix}`
@@ -39,6 +37,10 @@ export async function forceAwayLost(pass: Pass): Promise<void> {
     const note = `${name} has not gone in ${seconds} s: its node is taken for lost`
     await events.record(cluster, { type: 'Warning', reason: 'PodLost', action: 'Replace', note })
   }
+}
+
+export function isAlive({ brokers, quorum }: ClusterFacts, id: number): boolean {
+  return brokers.some((one) => one.id === id && !one.isFenced) || quorum.caughtUp.includes(id)
 }
 
 /** Minimum age before deletion, so that a pod that its node keeps rejecting causes no busy loop. */

@@ -12,6 +12,7 @@ import type { RolloutDecision, RolloutNode } from '../rollout/facts.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { announceFixedLoss } from './announce-loss.ts'
 import { closeBudget } from './disruption.ts'
+import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
 import { forceAwayLost, takeAwayAbandoned, takeAwayEnded } from './lost-pods.ts'
 import { doomedNodes, whyPodStays } from './lost-volumes.ts'
 import { checkConfig } from './node-config.ts'
@@ -51,6 +52,7 @@ export const pods: Step = {
     const nodes = facts
       .filter(({ node }) => wanted.has(node.id))
       .map((one) => rolloutNode(pass, one))
+    await giveUpClaims(pass)
     await forceAwayLost(pass)
     if (unconfigured.size === 0 && problem === null) await takeAwayAbandoned(pass)
     const endedAgainMs = await takeAwayEnded(pass)
@@ -256,7 +258,8 @@ function finding(
     const details = nodes.flatMap(({ id, pod: name, state }) => {
       if (state === 'ready') return []
       const { detail } = viewOf(pass.pods.get(id))
-      return [detail === null ? `${name} is ${state}` : `${name} is ${state}: ${detail}`]
+      const told = detail === null ? `${name} is ${state}` : `${name} is ${state}: ${detail}`
+      return [told, giveUpAdvice(pass, id) ?? []].flat()
     })
     return bad('PodsNotReady', details.join('; '))
   }
