@@ -41,6 +41,7 @@ const ownSuites = [
   'drains',
   'api-server',
   'blocked',
+  'machines',
   'operator',
   'operator-kills',
   'released',

@@ -38,6 +38,12 @@ const hostAddress = {
   valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } },
 }
 
+/** Not a config in the arguments: `spec.version` may name a release that would refuse it. */
+const machineName = {
+  name: 'SAMSA_MACHINE',
+  valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } },
+}
+
 const defaultResources = {
   requests: { cpu: '100m', memory: '192Mi' },
   limits: { memory: '768Mi' },
@@ -101,7 +107,8 @@ export function pod(facts: PodFacts): KubeObject {
   const pulling = { ...spec, ...pullSecretsOf(facts.image, facts.account.pullSecrets) }
   // Puts a failed node's last words into the pod's status. Worth no restart, so not hashed either.
   const told = { name: containerName, terminationMessagePolicy: 'FallbackToLogsOnError' }
-  const whole = merged(pulling, { containers: [told] })
+  // Nor is the machine: a pod needs a new image to make use of it.
+  const whole = merged(pulling, { containers: [{ ...told, env: [machineName] }] })
   const built = {
     apiVersion: 'v1',
     kind: 'Pod',

@@ -31,6 +31,7 @@ import { disruptionFinding, openIfForced } from '../steps/disruption.ts'
 import { drain } from '../steps/drain.ts'
 import { dynamicConfig } from '../steps/dynamic-config.ts'
 import { secretMetadata } from '../steps/given-metadata.ts'
+import { machinesFinding } from '../steps/machines.ts'
 import { monitoring } from '../steps/monitoring.ts'
 import { pods } from '../steps/pods.ts'
 import { quorum } from '../steps/quorum.ts'
@@ -250,6 +251,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
   const moving = isReady ? bad('Settled', '') : good(worst?.[1].reason ?? 'NotReady', why)
   findings.set('Progressing', moving)
   findings.set('Degraded', degraded(pass))
+  findings.set('ReplicasApart', machinesFinding(pass))
   findings.set('DisruptionAllowed', disruptionFinding(pass))
   const { clusterId } = pass
   const version = imageOf(pass.cluster, pass.image).split(':').at(-1)

@@ -5,14 +5,19 @@
 
 import { AdminError, type ClusterAdmin } from '../cluster/admin.ts'
 import { asText, internalRefusal, type KeptTopic, keepTopic } from '../cluster/keep-topic.ts'
+import { labelKeys } from '../desired/names.ts'
 import type { KubeClient } from '../kube/client.ts'
 import { isNotFound, isUnavailable, isUndeclared } from '../kube/errors.ts'
 import { deletingRecords, type EventRecorder } from '../kube/event-recorder.ts'
 import { kinds } from '../kube/objects.ts'
+import type { Pod } from '../observe/pods.ts'
+import { nodeIdOf } from '../observe/volumes.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import { planReplicas } from '../rollout/replica-moves.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
+import { withMachines } from '../steps/machines.ts'
+import type { Pass } from '../steps/step.ts'
 import { clusterKeyOf, homeOf, namespaceRefusal, olderRival } from './cluster-ref.ts'
 import type { Patience } from './patience.ts'
 import { isSame, writeStatus } from './write-status.ts'
@@ -95,7 +100,12 @@ async function keep(
     const wanted = { ...topic.spec, name: nameInKafka(topic) }
     const kept = await keepTopic(keeper, wanted, topic.status ?? {})
     const problem = kept.problem ?? (await keepGroups(admin, topic, signal))
-    return await moveReplicas(admin, topic, { ...kept, problem }, signal)
+    return await moveReplicas(
+      { admin, client: options.client, cluster },
+      topic,
+      { ...kept, problem },
+      signal,
+    )
   } catch (error) {
     if (signal.aborted || isUnavailable(error)) throw error
     const text = error instanceof Error ? error.message : String(error)
@@ -149,7 +159,7 @@ function refusalOf(
 }
 
 async function moveReplicas(
-  admin: ClusterAdmin,
+  { admin, client, cluster }: Pick<Pass, 'admin' | 'client' | 'cluster'>,
   topic: KafkaTopic,
   kept: KeptTopic,
   signal: AbortSignal,
@@ -169,7 +179,15 @@ async function moveReplicas(
     return { finding: refusal ?? good('Ready'), againMs: driftCheckMs, status }
   }
   const live = await admin.describe(signal)
-  const plan = planReplicas(live, nameInKafka(topic), topic.spec.replicas ?? 1)
+  const { name, namespace } = cluster.metadata
+  const where = { namespace, labelSelector: `${labelKeys.cluster}=${name}` }
+  const { items } = await client.list<Pod>(kinds.pod, where, signal)
+  const pods = new Map(items.map((pod) => [nodeIdOf(pod) ?? -1, pod]))
+  const plan = planReplicas(
+    withMachines({ pods }, live),
+    nameInKafka(topic),
+    topic.spec.replicas ?? 1,
+  )
   if (plan.problem !== null) {
     return { finding: bad('TooFewBrokers', plan.problem), againMs: driftCheckMs, status }
   }

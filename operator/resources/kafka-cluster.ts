@@ -52,6 +52,7 @@ const forbiddenPrefixes = [
   'samsa.grpc.',
   'samsa.http.',
   'samsa.log.encryption.',
+  'samsa.machine',
 ]
 
 const config = kafkaConfig("Broker configs under Kafka's names.", [

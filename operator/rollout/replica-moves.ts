@@ -3,7 +3,7 @@
 // planBalance.
 
 import { isInternalTopic } from '@samsa/controller/topic-names'
-import { PlanError } from '@samsa/kafka-client/plan/model'
+import { type PlanBroker, PlanError } from '@samsa/kafka-client/plan/model'
 import { makePlan } from '@samsa/kafka-client/plan/plan'
 import type { BrokerFacts, Reassignment } from '../cluster/admin.ts'
 import type { PartitionFacts } from './facts.ts'
@@ -24,7 +24,7 @@ interface Movable {
 }
 
 interface ClusterState {
-  readonly brokers: readonly BrokerFacts[]
+  readonly brokers: readonly (BrokerFacts & PlanBroker)[]
   readonly partitions: readonly PartitionWithLeader[]
 }
 

@@ -8,6 +8,7 @@ import { kinds } from '../kube/objects.ts'
 import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
 import { planDrain } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
+import { withMachines } from './machines.ts'
 import { isRebalancing, startsMoves } from './rebalance.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
@@ -62,7 +63,7 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
     const coming = pass.nodes
       .filter(({ id, pool }) => hasRole(pool, 'broker') && live.brokers.every((b) => b.id !== id))
       .map(({ id }) => id)
-    const plan = planDrain(live, leaving, coming)
+    const plan = planDrain(withMachines(pass, live), leaving, coming)
     if (plan.problem !== null) {
       const fenced = live.brokers.filter(({ id, isFenced }) => isFenced && !leaving.includes(id))
       const down = [...fenced.map(({ id }) => id), ...coming]

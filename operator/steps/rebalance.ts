@@ -9,6 +9,7 @@ import type { ClusterFacts } from '../cluster/admin.ts'
 import { annotationKeys, hasRole } from '../desired/names.ts'
 import { planBalance, type ReplicaMoves } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
+import { withMachines } from './machines.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
 const againMs = 2_000
@@ -61,7 +62,7 @@ function absentOf(live: ClusterFacts, added: readonly number[]): number[] {
 function planOf(pass: Pass, live: ClusterFacts): ReplicaMoves {
   const leaving = pass.surplus.map(({ id }) => id)
   const copies = internalCopies(pass.cluster.spec.config)
-  return planBalance(live, demandOf(pass).brokers, leaving, copies)
+  return planBalance(withMachines(pass, live), demandOf(pass).brokers, leaving, copies)
 }
 
 async function spread(

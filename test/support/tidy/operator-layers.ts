@@ -79,6 +79,7 @@ export const operator: readonly Layer[] = [
       'operator/status',
       'broker/config',
       'kafka-client/log-dirs.ts',
+      'kafka-client/plan/shared-machines.ts',
     ],
     types: ['operator/resources'],
   },

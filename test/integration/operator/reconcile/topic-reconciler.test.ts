@@ -120,6 +120,18 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.get('t')?.replicas.map((ids) => ids.length)).toEqual([3, 3])
   })
 
+  it('gets further replicas on other machines', async () => {
+    for (const [id, nodeName] of ['x', 'x', 'y'].entries()) {
+      const patch = { metadata: { labels: { 'samsa.io/cluster': 'c' } }, spec: { nodeName } }
+      server.store.mergePatch({ collection: 'v1/pods', namespace: 'ns', name: `p${id}` }, patch)
+    }
+    create('t', { clusterRef, partitions: 2, replicas: 1 })
+    await pass('t')
+    server.store.mergePatch(place('t'), { spec: { replicas: 2 } })
+    await pass('t')
+    expect(cluster.topics.get('t')?.replicas.map(String)).toEqual(['0,2', '0,2'])
+  })
+
   it('reports too few brokers or a missing cluster', async () => {
     create('t', { clusterRef, partitions: 1, replicas: 1 })
     await pass('t')

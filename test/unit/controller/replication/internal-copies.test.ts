@@ -47,7 +47,7 @@ describe('an internal topic below its replication factor', () => {
     const brokers = ['x', 'x', 'y', 'z'].map((machine, at) => ({ id: at + 1, machine }))
     const { image } = grow(applied(withPartitions(singles(8)), brokers.map(brokerRecordOf)))
     for (let index = 0; index < 8; index++) {
-      expect(partition(image, index).replicas.toSorted()).toEqual([1, 3, 4])
+      expect(new Set(partition(image, index).replicas)).toEqual(new Set([1, 3, 4]))
     }
   })
 
