@@ -11,6 +11,7 @@ import { BrokerValues, type ConfigLayers, type Overrides, usableDynamic } from '
 import { type ListenerSecurity, readListenerSecurity } from './listener-security.ts'
 import { ListenerValues } from './listener-values.ts'
 import { readListeners } from './listeners.ts'
+import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { readNodeSecurity } from './node-security.ts'
 import { shareCoordinatorFields, shareGroupFields } from './share-groups.ts'
 import type { auditKinds } from './tables/samsa.ts'
@@ -37,9 +38,9 @@ export function withDynamicConfigs(
   const broker = usableDynamic(dynamic.broker)
   const clusterDefault = usableDynamic(dynamic.clusterDefault)
   const warnings = [...broker.dropped, ...clusterDefault.dropped]
-  const { file } = config.values.layers
+  const { layers } = config.values
   const resolved = (dynamicBroker: Overrides) =>
-    resolvable({ file, dynamicBroker, dynamicDefault: clusterDefault.usable })
+    resolvable({ ...layers, dynamicBroker, dynamicDefault: clusterDefault.usable })
   const all = resolved(broker.usable)
   if (!(all instanceof ConfigError)) return { config: all, warnings }
   // Each dynamic config is valid alone, but the file has changed since they were set. The node must
@@ -71,6 +72,7 @@ export function brokerConfigOf(values: BrokerValues) {
     values,
     ...nodeFields(values),
     ...network,
+    ...memoryFields(values, memoryBudgets(values.layers.memoryLimitBytes ?? null)),
     ...securityFields(values, network.listeners),
     ...topicFields(values),
     ...logFields(values),
@@ -106,15 +108,11 @@ function networkFields(values: BrokerValues) {
     advertisedListeners: listeners.advertised,
     advertisedControllerListeners: listeners.advertisedController,
     interBrokerListenerName: interBrokerListenerName(values, listeners.broker),
-    socketRequestMaxBytes: values.number('socket.request.max.bytes'),
     socketListenBacklogSize: values.number('socket.listen.backlog.size'),
-    maxConnections: values.number('max.connections'),
     maxConnectionsPerIp: values.number('max.connections.per.ip'),
     maxConnectionsPerIpOverrides: connectionOverrides(values),
     maxConnectionCreationRate: values.number('max.connection.creation.rate'),
     connectionsMaxIdleMs: values.number('connections.max.idle.ms'),
-    /** -1: 64 MiB, see wiring/client-server.ts. */
-    queuedMaxRequestBytes: values.number('queued.max.request.bytes'),
     maxRequestPartitionSizeLimit: values.number('max.request.partition.size.limit'),
     fetchMaxBytes: values.number('fetch.max.bytes'),
     fetchSessionsMax: values.number('max.incremental.fetch.session.cache.slots'),
@@ -129,6 +127,27 @@ function networkFields(values: BrokerValues) {
       samples: values.number('controller.quota.window.num'),
       sampleSeconds: values.number('controller.quota.window.size.seconds'),
     },
+  }
+}
+
+/** The configs whose defaults follow from the node's memory. */
+function memoryFields(values: BrokerValues, memory: MemoryBudgets) {
+  const unlessSet = (name: string, most: number) => {
+    const value = values.number(name)
+    return values.isSet(name) ? value : Math.min(value, most)
+  }
+  const queuedBytes = values.number('queued.max.request.bytes')
+  const requestBytes = Math.max(memory.requestBytes, 2 * values.number('message.max.bytes'))
+  return {
+    memory,
+    maxConnections: unlessSet('max.connections', memory.connections),
+    socketRequestMaxBytes: unlessSet('socket.request.max.bytes', requestBytes),
+    /** Kafka's -1 is no limit; here everything received is limited. */
+    queuedMaxRequestBytes: queuedBytes > 0 ? queuedBytes : memory.queuedRequestBytes,
+    logCleanerDedupeBufferBytes: unlessSet(
+      'log.cleaner.dedupe.buffer.size',
+      memory.cleanerMapBytes,
+    ),
   }
 }
 
@@ -281,7 +300,6 @@ function retentionMs(values: BrokerValues): number {
 }
 
 function cleanerFields(values: BrokerValues) {
-  const mapBytes = values.number('log.cleaner.dedupe.buffer.size')
   return {
     logCleanerMinCleanableRatio: values.number('log.cleaner.min.cleanable.ratio'),
     logCleanerMinCompactionLagMs: values.number('log.cleaner.min.compaction.lag.ms'),
@@ -289,10 +307,6 @@ function cleanerFields(values: BrokerValues) {
     logCleanerDeleteRetentionMs: values.number('log.cleaner.delete.retention.ms'),
     logCleanerEnable: values.flag('log.cleaner.enable') && values.number('log.cleaner.threads') > 0,
     logCleanerBackoffMs: values.number('log.cleaner.backoff.ms'),
-    /** 32 MiB by default: Kafka's 128 MiB are more than the rest of a node uses. */
-    logCleanerDedupeBufferBytes: values.isSet('log.cleaner.dedupe.buffer.size')
-      ? mapBytes
-      : 32 * 1024 * 1024,
     /** Half of it is for reading, as in Kafka. */
     logCleanerIoBufferBytes: Math.floor(values.number('log.cleaner.io.buffer.size') / 2),
     logCleanerIoBufferLoadFactor: values.number('log.cleaner.io.buffer.load.factor'),

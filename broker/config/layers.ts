@@ -15,6 +15,8 @@ export interface ConfigLayers {
   readonly dynamicDefault: Overrides
   /** The configuration file and the command line. */
   readonly file: Overrides
+  /** Some defaults follow from it: see memory-budgets.ts. Default: no limit. */
+  readonly memoryLimitBytes?: number | null
 }
 
 const none: Overrides = new Map()

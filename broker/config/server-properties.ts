@@ -21,6 +21,8 @@ export interface ConfigSource {
   readonly text: string
   /** `key=value`, in order; they take precedence over the text. */
   readonly overrides?: readonly string[]
+  /** Default: no limit. */
+  readonly memoryLimitBytes?: number | null
 }
 
 /** Throws a ConfigError whose message tells the operator what to change. */
@@ -32,7 +34,8 @@ export function loadBrokerConfig(source: ConfigSource): {
   const settings = readSettings(source, warnings)
   for (const [name, text] of settings) checkSetting(name, text, warnings)
   unifyNodeId(settings)
-  const config = resolveBrokerConfig(fileLayer(settings))
+  const { memoryLimitBytes = null } = source
+  const config = resolveBrokerConfig({ ...fileLayer(settings), memoryLimitBytes })
   checkBrokerConfig(config)
   return { config, warnings }
 }

@@ -3,16 +3,10 @@
 // it, and must not be used afterwards (CVE-2026-35554 was a pool that forgot this). Only the
 // produce and fetch paths hold chunks across event-loop iterations; other requests get a copy.
 
+import { type NetworkBudgets, unlimited } from '../config/memory-budgets.ts'
 import { assert } from '../runtime/assert.ts'
 import { inTimeSlices } from '../runtime/time-slices.ts'
-import {
-  largeBytesAmple,
-  largeBytesMax,
-  pooledBytesMax,
-  pooledChunkBytesMax,
-  receiveBytesMax,
-  receiveBytesMin,
-} from './limits.ts'
+import { pooledChunkBytesMax, receiveBytesMax, receiveBytesMin } from './limits.ts'
 
 // V8 discards all optimized code that uses buffers when the first one is freed, some 130 functions
 // in a busy broker. Here there is none yet.
@@ -52,12 +46,17 @@ interface FreeList {
 }
 
 export class ChunkPool {
+  readonly #budgets: NetworkBudgets
   /** By size class. */
   readonly #free = new Map<number, FreeList>()
   #freeBytes = 0
   #usedBytes = 0
   /** The part of `#usedBytes` in chunks larger than `receiveBytesMin`. */
   #largeBytes = 0
+
+  constructor(budgets = unlimited.network) {
+    this.#budgets = budgets
+  }
 
   /** Bytes in chunks that are in use. */
   get usedBytes(): number {
@@ -70,11 +69,35 @@ export class ChunkPool {
 
   /** Bytes that can be acquired before memory is short. Advisory: `acquire` never refuses. */
   get ampleBytes(): number {
-    return Math.max(0, largeBytesAmple - this.#largeBytes)
+    return Math.max(0, this.#budgets.ampleBytes - this.#largeBytes)
+  }
+
+  /** Bytes that a fetch may plan with; null if it has to wait. */
+  get fetchBytes(): number | null {
+    return this.isFull ? null : Math.max(this.ampleBytes, this.#budgets.fetchBytesMin)
   }
 
   get isFull(): boolean {
-    return this.#largeBytes >= largeBytesMax
+    return this.#largeBytes >= this.#budgets.largeBytes
+  }
+
+  /**
+   * Whether a read for a response may acquire this much. Only its first read may exceed the ample
+   * bytes. That may take several chunks, and is never refused for those that it holds itself.
+   */
+  admitsRead(sizeBytes: number, isFirst: boolean, held: readonly Chunk[] | null): boolean {
+    if (sizeBytes <= receiveBytesMin || this.ampleBytes > 0) return true
+    if (!isFirst) return false
+    let othersBytes = this.#largeBytes
+    for (const { buffer } of held ?? []) {
+      if (buffer.length > receiveBytesMin) othersBytes -= buffer.length
+    }
+    return othersBytes < this.#budgets.largeBytes
+  }
+
+  /** Whether a connection may read into a larger chunk than it needs. */
+  get allowsReadAhead(): boolean {
+    return this.#largeBytes < this.#budgets.readAheadBytes
   }
 
   /**
@@ -99,7 +122,8 @@ export class ChunkPool {
     const size = buffer.length
     this.#usedBytes -= size
     if (size > receiveBytesMin) this.#largeBytes -= size
-    if (size > pooledChunkBytesMax || this.#freeBytes + size > pooledBytesMax) return free(buffer)
+    if (size > pooledChunkBytesMax || this.#freeBytes + size > this.#budgets.pooledBytes)
+      return free(buffer)
     const list = this.#free.get(size)
     if (list === undefined) this.#free.set(size, { buffers: [buffer], least: 0 })
     else list.buffers.push(buffer)

@@ -21,7 +21,7 @@ import {
   requestsPerIterationMax,
   unsentBytesMax,
 } from './limits.ts'
-import { sendBuffers, sendParts } from './send-parts.ts'
+import { sendBuffers, sendInPieces, sendParts } from './send-parts.ts'
 import { descriptorOf, SocketReader } from './socket-reader.ts'
 
 export interface IncomingRequest {
@@ -67,6 +67,7 @@ export interface ConnectionOptions {
   readonly budget: ByteBudget
   readonly frameBudgets: FrameBudgets
   readonly frameBytesMax: number
+  readonly tlsWriteBytes: number
   readonly service: ConnectionService
   readonly monotonicMs: () => number
   readonly onClosed: (connection: Connection, cause: Error | null) => void
@@ -82,6 +83,7 @@ const bytesCountedMin = bytesPerIterationMax / 16
 const closedReason = 'the connection is closed'
 
 const isBuffer = (part: ResponsePart): part is Buffer => Buffer.isBuffer(part)
+const bytesOf = (buffers: readonly Buffer[]) => buffers.reduce((sum, one) => sum + one.length, 0)
 
 interface QueuedRequest {
   readonly frame: Buffer
@@ -139,8 +141,8 @@ export class Connection {
   #hasReadEnough = false
   #resumesNextIteration = false
   #sendingSinceMs = 0
-  /** Set while a response with ranges of files has the socket to itself. */
-  #isSendingFiles = false
+  /** Set while a response that is sent in steps has the socket to itself. */
+  #isSendingAlone = false
   #draining = false
   /**
    * Set after a disconnect, while queued Produce requests still start: the timer that limits this.
@@ -196,12 +198,12 @@ export class Connection {
 
   /** Whether further responses have to wait for the client to read earlier ones. */
   get #isCongested(): boolean {
-    return this.#isSendingFiles || this.#socket.writableLength > unsentBytesMax
+    return this.#isSendingAlone || this.#socket.writableLength > unsentBytesMax
   }
 
   /** Whether the socket has had unsent responses for longer than `answerTakenMaxMs`. */
   isStuck(nowMs: number): boolean {
-    const hasUnsent = this.#isSendingFiles || this.#socket.writableLength > 0
+    const hasUnsent = this.#isSendingAlone || this.#socket.writableLength > 0
     return hasUnsent && nowMs - this.#sendingSinceMs > answerTakenMaxMs
   }
 
@@ -369,37 +371,44 @@ export class Connection {
   #sendReady(): void {
     const buffers: Buffer[] = []
     for (;;) {
-      const response = this.#slots[0]?.response
-      if (response === undefined || response === null) break
+      const slot = this.#slots[0]
+      if (slot === undefined || slot.response === null) break
+      const { response, overlaps } = slot
       this.#slots.shift()
       if (this.#closed) response.release?.()
-      else this.#send(response, buffers)
+      else this.#send(response, buffers, overlaps)
     }
     if (buffers.length > 0) sendBuffers(this.#socket, buffers)
     this.#advance()
   }
 
   /** Adds the response to `buffers`, and sends these if it has something to release afterwards. */
-  #send({ chunks, release, muteMs }: OutgoingResponse, buffers: Buffer[]): void {
+  #send({ chunks, release, muteMs }: OutgoingResponse, buffers: Buffer[], overlaps: boolean): void {
     if (this.#leavingTimer !== null) return release?.()
     if (muteMs !== undefined && muteMs > 0) this.#muteFor(muteMs)
     if (chunks === null || chunks.length === 0) return release?.()
     if (this.#socket.writableLength === 0) this.#sendingSinceMs = this.#options.monotonicMs()
-    if (!chunks.every(isBuffer)) return void this.#sendFiles(chunks, release)
+    const { pool, tlsWriteBytes } = this.#options
+    if (!chunks.every(isBuffer)) {
+      return void this.#sendAlone(() => sendParts(this.#socket, chunks, pool), release)
+    }
+    if (!overlaps && 'encrypted' in this.#socket && bytesOf(chunks) > tlsWriteBytes) {
+      return void this.#sendAlone(() => sendInPieces(this.#socket, chunks, tlsWriteBytes), release)
+    }
     for (const chunk of chunks) buffers.push(chunk)
     if (release !== undefined) sendBuffers(this.#socket, buffers.splice(0), release)
   }
 
-  async #sendFiles(parts: readonly ResponsePart[], release?: () => void): Promise<void> {
-    this.#isSendingFiles = true
+  async #sendAlone(send: () => Promise<void>, release?: () => void): Promise<void> {
+    this.#isSendingAlone = true
     try {
-      await sendParts(this.#socket, parts, this.#options.pool)
+      await send()
     } catch (error) {
       // The client cannot find the next frame any more.
       this.#socket.destroy()
       this.#onDisconnect(error as Error)
     }
-    this.#isSendingFiles = false
+    this.#isSendingAlone = false
     release?.()
     this.#advance()
   }
@@ -455,7 +464,7 @@ export class Connection {
   }
 
   #endIfDrained(): void {
-    if (!this.#draining || !this.idle || this.#isSendingFiles || this.#closed) return
+    if (!this.#draining || !this.idle || this.#isSendingAlone || this.#closed) return
     this.#socket.end(() => this.close(null))
   }
 

@@ -4,13 +4,8 @@
 // within moments unless its client stalls.
 
 import { setTimeout } from '@samsa/proto/timers'
-import {
-  evictionsPerIterationMax,
-  frameBudgetHeldMaxMs,
-  largeFrameBudgetBytesMax,
-  ordinaryFrameBudgetBytesMax,
-  ordinaryFrameBytesMax,
-} from './limits.ts'
+import type { NetworkBudgets } from '../config/memory-budgets.ts'
+import { evictionsPerIterationMax, frameBudgetHeldMaxMs, ordinaryFrameBytesMax } from './limits.ts'
 
 export interface FrameSender {
   /** Memory was reserved. */
@@ -32,9 +27,9 @@ export class FrameBudgets {
   readonly #ordinary: FrameBudget
   readonly #large: FrameBudget
 
-  constructor(monotonicMs: () => number) {
-    this.#ordinary = new FrameBudget(ordinaryFrameBudgetBytesMax, monotonicMs)
-    this.#large = new FrameBudget(largeFrameBudgetBytesMax, monotonicMs)
+  constructor(budgets: NetworkBudgets, monotonicMs: () => number) {
+    this.#ordinary = new FrameBudget(budgets.ordinaryFrameBytes, monotonicMs)
+    this.#large = new FrameBudget(budgets.largeFrameBytes, monotonicMs)
   }
 
   of(frameBytes: number): FrameBudget {

@@ -58,7 +58,7 @@ export class FrameReader {
    */
   space(): Buffer {
     const pending = this.#end - this.#start
-    const preferred = this.#pool.ampleBytes > 0 ? this.#preferredBytes : receiveBytesMin
+    const preferred = this.#pool.allowsReadAhead ? this.#preferredBytes : receiveBytesMin
     const wanted = Math.max(this.#allocatableFrameBytes(), preferred)
     const size = this.#chunk.buffer.length
     if (pending === 0 && this.#chunk.holders === 1 && size >= wanted && size <= wanted * 2) {

@@ -1,4 +1,5 @@
 // Limits of the network layer: memory and time that one client, or all together, may take.
+// Those that follow from the node's memory are in config/memory-budgets.ts.
 
 const KiB = 1024
 const MiB = 1024 * KiB
@@ -19,20 +20,6 @@ export const receiveBytesMax = MiB
  */
 export const ownReadBytesMin = 16 * KiB
 
-/**
- * Memory in chunks larger than `receiveBytesMin`, for receiving and sending, over all connections.
- * Above the first limit a connection reads into no larger chunk than it needs, and a fetch returns
- * a single batch; above the second a fetch returns nothing until others have read their responses.
- */
-export const largeBytesAmple = 64 * MiB
-export const largeBytesMax = 192 * MiB
-
-/**
- * Memory for frames that do not fit a first chunk, from when their size is known until a Produce
- * request has started, or another request has its response.
- */
-export const ordinaryFrameBudgetBytesMax = 32 * MiB
-export const largeFrameBudgetBytesMax = 96 * MiB
 /** Covers a Java producer with default settings that writes to about 16 partitions of a node. */
 export const ordinaryFrameBytesMax = 256 * KiB
 /**
@@ -53,8 +40,6 @@ export const evictionsPerIterationMax = 1
  */
 export const answerTakenMaxMs = 30_000
 
-/** Free chunks kept for reuse, all sizes together. */
-export const pooledBytesMax = 128 * MiB
 /** Larger chunks are not pooled. */
 export const pooledChunkBytesMax = 16 * MiB
 

@@ -25,6 +25,33 @@ export function sendBuffers(socket: Socket, buffers: readonly Buffer[], onSent?:
   socket.uncork()
 }
 
+/**
+ * Sends the buffers in writes of up to `pieceBytes`, one after the other; the socket must not be
+ * written to meanwhile. TLS encrypts all of a write at once, into memory that the connection keeps
+ * until it closes. After a rejection the frame is incomplete.
+ */
+export async function sendInPieces(
+  socket: Socket,
+  buffers: readonly Buffer[],
+  pieceBytes: number,
+): Promise<void> {
+  const cursor: Cursor = { index: 0, start: 0 }
+  let buffer = advance(buffers, cursor, 0)
+  while (buffer !== undefined) {
+    let written: Promise<void> | undefined
+    socket.cork()
+    for (let room = pieceBytes; room > 0 && buffer !== undefined; ) {
+      const slice = buffer.subarray(cursor.start, cursor.start + room)
+      room -= slice.length
+      buffer = advance(buffers, cursor, slice.length)
+      if (room > 0 && buffer !== undefined) socket.write(slice)
+      else written = write(socket, slice)
+    }
+    socket.uncork()
+    await written
+  }
+}
+
 /** Returns the number of bytes sent. Never waits, because the descriptor is non-blocking. */
 function writeNow(socket: Socket, buffers: readonly Buffer[]): number {
   const descriptor = descriptorOf(socket)

@@ -4,6 +4,7 @@
 
 import type { Socket } from 'node:net'
 import { setInterval, setTimeout } from '@samsa/proto/timers'
+import type { NetworkBudgets } from '../config/memory-budgets.ts'
 import { callerHost } from '../runtime/address.ts'
 import { ByteBudget } from '../runtime/byte-budget.ts'
 import { type BoundServer, listen } from './accept.ts'
@@ -37,6 +38,7 @@ export interface ServerOptions {
   readonly backlog: number
   readonly frameBytesMax: number
   readonly requestBytesMax: number
+  readonly budgets: NetworkBudgets
   readonly connectionsMax: () => number
   readonly connectionsPerIpMax: (host: string) => number
   readonly connectionsPerListenerMax: (listener: string) => number
@@ -62,7 +64,7 @@ export interface Refusal {
 }
 
 export class NetworkServer {
-  readonly pool = new ChunkPool()
+  readonly pool: ChunkPool
   readonly budget: ByteBudget
   readonly frameBudgets: FrameBudgets
   readonly #options: ServerOptions
@@ -83,8 +85,9 @@ export class NetworkServer {
 
   constructor(options: ServerOptions) {
     this.#options = options
+    this.pool = new ChunkPool(options.budgets)
     this.budget = new ByteBudget(options.requestBytesMax)
-    this.frameBudgets = new FrameBudgets(options.monotonicMs)
+    this.frameBudgets = new FrameBudgets(options.budgets, options.monotonicMs)
   }
 
   /** Whether all listeners accept clients. */
@@ -220,6 +223,7 @@ export class NetworkServer {
       budget: this.budget,
       frameBudgets: this.frameBudgets,
       frameBytesMax: this.#options.frameBytesMax,
+      tlsWriteBytes: this.#options.budgets.tlsWriteBytes,
       service: this.#options.service,
       monotonicMs: this.#options.monotonicMs,
       onClosed: (closed, cause) => this.#forget(closed, host, cause),

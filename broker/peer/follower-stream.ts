@@ -17,12 +17,6 @@ import { type JoinedPieces, laterMaxMs, Outbox } from './outbox.ts'
 import { Feed, type FeedStream, type PartitionChannel } from './partition-channel.ts'
 import type { Throttle } from './throttle.ts'
 
-/**
- * Record bytes sent to a broker and not acknowledged. A gigabit link with 10 ms of round trip holds
- * 1.2 MB; a slow disk of the follower delays more.
- */
-const unacknowledgedBytesMax = 8 * 1024 * 1024
-
 /** A call of Follow: one of follow-call/, or of grpc-js. */
 export interface FollowerCall {
   on(event: 'data', listener: (message: FollowerMessage) => void): unknown
@@ -46,6 +40,8 @@ export interface StreamHost {
   /** Whether sending the partition is throttled by this node. */
   isThrottled(channel: PartitionChannel): boolean
   isInSync(channel: PartitionChannel, brokerId: BrokerId): boolean
+  /** Record bytes sent to one broker and not acknowledged. */
+  readonly unacknowledgedBytesMax: number
   readonly throttle: Throttle
   readonly clock: Clock
   readonly timers: Timers
@@ -160,7 +156,7 @@ export class FollowerStream implements FeedStream {
 
   hasRoom(feed: Feed): boolean {
     if (this.#isClosed) return false
-    if (this.#unacknowledgedBytes >= unacknowledgedBytesMax) {
+    if (this.#unacknowledgedBytes >= this.#host.unacknowledgedBytesMax) {
       this.#blocked.add(feed.channel)
       return false
     }
@@ -184,7 +180,7 @@ export class FollowerStream implements FeedStream {
   }
 
   get #hasRoomForRead(): boolean {
-    return this.#unacknowledgedBytes + this.#reservedBytes < unacknowledgedBytesMax
+    return this.#unacknowledgedBytes + this.#reservedBytes < this.#host.unacknowledgedBytesMax
   }
 
   release(bytes: number): void {

@@ -12,6 +12,7 @@ import {
 import { status } from '@samsa/proto/grpc/status-codes'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
+import { unlimited } from '../config/memory-budgets.ts'
 import type { Leading } from '../partition/replica/leading.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'
@@ -36,11 +37,14 @@ export interface ReplicationServerOptions {
   readonly timers: Timers
   readonly events: Logger
   readonly memory: Pick<YoungMemory, 'shortLived'>
+  /** For each follower. Default: that of a node without a memory limit. */
+  readonly unacknowledgedBytesMax?: number
   /** Whether the caller may act as that broker. */
   readonly isNode: (call: FollowerCall, brokerId: BrokerId) => boolean
 }
 
 export class ReplicationServer implements StreamHost {
+  readonly unacknowledgedBytesMax: number
   readonly throttle: Throttle
   readonly clock: Clock
   readonly timers: Timers
@@ -53,6 +57,7 @@ export class ReplicationServer implements StreamHost {
 
   constructor(options: ReplicationServerOptions) {
     this.#options = options
+    this.unacknowledgedBytesMax = options.unacknowledgedBytesMax ?? unlimited.followerBytes
     this.#refusals = new PeerWarnings({
       ...options,
       failing: 'a follower is refused',

@@ -3,10 +3,13 @@
 import { EventLoopDelay } from './event-loop-delay.ts'
 import { Gauge, gaugesIn, type MetricsRegistry } from './prometheus.ts'
 
-export function registerProcessMetrics(registry: MetricsRegistry): void {
+export function registerProcessMetrics(registry: MetricsRegistry, limitBytes: number | null): void {
   const gauge = gaugesIn(registry)
   gauge('process_resident_memory_bytes', 'Resident memory.', () => process.memoryUsage.rss())
   gauge('process_heap_bytes', 'Used heap of the main thread.', () => process.memoryUsage().heapUsed)
+  gauge('samsa_memory_limit_bytes', 'The limit that heap and buffers follow; 0: none.', () => {
+    return limitBytes ?? 0
+  })
   gauge('process_cpu_seconds_total', 'User and system CPU time.', () => {
     const { user, system } = process.cpuUsage()
     return (user + system) / 1e6

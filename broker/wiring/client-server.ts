@@ -36,11 +36,6 @@ const unlimited = 2 ** 31 - 1
 /** The principal of clients without a certificate or credentials. */
 const anonymous = 'User:ANONYMOUS'
 
-/**
- * Used for `queued.max.request.bytes` -1, Kafka's "no limit": here everything received is limited.
- */
-const requestBytesMaxDefault = 64 * 1024 * 1024
-
 export interface ClientServerOptions {
   readonly config: BrokerConfig
   /** By name of the encrypted listeners. */
@@ -68,8 +63,8 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
     })),
     backlog: config.socketListenBacklogSize,
     frameBytesMax: config.socketRequestMaxBytes,
-    requestBytesMax:
-      config.queuedMaxRequestBytes > 0 ? config.queuedMaxRequestBytes : requestBytesMaxDefault,
+    requestBytesMax: config.queuedMaxRequestBytes,
+    budgets: config.memory.network,
     connectionsMax: () =>
       Math.min(services.config().maxConnections, connectionsPossible(descriptors, logFiles.count)),
     connectionsPerIpMax: (host) => {

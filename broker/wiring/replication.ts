@@ -68,6 +68,7 @@ export class Replication {
     this.#service = new ReplicationServer({
       ...shared,
       memory,
+      unacknowledgedBytesMax: config.broker.memory.followerBytes,
       replicas: this.replicas,
       isNode: (call, brokerId) => options.grpc.isNode(call, brokerId),
       throttledRate: () => config.broker.leaderReplicationThrottledRate,

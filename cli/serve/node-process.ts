@@ -6,6 +6,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
+import { type Environment, limitVariable, nodeFlags } from './memory-limit.ts'
 
 /** Exit code, or the signal that killed the process. */
 export interface ExitStatus {
@@ -16,6 +17,9 @@ export interface ExitStatus {
 export interface NodeProcessOptions {
   readonly id: number
   readonly configFile: string
+  /** Its share of the memory limit; null if there is none. */
+  readonly limitBytes: number | null
+  readonly env: Environment
   /** Called with every line that the node prints, without the line end. */
   readonly onLine: (line: string) => void
 }
@@ -31,14 +35,15 @@ export class NodeProcess {
   #lastLine = ''
   #isRunning = true
 
-  constructor({ id, configFile, onLine }: NodeProcessOptions) {
+  constructor({ id, configFile, limitBytes, env, onLine }: NodeProcessOptions) {
     this.id = id
     this.configFile = configFile
     // Run the same program with the same Node and options.
-    const program = [...process.execArgv, process.argv[1] ?? '']
+    const program = [...nodeFlags(limitBytes, env), process.argv[1] ?? '']
     this.#child = spawn(process.execPath, [...program, 'node', '--config', configFile], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       detached: true,
+      env: { ...env, [limitVariable]: String(limitBytes ?? 0) },
     })
     const { promise, resolve } = Promise.withResolvers<string>()
     this.ready = promise

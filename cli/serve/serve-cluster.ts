@@ -6,6 +6,7 @@ import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import type { Beside } from './beside.ts'
+import { memoryLimitBytes, shareOf } from './memory-limit.ts'
 import { type ExitStatus, NodeProcess } from './node-process.ts'
 
 export interface ClusterNode {
@@ -38,10 +39,11 @@ export async function serveCluster(
   nodes: readonly ClusterNode[],
   { addresses, hint, io, beside }: ServeClusterOptions,
 ): Promise<void> {
+  const limitBytes = shareOf(memoryLimitBytes(io.env), nodes.length)
   const processes = nodes.map(({ id, configFile }) => {
     // Not awaited: writes to a terminal, file or pipe are done when write() returns.
     const onLine = (line: string) => void write(io.stderr, `node-${id} | ${line}\n`)
-    return new NodeProcess({ id, configFile, onLine })
+    return new NodeProcess({ id, configFile, limitBytes, env: io.env ?? {}, onLine })
   })
   const stopped = aborted(io.signal)
   let opened: Beside | undefined

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { brokerDefinition } from '@samsa/broker/config/broker-configs'
+import { limitText } from '@samsa/broker/config/memory-budgets'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { preferShortWaits } from '@samsa/broker/runtime/scheduling'
@@ -16,6 +17,7 @@ import { CommandError } from '../errors.ts'
 import type { Beside } from './beside.ts'
 import { isDevProperties } from './dev-properties.ts'
 import { openLogger } from './logger.ts'
+import { fitHeap, memoryLimitBytes } from './memory-limit.ts'
 import { portsOf, refuseTakenPorts } from './node-ports.ts'
 import { pidFileName, removePidFile, writePidFile } from './pid-file.ts'
 
@@ -29,8 +31,11 @@ export interface ServeOptions {
 
 /** Resolves when the node has stopped cleanly; throws when it cannot start or fails. */
 export async function serveNode(options: ServeOptions, io: Io): Promise<void> {
+  const limitBytes = memoryLimitBytes(io.env)
+  // A restart would lose a signal that has come, and the descriptor of a shell's `<(…)`.
+  if (!io.signal.aborted && !options.configFile.includes('/fd/')) fitHeap(limitBytes, io.env)
   const text = readConfig(options.configFile)
-  const { config, warnings } = load(text, options)
+  const { config, warnings } = load(text, options, limitBytes)
   const isDev = isDevProperties(text)
   await refuseTakenPorts(portsOf(config), `choose another ${isDev ? '--port' : 'port'}`)
   const { logger, flush } = openLogger(config.logLevel, { node: config.nodeId })
@@ -69,7 +74,11 @@ function readConfig(file: string): string {
   }
 }
 
-function load(text: string, options: ServeOptions): ReturnType<typeof loadBrokerConfig> {
+function load(
+  text: string,
+  options: ServeOptions,
+  limitBytes: number | null,
+): ReturnType<typeof loadBrokerConfig> {
   for (const override of options.overrides) {
     const [name = ''] = override.split('=', 1)
     if (brokerDefinition(name.trim())?.type !== 'password') continue
@@ -77,7 +86,7 @@ function load(text: string, options: ServeOptions): ReturnType<typeof loadBroker
     throw new CommandError(`${name} ${reason}: put it into ${options.configFile}`, 2)
   }
   try {
-    return loadBrokerConfig({ text, overrides: options.overrides })
+    return loadBrokerConfig({ text, overrides: options.overrides, memoryLimitBytes: limitBytes })
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
     throw new CommandError(`${options.configFile}: ${error.message}`, 2, { cause: error })
@@ -158,9 +167,12 @@ function readyLine(config: BrokerConfig, node: RunningNode): string {
     return `${listener}://${shown}:${node.ports.get(listener) ?? node.controllerPort ?? port}`
   })
   const http = node.httpPort === null ? '' : `, http ${config.http?.host}:${node.httpPort}`
+  const { limitBytes } = config.memory
+  const memory = limitBytes === null ? '' : `, memory limit ${limitText(limitBytes)}`
   // Includes the process's own start-up time.
   const seconds = (performance.now() / 1000).toFixed(2)
-  return `samsa ready: node ${config.nodeId} at ${listeners.join(',')}${http}, in ${seconds} s\n`
+  const at = `${listeners.join(',')}${http}`
+  return `samsa ready: node ${config.nodeId} at ${at}${memory}, in ${seconds} s\n`
 }
 
 function aborted(signal: AbortSignal): Promise<void> {

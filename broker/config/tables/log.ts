@@ -179,7 +179,8 @@ export const logConfigs: readonly ConfigDefinition[] = [
   }),
   long('log.cleaner.dedupe.buffer.size', 134_217_728, 'medium', {
     dynamic: 'cluster-wide',
-    effective: "Memory for the cleaner's key map, at most; 32 MiB where it is not set.",
+    effective:
+      "Memory for the cleaner's key map, at most; 32 MiB where it is not set, less under a small memory limit.",
   }),
   int('log.cleaner.io.buffer.size', 524_288, 'medium', {
     check: atLeast(0),

@@ -35,7 +35,7 @@ export const networkConfigs: readonly ConfigDefinition[] = [
   }),
   int('socket.request.max.bytes', 104_857_600, 'high', {
     check: atLeast(1),
-    effective: 'Largest request accepted.',
+    effective: 'Largest request accepted; where it is not set, less under a small memory limit.',
   }),
   int('socket.send.buffer.bytes', 102_400, 'high', {
     accepted: "Send buffer of a client socket; the system's own choice is kept here.",
@@ -56,7 +56,7 @@ export const networkConfigs: readonly ConfigDefinition[] = [
   int('max.connections', intMax, 'medium', {
     check: atLeast(0),
     dynamic: 'cluster-wide',
-    effective: 'Most connections at one time.',
+    effective: 'Most connections at one time; where it is not set, 32 per MiB of a memory limit.',
   }),
   int('max.connections.per.ip', intMax, 'medium', {
     check: atLeast(0),
@@ -84,7 +84,8 @@ export const networkConfigs: readonly ConfigDefinition[] = [
     accepted: 'Most requests being worked on before no more is read from sockets.',
   }),
   long('queued.max.request.bytes', -1, 'medium', {
-    effective: 'Most bytes of requests being worked on before no more is read; -1 is 64 MiB here.',
+    effective:
+      'Most bytes of requests being worked on before no more is read; -1 is 64 MiB here, less under a small memory limit.',
   }),
   int('num.network.threads', 3, 'high', {
     check: atLeast(1),

@@ -12,7 +12,7 @@ import type { Partition } from '../../partition/replica/partition.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { AppendMessage } from './append-decoding.ts'
 import { StorageError } from './failure.ts'
-import { appendBytesMax, appendTimeoutMsDefault, appendTimeoutMsMax } from './limits.ts'
+import { appendTimeoutMsDefault, appendTimeoutMsMax } from './limits.ts'
 import { ledPartition } from './partitions.ts'
 import { batchOfRecords } from './records-to-batch.ts'
 import type { Services } from './services.ts'
@@ -45,7 +45,8 @@ export class Appender {
     if (message.acks === Acks.ACKS_NONE) {
       // The answer lets the caller send more, so it waits while the disks are far behind. With
       // acks 0 the result is not reported.
-      const isBehind = this.#services.replicas.logs.pendingBytes > appendBytesMax
+      const { grpcAppendBytes } = this.#services.config().memory
+      const isBehind = this.#services.replicas.logs.pendingBytes > grpcAppendBytes
       if (isBehind) await append.write.promise.catch(() => undefined)
       return notWaitedFor
     }

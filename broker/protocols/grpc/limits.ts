@@ -18,12 +18,6 @@ export const recordsFormFactor = 4
 /** Bytes of pending appends on one stream; beyond this it is not read. */
 export const streamAppendBytesMax = 4 * mebibyte
 
-/**
- * Bytes of pending appends on all streams; beyond this they pause. Also the log bytes not yet
- * written beyond which an append with acks 0 is answered only once it is written.
- */
-export const appendBytesMax = 64 * mebibyte
-
 /** Simultaneous readers; others are refused with a retriable error. */
 export const readersMax = 4096
 
@@ -42,11 +36,7 @@ export const acknowledgementsMax = 10_000
 export const responseBytesDefault = mebibyte
 export const responseBytesMax = 16 * mebibyte
 
-/**
- * Memory for the responses of all readers together. Each gets its share, but not less than the
- * minimum; a slow reader holds two responses.
- */
-export const responsesBytesMax = 64 * mebibyte
+/** The smallest share that a reader gets of the memory for responses. */
 export const responseBytesMin = 16 * kibibyte
 
 /** Topics in one page of DescribeTopics: by default, and at most. */

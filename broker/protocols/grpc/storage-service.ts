@@ -41,14 +41,7 @@ import { Appender } from './appender.ts'
 import { fetchCommittedOffsets } from './committed-offsets.ts'
 import { describeTopics } from './describe-topics.ts'
 import { StorageError, statusOf } from './failure.ts'
-import {
-  appendBytesMax,
-  readersMax,
-  responseBytesDefault,
-  responseBytesMin,
-  responsesBytesMax,
-  workersMax,
-} from './limits.ts'
+import { readersMax, responseBytesDefault, responseBytesMin, workersMax } from './limits.ts'
 import { listOffsets } from './list-offsets.ts'
 import { PeerStorage, passedOnKey } from './peer-storage.ts'
 import { Reader } from './reader.ts'
@@ -110,7 +103,8 @@ export class StorageService {
   readonly #services: Services
   readonly #onFault: (error: unknown) => void
   readonly #appender: Appender
-  readonly #appendBudget = new ByteBudget(appendBytesMax)
+  readonly #appendBudget: ByteBudget
+  readonly #responseBytes: number
   readonly #memory = new YoungMemory()
   readonly #peers: PeerStorage
   readonly #appendStreams = new Set<AppendStream>()
@@ -124,6 +118,9 @@ export class StorageService {
     this.#services = services
     this.#onFault = onFault
     this.#appender = new Appender(services)
+    const { memory } = services.config()
+    this.#appendBudget = new ByteBudget(memory.grpcAppendBytes)
+    this.#responseBytes = memory.grpcResponseBytes
   }
 
   /** For Server.addService, with `storageDefinition`. */
@@ -250,7 +247,7 @@ export class StorageService {
         signal,
         send: (response) => send(call, response, signal),
         // A reader may hold two responses.
-        shareBytes: () => Math.max(responseBytesMin, responsesBytesMax / 2 / this.#readers.size),
+        shareBytes: () => Math.max(responseBytesMin, this.#responseBytes / 2 / this.#readers.size),
         committedOffset: async (groupId, { topic, index }) => {
           const partitions = [{ topic, partition: index }]
           const [found] = await this.#fetchCommitted({ groupId, partitions }, caller)
@@ -294,7 +291,7 @@ export class StorageService {
   #work(call: WorkCall): void {
     const { left } = callerOf(call)
     const shareBytes = () => {
-      const share = responsesBytesMax / 2 / Math.max(1, this.#workers.size)
+      const share = this.#responseBytes / 2 / Math.max(1, this.#workers.size)
       return Math.min(responseBytesDefault, Math.max(responseBytesMin, share))
     }
     const failed = (error: unknown) => this.#failed(error)

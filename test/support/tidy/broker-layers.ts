@@ -69,7 +69,11 @@ const config = [part('config', ['controller/image.ts', 'controller/topic-names.t
 
 // Frames and sockets, with or without TLS; knows neither protocols nor users.
 const network = [
-  part('network', ['proto/timers.ts', native], ['node:crypto', 'node:net', 'node:tls']),
+  part(
+    'network',
+    ['broker/config/memory-budgets.ts', 'proto/timers.ts', native],
+    ['node:crypto', 'node:net', 'node:tls'],
+  ),
   // Uses node:fs for the descriptors of sockets, not for files.
   part('network/send-parts.ts', ['broker/network', native], ['node:fs', 'node:net']),
 ]

@@ -226,6 +226,11 @@ const cli: readonly Layer[] = [
     ],
     packages: ['node:child_process', 'node:fs', 'node:net', 'node:path', 'node:readline', 'pino'],
   },
+  {
+    path: 'cli/serve/memory-limit.ts',
+    values: ['broker/config/memory-budgets.ts', 'cli/errors.ts', 'kafka-client/size.ts'],
+    packages: ['node:v8'],
+  },
   { path: 'cli/serve/keep-small.ts', packages: ['node:perf_hooks', 'node:v8', 'node:vm'] },
   {
     path: 'cli/serve/serve-console.ts',

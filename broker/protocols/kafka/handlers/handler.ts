@@ -25,6 +25,11 @@ export interface RequestContext {
   allocate(sizeBytes: number): Buffer
   /** Bytes that `allocate` may take now: fewer when memory is short, null when it is used up. */
   allocatableBytes(): number | null
+  /**
+   * Whether a read that was planned by `allocatableBytes` may still have its memory. `isFirst`: the
+   * client cannot continue without it.
+   */
+  hasMemoryFor?(sizeBytes: number, isFirst: boolean): boolean
   /** Returns the allocated memory early; undefined if there is none. */
   readonly release: (() => void) | undefined
 }

@@ -52,7 +52,11 @@ export class ConnectionRequestContext implements RequestContext {
   }
 
   allocatableBytes(): number | null {
-    return this.#pool.isFull ? null : this.#pool.ampleBytes
+    return this.#pool.fetchBytes
+  }
+
+  hasMemoryFor(sizeBytes: number, isFirst: boolean): boolean {
+    return this.#pool.admitsRead(sizeBytes, isFirst, this.#borrowed)
   }
 
   /** Returns the pooled memory; undefined when none was used. */

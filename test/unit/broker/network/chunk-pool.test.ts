@@ -1,17 +1,30 @@
 // Pooled network memory: handed out, shared, given back.
 
+import { memoryBudgets, unlimited } from '@samsa/broker/config/memory-budgets'
 import { ChunkPool } from '@samsa/broker/network/chunk-pool'
-import {
-  largeBytesAmple,
-  largeBytesMax,
-  pooledBytesMax,
-  pooledChunkBytesMax,
-  receiveBytesMax,
-  receiveBytesMin,
-} from '@samsa/broker/network/limits'
+import { pooledChunkBytesMax, receiveBytesMax, receiveBytesMin } from '@samsa/broker/network/limits'
 import { describe, expect, it } from 'vitest'
 
+const { ampleBytes: largeBytesAmple, largeBytes: largeBytesMax } = unlimited.network
+const pooledBytesMax = unlimited.network.pooledBytes
+
 describe('ChunkPool', () => {
+  it('lets a fetch have more than a batch until it is full, under a limit', () => {
+    const { network } = memoryBudgets(256 * 1024 * 1024)
+    const pool = new ChunkPool(network)
+    pool.acquire(network.ampleBytes)
+    expect(pool.fetchBytes).toBeGreaterThan(256 * 1024)
+    pool.acquire(network.largeBytes)
+    expect(pool.fetchBytes).toBeNull()
+  })
+
+  it('keeps memory for fetches that connections may not read ahead into, under a limit', () => {
+    const { network } = memoryBudgets(256 * 1024 * 1024)
+    const pool = new ChunkPool(network)
+    while (pool.allowsReadAhead) pool.acquire(receiveBytesMax)
+    expect(pool.ampleBytes).toBeGreaterThan(network.ampleBytes / 3)
+  })
+
   it('reuses a chunk only after its last release', () => {
     const pool = new ChunkPool()
     const first = pool.acquire(5000)

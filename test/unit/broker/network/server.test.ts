@@ -2,7 +2,8 @@
 
 import { readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
-import { connect as connectTls } from 'node:tls'
+import { connect as connectTls, TLSSocket } from 'node:tls'
+import { unlimited } from '@samsa/broker/config/memory-budgets'
 import type { Chunk } from '@samsa/broker/network/chunk-pool'
 import type {
   Connection,
@@ -16,7 +17,6 @@ import {
   bytesPerIterationMax,
   frameBudgetHeldMaxMs,
   iterationMaxMs,
-  largeFrameBudgetBytesMax,
   pipelinedRequestsMax,
   receiveBytesMin,
   receivedHeldMaxMs,
@@ -28,6 +28,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { freePort } from '../../../support/conformance/ports.ts'
 import { rangeOf } from '../../../support/disk/file-ranges.ts'
 import { certificatePath } from '../../../support/tls/certificates.ts'
+
+const largeFrameBudgetBytesMax = unlimited.network.largeFrameBytes
 
 interface Held {
   readonly text: string
@@ -102,6 +104,7 @@ function makeServer(service: HoldingService, overrides: Partial<ServerOptions>):
     backlog: 50,
     frameBytesMax: 1_000_000,
     requestBytesMax: 10_000_000,
+    budgets: unlimited.network,
     connectionsMax: () => 100,
     connectionsPerIpMax: () => 100,
     connectionsPerListenerMax: () => 100,
@@ -600,6 +603,34 @@ describe('NetworkServer with TLS', () => {
     await eventually(() => expect(server.connectionCount).toBe(1))
     return { server, socket }
   }
+
+  it('passes a large response to TLS in pieces, and the next one after it', async () => {
+    const service = new HoldingService()
+    const tlsWriteBytes = 20_000
+    const budgets = { ...unlimited.network, tlsWriteBytes }
+    const { socket } = await startEncrypted({ service, budgets })
+    const received: Buffer[] = []
+    socket.on('data', (bytes: Buffer) => received.push(bytes))
+    socket.write(Buffer.concat([frame('a'), frame('b')]))
+    await eventually(() => expect(service.held).toHaveLength(1))
+    const write = TLSSocket.prototype.write
+    let pendingBytesMax = 0
+    const spy = vi.spyOn(TLSSocket.prototype, 'write').mockImplementation(function (
+      this: TLSSocket,
+      ...args
+    ) {
+      pendingBytesMax = Math.max(pendingBytesMax, this.writableLength + args[0].length)
+      return write.apply(this, args)
+    })
+    cleanups.push(() => spy.mockRestore())
+    const chunks = [7, 0, 19_993, 300_001, 5, 0].map((size, at) => Buffer.alloc(size, at + 1))
+    const release = vi.fn()
+    service.take('a').answer({ chunks, release })
+    await eventually(() => service.take('b').answer())
+    const all = Buffer.concat([...chunks, frame('b')])
+    await eventually(() => expect(Buffer.concat(received).equals(all)).toBe(true))
+    expect([pendingBytesMax, release.mock.calls.length]).toEqual([tlsWriteBytes, 1])
+  })
 
   it('writes nothing more to the memory that a closed connection has returned', async () => {
     const service = new HoldingService()

@@ -40,6 +40,8 @@ export interface ReadLimits {
 }
 
 const noBytes = Buffer.alloc(0)
+/** Ends a read, as if it had found nothing; no client gets it. */
+const noMemory = new BrokerError('REQUEST_TIMED_OUT', 'no memory for a read')
 const notLeader = 'NOT_LEADER_OR_FOLLOWER'
 
 export class PartitionRead {
@@ -169,7 +171,11 @@ export class PartitionRead {
       ...limits,
       committed,
       offset: this.asked.fetchOffset,
-      allocate: (sizeBytes: number) => context.allocate(sizeBytes),
+      allocate: (sizeBytes: number) => {
+        // Look-ups come first, during which any number of fetches may plan with the same memory.
+        if (context.hasMemoryFor?.(sizeBytes, limits.minOneBatch) === false) throw noMemory
+        return context.allocate(sizeBytes)
+      },
     }
     try {
       const finding = context.sendsFiles === true ? findForConsumer(log, read) : null
@@ -178,6 +184,7 @@ export class PartitionRead {
         range === null ? this.#take(await readForConsumer(log, read), end) : this.#takeRange(range)
       if (nextOffset < end) this.#filledBytes = limits.maxBytes
     } catch (error) {
+      if (error === noMemory) return
       this.error = error instanceof BrokerError ? error.kafkaError : 'UNKNOWN_SERVER_ERROR'
     }
   }

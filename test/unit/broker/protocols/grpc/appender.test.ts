@@ -1,17 +1,20 @@
 // When an append with ACKS_NONE is answered: the answer frees its share of the streams' memory.
 
+import { unlimited } from '@samsa/broker/config/memory-budgets'
 import { PendingWrite } from '@samsa/broker/log/append/pending-write'
 import { Appender } from '@samsa/broker/protocols/grpc/appender'
-import { appendBytesMax } from '@samsa/broker/protocols/grpc/limits'
 import type { Services } from '@samsa/broker/protocols/grpc/services'
 import { Acks } from '@samsa/proto/grpc/gen/storage'
 import { expect, it } from 'vitest'
 import { batchOf } from '../../../../support/disk/log-fixture.ts'
 
+const appendBytesMax = unlimited.grpcAppendBytes
+
 function appendBehind(pendingBytes: number) {
   const write = new PendingWrite()
   const partition = { topic: 'events', lead: () => ({}) }
   const services = {
+    config: () => ({ memory: unlimited }),
     metadata: () => ({ topicsByName: new Map([['events', { name: 'events' }]]) }),
     replicas: { leader: () => partition, mayWrite: () => true, logs: { pendingBytes } },
     appends: { append: () => ({ write }) },
