@@ -7,6 +7,7 @@ import { addressesOf, hostPlaceholder } from '../desired/addresses.ts'
 import { imageOf } from '../desired/image.ts'
 import { type ClusterNode, hasRole } from '../desired/names.ts'
 import { type NodeProperties, serverProperties } from '../desired/server-properties.ts'
+import { memoryProblem } from './memory-limit.ts'
 import type { Pass } from './step.ts'
 
 export function isDynamicConfig(name: string): boolean {
@@ -44,9 +45,11 @@ export interface ConfigVerdict {
 export function checkConfig(pass: Pass): ConfigVerdict {
   const { cluster, image } = pass
   const ignored = new Set<string>()
-  // Another release has other tables.
-  const isCheckable = cluster.spec.config !== undefined && imageOf(cluster, image) === image.name
-  for (const node of isCheckable ? samplesOf(pass) : []) {
+  // Another release has other tables, and needs other memory.
+  const samples = imageOf(cluster, image) === image.name ? samplesOf(pass) : []
+  const tooSmall = memoryProblem(samples)
+  if (tooSmall !== null) return { problem: tooSmall, ignored: [] }
+  for (const node of cluster.spec.config === undefined ? [] : samples) {
     const { text, overrides: given } = nodeProperties(pass, node)
     const overrides = given.map((setting) => setting.replaceAll(hostPlaceholder, '127.0.0.1'))
     try {

@@ -226,8 +226,8 @@ describe('a cluster', () => {
   })
 
   it('recovers once a spec that crashes every pod is corrected', async () => {
-    kubelet.isBad = (pod: StoredObject) => JSON.stringify(pod).includes('"memory":"1"')
-    create(specOf({ nodePools: [pool(3, { resources: { limits: { memory: '1' } } })] }))
+    kubelet.isBad = (pod: StoredObject) => JSON.stringify(pod).includes('"memory":"130Mi"')
+    create(specOf({ nodePools: [pool(3, { resources: { limits: { memory: '130Mi' } } })] }))
     for (let count = 0; count < 4; count++) await pass()
     expect(condition('PodsReady')?.message).toContain('CrashLoopBackOff')
     change({ nodePools: [pool(3)] })

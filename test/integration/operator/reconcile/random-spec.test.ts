@@ -32,13 +32,13 @@ const base: Choice = {
   hasListener: false,
 }
 
-/** A memory size with which no container starts. */
-const tooLittle = '1'
+/** A memory size that the operator accepts, and with which no container starts here. */
+const tooLittle = '130Mi'
 
 const choices = fc.record({
   controllers: fc.constantFrom(1, 3, 5),
   brokers: fc.integer({ min: 1, max: 5 }),
-  memory: fc.constantFrom('768Mi', '1Gi', tooLittle),
+  memory: fc.constantFrom('768Mi', '1Gi', tooLittle, '64Mi'),
   sizeGi: fc.constant(10),
   config: fc.constantFrom<Record<string, number>>(
     {},

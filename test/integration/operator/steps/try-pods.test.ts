@@ -59,6 +59,29 @@ describe('an invalid config', () => {
   })
 })
 
+describe('a memory limit', () => {
+  const limited = (memory: unknown) => ({ resources: { limits: { memory } } })
+
+  it.each([
+    limited('64Mi'),
+    limited('512m'),
+    limited(1_000_000),
+    { template: { pod: { containers: [{ name: 'samsa', ...limited('127Mi') }] } } },
+  ])('below the minimum restarts nothing: %j', async (pool) => {
+    stage.change(withPool(pool))
+    await stage.passes(3)
+    expect(untouched()).toHaveLength(3)
+    expect(stage.condition('Ready')).toMatchObject({ status: 'False', reason: 'InvalidConfig' })
+    expect(stage.condition('Ready')?.message).toContain('resources.limits.memory to 128Mi or more')
+  })
+
+  it('at the minimum is applied', async () => {
+    stage.change(withPool(limited('128Mi')))
+    await stage.settle()
+    expect(untouched()).toEqual([])
+  })
+})
+
 describe('under a ResourceQuota', () => {
   /** Words its refusal as the API server does. */
   function limitMemory(limitMi: number): void {

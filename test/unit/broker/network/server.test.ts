@@ -613,7 +613,7 @@ describe('NetworkServer with TLS', () => {
     socket.on('data', (bytes: Buffer) => received.push(bytes))
     socket.write(Buffer.concat([frame('a'), frame('b')]))
     await eventually(() => expect(service.held).toHaveLength(1))
-    const write = TLSSocket.prototype.write
+    const write = Reflect.get(TLSSocket.prototype, 'write')
     let pendingBytesMax = 0
     const spy = vi.spyOn(TLSSocket.prototype, 'write').mockImplementation(function (
       this: TLSSocket,
