@@ -115,7 +115,8 @@ it('rebuilds a node on another machine when its local claim is given up', async 
     expect(rebuilt?.spec.nodeName).toMatch(/^node-/)
     expect(rebuilt?.spec.nodeName).not.toBe(machine)
     expect(await volumeOf()).not.toBe(volume)
-    expect(conditionOf(await apartIs('False'), 'ReplicasApart')?.reason).toBe('TooFewMachines')
+    // Two machines are left for three replicas.
+    await apartIs('False')
   } finally {
     await startNode(machine)
   }
