@@ -19,7 +19,8 @@ export function configurationPage(): string {
 
 <!-- Made by \`npm run gen\` from broker/config: change it there. -->
 
-Names, defaults and meaning are Kafka's; what starts with \`samsa.\` is our own. A key that no table
+Names and meaning are Kafka's; what starts with \`samsa.\` is our own. So are the four timeouts of
+heartbeats and elections: the table has those in use, DescribeConfigs has Kafka's. A key that no table
 has stops the start and names the nearest one. Changes at run time go by \`samsa config set\`, or by
 any tool of Kafka.
 
@@ -94,11 +95,25 @@ export function defaultsOfTopics(): Map<string, string | null> {
   return new Map(Object.entries(topicServerDefaults).map(([key, broker]) => [broker, inUse(key)]))
 }
 
+/** Timeouts for which the tables have Kafka's default, and a node of a cluster uses a shorter one. */
+function ownTimeouts(): Map<string, number> {
+  const text =
+    'node.id=1\nprocess.roles=broker\nlog.dirs=data\ncontroller.quorum.voters=2@localhost:1'
+  const { config } = loadBrokerConfig({ text, overrides: ['samsa.grpc.listener=127.0.0.1:2'] })
+  return new Map([
+    ['broker.heartbeat.interval.ms', config.brokerHeartbeatIntervalMs],
+    ['broker.session.timeout.ms', config.brokerSessionTimeoutMs],
+    ['controller.quorum.fetch.timeout.ms', config.electionTimeoutMinMs],
+    ['controller.quorum.election.backoff.max.ms', config.electionTimeoutSpreadMs],
+  ])
+}
+
 const ofTopics = defaultsOfTopics()
+const timeouts = ownTimeouts()
 
 function brokerRow(definition: ConfigDefinition): string {
   const { name, dynamic, doc } = definition
-  const value = definition.default === null ? ofTopics.get(name) : undefined
+  const value = definition.default === null ? ofTopics.get(name) : timeouts.get(name)
   return `| ${name} | ${value ?? defaultOf(definition)} | ${dynamicText[dynamic]} | ${cell(doc)} |`
 }
 

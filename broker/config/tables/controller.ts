@@ -25,12 +25,11 @@ export const controllerConfigs: readonly ConfigDefinition[] = [
   }),
   int('controller.quorum.election.backoff.max.ms', 1000, 'high', {
     check: atLeast(0),
-    effective:
-      'Longest random time added to controller.quorum.fetch.timeout.ms; 300 here when unset.',
+    effective: 'Longest random time added to controller.quorum.fetch.timeout.ms.',
   }),
   int('controller.quorum.fetch.timeout.ms', 2000, 'high', {
     check: atLeast(0),
-    effective: 'Time without a leader after which a voter starts an election; 300 here by default.',
+    effective: 'Time without a leader after which a voter starts an election.',
   }),
   int('controller.quorum.request.timeout.ms', 2000, 'medium', {
     check: atLeast(0),

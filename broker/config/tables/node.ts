@@ -36,12 +36,11 @@ export const nodeConfigs: readonly ConfigDefinition[] = [
   }),
   int('broker.heartbeat.interval.ms', 2000, 'medium', {
     effective:
-      "Time between a broker's heartbeats; when unset 200 here, or 1000 on a node without a " +
-      'controller listener.',
+      "Time between a broker's heartbeats; 1000 on a single node without a controller listener.",
   }),
   int('broker.session.timeout.ms', 9000, 'medium', {
     effective:
-      'Time without heartbeats until a broker is fenced; when unset 1000 here, or 5000 without a ' +
+      'Time without heartbeats until a broker is fenced; 5000 on a single node without a ' +
       'controller listener.',
   }),
   long('server.max.startup.time.ms', longMax, 'medium', {
