@@ -20,9 +20,9 @@ export function configurationPage(): string {
 <!-- Made by \`npm run gen\` from broker/config: change it there. -->
 
 Names and meaning are Kafka's; what starts with \`samsa.\` is our own. So are the four timeouts of
-heartbeats and elections: the table has those in use, DescribeConfigs has Kafka's. A key that no table
-has stops the start and names the nearest one. Changes at run time go by \`samsa config set\`, or by
-any tool of Kafka.
+heartbeats and elections: the table has those in use, DescribeConfigs has Kafka's. A key that no
+table has stops the start and names the nearest one. Changes at run time go by \`samsa config
+set\`, or by any tool of Kafka.
 
 ## Broker
 
