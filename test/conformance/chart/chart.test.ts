@@ -59,6 +59,13 @@ describe('the chart', () => {
     expect(kindsOf(stdout, 'PodMonitor')).toHaveLength(0)
   })
 
+  it('asks the owner of a namespace for the right to TLSRoutes only on request', () => {
+    const hasRight = (...set: string[]) => render(...set).stdout.includes('resources: [tlsroutes]')
+    expect(hasRight()).toBe(true)
+    expect(hasRight('clusterWide=false')).toBe(false)
+    expect(hasRight('clusterWide=false', 'tlsRoutes=true')).toBe(true)
+  })
+
   it('leaves user ids to OpenShift, unless told otherwise', () => {
     const deployment = (...more: string[]) =>
       helm(['template', 'samsa', 'charts/samsa', ...kubeVersion, '-s', deploymentFile, ...more])
