@@ -36,7 +36,7 @@ export async function kubectl(...args: readonly string[]): Promise<string> {
 
 /** Applies objects with kubectl, as a user would; the result shows whether they were refused. */
 export function kubectlApply(namespace: string, objects: readonly object[]): Promise<Finished> {
-  const input = objects.map((one) => JSON.stringify(one)).join('\n---\n')
+  const input = objects.map((one) => JSON.stringify(one)).join('\n')
   return run('kubectl', ['-n', namespace, 'apply', '-f', '-'], { input, allowFailure: true })
 }
 
