@@ -26,6 +26,8 @@ const algorithms = [
 ]
 /** Longest user name. */
 const userLengthMax = 1024
+/** The operator and its console are powerful, and some issuers let people choose their names. */
+const reservedUsers = ['CN=samsa:operator', 'samsa:console']
 /** The end of the year 9999; later times are invalid. */
 const expirySecondsMax = 253_402_300_799
 
@@ -69,6 +71,7 @@ function read(
   if (typeof user !== 'string' || user.trim() === '' || user.length > userLengthMax) {
     throw new TokenError(`the claim ${subClaim} is not the name of a user`)
   }
+  if (reservedUsers.includes(user.trim())) throw new TokenError('the name of the user is reserved')
   const scope = payload[scopeClaim]
   const isScope =
     scope === undefined ||

@@ -110,6 +110,8 @@ describe('a token', () => {
     ['not the name of a user', { sub: ' ' }],
     ['not the name of a user', { sub: 'x'.repeat(2000) }],
     ['not the name of a user', { sub: 7 }],
+    ['is reserved', { sub: 'CN=samsa:operator' }],
+    ['is reserved', { sub: ' samsa:console ' }],
     ['neither a text nor a list', { scope: { admin: true } }],
   ])('is refused for %s: %j', async (reason, change) => {
     const token = await signed(rsa, { ...claims, ...change })
