@@ -26,7 +26,10 @@ const portMax = 65_535 - httpPortOffset - (nodesMax - 1)
 export const dev = defineCommand({
   positionals: '',
   options: {
-    nodes: withDefault(integer('COUNT', 'Nodes of the cluster.', { min: 1, max: nodesMax }), 1),
+    nodes: integer('COUNT', 'Nodes of the cluster; if left out, as many as DIR holds, or 1.', {
+      min: 1,
+      max: nodesMax,
+    }),
     port: withDefault(
       integer('PORT', 'Kafka port of the first node.', { min: 1, max: portMax }),
       9092,
@@ -45,9 +48,9 @@ __consumer_offsets too: samsa partition reassign TOPIC... --brokers 1 --replicat
 directories. Records of a partition that was not moved are lost with them.
 A node that was killed comes back with: samsa node --config DIR/node-n/server.properties`,
   async run({ options, io }) {
-    const { nodes, port } = options
+    const { port } = options
     const dataDir = resolve(options.dataDir)
-    refuseFewerNodes(nodes, dataDir)
+    const nodes = nodesToStart(options.nodes, dataDir)
     const { refuseDataOfKafka } = await import('../serve/kafka-data.ts')
     await refuseDataOfKafka(nodes, dataDir)
     // Checked before writing, as a running node's files must not change.
@@ -132,15 +135,16 @@ function replicationHint(port: number, nodes: number): string {
 }
 
 /** Starting fewer nodes could leave too few controllers or replicas to work. */
-function refuseFewerNodes(nodes: number, dataDir: string): void {
-  let found = nodes
+function nodesToStart(asked: number | undefined, dataDir: string): number {
+  let found = asked ?? 1
   while (existsSync(join(dataDir, `node-${found + 1}`, 'server.properties'))) found++
-  if (found > nodes) {
+  if (asked !== undefined && found > asked) {
     throw new UsageError(
       `${dataDir} holds ${found} nodes: start it with --nodes ${found}, or use another --data-dir; ` +
         'samsa dev --help says how to take nodes out',
     )
   }
+  return found
 }
 
 /** Creates a node's directory and configuration file, and returns the file's path. */

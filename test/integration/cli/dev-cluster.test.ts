@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { runSamsa, runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
@@ -234,6 +234,14 @@ describe('samsa dev', { timeout: 90_000 }, () => {
     const { code, stderr } = await runSamsa(['dev', '--nodes', '2', ...args])
     expect(code).toBe(2)
     expect(stderr).toContain('holds 3 nodes: start it with --nodes 3')
+  })
+
+  it('starts as many nodes as the data directory holds, if no number is given', async () => {
+    await returned?.stop()
+    const again = SamsaProcess.fromSource('dev', '--port', String(port), '--data-dir', dataDir)
+    onTestFinished(async () => void (await again.stop()))
+    await again.ready()
+    await expect.poll(statesOf, { timeout: waitTimeoutMs }).toEqual(['up', 'up', 'up'])
   })
 
   it('grows a data directory from one node to three, and keeps its data', async () => {
