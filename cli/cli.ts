@@ -4,11 +4,13 @@
 
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { version } from '@samsa/kafka-client/version'
+import { type Found, familyOf, findCommand, unknownCommand } from './command/find.ts'
 import { commandHelp, familyHelp, programHelp } from './command/help.ts'
 import { type Io, ignoringClose, ignoringErrors, write } from './command/io.ts'
-import { nearest } from './command/nearest.ts'
-import { type CommandEntry, commands } from './command/table.ts'
-import { exitCodeOf, OutputClosedError, UsageError } from './errors.ts'
+import { type CommandEntry, commandGroups, commands } from './command/table.ts'
+import { exitCodeOf, OutputClosedError } from './errors.ts'
+
+const versionWords = ['--version', '-V', 'version']
 
 export async function runCli(args: readonly string[], io: Io): Promise<number> {
   try {
@@ -24,49 +26,44 @@ export async function runCli(args: readonly string[], io: Io): Promise<number> {
 
 async function dispatch(args: readonly string[], io: Io): Promise<void> {
   const [first = '--help', second] = args
-  if (first === '--version') return await write(io.stdout, `${version()}\n`)
-  if (first === '--help' || first === 'help') return await write(io.stdout, programHelp(commands))
-
+  if (versionWords.includes(first)) return await write(io.stdout, `${version()}\n`)
+  if (first === 'help' || isHelp(first)) {
+    const about = args.slice(1)
+    const isKnown =
+      findCommand(about, commands) !== undefined || familyOf(second ?? '', commands).length > 0
+    if (isKnown) return await dispatch([...about.slice(0, 2), '--help'], io)
+    return await write(io.stdout, programHelp(commandGroups))
+  }
   if (first === '__complete') {
     const { complete } = await import('./command/complete.ts')
     return await complete(args.slice(second === '--' ? 2 : 1), commands, io)
   }
 
-  const one = commands.find(({ name }) => name === first)
-  if (one !== undefined) return await execute(one, args.slice(1), io)
-
-  const family = commands.filter(({ name }) => name.startsWith(`${first} `))
-  if (family.length === 0) throw new UsageError(unknownCommand(first, familyNames()))
-  if (second === '--help') return await write(io.stdout, familyHelp(first, family))
-  const names = family.map(({ name }) => name.slice(first.length + 1))
-  if (second === undefined) {
-    throw new UsageError(`${first} needs one of ${names.join(', ')} (samsa ${first} --help)`)
-  }
-  const member = family.find(({ name }) => name === `${first} ${second}`)
-  if (member === undefined) throw new UsageError(unknownCommand(second, names, `${first} `))
-  await execute(member, args.slice(2), io)
+  const found = findCommand(args, commands)
+  if (found !== undefined) return await execute(found, io)
+  const family = familyOf(first, commands)
+  if (family.length === 0 || !isHelp(second)) throw unknownCommand(args, commands)
+  await write(io.stdout, familyHelp(first, family))
 }
 
-async function execute(entry: CommandEntry, args: readonly string[], io: Io): Promise<void> {
+async function execute({ entry, args }: Found, io: Io): Promise<void> {
   const command = await entry.load()
-  if (args.includes('--help')) return await write(io.stdout, commandHelp(entry, command))
+  // After `--`, -h is a name.
+  const options = args.includes('--') ? args.slice(0, args.indexOf('--')) : args
+  if (args.includes('--help') || options.includes('-h')) {
+    return await write(io.stdout, commandHelp(entry, command))
+  }
   await command.execute(args, { ...io, stdout: outputOf(entry, io) })
+}
+
+function isHelp(word: string | undefined): boolean {
+  return word === '--help' || word === '-h'
 }
 
 function outputOf({ isService, outlivesReader }: CommandEntry, { stdout }: Io): Io['stdout'] {
   // A service keeps running when its stdout is closed.
   if (isService === true) return ignoringErrors(stdout)
   return outlivesReader === true ? ignoringClose(stdout) : stdout
-}
-
-function familyNames(): string[] {
-  return [...new Set(commands.map(({ name }) => name.split(' ')[0] ?? name))]
-}
-
-function unknownCommand(given: string, known: readonly string[], family = ''): string {
-  const near = nearest(given, known)
-  const hint = near === undefined ? "see 'samsa --help'" : `did you mean '${family}${near}'?`
-  return `unknown command '${family}${given}'; ${hint}`
 }
 
 /** The error line for the user. Bugs keep their stack trace. */

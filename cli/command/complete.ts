@@ -8,6 +8,7 @@ import { readClientConfig } from './client-config.ts'
 import type { Command } from './command.ts'
 import { helpOption } from './command.ts'
 import { chosenCluster, readContexts } from './contexts.ts'
+import { familyOf, findCommand } from './find.ts'
 import { type Io, write } from './io.ts'
 import { type OptionTable, optionName } from './options.ts'
 import type { CommandEntry } from './table.ts'
@@ -48,16 +49,14 @@ async function candidates(
   words: readonly string[],
   entries: readonly CommandEntry[],
 ): Promise<readonly Candidate[] | Wanted> {
-  const [first = '', second = ''] = words
+  const [first = ''] = words
   if (words.length <= 1) return firstWords(entries)
-  const family = entries.filter(({ name }) => name.startsWith(`${first} `))
+  const family = familyOf(first, entries)
   if (family.length > 0 && words.length === 2) {
     return family.map(({ name, summary }) => ({ text: name.split(' ')[1] ?? '', help: summary }))
   }
-  const name = family.length > 0 ? `${first} ${second}` : first
-  const entry = entries.find((one) => one.name === name)
-  if (entry === undefined) return []
-  return ofCommand(await entry.load(), words.slice(name.split(' ').length))
+  const found = findCommand(words, entries)
+  return found === undefined ? [] : ofCommand(await found.entry.load(), found.args)
 }
 
 function firstWords(entries: readonly CommandEntry[]): Candidate[] {

@@ -3,23 +3,25 @@
 import type { Command } from './command.ts'
 import { helpOption } from './command.ts'
 import { type OptionTable, optionName } from './options.ts'
-import type { CommandEntry } from './table.ts'
+import type { CommandEntry, CommandGroup } from './table.ts'
 
 const columnsMax = 96
 
-export function programHelp(entries: readonly CommandEntry[]): string {
+export function programHelp(groups: readonly CommandGroup[]): string {
+  const width = widthOf(groups.flatMap(({ commands }) => commands))
+  const lists = groups.map(({ title, commands }) => `${title}:\n${commandList(commands, width)}`)
   return `samsa: event streaming that every Kafka client can use
 
 Usage: samsa <command> [options]
 
-Commands:
-${commandList(entries)}
+${lists.join('\n\n')}
 
 Options:
-  --help      Show help; after a command, that of the command.
-  --version   Show the version.
+  --help, -h      Show help; after a command, that of the command.
+  --version, -V   Show the version.
 
 Most commands that talk to a cluster work against any Kafka: --bootstrap-server names it.
+'ls' is short for 'list', and 'rm' for 'delete' or 'remove'.
 `
 }
 
@@ -27,14 +29,17 @@ export function familyHelp(family: string, entries: readonly CommandEntry[]): st
   return `Usage: samsa ${family} <command> [options]
 
 Commands:
-${commandList(entries)}
+${commandList(entries, widthOf(entries))}
 
 'samsa ${family} <command> --help' shows the options of a command.
 `
 }
 
-function commandList(entries: readonly CommandEntry[]): string {
-  const width = Math.max(...entries.map(({ name }) => name.length)) + 2
+function widthOf(entries: readonly CommandEntry[]): number {
+  return Math.max(...entries.map(({ name }) => name.length)) + 2
+}
+
+function commandList(entries: readonly CommandEntry[], width: number): string {
   return entries.map(({ name, summary }) => `  ${name.padEnd(width)}${summary}`).join('\n')
 }
 

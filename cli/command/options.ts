@@ -207,11 +207,31 @@ function parse(args: readonly string[], options: ParseOptions) {
   }
 }
 
+/** Options of rpk, kcat and Kafka's tools, with ours that do their work. */
+const foreignOptions = new Map([
+  ['--brokers', ['--bootstrap-server']],
+  ['--broker-list', ['--bootstrap-server']],
+  ['--consumer.config', ['--command-config']],
+  ['--producer.config', ['--command-config']],
+  ['--delete', ['--delete-config']],
+  ['--force', ['--yes']],
+  ['--no-confirm', ['--yes']],
+  ['--num', ['--max-messages', '--partitions']],
+  ['--offset', ['--from', '--before']],
+  ['--profile', ['--context']],
+  ['--replicas', ['--replication-factor']],
+  ['--set', ['--config']],
+  ['--topic-config', ['--config']],
+  ['-c', ['--max-messages']],
+  ['-F', ['--command-config']],
+  ['-G', ['--group']],
+  ['-X', ['--command-config']],
+  ['-Z', ['--null']],
+])
+
 function unknownOption(name: string, options: ParseOptions): string {
-  const near = nearest(
-    name,
-    Object.keys(options).map((key) => `--${key}`),
-  )
+  const names = Object.keys(options).map((key) => `--${key}`)
+  const near = foreignOptions.get(name)?.find((one) => names.includes(one)) ?? nearest(name, names)
   return `unknown option ${name}; ${near === undefined ? '--help lists all' : `did you mean ${near}?`}`
 }
 

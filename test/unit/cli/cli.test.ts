@@ -17,6 +17,30 @@ describe('help', () => {
     }
   })
 
+  it('has the commands in groups, the everyday ones first', async () => {
+    const { stdout } = await runSamsa(['--help'])
+    const [first = '', ...others] = stdout.split('\n\n').filter((part) => /^[\w ]+:\n/.test(part))
+    expect(first).toMatch(/^Everyday:\n {2}dev .*\n {2}produce .*\n {2}consume /)
+    expect(first).not.toContain('quorum')
+    expect(others.find((part) => part.startsWith('Kubernetes:'))).toContain('kube status')
+  })
+
+  it.each([
+    ['-h', '--help'],
+    ['help nothing', '--help'],
+    ['topic -h', 'topic --help'],
+    ['help topic', 'topic --help'],
+    ['help topic create', 'topic create --help'],
+    ['consume orders -h', 'consume --help'],
+    ['topic ls -h', 'topic list --help'],
+    ['topic rm -h', 'topic delete --help'],
+    ['acl rm -h', 'acl remove --help'],
+    ['topic consume -h', 'consume --help'],
+    ['version', '--version'],
+  ])('of %s is that of %s', async (given, same) => {
+    expect(await runSamsa(given.split(' '))).toEqual(await runSamsa(same.split(' ')))
+  })
+
   it('is shown when no command is given', async () => {
     expect(await runSamsa([])).toEqual(await runSamsa(['--help']))
   })
@@ -51,6 +75,12 @@ describe('exit codes', () => {
   it.each([
     [['tpic'], "unknown command 'tpic'; did you mean 'topic'?"],
     [['topic', 'lst'], "did you mean 'topic list'?"],
+    [['group', 'seek', 'g'], "did you mean 'group reset'?"],
+    [['user', 'create', 'u'], "did you mean 'user add'?"],
+    [['-C', '-t', 't'], "did you mean 'consume'?"],
+    [['-b', 'a:1', 'topic', 'list'], 'the command comes before -b'],
+    [['consume', '-t', 't', '--offset', '1'], 'did you mean --from?'],
+    [['group', 'reset', '--', '-h'], '--to is required'],
     [['topic'], 'topic needs one of create, list'],
     [['topic', 'create'], '<topic>... is missing'],
     [['group', 'list', 'extra'], "unexpected argument 'extra'"],
