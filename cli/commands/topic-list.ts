@@ -1,14 +1,26 @@
-// `samsa topic list`: prints the names of the topics, one per line.
+// `samsa topic list`: lists topics with their partitions and replicas. Into a pipe or a file it
+// prints only their names, one per line.
 
+import type { Topic } from '@samsa/kafka-client/cluster'
 import { matchesPattern } from '@samsa/kafka-client/topic-names'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
-import { flag } from '../command/options.ts'
-import { printJson } from '../format/print.ts'
+import { flag, withShort } from '../command/options.ts'
+import { note, printJson, printTable } from '../format/print.ts'
 
 export const topicList = defineClientCommand({
   positionals: '[pattern]...',
-  options: { internal: flag('Include the internal topics, such as __consumer_offsets.') },
+  options: {
+    internal: withShort('i', flag('Include the internal topics, such as __consumer_offsets.')),
+    long: withShort(
+      'l',
+      flag('Show partitions and replicas also in a pipe, and replicas in JSON.'),
+    ),
+  },
+  notes: `Into a pipe or a file, only the names are printed.
+
+Example:
+  samsa topic list 'orders-*'`,
   async run({ options, positionals, cluster, io, json }) {
     const topics = await cluster.retrying(() => cluster.refresh(null))
     const shown = topics
@@ -19,14 +31,43 @@ export const topicList = defineClientCommand({
       )
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     if (json) {
-      const rows = shown.map(({ name, id, isInternal, partitions }) => ({
-        name,
-        id,
-        isInternal,
-        partitions: partitions.length,
+      const rows = shown.map((topic) => ({
+        name: topic.name,
+        id: topic.id,
+        isInternal: topic.isInternal,
+        partitions: topic.partitions.length,
+        ...(options.long && { replicas: replicasOf(topic).at(0) ?? null }),
       }))
       return await printJson(io, rows)
     }
-    await write(io.stdout, shown.map(({ name }) => `${name}\n`).join(''))
+    if (!options.long && io.stdoutIsTerminal !== true) {
+      return await write(io.stdout, shown.map(({ name }) => `${name}\n`).join(''))
+    }
+    if (shown.length === 0) {
+      const isFiltered = positionals.length > 0
+      return await note(
+        io,
+        isFiltered ? 'no topic matches' : "no topics; 'samsa topic create' makes one",
+      )
+    }
+    await printTable<Topic>(
+      io,
+      [
+        { title: 'TOPIC', value: ({ name }) => name },
+        { title: 'PARTITIONS', value: ({ partitions }) => partitions.length },
+        { title: 'REPLICAS', value: replicasCell },
+      ],
+      shown,
+    )
   },
 })
+
+/** The numbers of replicas that the partitions have, lowest first; they differ during a move. */
+function replicasOf({ partitions }: Topic): number[] {
+  return [...new Set(partitions.map(({ replicas }) => replicas.length))].sort((a, b) => a - b)
+}
+
+function replicasCell(topic: Topic): string | number | null {
+  const counts = replicasOf(topic)
+  return counts.length > 1 ? `${counts.at(0)}-${counts.at(-1)}` : (counts.at(0) ?? null)
+}

@@ -14,8 +14,10 @@ export interface CliResult {
 
 export interface CliOptions {
   readonly input?: Buffer | string
-  /** The input is typed on a terminal. */
+  /** The input is typed on a terminal, and the output goes there. */
   readonly isTerminal?: boolean
+  /** With isTerminal: stdout goes into a pipe all the same. */
+  readonly isPiped?: boolean
   readonly signal?: AbortSignal
   readonly env?: Readonly<Record<string, string>>
   /** Each write to stdout fails with this code, such as EPIPE. */
@@ -37,6 +39,7 @@ export async function runSamsa(
     env: options.env ?? {},
     signal: options.signal ?? new AbortController().signal,
     stderrIsTerminal: isTerminal,
+    stdoutIsTerminal: isTerminal && options.isPiped !== true,
   })
   const bytes = (stdout.read() as Buffer | null) ?? Buffer.alloc(0)
   const errors = (stderr.read() as Buffer | null) ?? Buffer.alloc(0)
