@@ -73,6 +73,9 @@ export class KafkaError extends ClientError {
   override readonly name = 'KafkaError'
   readonly kafkaError: KafkaErrorName
   readonly retriable: boolean
+  readonly about: string
+  /** The message without its advice. */
+  readonly reason: string
 
   /**
    * `about`: the subject of the error, such as 'topic orders'. `detail`: the broker's error
@@ -87,6 +90,8 @@ export class KafkaError extends ClientError {
     super(fix === undefined ? reason : `${reason}; ${fix}`)
     this.kafkaError = info.name
     this.retriable = info.retriable
+    this.about = about
+    this.reason = reason
   }
 }
 

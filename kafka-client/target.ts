@@ -11,7 +11,7 @@ export type Target =
   | { readonly kind: 'time'; readonly timeMs: number }
 
 export function parseTarget(option: string, given: string, nowMs = Date.now()): Target {
-  if (given === 'earliest' || given === 'beginning') return { kind: 'earliest' }
+  if (['earliest', 'beginning', 'start'].includes(given)) return { kind: 'earliest' }
   if (given === 'latest' || given === 'end' || given === 'now') return { kind: 'latest' }
   const timeMs = parseTimeMs(given)
   if (timeMs !== undefined) return { kind: 'time', timeMs }

@@ -16,6 +16,7 @@ import {
   withDefault,
   withShort,
 } from './options.ts'
+import { withSuggestion } from './suggestions.ts'
 
 /** Which cluster, and how to log in. */
 export const connectionOptions = {
@@ -41,7 +42,7 @@ export const connectionOptions = {
 
 const clientOptions = {
   ...connectionOptions,
-  json: flag('Print JSON for programs instead of text for people.'),
+  json: withShort('J', flag('Print JSON for programs instead of text for people.')),
 } satisfies OptionTable
 
 export type ClientOptions = Values<typeof clientOptions>
@@ -82,6 +83,8 @@ export function defineClientCommand<const O extends OptionTable>(
       })
       try {
         await spec.run({ options: own, positionals, io, cluster, context, json: shared.json })
+      } catch (error) {
+        throw await withSuggestion(cluster, error)
       } finally {
         cluster.close()
       }

@@ -71,18 +71,27 @@ function firstWords(entries: readonly CommandEntry[]): Candidate[] {
 function ofCommand(command: Command, args: readonly string[]): readonly Candidate[] | Wanted {
   const options: OptionTable = { ...command.options, ...helpOption }
   const typed = args.at(-1) ?? ''
-  const before = args.at(-2) ?? ''
-  const valued = Object.entries(options).find(
-    ([key, { short, placeholder }]) =>
-      placeholder !== undefined && (before === optionName(key) || before === `-${short}`),
-  )
+  const valued = valuedOption(options, args.at(-2) ?? '')
   if (valued !== undefined) return valuesOf(valued[0], valued[1].placeholder ?? '')
   if (typed.startsWith('-')) {
     return Object.entries(options)
       .filter(([key, { repeats }]) => repeats === true || !args.includes(optionName(key)))
       .map(([key, { help }]) => ({ text: optionName(key), help }))
   }
-  return valuesOf('', command.positionals)
+  // The topic of `produce` is followed by files.
+  const [first = '', rest] = command.positionals.split(' ')
+  const isFirstGiven = args.slice(0, -1).some((word, at) => {
+    if (word.startsWith('-')) return /^(-t|--topic)/.test(word)
+    return valuedOption(options, args[at - 1] ?? '') === undefined
+  })
+  return valuesOf('', rest !== undefined && isFirstGiven ? rest : first)
+}
+
+function valuedOption(options: OptionTable, word: string) {
+  return Object.entries(options).find(
+    ([key, { short, placeholder }]) =>
+      placeholder !== undefined && (word === optionName(key) || word === `-${short}`),
+  )
 }
 
 function valuesOf(key: string, placeholder: string): readonly Candidate[] | Wanted {

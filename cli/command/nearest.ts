@@ -2,12 +2,13 @@
 
 const distanceMax = 3
 
-/** Returns the closest candidate; undefined when none is close enough to suggest. */
+/** Returns the closest candidate, whatever its case; undefined when none is close enough. */
 export function nearest(word: string, candidates: readonly string[]): string | undefined {
   let best: string | undefined
-  let bestDistance = Math.min(distanceMax, Math.ceil(word.length / 2)) + 1
+  let bestDistance = Math.min(distanceMax, Math.ceil(word.length / 2), word.length - 1) + 1
   for (const candidate of candidates) {
-    const distance = editDistance(word, candidate)
+    if (Math.abs(candidate.length - word.length) >= bestDistance) continue
+    const distance = editDistance(word.toLowerCase(), candidate.toLowerCase())
     if (distance < bestDistance) {
       best = candidate
       bestDistance = distance

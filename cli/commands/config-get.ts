@@ -4,6 +4,7 @@ import { type Config, describe, describeConfigs } from '@samsa/kafka-client/conf
 import { defineClientCommand } from '../command/client-command.ts'
 import { resourceOf, resourceOptions } from '../command/config-resource.ts'
 import { flag } from '../command/options.ts'
+import { nearestConfig } from '../command/suggestions.ts'
 import { CommandError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 
@@ -23,7 +24,9 @@ export const configGet = defineClientCommand({
     const found = await describeConfigs(cluster, resource, names, options.doc)
     const missing = positionals.find((name) => found.every((config) => config.name !== name))
     if (missing !== undefined) {
-      throw new CommandError(`${describe(resource)} has no config ${missing}`)
+      const near = await nearestConfig(resource.type, missing)
+      const hint = near === undefined ? '--all shows those that it has' : `did you mean '${near}'?`
+      throw new CommandError(`${describe(resource)} has no config ${missing}; ${hint}`)
     }
     const shown = found
       .filter(({ isDefault }) => names !== null || options.all || !isDefault)

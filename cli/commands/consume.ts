@@ -34,20 +34,11 @@ import { ConsumeRun, type Source } from './consume-run.ts'
 import { acks, ShareSource } from './consume-share.ts'
 
 const consumeOptions = {
-  topic: withShort(
-    't',
-    repeated('NAME', "A topic to read, or a pattern as 'orders-*' (required)."),
-  ),
+  topic: withShort('t', repeated('NAME', "A topic to read, or a pattern as 'orders-*'.")),
   partitions: withShort('p', integers('LIST', 'Only these partitions, as 0,3-5.')),
   from: withShort(
     'o',
-    withDefault(
-      text(
-        'WHERE',
-        'Where to start: beginning, end, an offset, a time, -1h, or -N for the last N.',
-      ),
-      'end',
-    ),
+    text('WHERE', 'Where to start: beginning, end, an offset, a time, -1h, or -N for the last N.'),
   ),
   to: text('WHERE', 'Where to end: now, an offset or a time that has passed.'),
   fromBeginning: flag('The same as --from beginning.'),
@@ -57,14 +48,21 @@ const consumeOptions = {
   ack: choice(acks, 'What to say of each record, with --share; accept if left out.'),
   maxMessages: withShort('n', integer('COUNT', 'End after this many records.', { min: 1 })),
   untilEnd: flag('End where the partitions ended when the command started.'),
+  exit: withShort('e', flag('Print what is there, and end: --until-end, from the beginning.')),
   timeout: duration('TIME', 'End when no record has come for this long.'),
   isolation: withDefault(
     choice(['read_uncommitted', 'read_committed'], 'Whether to read what may yet be aborted.'),
     'read_uncommitted',
   ),
   format: withDefault(choice(recordFormats, 'How to print records; see below.'), 'line'),
-  delimiter: withDefault(text('TEXT', 'What to print after a record in the line format.'), '\\n'),
-  keySeparator: text('TEXT', 'Print the key and this before the value (line format).'),
+  delimiter: withShort(
+    'D',
+    withDefault(text('TEXT', 'What to print after a record in the line format.'), '\\n'),
+  ),
+  keySeparator: withShort(
+    'K',
+    text('TEXT', 'Print the key and this before the value (line format).'),
+  ),
   headers: flag('Print headers as name:value,name:value and a tab (line format).'),
   null: possiblyEmptyText('TEXT', 'What to print for null (line format); nothing if left out.'),
   show: text(
@@ -73,15 +71,19 @@ const consumeOptions = {
   ),
   template: withShort('f', text('TEXT', "How to print a record, as '%t-%p %o: %s\\n'; see below.")),
   schemaRegistry: schemaRegistryOption,
-  quiet: flag('No progress and no summary.'),
+  quiet: withShort('q', flag('No progress and no summary.')),
 } satisfies OptionTable
 
 type ConsumeValues = Values<typeof consumeOptions>
 
 export const consume = defineClientCommand({
-  positionals: '',
+  positionals: '[topic]...',
   options: consumeOptions,
-  notes: `Formats:
+  notes: `Without --from, 'consume orders' and -e start at the beginning, as rpk and kcat do, and
+'consume --topic orders' at the end, as Kafka's console consumer does. A group goes on from its
+committed offsets.
+
+Formats:
   line             the fields selected by options, the value, and the delimiter
   json             a JSON object per line, with all fields of the record
   length-prefixed  int32 size and bytes of the key, then of the value; size -1 is null
@@ -96,14 +98,15 @@ With --share, --ack says what becomes of the records: accept, they are done; rej
 delivered again; release, they are given back when the command ends; ask, you answer for each.
 
 Examples:
-  samsa consume --topic greetings --from-beginning
+  samsa consume greetings
+  samsa consume greetings -e -q -K :
   samsa consume --topic orders --group billing --format json
   samsa consume --topic mails --share --group mailers --ack ask --show deliveries
   samsa consume -t orders --from=-1h --to now --show timestamp,key,value
   samsa consume -t orders -n 10 --schema-registry http://registry:8081
   samsa consume -t 'orders-*' -o beginning -n 10 -f '%t-%p %o: %s\\n'`,
   async run(invocation) {
-    const { options, cluster, io } = invocation
+    const { options, positionals, cluster, io } = invocation
     const format = recordFormatter(invocation.json ? 'json' : options.format, {
       delimiter: parseSeparator('--delimiter', options.delimiter),
       keySeparator:
@@ -115,9 +118,10 @@ Examples:
       show: fieldsToShow(options.show),
       template: template(options),
     })
-    if (options.topic.length === 0) throw new UsageError('--topic is required')
+    const named = [...new Set([...positionals, ...options.topic])]
+    if (named.length === 0) throw new UsageError('name a topic: samsa consume TOPIC')
     const open = options.share ? shareSource(invocation) : logSource(invocation)
-    const topics = await expandTopics(cluster, options.topic)
+    const topics = await expandTopics(cluster, named)
     const registry = chosenRegistry(options.schemaRegistry, invocation.context, io.env ?? {})
     // The length-prefixed format prints raw bytes, so it is never decoded.
     const decoder =
@@ -128,6 +132,9 @@ Examples:
     const shown = options.quiet ? undefined : io
     const progress = new Progress(shown, 'read', () => printer.amount, !io.stdoutIsTerminal)
     const source = open(topics, (line) => progress.say(line))
+    if (io.stderrIsTerminal && startOf(invocation) === undefined && options.group === undefined) {
+      progress.say('reading only new records; --from beginning reads those that are there')
+    }
     const run = new ConsumeRun(source, printer, options, io)
     try {
       await run.run()
@@ -150,6 +157,7 @@ const notShared = [
   ['fromBeginning', 'set share.auto.offset.reset=earliest for the group'],
   ['to', '--timeout ends the command when nothing comes any more'],
   ['untilEnd', '--timeout ends the command when nothing comes any more'],
+  ['exit', '--timeout ends the command when nothing comes any more'],
   ['isolation', 'the group sets it with share.isolation.level'],
   ['groupInstance', 'members of a share group have no names'],
 ] as const
@@ -159,6 +167,8 @@ function shareSource({ options, cluster, io }: Consume): OpenSource {
   if (groupId === undefined) throw new UsageError('--share goes with --group')
   for (const [name, why] of notShared) {
     if (options[name] === consumeOptions[name].read([], '')) continue
+    // Where a share group begins by default.
+    if (name === 'from' && options.from === 'end') continue
     const flagName = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
     throw new UsageError(`--${flagName} cannot go with --share: ${why}`)
   }
@@ -173,7 +183,14 @@ function logSource(invocation: Consume): OpenSource {
     new LogSource(new Consumer(cluster, { ...settings, topics, onRetrying }), options.isolation)
 }
 
-function consumerOptions({ options, io }: Consume) {
+/** Undefined if nothing says where to start. */
+function startOf({ options, positionals }: Consume): string | undefined {
+  if (options.fromBeginning) return 'beginning'
+  return options.from ?? (options.exit || positionals.length > 0 ? 'beginning' : undefined)
+}
+
+function consumerOptions(invocation: Consume) {
+  const { options, io } = invocation
   const { partitions, group, groupInstance } = options
   if (group !== undefined && partitions !== undefined) {
     throw new UsageError('--partitions cannot go with --group: the group gives out the partitions')
@@ -181,13 +198,12 @@ function consumerOptions({ options, io }: Consume) {
   if (group === undefined && groupInstance !== undefined) {
     throw new UsageError('--group-instance goes with --group')
   }
-  const from = options.fromBeginning ? 'beginning' : options.from
   return {
     partitions,
-    from: parseTarget('--from', from),
+    from: parseTarget('--from', startOf(invocation) ?? 'end'),
     isolation: options.isolation,
     group: group === undefined ? undefined : { id: group, instanceId: groupInstance ?? null },
-    untilEnd: options.untilEnd || options.to !== undefined,
+    untilEnd: options.untilEnd || options.exit || options.to !== undefined,
     to: options.to === undefined ? undefined : parseTarget('--to', options.to),
     onGap: ({ topic, partition, from: first, to }: Gap) => {
       const gone =

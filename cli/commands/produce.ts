@@ -19,7 +19,6 @@ import {
   type OptionTable,
   possiblyEmptyText,
   repeated,
-  required,
   text,
   type Values,
   withDefault,
@@ -47,27 +46,35 @@ import {
   laterOptions,
   partitionOfName,
 } from './produce-later.ts'
+import { createdLine, isMissing, topicAndFiles } from './produce-topic.ts'
 
 const produceOptions = {
-  topic: withShort('t', required(text('NAME', 'The topic to send to.'))),
+  topic: withShort('t', text('NAME', 'The topic to send to; all arguments are then files.')),
   format: withDefault(choice(recordFormats, 'Format of the input; see below.'), 'line'),
-  delimiter: withDefault(
-    text('TEXT', 'What ends a record in the line format; \\n \\t \\0 \\xNN are understood.'),
-    '\\n',
+  delimiter: withShort(
+    'D',
+    withDefault(
+      text('TEXT', 'What ends a record in the line format; \\n \\t \\0 \\xNN are understood.'),
+      '\\n',
+    ),
   ),
   raw: flag('Send lines byte for byte: keep a byte order mark and the CR of CR LF.'),
-  keySeparator: text('TEXT', 'Separator between key and value in the line format.'),
+  key: withShort('k', text('TEXT', 'The key of the records that have none.')),
+  keySeparator: withShort('K', text('TEXT', 'Separator between key and value in the line format.')),
   keyPattern: text('REGEX', 'The key is the first group of this pattern in the value.'),
   headers: flag('Records begin with name:value,name:value and a tab (line format).'),
-  header: repeated('NAME=VALUE', 'A header to add to every record.'),
+  header: withShort('H', repeated('NAME=VALUE', 'A header to add to every record.')),
   null: possiblyEmptyText('TEXT', 'A key or value of exactly this text is null (line format).'),
   partition: withShort(
     'p',
     integer('N', 'Send to this partition, whatever the key.', { max: 0x7fff_ffff }),
   ),
-  compression: withDefault(
-    choice(['none', 'gzip', 'snappy', 'lz4', 'zstd'], 'How batches are compressed.'),
-    'none',
+  compression: withShort(
+    'z',
+    withDefault(
+      choice(['none', 'gzip', 'snappy', 'lz4', 'zstd'], 'How batches are compressed.'),
+      'none',
+    ),
   ),
   acks: withDefault(
     choice(['all', '1', '0'], 'Replicas that must have a record before it counts as sent.'),
@@ -82,14 +89,14 @@ const produceOptions = {
   valueSchema: text('SCHEMA', 'Values are JSON, and written by this schema: a subject or an id.'),
   schemaRegistry: schemaRegistryOption,
   ...laterOptions,
-  quiet: flag('No progress and no summary.'),
+  quiet: withShort('q', flag('No progress and no summary.')),
 } satisfies OptionTable
 
 const fileChunkBytes = 1024 * 1024
 const acksNames = { all: 'all', '1': 'leader', '0': 'none' } as const
 
 export const produce = defineClientCommand({
-  positionals: '[file]...',
+  positionals: '<topic> [file]...',
   options: produceOptions,
   notes: `Formats:
   line             text that ends in the delimiter; with --key-separator or --key-pattern, a key
@@ -109,37 +116,43 @@ same partitions as by Kafka's Java clients.
 ${laterNotes}
 
 Examples:
-  echo 'user-1:hello' | samsa produce --topic greetings --key-separator :
+  echo 'user-1:hello' | samsa produce greetings -K :
   echo '{"id": 1}' | samsa produce --topic orders --value-schema orders-value \\
     --schema-registry http://registry:8081
   echo 'pay the invoice' | samsa produce --topic mails.later --delay 7d --delay-id invoice-17
   samsa produce --topic mails.later --cancel invoice-17
   apt-cache dumpavail | samsa produce --topic packages --delimiter '\\n\\n' \\
     --key-pattern '^Package: (.+)$' --compression zstd`,
-  async run({ options, positionals, cluster, context, io, json }) {
+  async run(invocation) {
+    const { cluster, context, io, json } = invocation
+    const { topic, files } = topicAndFiles(invocation.options.topic, invocation.positionals)
+    const options = { ...invocation.options, topic }
     const registry = chosenRegistry(options.schemaRegistry, context, io.env ?? {})
     const names = { key: options.keySchema, value: options.valueSchema }
     // Also with --quiet, where there is no progress line to print above.
     const warn = options.quiet ? warnerOf(io) : (line: string) => progress.say(`warning: ${line}`)
     const readRecords = inputReader(options, await recordEncoders(registry, names), warn)
     const asked = laterHeaders(options)
-    if (options.cancel.length > 0 && positionals.length > 0) {
+    if (options.cancel.length > 0 && files.length > 0) {
       throw new UsageError('--cancel reads no files')
     }
-    await checkTopic(cluster, options.topic, options)
+    await checkTopic(cluster, topic, options)
+    const isCreated = !options.quiet && (await isMissing(cluster, topic))
     const producer = await Producer.open(cluster, {
       ...producerOptions(options),
       onRetrying: (reason) => progress.say(reason),
     })
-    const isTyped = positionals.length === 0 && isTerminal(io.stdin)
+    const isTyped = files.length === 0 && options.cancel.length === 0 && isTerminal(io.stdin)
     const shown = options.quiet ? undefined : io
     const progress = new Progress(shown, 'sent', () => producer.sent, !isTyped)
     const say = (line: string) => progress.say(line)
     const complete = completer(options, asked, producer.partitionCount, say)
     try {
+      if (isCreated) say(await createdLine(cluster, topic))
+      if (isTyped) say('type the records; Ctrl-D ends the input')
       addCancels(producer, options.cancel)
-      for (const file of positionals) await checkFile(file, readRecords(), io.signal)
-      for (const input of options.cancel.length > 0 ? [] : inputs(positionals, io)) {
+      for (const file of files) await checkFile(file, readRecords(), io.signal)
+      for (const input of options.cancel.length > 0 ? [] : inputs(files, io)) {
         if (!(await sendAll(input, readRecords(), producer, complete))) break
       }
       // Also when stopped: records already read are sent before the command ends.
@@ -153,12 +166,12 @@ Examples:
       progress.close()
       producer.close()
     }
-    if (json) await printJson(io, { topic: options.topic, ...producer.sent })
+    if (json) await printJson(io, { topic, ...producer.sent })
     else if (!options.quiet) await note(io, progress.summary())
   },
 })
 
-type ProduceValues = Values<typeof produceOptions>
+type ProduceValues = Values<typeof produceOptions> & { readonly topic: string }
 
 /** Validates the input options now; the returned function creates a reader for each file. */
 function inputReader(
@@ -177,6 +190,9 @@ function inputReader(
   }
   if (options.format === 'length-prefixed' && (encoders.key ?? encoders.value) !== undefined) {
     throw new UsageError('--key-schema and --value-schema go with --format line or json')
+  }
+  if (options.key !== undefined && encoders.key !== undefined) {
+    throw new UsageError('--key is plain text: with --key-schema, give the keys in the input')
   }
   if (options.format === 'json' && options.raw) throw new UsageError('--raw is for --format line')
   const delimiter = parseSeparator('--delimiter', options.delimiter)
@@ -223,8 +239,10 @@ function completer(
     return { key, value: Buffer.from(value) }
   })
   headers.push(...asked)
+  const commonKey = options.key === undefined ? null : Buffer.from(options.key)
   let isTold = false
   return (record) => {
+    const key = record.key ?? commonKey
     const isThere = record.partition === undefined || record.partition < partitionCount
     if (!isThere && !isTold) {
       isTold = true
@@ -235,11 +253,12 @@ function completer(
     }
     return {
       ...record,
+      key,
       headers: headers.length === 0 ? record.headers : [...record.headers, ...headers],
       partition:
         (isThere ? record.partition : undefined) ??
         options.partition ??
-        partitionOfName(options, record.key, partitionCount),
+        partitionOfName(options, key, partitionCount),
     }
   }
 }

@@ -10,6 +10,8 @@ const text = (value: unknown) => Buffer.from(String(value))
 
 const letters: Readonly<Record<string, Part>> = {
   s: ({ value }, nullText) => value ?? nullText,
+  // The letter of rpk.
+  v: ({ value }, nullText) => value ?? nullText,
   S: ({ value }) => sizeOf(value),
   k: ({ key }, nullText) => key ?? nullText,
   K: ({ key }) => sizeOf(key),
@@ -22,8 +24,8 @@ const letters: Readonly<Record<string, Part>> = {
 }
 
 export const templateNotes = `Letters of --template: %t topic, %p partition, %o offset, %T time,
-%k key, %s value, %h headers, %K and %S sizes (-1 is null), %% percent. Escapes of --delimiter
-are understood.`
+%k key, %s or %v value, %h headers, %K and %S sizes (-1 is null), %% percent. Escapes of
+--delimiter are understood.`
 
 /** Parses a template whose escapes have been replaced. */
 export function parseTemplate(template: Buffer): (record: ReadRecord, nullText: Buffer) => Buffer {

@@ -57,3 +57,77 @@ describe('lists', () => {
     expect(await samsa('group ls --json', terminal)).not.toContain('lag')
   })
 })
+
+describe('consume', () => {
+  beforeAll(() =>
+    samsa('produce letters -K : -k other -H a=b -z gzip -q', { input: 'k:one\ntwo\n' }),
+  )
+
+  it.each([
+    ['consume letters -e -q', 'one\ntwo\n'],
+    ['consume -t letters -eq -K : -D ,', 'k:one,other:two,'],
+    ['topic consume letters -n 1 -q', 'one\n'],
+    ['consume letters -e -q -o -1', 'two\n'],
+    ['consume -t letters -n 1 -q -o start -f %h/%v', 'a:b/one'],
+    ['consume --topic letters --until-end -q', ''],
+  ])('%s', async (line, stdout) => {
+    expect(await run(line)).toMatchObject({ code: 0, stdout, stderr: '' })
+  })
+
+  it('goes on from the offsets of its group', async () => {
+    expect(await samsa('consume letters -g readers -n 1')).toBe('one\n')
+    expect(await samsa('consume letters -g readers -e')).toBe('two\n')
+  })
+
+  it('says on a terminal that it skips what is there', async () => {
+    const line = 'consume -t letters --until-end'
+    expect((await run(line, terminal)).stderr).toContain('reading only new records')
+    expect((await run(line)).stderr).not.toContain('reading only new records')
+  })
+})
+
+describe('produce', () => {
+  it('says when it has made a topic, and which one may have been meant', async () => {
+    const said = async (topic: string) => (await run(`produce ${topic}`, { input: 'a\n' })).stderr
+    expect(await said('invoices')).toMatch(
+      /^topic invoices created, with 1 partition and 1 replica\n/,
+    )
+    expect(await said('invoices')).toMatch(/^sent 1 record/)
+    expect(await said('invoces')).toContain("1 replica; did you mean 'invoices'?\n")
+    await said('series-1')
+    expect(await said('series-2')).not.toContain('did you mean')
+  })
+})
+
+describe('a mistyped name', () => {
+  beforeAll(async () => {
+    await samsa('topic create payments')
+    await samsa('group reset billing --topic payments --to earliest')
+  })
+
+  it.concurrent.each([
+    ['consume paymnets -e', 'payments'],
+    ['topic describe PAYMENTS', 'payments'],
+    ['topic delete payment', 'payments'],
+    ['topic alter payment --partitions 2', 'payments'],
+    ['topic trim payment --before end', 'payments'],
+    ['config get --topic payment', 'payments'],
+    ['partition reassign payment', 'payments'],
+    ['partition elect payment', 'payments'],
+    ['group describe biling', 'billing'],
+    ['topic create other -c retension.ms=1d', 'retention.ms'],
+    ['topic alter payments --config log.retention.ms=1d', 'retention.ms'],
+    ['config get --topic payments cleanup-policy', 'cleanup.policy'],
+    ['config set --all-brokers retention.ms=1d', 'log.retention.ms'],
+    ['config set --client-metrics all intervall.ms=1000', 'interval.ms'],
+    ['group alter billing --config consumer.sesion.timeout.ms=50s', 'consumer.session.timeout.ms'],
+  ])('gets a suggestion: %s', async (line, meant) => {
+    const { code, stderr } = await run(line)
+    expect(stderr).toContain(`; did you mean '${meant}'?\n`)
+    expect(code).toBe(1)
+  })
+
+  it('keeps the general advice if no name is like it', async () => {
+    expect((await run('topic describe nothing-like-it')).stderr).toContain("'samsa topic list'")
+  })
+})

@@ -162,6 +162,7 @@ const cli: readonly Layer[] = [
     values: ['cli/command', 'cli/errors.ts'],
     types: ['broker/config/properties.ts'],
   },
+  { path: 'cli/command/config-names.ts', values: ['broker/config'], types: ['kafka-client'] },
   {
     path: 'cli/command/client-bearer.ts',
     values: ['kafka-client', 'cli/errors.ts', 'broker/config/oauth-url.ts'],

@@ -31,7 +31,9 @@ it.each([
     ['bash', 'zsh', 'fish'],
   ],
   [['produce', '--command-config', ''], [':files']],
-  [['produce', ''], [':files']],
+  [['produce', 'orders', ''], [':files']],
+  [['produce', '-t', 'orders', ''], [':files']],
+  [['topic', 'ls', '--inter'], ['--internal']],
   [['nonsense', 'x', ''], []],
 ])('completes %j', async (typed, expected) => {
   expect((await words(...typed)).toSorted()).toEqual(expected.toSorted())
@@ -46,6 +48,7 @@ it('offers no topic name that a shell would run, or read as an option', async ()
   const refresh = vi.spyOn(Cluster.prototype, 'refresh')
   refresh.mockResolvedValue(named.map((name) => fakeTopic(name)))
   expect(await words('topic', 'describe', '')).toEqual(['orders', 'Grüße_1.x'])
+  expect(await words('produce', '-z', 'gzip', 'o')).toEqual(['orders'])
   refresh.mockRestore()
 })
 
