@@ -5,6 +5,10 @@ import type { Cluster } from './cluster.ts'
 
 const wildcard = /[*?]/
 
+interface MatchOptions {
+  readonly mayMatchNone?: boolean
+}
+
 export function isPattern(name: string): boolean {
   return wildcard.test(name)
 }
@@ -13,21 +17,33 @@ export function isPattern(name: string): boolean {
  * The names as given, and in place of each pattern the topics that match it, in alphabetical order.
  * Topics that begin with `__` match only patterns that begin with `__`.
  */
-export async function expandTopics(cluster: Cluster, given: readonly string[]): Promise<string[]> {
+export async function expandTopics(
+  cluster: Cluster,
+  given: readonly string[],
+  options: MatchOptions = {},
+): Promise<string[]> {
   if (!given.some(isPattern)) return [...given]
   const all = await cluster.retrying(() => cluster.refresh(null))
   return matchingNames(
     given,
     all.map(({ name }) => name),
+    options,
   )
 }
 
-export function matchingNames(given: readonly string[], all: readonly string[]): string[] {
+export function matchingNames(
+  given: readonly string[],
+  all: readonly string[],
+  { mayMatchNone = false }: MatchOptions = {},
+): string[] {
   const found = given.flatMap((name) => {
     if (!isPattern(name)) return [name]
     const matches = all.filter((one) => isShownTo(name, one) && matchesPattern(one, name)).sort()
-    if (matches.length === 0) throw new ClientError(`no topic matches '${name}'`)
-    return matches
+    if (matches.length > 0 || mayMatchNone) return matches
+    const hint = /\.\*|[\^$[+|]/.test(name)
+      ? '; in a pattern * is any text, ? one character, and all else itself'
+      : ''
+    throw new ClientError(`no topic matches '${name}'${hint}`)
   })
   return [...new Set(found)]
 }

@@ -1,23 +1,54 @@
-// Warns before a change that destroys data. On a terminal it then asks; a script is not held up.
+// Asks before a change that destroys data, if a person is there to answer: all three streams are a
+// terminal. With a pipe or a file on any of them, as in scripts, nothing is asked.
 
 import { createInterface } from 'node:readline'
+import { counted } from '@samsa/kafka-client/counted'
 import { CommandError } from '../errors.ts'
+import type { Context } from './contexts.ts'
 import { type Io, isTerminal, write } from './io.ts'
-import { flag } from './options.ts'
+import { flag, withShort } from './options.ts'
 
-export const yesOption = flag('On a terminal, do not ask after a warning that records are deleted.')
+export const yesOption = withShort('y', flag('On a terminal, do not ask before data is destroyed.'))
 
-/** Throws if the user does not want to go on. */
+export interface Asker {
+  readonly io: Io
+  readonly context: Context
+  readonly options: { readonly yes: boolean }
+}
+
+export function isAsking({ io, options }: Asker): boolean {
+  return !options.yes && isTerminal(io.stdin) && io.stderrIsTerminal && io.stdoutIsTerminal === true
+}
+
+/**
+ * Throws if the user does not want to go on. `losses` says what would be lost, a line each, and is
+ * called only if there is someone to ask. Without any, there is no question.
+ */
 export async function confirm(
-  io: Io,
-  warnings: readonly string[],
-  { asks }: { readonly asks: boolean },
+  asker: Asker,
+  losses: () => readonly string[] | Promise<readonly string[]>,
 ): Promise<void> {
-  for (const warning of warnings) await write(io.stderr, `warning: ${warning}\n`)
-  if (warnings.length === 0 || !asks || !isTerminal(io.stdin) || !io.stderrIsTerminal) return
-  await write(io.stderr, 'Go on? [y/N] ')
+  if (!isAsking(asker)) return
+  const lines = await losses()
+  if (lines.length === 0) return
+  await write(asker.io.stderr, lines.map((line) => `${line}\n`).join(''))
+  await ask(asker)
+}
+
+/** The question names the cluster, as a context or a variable may have chosen another one. */
+async function ask({ io, context }: Asker): Promise<void> {
+  await write(io.stderr, `Go on, at ${context.bootstrapServer}? [y/N] `)
   const lines = createInterface({ input: io.stdin, signal: io.signal })
-  const { value: answer = '' } = await lines[Symbol.asyncIterator]().next()
+  const { value: answer = '', done } = await lines[Symbol.asyncIterator]().next()
   lines.close()
+  // Ctrl-C and Ctrl-D leave the line open.
+  if (done === true) await write(io.stderr, '\n')
   if (!/^y(es)?$/i.test(answer.trim())) throw new CommandError('nothing was changed')
+}
+
+/** 'topic orders', or '2 topics (a, b)'. All are named: they are what the user agrees to. */
+export function named(names: readonly string[], what: string): string {
+  return names.length === 1
+    ? `${what} ${names[0]}`
+    : `${counted(names.length, what)} (${names.join(', ')})`
 }

@@ -3,6 +3,7 @@
 import { type Feature, listFeatures, updateFeatures } from '@samsa/kafka-client/cluster-state'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
 import { UsageError } from '../errors.ts'
@@ -13,11 +14,14 @@ export const clusterFeatures = defineClientCommand({
   options: {
     downgrade: flag('Lower the levels, as before going back to an earlier release.'),
     unsafe: flag('With --downgrade: also if that release may lose records.'),
+    yes: yesOption,
   },
   notes: `SUPPORTED is the highest level that all running brokers support. Raise a feature once
 all nodes are upgraded; a release that lacks the level can't join afterwards:
   samsa cluster features samsa.held.version=1`,
-  async run({ options: { downgrade, unsafe }, positionals, cluster, io, json }) {
+  async run(invocation) {
+    const { positionals, cluster, io, json } = invocation
+    const { downgrade, unsafe } = invocation.options
     if (unsafe && !downgrade) throw new UsageError('--unsafe goes with --downgrade')
     if (downgrade && positionals.length === 0) throw new UsageError('name a feature and its level')
     const features = await listFeatures(cluster)
@@ -34,6 +38,8 @@ all nodes are upgraded; a release that lacks the level can't join afterwards:
       )
     }
     const levels = positionals.map((given) => wantedLevel(given, features, downgrade))
+    if (unsafe)
+      await confirm(invocation, () => ['After this, an earlier release may lose records.'])
     const lowering = unsafe ? 'unsafeDowngrade' : 'safeDowngrade'
     await updateFeatures(cluster, levels, downgrade ? lowering : 'upgrade')
     if (json) return await printJson(io, levels)

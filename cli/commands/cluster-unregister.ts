@@ -5,6 +5,7 @@ import { counted } from '@samsa/kafka-client/counted'
 import { describePartitions } from '@samsa/kafka-client/partitions'
 import { parseNodeId } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
@@ -16,11 +17,13 @@ export const clusterUnregister = defineClientCommand({
   positionalsMax: 1,
   options: {
     force: flag('Also a broker that is up, or that partitions have replicas on.'),
+    yes: yesOption,
   },
   notes: `Stop the broker first and move its partitions away:
   samsa partition rebalance --brokers 1-3 --execute
 A broker that is running registers again when it is next started.`,
-  async run({ options, positionals, cluster, io, json }) {
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
     const id = parseNodeId(positionals[0])
     const { brokers } = await describeCluster(cluster)
     const broker = brokers.find((one) => one.id === id)
@@ -35,6 +38,10 @@ A broker that is running registers again when it is next started.`,
         `broker ${id} has replicas of ${counted(held.length, 'partition')}: ` +
           'move them first (samsa partition rebalance --brokers), or give --force',
       )
+    }
+    if (held.length > 0) {
+      const count = counted(held.length, 'partition')
+      await confirm(invocation, () => [`This gives up the replicas of ${count} on broker ${id}.`])
     }
     await unregisterBroker(cluster, id)
     if (json) return await printJson(io, { id, unregistered: true })

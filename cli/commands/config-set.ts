@@ -2,12 +2,12 @@
 
 import { plainChanges } from '@samsa/kafka-client/config-units'
 import { type ConfigChange, changeConfigs, describe } from '@samsa/kafka-client/configs'
-import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { readProperties } from '../command/client-config.ts'
 import { resourceOf, resourceOptions } from '../command/config-resource.ts'
-import { confirm, yesOption } from '../command/confirm.ts'
+import { yesOption } from '../command/confirm.ts'
+import { confirmConfigs } from '../command/confirm-configs.ts'
 import { write } from '../command/io.ts'
 import { flag, repeated, text } from '../command/options.ts'
 import { isSecretConfig } from '../command/secret.ts'
@@ -27,7 +27,7 @@ export const configSet = defineClientCommand({
 
 Example:
   samsa config set --topic orders retention.ms=7d --delete max.message.bytes`,
-  async run({ options, positionals, cluster, io, json }) {
+  async run({ options, positionals, cluster, context, io, json }) {
     const resource = resourceOf(options)
     const inFile = options.file === undefined ? [] : readProperties(options.file, '--file')
     const given: ConfigChange[] = [
@@ -41,8 +41,8 @@ Example:
     ]
     const changes = plainChanges(given)
     if (changes.length === 0) throw new UsageError('nothing to change: give name=value or --delete')
-    const warnings = await retentionWarnings(cluster, resource, given, Date.now())
-    await confirm(io, warnings, { asks: !options.yes && !options.validateOnly })
+    const yes = options.yes || options.validateOnly
+    await confirmConfigs({ cluster, context, io, options: { yes } }, [resource], given)
     await changeConfigs(cluster, resource, changes, options.validateOnly)
     if (json) return await printJson(io, { ...resource, changes })
     const done = options.validateOnly ? 'could be changed' : 'changed'

@@ -4,8 +4,9 @@ import { plainValue } from '@samsa/kafka-client/config-units'
 import { type ConfigChange, changeConfigs } from '@samsa/kafka-client/configs'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
+import { warnOfUnknownResets } from '../command/confirm-configs.ts'
 import { write } from '../command/io.ts'
-import { repeated } from '../command/options.ts'
+import { repeated, withShort } from '../command/options.ts'
 import { UsageError } from '../errors.ts'
 import { printJson } from '../format/print.ts'
 
@@ -14,7 +15,7 @@ export const groupAlter = defineClientCommand({
   positionalsMin: 1,
   positionalsMax: 1,
   options: {
-    config: repeated('NAME=VALUE', 'A config to set.'),
+    config: withShort('c', repeated('NAME=VALUE', 'A config to set.')),
     deleteConfig: repeated('NAME', 'A config to put back to its default.'),
   },
   notes: `Values must be within the limits configured on the brokers. 'samsa config get --group G
@@ -34,6 +35,7 @@ Example:
     if (changes.length === 0) {
       throw new UsageError('nothing to change: give --config or --delete-config')
     }
+    await warnOfUnknownResets(io, 'group', changes)
     await changeConfigs(cluster, { type: 'group', name: groupId }, changes)
     if (json) return await printJson(io, { groupId, changes })
     await write(io.stdout, `group ${groupId} changed\n`)

@@ -6,6 +6,7 @@ import { counted } from '@samsa/kafka-client/counted'
 import { deleteGroup, deleteOffsets, fetchOffsets } from '@samsa/kafka-client/groups'
 import { deleteShareOffsets, isShareGroup } from '@samsa/kafka-client/share-groups'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { integers, repeated } from '../command/options.ts'
 import { CommandError, UsageError } from '../errors.ts'
@@ -17,15 +18,22 @@ export const groupDelete = defineClientCommand({
   options: {
     topic: repeated('NAME', 'Forget only the offsets of this topic; the group stays.'),
     partitions: integers('LIST', 'Only those of these partitions, as 0,3-5.'),
+    yes: yesOption,
   },
   notes: `The group must have no members; to delete offsets of a topic, none may subscribe to it.
 
 Example:
   samsa group delete billing --topic orders --partitions 0-2`,
-  async run({ options, positionals, cluster, io, json }) {
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
     if (options.partitions !== undefined && options.topic.length === 0) {
       throw new UsageError('--partitions needs the topic that they are of: give --topic')
     }
+    await confirm(invocation, () => {
+      const groups = named(positionals, 'group')
+      if (options.topic.length === 0) return [`This deletes ${groups} with all offsets.`]
+      return [`This deletes offsets of ${groups} in ${named(options.topic, 'topic')}.`]
+    })
     const deleted: unknown[] = []
     for (const groupId of positionals) {
       if (options.topic.length > 0 && (await isShareGroup(cluster, groupId))) {

@@ -3,6 +3,7 @@
 
 import { assertNever } from '@samsa/kafka-client/assert-never'
 import type { Cluster } from '@samsa/kafka-client/cluster'
+import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import {
   describeGroup,
@@ -19,6 +20,7 @@ import {
 import { fetchShareOffsets, resetShareOffsets } from '@samsa/kafka-client/share-groups'
 import { parseTarget, type Target } from '@samsa/kafka-client/target'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import { flag, integers, repeated, required, text } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
@@ -47,11 +49,13 @@ export const groupReset = defineClientCommand({
       ),
     ),
     dryRun: flag('Only show what would be done.'),
+    yes: yesOption,
   },
   notes: `Example:
   samsa group reset billing --topic orders --to earliest
   samsa group reset billing --to=-100`,
-  async run({ options, positionals, cluster, io, json }) {
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
     const [groupId = ''] = positionals
     const target = parseTarget('--to', options.to)
     const group = await groupOrNull(cluster, groupId)
@@ -66,6 +70,7 @@ export const groupReset = defineClientCommand({
     }
     const moves = await movesTo(cluster, target, partitions, committed)
     if (!options.dryRun) {
+      await confirm(invocation, () => lossesOf(groupId, moves))
       const offsets = moves.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
       if (isShare) await resetShareOffsets(cluster, groupId, offsets)
       else await resetOffsets(cluster, groupId, offsets)
@@ -84,6 +89,20 @@ export const groupReset = defineClientCommand({
     if (options.dryRun) await note(io, 'nothing was changed (--dry-run)')
   },
 })
+
+function lossesOf(groupId: string, moves: readonly Move[]): string[] {
+  const distances = moves.flatMap(({ from, to }) => (from === null || from === to ? [] : to - from))
+  if (distances.length === 0) return []
+  const records = (sign: number) =>
+    counted(
+      distances.reduce((sum, one) => sum + Math.max(0, sign * one), 0),
+      'record',
+    )
+  return [
+    `This replaces ${counted(distances.length, 'offset')} of group ${groupId}: ` +
+      `it skips ${records(1)}, and reads ${records(-1)} again.`,
+  ]
+}
 
 /** Resetting offsets creates the group if it does not exist. */
 async function groupOrNull(cluster: Cluster, groupId: string): Promise<GroupDescription | null> {

@@ -7,6 +7,7 @@ import { counted } from '@samsa/kafka-client/counted'
 import { replicaSizes, type StrayLog } from '@samsa/kafka-client/log-dirs'
 import { removeLog } from '@samsa/kafka-client/stray-logs'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import type { Io } from '../command/io.ts'
 import { flag, integers, text, type Values } from '../command/options.ts'
 import { CommandError, UsageError } from '../errors.ts'
@@ -41,15 +42,28 @@ samsa log adopt serves them again, and samsa log remove deletes them.`,
 
 export const logRemove = defineClientCommand({
   positionals: '[topic|folder]...',
-  options: { ...choiceOptions, execute: flag('Delete them, instead of showing them.') },
+  options: {
+    ...choiceOptions,
+    execute: flag('Delete them, instead of showing them.'),
+    yes: yesOption,
+  },
   notes: `Their records are lost for good, and may be the only copy. To look at them first, serve
 them under another name: samsa log adopt TOPIC --as NAME. Logs that are served are never affected.
 
 Example:
   samsa log remove orders --brokers 2 --execute`,
-  async run({ options, positionals, cluster, io, json }) {
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
     const logs = await chooseStrays(cluster, positionals, options)
-    if (options.execute) for (const log of logs) await removeLog(cluster, log)
+    if (options.execute) {
+      await confirm(invocation, () =>
+        logs.map(
+          ({ path, broker, sizeBytes }) =>
+            `This deletes ${path} (${formatSize(sizeBytes)}) on broker ${broker}.`,
+        ),
+      )
+      for (const log of logs) await removeLog(cluster, log)
+    }
     if (json) return await printJson(io, { logs, removed: options.execute })
     await printStrays(io, logs)
     const count = counted(logs.length, 'stray log')

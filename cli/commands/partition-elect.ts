@@ -10,6 +10,7 @@ import {
 } from '@samsa/kafka-client/partitions'
 import { isChosen, parsePartitions } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
 import { note, printJson, printTable } from '../format/print.ts'
@@ -24,6 +25,7 @@ export const partitionElect = defineClientCommand({
       'Let replicas lead that are not in sync: RECORDS THAT WERE ACKNOWLEDGED ARE LOST.',
     ),
     ...executeOptions,
+    yes: { ...yesOption, help: 'As --execute; on a terminal, --unclean does not ask first.' },
   },
   notes: `Shows the partitions that need an election; --execute starts it. The preferred leader of
 a partition is its first replica. --unclean applies only to partitions without a leader.
@@ -31,7 +33,8 @@ a partition is its first replica. --unclean applies only to partitions without a
 Examples:
   samsa partition elect --execute
   samsa partition elect orders:3 --unclean --execute`,
-  async run({ options, positionals, cluster, io, json }) {
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
     const choices = positionals.map(parsePartitions)
     const topics = [...new Set(choices.map(({ topic }) => topic))]
     const all = await describePartitions(cluster, topics.length === 0 ? null : topics)
@@ -44,6 +47,10 @@ Examples:
       await printTable(io, columns(type), wanted)
     }
     const carriesOut = (options.execute || options.yes) && wanted.length > 0
+    if (carriesOut && options.unclean) {
+      const count = counted(wanted.length, 'partition')
+      await confirm(invocation, () => [`This may lose acknowledged records of ${count}.`])
+    }
     const results = carriesOut ? await electLeaders(cluster, type, wanted) : null
     if (json) {
       await printJson(io, {

@@ -10,6 +10,7 @@ import { Producer, type ProducerOptions } from '@samsa/kafka-client/producer'
 import type { Header, NewRecord } from '@samsa/kafka-client/records'
 import { parsePair, parseSeparator } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import { type Io, isTerminal, warnerOf } from '../command/io.ts'
 import {
   choice,
@@ -89,6 +90,7 @@ const produceOptions = {
   valueSchema: text('SCHEMA', 'Values are JSON, and written by this schema: a subject or an id.'),
   schemaRegistry: schemaRegistryOption,
   ...laterOptions,
+  yes: yesOption,
   quiet: withShort('q', flag('No progress and no summary.')),
 } satisfies OptionTable
 
@@ -137,6 +139,9 @@ Examples:
       throw new UsageError('--cancel reads no files')
     }
     await checkTopic(cluster, topic, options)
+    await confirm(invocation, () =>
+      options.cancel.map((name) => `This cancels what waits as '${name}' in ${topic}.`),
+    )
     const isCreated = !options.quiet && (await isMissing(cluster, topic))
     const producer = await Producer.open(cluster, {
       ...producerOptions(options),

@@ -7,8 +7,7 @@ import type { NewTopic, TopicOutcome } from '@samsa/kafka-client/topics'
 import { createTopics, waitForLeaders } from '@samsa/kafka-client/topics'
 import { parseAssignment, parsePair, throwFirst } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
-import { confirm } from '../command/confirm.ts'
-import { write } from '../command/io.ts'
+import { warnerOf, write } from '../command/io.ts'
 import { flag, integer, repeated, text, withShort } from '../command/options.ts'
 import { printJson } from '../format/print.ts'
 
@@ -44,7 +43,7 @@ export const topicCreate = defineClientCommand({
   async run({ options, positionals, cluster, io, json }) {
     const given = options.config.map((pair) => parsePair('--config', pair))
     const warnings = missingUnitWarnings(given.map(([name, value]) => ({ name, value })))
-    await confirm(io, warnings, { asks: false })
+    for (const warning of warnings) warnerOf(io)(warning)
     const topics: NewTopic[] = positionals.map((name) => ({
       name,
       partitions: options.partitions ?? -1,

@@ -12,6 +12,7 @@ import {
 } from '@samsa/kafka-client/held'
 import { unreadError } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import { integer, text, withDefault } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
@@ -30,6 +31,7 @@ export const topicHeld = defineClientCommand({
     ),
     name: text('NAME', 'Only records with this x-delay-id.'),
     cancel: text('NAME', 'Cancel the records with this x-delay-id.'),
+    yes: yesOption,
   },
   notes: `The topic is the one that the records were sent to, with delivery.target or queue.enable.
 If a partition cannot be read, the command serves the others, names that one, and fails.
@@ -37,9 +39,17 @@ If a partition cannot be read, the command serves the others, names that one, an
 Examples:
   samsa topic held orders.later
   samsa topic held orders.later --cancel reminder-42`,
-  async run({ options, positionals: [topic = ''], cluster, io, json }) {
+  async run(invocation) {
+    const {
+      options,
+      positionals: [topic = ''],
+      cluster,
+      io,
+      json,
+    } = invocation
     const { limit, name = null, cancel } = options
     if (cancel !== undefined) {
+      await confirm(invocation, () => [`This cancels what waits as '${cancel}' in ${topic}.`])
       const cancelled = await cancelAll(cluster, topic, cancel)
       if (json) await printJson(io, { topic, name: cancel, cancelled })
       else await note(io, `cancelled ${cancelled} of the name '${cancel}'`)

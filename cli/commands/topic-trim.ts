@@ -1,6 +1,7 @@
 // `samsa topic trim`: deletes the oldest records of a topic, up to an offset or a time.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
+import { counted } from '@samsa/kafka-client/counted'
 import { deleteRecords } from '@samsa/kafka-client/delete-records'
 import {
   earliestTimestamp,
@@ -12,6 +13,7 @@ import { positionsAt } from '@samsa/kafka-client/places'
 import { parseTarget, type Target } from '@samsa/kafka-client/target'
 import { type PartitionChoice, parsePartitions } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import { flag, required, text } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
@@ -31,6 +33,7 @@ export const topicTrim = defineClientCommand({
       text('WHERE', 'The first record to keep: end, an offset, a time, -7d, or -N for the last N.'),
     ),
     dryRun: flag('Only show what would be deleted.'),
+    yes: yesOption,
   },
   notes: `Deleted records cannot be restored. Consumers that had not read them
 go on at the new start.
@@ -38,12 +41,14 @@ go on at the new start.
 Examples:
   samsa topic trim orders --before=-7d --dry-run
   samsa topic trim orders:0,2 --before 120000`,
-  async run({ options, positionals, cluster, io, json }) {
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
     const target = parseTarget('--before', options.before)
     const partitions = await chosenPartitions(cluster, positionals.map(parsePartitions))
     const trims = await trimsTo(cluster, target, partitions)
     const changed = trims.filter(({ from, to }) => to > from)
     if (!options.dryRun && changed.length > 0) {
+      await confirm(invocation, () => lossesOf(changed))
       await deleteRecords(
         cluster,
         changed.map(({ topic, partition, to }) => ({ topic, partition, offset: to })),
@@ -63,6 +68,14 @@ Examples:
     if (options.dryRun) await note(io, 'nothing was deleted (--dry-run)')
   },
 })
+
+/** Counted by offsets, of which compacted records and markers of transactions have some. */
+function lossesOf(trims: readonly Trim[]): string[] {
+  return [...Map.groupBy(trims, ({ topic }) => topic)].map(([topic, own]) => {
+    const records = own.reduce((sum, { from, to }) => sum + to - from, 0)
+    return `This deletes up to ${counted(records, 'record')} of topic ${topic}.`
+  })
+}
 
 /**
  * Computes what would be deleted. An offset beyond a partition's end is refused, as in Kafka: a

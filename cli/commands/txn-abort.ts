@@ -3,6 +3,7 @@
 
 import { abortAt, openTransactionAt } from '@samsa/kafka-client/transactions'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { integer, text } from '../command/options.ts'
 import { UsageError } from '../errors.ts'
@@ -17,10 +18,12 @@ export const txnAbort = defineClientCommand({
       'N',
       'First offset of the transaction: the last stable offset that does not advance.',
     ),
+    yes: yesOption,
   },
   notes: `A transaction that a coordinator knows ends with its producer or its timeout, so look for
 it with txn list and txn describe first. This command aborts it in the given partition only.`,
-  async run({ options, cluster, io, json }) {
+  async run(invocation) {
+    const { options, cluster, io, json } = invocation
     const { topic, partition, startOffset } = options
     if (topic === undefined || partition === undefined || startOffset === undefined) {
       throw new UsageError('--topic, --partition and --start-offset are needed')
@@ -33,10 +36,11 @@ it with txn list and txn describe first. This command aborts it in the given par
         `no transaction begins at offset ${startOffset} of ${topic}-${partition}`,
       )
     }
-    await abortAt(cluster, leader, where, open)
     const { producerId } = open
-    if (json) return await printJson(io, { ...where, startOffset, producerId, aborted: true })
     const name = `the transaction of producer ${producerId} in ${topic}-${partition}`
+    await confirm(invocation, () => [`This discards the records of ${name}.`])
+    await abortAt(cluster, leader, where, open)
+    if (json) return await printJson(io, { ...where, startOffset, producerId, aborted: true })
     await write(io.stdout, `${name} is aborted\n`)
   },
 })

@@ -2,6 +2,7 @@
 
 import { alterScram, describeScram } from '@samsa/kafka-client/users'
 import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { choice } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
@@ -12,10 +13,13 @@ export const userRemove = defineClientCommand({
   positionalsMin: 1,
   options: {
     mechanism: choice(['SCRAM-SHA-256', 'SCRAM-SHA-512'], 'Only that of this mechanism.'),
+    yes: yesOption,
   },
   notes: `Existing connections stay logged in. ACLs and quotas of the users stay:
 remove them with 'samsa acl remove' and 'samsa quota remove'.`,
-  async run({ options, positionals, cluster, io, json }) {
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
+    await confirm(invocation, () => [`This deletes passwords of ${named(positionals, 'user')}.`])
     const removed: unknown[] = []
     for (const user of positionals) {
       const present = await describeScram(cluster, user)

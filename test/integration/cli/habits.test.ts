@@ -4,6 +4,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type CliOptions, runSamsaAt, succeeded } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
+const waitTimeoutMs = 20_000
+
 let node: TestNode
 
 beforeAll(async () => {
@@ -129,5 +131,106 @@ describe('a mistyped name', () => {
 
   it('keeps the general advice if no name is like it', async () => {
     expect((await run('topic describe nothing-like-it')).stderr).toContain("'samsa topic list'")
+  })
+})
+
+describe('patterns', () => {
+  it('choose the topics to alter, and none is changed if one cannot be', async () => {
+    await samsa('topic create logs-a -p 1')
+    await samsa('topic create logs-b logs -p 3')
+    const refused = await run('topic alter logs-* -p 2 -c retention.ms=9d')
+    expect(refused.stderr).toContain('nothing was changed: topic logs-b has 3 partitions')
+    expect(await samsa('config get --topic logs-a')).not.toContain('777600000')
+
+    const changed = await samsa('topic alter logs-* -p 3 -c retention.ms=9d')
+    expect(changed).toBe('topic logs-a changed\ntopic logs-b changed\n')
+    expect(await samsa('topic ls -l logs-a')).toMatch(/logs-a +3/)
+    expect(await samsa('config get --topic logs-b')).toContain('777600000')
+    expect(await samsa('config get --topic logs')).not.toContain('777600000')
+    const json = async (name: string) =>
+      JSON.parse(await samsa(`topic alter ${name} -c retention.ms=8d -J`))
+    expect(await json('logs-?')).toMatchObject([{ name: 'logs-a' }, { name: 'logs-b' }])
+    expect(await json('logs-a')).toMatchObject({ name: 'logs-a', partitions: null })
+  })
+
+  it('choose the topics to delete, but no internal one', async () => {
+    await samsa('topic create tmp-a tmp-b tmp my_offsets')
+    await samsa('group reset makes-offsets --topic tmp --to earliest')
+    expect(await samsa('topic delete *_offsets --dry-run')).toBe(
+      'topic my_offsets would be deleted\n',
+    )
+    expect((await run('topic delete tmp-.*')).stderr).toContain('* is any text')
+    expect(await samsa('topic rm tmp-*')).toBe('topic tmp-a deleted\ntopic tmp-b deleted\n')
+    expect(await samsa('topic ls tmp* my_*')).toBe('my_offsets\ntmp\n')
+    expect(await run('topic delete tmp-*')).toMatchObject({ code: 1 })
+    expect(await run('topic delete tmp-* --if-exists')).toMatchObject({ code: 0, stdout: '' })
+  })
+})
+
+describe('a config to reset', () => {
+  it('gets a warning if its name is mistyped', async () => {
+    await samsa('topic create reset')
+    const { stderr } = await run('topic alter reset --delete-config retension.ms')
+    expect(stderr).toContain("there is no config retension.ms; did you mean 'retention.ms'?")
+    expect((await run('topic alter reset --delete-config retention.ms')).stderr).toBe('')
+  })
+})
+
+describe('what destroys data', () => {
+  const delayed = ['topic create @ -c queue.enable=true', 'produce @ --delay 1d --delay-id x']
+  const read = ['produce @', 'group reset @ --topic @ --to earliest']
+
+  // Each case: the command, what it says, what it needs, and a command that shows the change.
+  it.each([
+    ['topic delete @*', 'deletes topic @ with all records', ['produce @'], 'topic ls'],
+    ['topic trim @ --before end', 'up to 2 records of topic @', ['produce @'], 'consume @ -e'],
+    [
+      'topic alter @ -c cleanup.policy=compact',
+      'each key in topic @',
+      ['produce @'],
+      'config get --topic @',
+    ],
+    ['topic held @ --cancel x', "waits as 'x' in @", delayed, 'topic held @'],
+    ['produce @ --cancel x', "waits as 'x' in @", delayed, 'topic held @'],
+    ['group delete @', 'deletes group @ with all offsets', read, 'group ls'],
+    ['group delete @ --topic @', 'offsets of group @ in topic @', read, 'group ls -l'],
+    ['group reset @ --to latest', 'skips 2 records, and reads 0', read, 'group describe @'],
+    ['user remove @', 'passwords of user @', ['user add @'], 'user ls'],
+    [
+      'acl remove --topic @',
+      'User:a allow',
+      ['acl add --principal User:a --topic @ --operation Read'],
+      'acl ls',
+    ],
+  ])('asks first on a terminal: %s', async (line, says, setUp, shows) => {
+    const own = line.replaceAll(/\W/g, '')
+    const filled = (text: string) => text.replaceAll('@', own)
+    for (const step of setUp) await samsa(filled(step), { input: 'a\nb\n' })
+    const before = await samsa(filled(shows))
+
+    const refused = await run(filled(line), { ...terminal, input: 'n\n' })
+    expect(refused.stderr).toContain(filled(says))
+    expect(refused.stderr).toContain(`Go on, at 127.0.0.1:${node.port}? [y/N] `)
+    expect(refused.code).toBe(1)
+    expect(await samsa(filled(shows))).toBe(before)
+
+    await samsa(filled(line), { ...terminal, input: 'y\n' })
+    await expect.poll(() => samsa(filled(shows)), { timeout: waitTimeoutMs }).not.toBe(before)
+  })
+
+  it.each([
+    ['without a terminal', '', {}],
+    ['into a pipe', '', { ...terminal, isPiped: true }],
+    ['with -y', ' -y', terminal],
+  ])('does not ask %s', async (_, option, options) => {
+    await samsa('topic create unasked')
+    const result = await run(`topic delete unasked${option}`, options)
+    expect(result).toMatchObject({ code: 0, stdout: 'topic unasked deleted\n', stderr: '' })
+  })
+
+  it('takes the end of the input for a no', async () => {
+    await samsa('topic create spared')
+    expect((await run('topic delete spared', terminal)).stderr).toContain('nothing was changed')
+    expect(await samsa('topic ls spared')).toBe('spared\n')
   })
 })

@@ -1,0 +1,55 @@
+// What the user should know before configs are changed: records that the change deletes, and a
+// mistyped name, which brokers accept when it is to be reset.
+
+import type { Cluster } from '@samsa/kafka-client/cluster'
+import { type ConfigChange, type ConfigResource, topicConfig } from '@samsa/kafka-client/configs'
+import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
+import { type Asker, confirm, isAsking, named } from './confirm.ts'
+import { type Io, warnerOf } from './io.ts'
+import { nearestConfig } from './suggestions.ts'
+
+/** `resources` are of one type. Scripts get the warnings about retention, too. */
+export async function confirmConfigs(
+  asker: Asker & { readonly cluster: Cluster },
+  resources: readonly ConfigResource[],
+  given: readonly ConfigChange[],
+): Promise<void> {
+  const { cluster, io } = asker
+  if (resources[0] !== undefined) await warnOfUnknownResets(io, resources[0].type, given)
+  const warnings = new Set<string>()
+  for (const resource of resources) {
+    for (const one of await retentionWarnings(cluster, resource, given, Date.now()))
+      warnings.add(one)
+  }
+  if (!isAsking(asker)) for (const warning of warnings) warnerOf(io)(warning)
+  await confirm(asker, async () => {
+    const all = [...warnings, ...(await compactionWarnings(cluster, resources, given))]
+    return all.map((warning) => `warning: ${warning}`)
+  })
+}
+
+export async function warnOfUnknownResets(
+  io: Io,
+  type: ConfigResource['type'],
+  given: readonly ConfigChange[],
+): Promise<void> {
+  for (const { name } of given.filter(({ value }) => value === null)) {
+    const near = await nearestConfig(type, name)
+    if (near !== undefined) warnerOf(io)(`there is no config ${name}; did you mean '${near}'?`)
+  }
+}
+
+async function compactionWarnings(
+  cluster: Cluster,
+  resources: readonly ConfigResource[],
+  given: readonly ConfigChange[],
+): Promise<string[]> {
+  const policy = given.findLast(({ name }) => /^(log\.)?cleanup\.policy$/.test(name))
+  if (policy?.value?.includes('compact') !== true) return []
+  const loss = 'compaction deletes all but the last record of each key'
+  if (resources[0]?.type === 'broker') return [`${loss}, in all topics without a cleanup.policy`]
+  const topics = resources.filter(({ type }) => type === 'topic').map(({ name }) => name)
+  const policies = await topicConfig(cluster, topics, 'cleanup.policy')
+  const changed = [...policies].filter(([, now]) => !now.includes('compact')).map(([name]) => name)
+  return changed.length === 0 ? [] : [`${loss} in ${named(changed, 'topic')}`]
+}
