@@ -11,6 +11,7 @@ import {
 } from '@samsa/kafka-client/partitions'
 import type { PlanBroker, PlanPartition } from '@samsa/kafka-client/plan/model'
 import type { PartitionChoice } from '../command/arguments.ts'
+import { nearest } from '../command/nearest.ts'
 import { CommandError } from '../errors.ts'
 
 export interface Survey {
@@ -54,7 +55,11 @@ export function checkChoices(
 ): void {
   for (const { topic, indexes } of choices) {
     const found = partitions.filter((one) => one.topic === topic)
-    if (found.length === 0) throw new CommandError(`there is no topic ${topic}`)
+    if (found.length === 0) {
+      const near = nearest(topic, [...new Set(partitions.map((one) => one.topic))])
+      const hint = near === undefined ? '' : `; did you mean '${near}'?`
+      throw new CommandError(`there is no topic ${topic}${hint}`)
+    }
     for (const index of indexes ?? []) {
       if (!found.some((one) => one.index === index)) {
         throw new CommandError(`topic ${topic} has no partition ${index}`)

@@ -36,7 +36,8 @@ export async function isMissing(cluster: Cluster, topic: string): Promise<boolea
 export async function createdLine(cluster: Cluster, name: string): Promise<string> {
   const { partitions } = await cluster.topic(name)
   const replicas = counted(partitions[0]?.replicas.length ?? 0, 'replica')
-  const line = `topic ${name} created, with ${counted(partitions.length, 'partition')} and ${replicas}`
+  const count = counted(partitions.length, 'partition')
+  const line = `topic ${name} created, with ${count} and ${replicas}`
   const near = await nearestTopic(cluster, name)
   return near === undefined ? line : `${line}; did you mean '${near}'?`
 }

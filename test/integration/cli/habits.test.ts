@@ -61,9 +61,10 @@ describe('lists', () => {
 })
 
 describe('consume', () => {
-  beforeAll(() =>
-    samsa('produce letters -K : -k other -H a=b -z gzip -q', { input: 'k:one\ntwo\n' }),
-  )
+  beforeAll(async () => {
+    await samsa('produce letters -K : -k other -H a=b -z gzip -q', { input: 'k:one\n' })
+    await samsa('produce letters -k other', { input: 'two\n' })
+  })
 
   it.each([
     ['consume letters -e -q', 'one\ntwo\n'],
