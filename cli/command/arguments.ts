@@ -10,6 +10,12 @@ export function parsePair(option: string, given: string): [name: string, value: 
   return [given.slice(0, at), given.slice(at + 1)]
 }
 
+/** Refuses NAME=VALUE among topics, so that no topic is created or changed without that config. */
+export function refuseConfigs(topics: readonly string[]): void {
+  const pair = topics.find((name) => name.includes('='))
+  if (pair !== undefined) throw new UsageError(`'${pair}' is not a topic: write --config ${pair}`)
+}
+
 /** Parses a node id given as a positional argument. */
 export function parseNodeId(given = ''): number {
   if (/^\d{1,9}$/.test(given)) return Number(given)

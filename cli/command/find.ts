@@ -13,7 +13,7 @@ function namesFor(first: string, second: string): string[] {
   return [`${first} ${second}`]
 }
 
-/** Commands of rpk and modes of kcat. They are not run, because their options differ from ours. */
+/** Commands of rpk, modes of kcat, and guesses. They are not run: their options are not ours. */
 const foreignCommands = new Map([
   ['-C', 'consume'],
   ['-G', 'consume --group'],
@@ -25,9 +25,13 @@ const foreignCommands = new Map([
   ['cluster metadata', 'cluster status'],
   ['group offset-delete', 'group delete --topic'],
   ['group seek', 'group reset'],
+  ['list', 'topic list'],
+  ['ls', 'topic list'],
   ['profile', 'context'],
+  ['status', 'cluster status'],
   ['topic add-partitions', 'topic alter --partitions'],
   ['topic alter-config', 'topic alter --config'],
+  ['topic purge', 'topic trim --before end'],
   ['topic trim-prefix', 'topic trim'],
 ])
 

@@ -81,13 +81,14 @@ export const consume = defineClientCommand({
   options: consumeOptions,
   notes: `Without --from, 'consume orders' and -e start at the beginning, as rpk and kcat do, and
 'consume --topic orders' at the end, as Kafka's console consumer does. A group goes on from its
-committed offsets.
+committed offsets. As in rpk, -o takes a range of offsets, too: 10:20 or :end.
 
 Formats:
   line             the fields selected by options, the value, and the delimiter
   json             a JSON object per line, with all fields of the record
   length-prefixed  int32 size and bytes of the key, then of the value; size -1 is null
-'samsa produce' reads all of them back with the same options. --json is --format json.
+'samsa produce' reads all of them back with the same options. --json and -f json are
+--format json.
 ${templateNotes}
 
 A partition that cannot be read, such as one without a leader, holds up no other. If it is still
@@ -105,7 +106,8 @@ Examples:
   samsa consume -t orders --from=-1h --to now --show timestamp,key,value
   samsa consume -t orders -n 10 --schema-registry http://registry:8081
   samsa consume -t 'orders-*' -o beginning -n 10 -f '%t-%p %o: %s\\n'`,
-  async run(invocation) {
+  async run(given) {
+    const invocation = { ...given, options: withWordsOfRpk(given.options) }
     const { options, positionals, cluster, io } = invocation
     const format = recordFormatter(invocation.json ? 'json' : options.format, {
       delimiter: parseSeparator('--delimiter', options.delimiter),
@@ -149,6 +151,16 @@ Examples:
 type Consume = ClientInvocation<typeof consumeOptions>
 /** Opens the source once the topics are known; `say` tells the user why a request is retried. */
 type OpenSource = (topics: readonly string[], say: (line: string) => void) => Source
+
+/** `-f json`, and a range of offsets in `-o`: `:end`, `10:20`. */
+function withWordsOfRpk(given: ConsumeValues): ConsumeValues {
+  const isJson = given.template === 'json'
+  const options: ConsumeValues = isJson ? { ...given, format: 'json', template: undefined } : given
+  const [, from, to] = /^(\d*|start):(\d+|end)$/.exec(options.from ?? '') ?? []
+  if (to === undefined) return options
+  if (options.to !== undefined) throw new UsageError('give the end in one of --from and --to')
+  return { ...options, from: from || 'beginning', to }
+}
 
 /** Options refused with --share: the group decides its start position and what it reads. */
 const notShared = [

@@ -3,7 +3,7 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
-import { deleteGroup, deleteOffsets, fetchOffsets } from '@samsa/kafka-client/groups'
+import { deleteGroup, deleteOffsets, describeGroup, fetchOffsets } from '@samsa/kafka-client/groups'
 import { deleteShareOffsets, isShareGroup } from '@samsa/kafka-client/share-groups'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, named, yesOption } from '../command/confirm.ts'
@@ -29,7 +29,9 @@ Example:
     if (options.partitions !== undefined && options.topic.length === 0) {
       throw new UsageError('--partitions needs the topic that they are of: give --topic')
     }
-    await confirm(invocation, () => {
+    await confirm(invocation, async () => {
+      // A mistyped name is reported before the question.
+      for (const groupId of positionals) await describeGroup(cluster, groupId)
       const groups = named(positionals, 'group')
       if (options.topic.length === 0) return [`This deletes ${groups} with all offsets.`]
       return [`This deletes offsets of ${groups} in ${named(options.topic, 'topic')}.`]

@@ -1,12 +1,12 @@
 // The topic of `samsa produce`: which argument names it, and whether the brokers have just created
 // it, which is often the result of a typing error.
 
-import { statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { isUnknownTopic } from '@samsa/kafka-client/errors'
 import { nearestTopic } from '../command/suggestions.ts'
-import { UsageError } from '../errors.ts'
+import { CommandError, UsageError } from '../errors.ts'
 
 /** Without --topic, the first argument is the topic. */
 export function topicAndFiles(
@@ -17,10 +17,19 @@ export function topicAndFiles(
   const [topic, ...files] = positionals
   if (topic === undefined) throw new UsageError('name a topic: samsa produce TOPIC')
   // A forgotten topic must not create one that is named after a file.
-  if (statSync(topic, { throwIfNoEntry: false })?.isFile() === true) {
+  if (existsSync(topic) && statSync(topic).isFile()) {
     throw new UsageError(`${topic} is a file: name the topic before it, or by --topic`)
   }
   return { topic, files }
+}
+
+/** Called before the topic is looked up, which may create it. */
+export function checkFilesExist(files: readonly string[]): void {
+  const missing = files.find((file) => !existsSync(file))
+  if (missing === undefined) return
+  throw new CommandError(
+    `no such file: ${missing}; without files, records come from standard input`,
+  )
 }
 
 export async function isMissing(cluster: Cluster, topic: string): Promise<boolean> {

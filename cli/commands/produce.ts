@@ -47,7 +47,7 @@ import {
   laterOptions,
   partitionOfName,
 } from './produce-later.ts'
-import { createdLine, isMissing, topicAndFiles } from './produce-topic.ts'
+import { checkFilesExist, createdLine, isMissing, topicAndFiles } from './produce-topic.ts'
 
 const produceOptions = {
   topic: withShort('t', text('NAME', 'The topic to send to; all arguments are then files.')),
@@ -134,10 +134,11 @@ Examples:
     // Also with --quiet, where there is no progress line to print above.
     const warn = options.quiet ? warnerOf(io) : (line: string) => progress.say(`warning: ${line}`)
     const readRecords = inputReader(options, await recordEncoders(registry, names), warn)
-    const asked = laterHeaders(options)
+    const headers = [...options.header.map(headerOf), ...laterHeaders(options)]
     if (options.cancel.length > 0 && files.length > 0) {
       throw new UsageError('--cancel reads no files')
     }
+    checkFilesExist(files)
     await checkTopic(cluster, topic, options)
     await confirm(invocation, () =>
       options.cancel.map((name) => `This cancels what waits as '${name}' in ${topic}.`),
@@ -151,7 +152,7 @@ Examples:
     const shown = options.quiet ? undefined : io
     const progress = new Progress(shown, 'sent', () => producer.sent, !isTyped)
     const say = (line: string) => progress.say(line)
-    const complete = completer(options, asked, producer.partitionCount, say)
+    const complete = completer(options, headers, producer.partitionCount, say)
     try {
       if (isCreated) say(await createdLine(cluster, topic))
       if (isTyped) say('type the records; Ctrl-D ends the input')
@@ -221,6 +222,13 @@ function inputReader(
   return () => recordReader(options.format, settings, encoders)
 }
 
+/** NAME=VALUE, or NAME:VALUE as rpk has it. */
+function headerOf(given: string): Header {
+  const pair = /^[^=:]+:[^=]*$/.test(given) ? given.replace(':', '=') : given
+  const [key, value] = parsePair('--header', pair)
+  return { key, value: Buffer.from(value) }
+}
+
 function keyPattern(source: string): RegExp {
   try {
     return bytePattern(source)
@@ -235,15 +243,10 @@ function keyPattern(source: string): RegExp {
  */
 function completer(
   options: ProduceValues,
-  asked: readonly Header[],
+  headers: readonly Header[],
   partitionCount: number,
   say: (line: string) => void,
 ): (record: NewRecord) => NewRecord {
-  const headers: Header[] = options.header.map((pair) => {
-    const [key, value] = parsePair('--header', pair)
-    return { key, value: Buffer.from(value) }
-  })
-  headers.push(...asked)
   const commonKey = options.key === undefined ? null : Buffer.from(options.key)
   let isTold = false
   return (record) => {

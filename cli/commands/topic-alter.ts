@@ -5,7 +5,7 @@ import { plainChanges } from '@samsa/kafka-client/config-units'
 import { type ConfigChange, changeConfigs } from '@samsa/kafka-client/configs'
 import { expandTopics, isPattern } from '@samsa/kafka-client/topic-names'
 import { addPartitions, waitForLeaders } from '@samsa/kafka-client/topics'
-import { parsePair } from '../command/arguments.ts'
+import { parsePair, refuseConfigs } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { yesOption } from '../command/confirm.ts'
 import { confirmConfigs } from '../command/confirm-configs.ts'
@@ -40,6 +40,7 @@ Example:
   samsa topic alter 'orders-*' --config retention.ms=30d`,
   async run(invocation) {
     const { options, positionals, cluster, io, json } = invocation
+    refuseConfigs(positionals)
     const { partitions = null } = options
     const given: ConfigChange[] = [
       ...options.config.map((pair) => {

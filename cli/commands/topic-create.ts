@@ -5,7 +5,7 @@ import { plainValue } from '@samsa/kafka-client/config-units'
 import { missingUnitWarnings } from '@samsa/kafka-client/retention'
 import type { NewTopic, TopicOutcome } from '@samsa/kafka-client/topics'
 import { createTopics, waitForLeaders } from '@samsa/kafka-client/topics'
-import { parseAssignment, parsePair, throwFirst } from '../command/arguments.ts'
+import { parseAssignment, parsePair, refuseConfigs, throwFirst } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { warnerOf, write } from '../command/io.ts'
 import { flag, integer, repeated, text, withShort } from '../command/options.ts'
@@ -41,6 +41,7 @@ export const topicCreate = defineClientCommand({
   notes: `Example:
   samsa topic create orders --partitions 12 --config retention.ms=7d`,
   async run({ options, positionals, cluster, io, json }) {
+    refuseConfigs(positionals)
     const given = options.config.map((pair) => parsePair('--config', pair))
     const warnings = missingUnitWarnings(given.map(([name, value]) => ({ name, value })))
     for (const warning of warnings) warnerOf(io)(warning)

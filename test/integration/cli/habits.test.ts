@@ -62,7 +62,7 @@ describe('lists', () => {
 
 describe('consume', () => {
   beforeAll(async () => {
-    await samsa('produce letters -K : -k other -H a=b -z gzip -q', { input: 'k:one\n' })
+    await samsa('produce letters -K : -k other -H a:b -z gzip -q', { input: 'k:one\n' })
     await samsa('produce letters -k other', { input: 'two\n' })
   })
 
@@ -73,6 +73,9 @@ describe('consume', () => {
     ['consume letters -e -q -o -1', 'two\n'],
     ['consume -t letters -n 1 -q -o start -f %h/%v', 'a:b/one'],
     ['consume --topic letters --until-end -q', ''],
+    ['consume -t letters -o :end -q', 'one\ntwo\n'],
+    ['consume -t letters -o 0:1 -q', 'one\n'],
+    ['consume letters -n 1 -q -f json', expect.stringContaining('"value":"one"')],
   ])('%s', async (line, stdout) => {
     expect(await run(line)).toMatchObject({ code: 0, stdout, stderr: '' })
   })
@@ -90,6 +93,11 @@ describe('consume', () => {
 })
 
 describe('produce', () => {
+  it.each(['-H nameless', 'no-such-file'])('makes no topic after the mistake %s', async (wrong) => {
+    expect((await run(`produce unmade ${wrong}`)).code).not.toBe(0)
+    expect(await samsa('topic ls unmade')).toBe('')
+  })
+
   it('says when it has made a topic, and which one may have been meant', async () => {
     const said = async (topic: string) => (await run(`produce ${topic}`, { input: 'a\n' })).stderr
     expect(await said('invoices')).toMatch(

@@ -86,6 +86,10 @@ describe('exit codes', () => {
     [['group', 'list', 'extra'], "unexpected argument 'extra'"],
     [['topic', 'alter', 't'], 'nothing to change'],
     [['topic', 'list', '--bootstrap-server', 'a:b:c'], "'a:b:c' is not an address"],
+    [
+      ['topic', 'create', 't', 'retention.ms=1d', ...refusedAddress],
+      'write --config retention.ms=1d',
+    ],
     [['topic', 'create', ''], 'an argument is empty'],
     [['topic', 'list', '-b'], '--bootstrap-server needs a value'],
     [['topic', 'list', '-x'], 'unknown option -x; --help lists all'],
