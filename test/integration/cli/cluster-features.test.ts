@@ -1,7 +1,7 @@
 // Features are shown, raised and lowered without Kafka's tools.
 
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
+import { questionOf, runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 let node: TestNode
@@ -25,6 +25,8 @@ it('lowers a feature only as far as asked, lists it while it is off, and raises 
     code: 1,
     stderr: expect.stringContaining('records that wait in topic mails'),
   })
+  const unsafe = `cluster features ${held}=0 --downgrade --unsafe`.split(' ')
+  expect(await questionOf(node.port, unsafe)).toContain('may lose records')
   expect((await run(`${held}=0 --downgrade --unsafe`)).code).toBe(0)
   await expect.poll(shown, patience).toContainEqual(atLevel(0))
   expect(await samsa('cluster features')).toMatch(/^samsa\.held\.version +0 +1$/m)

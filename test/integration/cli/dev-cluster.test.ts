@@ -6,7 +6,13 @@ import { createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { runSamsa, runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
+import {
+  questionOf,
+  runSamsa,
+  runSamsaAt,
+  samsaOutput,
+  succeeded,
+} from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
@@ -211,6 +217,8 @@ describe('samsa dev --nodes 3', () => {
     const check = await runSamsa(['cluster', 'status', '--check', ...bootstrap])
     expect(check.code).toBe(1)
     expect(check.stderr).toContain('broker 2 is fenced')
+    const asked = await questionOf(port, ['cluster', 'unregister', '2', '--force'])
+    expect(asked).toMatch(/gives up the replicas of \d+ partitions on broker 2/)
 
     returned = SamsaProcess.fromSource('node', '--config', configOf(2))
     await returned.ready()

@@ -4,7 +4,7 @@ import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { expect, it, onTestFinished } from 'vitest'
 import { FakeBroker } from '../../support/cli/fake-broker.ts'
 import { FakeTopic } from '../../support/cli/fake-topic.ts'
-import { runSamsaAt } from '../../support/cli/run-cli.ts'
+import { questionOf, runSamsaAt } from '../../support/cli/run-cli.ts'
 
 /** Partition 1 has a leader while `isLed` says so, given the number of fetches so far. */
 async function consume(isLed: (fetches: number) => boolean, ...args: string[]) {
@@ -72,7 +72,8 @@ it('reads the partition once it has a leader', async () => {
   })
 })
 
-it('samsa group list fails if some groups have no coordinator', async () => {
+/** No partition has a leader; group billing has an offset in orders-0. */
+async function withoutLeaders(): Promise<FakeBroker> {
   const partitions = [
     {
       errorCode: 5,
@@ -94,8 +95,30 @@ it('samsa group list fails if some groups have no coordinator', async () => {
       errorCode: 0,
       groups: [{ groupId: 'billing', protocolType: 'consumer' }],
     }),
+    offsetFetch: () => {
+      const offset = { partitionIndex: 0, committedOffset: 5n, metadata: '', errorCode: 0 }
+      const topics = [{ name: 'orders', partitions: [offset] }]
+      return { groups: [{ groupId: 'billing', errorCode: 0, topics }] }
+    },
   })
   onTestFinished(() => broker.close())
+  return broker
+}
+
+it('samsa group list does not take an unknown lag for none', async () => {
+  const broker = await withoutLeaders()
+  const { stdout } = await runSamsaAt(broker.port, ['group', 'ls', '-l', '--request-timeout', '3s'])
+  expect(stdout).toMatch(/^billing .* unknown$/m)
+})
+
+it('samsa partition elect --unclean asks first on a terminal', async () => {
+  const broker = await withoutLeaders()
+  const args = ['partition', 'elect', 'orders', '--unclean', '--execute']
+  expect(await questionOf(broker.port, args)).toContain('acknowledged records of 1 partition')
+})
+
+it('samsa group list fails if some groups have no coordinator', async () => {
+  const broker = await withoutLeaders()
   expect(await runSamsaAt(broker.port, ['group', 'list', '--request-timeout', '3s'])).toMatchObject(
     {
       code: 1,

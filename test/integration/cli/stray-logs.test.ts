@@ -4,7 +4,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
+import { questionOf, runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 let node: TestNode
@@ -80,6 +80,7 @@ it('adopts under another name, or removes, logs whose name a client has taken', 
   await samsa('log adopt orders --as orders-old --execute')
   expect([await read('orders-old'), await read('orders')]).toEqual(['old\n', 'new\n'])
   expect((await run('log remove junk')).stderr).toContain('lost for good')
+  expect(await questionOf(node.port, words('log remove junk --execute'))).toContain('junk-0')
   const partly = await run('log remove junk --brokers 1,2 --execute')
   expect([partly.code, partly.stderr]).toEqual([1, expect.stringContaining('2 does not answer')])
   expect(await strays()).toHaveLength(1)

@@ -3,7 +3,7 @@
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { runSamsaAt } from '../../support/cli/run-cli.ts'
+import { questionOf, runSamsaAt } from '../../support/cli/run-cli.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 import { createTopic } from '../../support/topics.ts'
@@ -108,6 +108,8 @@ describe('samsa txn', () => {
     const wrong = await txn('abort', ...where, String(startOffset + 1))
     expect(wrong.code).toBe(2)
     expect(wrong.stderr).toContain('no transaction begins at offset')
+    const asked = await questionOf(node.port, ['txn', 'abort', ...where, String(startOffset)])
+    expect(asked).toContain('discards the records of the transaction of producer 77777')
     const { code, stdout } = await txn('abort', ...where, String(startOffset))
     expect([code, stdout]).toEqual([
       0,

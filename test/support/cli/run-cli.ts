@@ -81,6 +81,17 @@ export async function samsaOutput(
   return succeeded(await runSamsaAt(server, args, options)).stdout
 }
 
+/** What a command says on a terminal before it asks, and gets a no. Throws if it does not ask. */
+export async function questionOf(
+  server: number | string,
+  args: readonly string[],
+): Promise<string> {
+  const { stderr } = await runSamsaAt(server, args, { isTerminal: true, input: 'n\n' })
+  const at = stderr.indexOf('Go on, at ')
+  if (at < 0 || !stderr.endsWith('nothing was changed\n')) throw new Error(`no question: ${stderr}`)
+  return stderr.slice(0, at)
+}
+
 function failing(code: string): Writable {
   const error = Object.assign(new Error(code), { code })
   return new Writable({ write: (_chunk, _encoding, done) => done(error) }).on('error', () => {})
