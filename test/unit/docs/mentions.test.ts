@@ -3,6 +3,7 @@
 
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { findCommand } from '@samsa/cli/command/find'
 import { optionName } from '@samsa/cli/command/options'
 import { type CommandEntry, commands } from '@samsa/cli/command/table'
 import { describe, expect, it } from 'vitest'
@@ -37,8 +38,7 @@ function entriesOf(first: string, second: string): (CommandEntry | undefined)[] 
   if (single !== undefined) return [single]
   const isFamily = commands.some(({ name }) => name.startsWith(`${first} `))
   if (second === '' && isFamily) return []
-  const names = second.split('|').map((one) => `${first} ${one}`)
-  return names.map((name) => commands.find((entry) => entry.name === name))
+  return second.split('|').map((one) => findCommand([first, one], commands)?.entry)
 }
 
 /** Returns null if the mentioned commands and options exist. */
