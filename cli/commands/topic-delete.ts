@@ -3,10 +3,10 @@
 import { expandTopics } from '@samsa/kafka-client/topic-names'
 import { deleteTopics } from '@samsa/kafka-client/topics'
 import { throwFirst } from '../command/arguments.ts'
-import { defineClientCommand } from '../command/client-command.ts'
-import { confirm, named, yesOption } from '../command/confirm.ts'
+import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
+import { confirm, isAsking, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
-import { flag } from '../command/options.ts'
+import { flag, type OptionTable } from '../command/options.ts'
 import { printJson } from '../format/print.ts'
 
 export const topicDelete = defineClientCommand({
@@ -25,26 +25,14 @@ Example:
   async run(invocation) {
     const { options, positionals, cluster, io, json } = invocation
     const names = await expandTopics(cluster, positionals, { mayMatchNone: options.ifExists })
-    if (options.dryRun) {
-      if (!options.ifExists) await cluster.retrying(() => cluster.refresh(names))
-      const found = (await cluster.retrying(() => cluster.listTopics(names))).map(
-        ({ name }) => name,
-      )
-      if (json)
-        return await printJson(
-          io,
-          found.map((name) => ({ name, deleted: false, error: null })),
-        )
-      return await write(
-        io.stdout,
-        found.map((name) => `topic ${name} would be deleted\n`).join(''),
-      )
+    // A mistyped name is reported before the question.
+    if (!options.ifExists && (options.dryRun || isAsking(invocation))) {
+      await cluster.retrying(() => cluster.refresh(names))
     }
-    await confirm(invocation, async () => {
-      // A mistyped name is reported before the question.
-      if (!options.ifExists) await cluster.retrying(() => cluster.refresh(names))
-      return names.length === 0 ? [] : [`This deletes ${named(names, 'topic')} with all records.`]
-    })
+    if (options.dryRun) return await printExisting(invocation, names)
+    if (names.length > 0) {
+      await confirm(invocation, () => [`This deletes ${named(names, 'topic')} with all records.`])
+    }
     const outcomes = names.length === 0 ? [] : await deleteTopics(cluster, names)
     if (json) {
       const rows = outcomes.map(({ name, error }) => ({
@@ -63,3 +51,13 @@ Example:
     throwFirst(outcomes.filter(({ error }) => !isAccepted(error)))
   },
 })
+
+async function printExisting(
+  { cluster, io, json }: ClientInvocation<OptionTable>,
+  names: readonly string[],
+): Promise<void> {
+  const topics = await cluster.retrying(() => cluster.listTopics(names))
+  const rows = topics.map(({ name }) => ({ name, deleted: false, error: null }))
+  if (json) return await printJson(io, rows)
+  await write(io.stdout, rows.map(({ name }) => `topic ${name} would be deleted\n`).join(''))
+}
