@@ -212,7 +212,10 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 
   unregisterBroker(id: number, signal: AbortSignal): Promise<void> {
-    return this.#ask(signal, (cluster) => unregisterBroker(cluster, id))
+    // The broker that has listed it may have been behind.
+    return this.#ask(signal, (cluster) =>
+      unregisterBroker(cluster, id).catch(unless('BROKER_ID_NOT_REGISTERED')),
+    )
   }
 
   addVoter(

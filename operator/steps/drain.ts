@@ -8,6 +8,7 @@ import { kinds } from '../kube/objects.ts'
 import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
 import { planDrain } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
+import { whyNothingMoves } from './lost-volumes.ts'
 import { withMachines } from './machines.ts'
 import { isRebalancing, startsMoves } from './rebalance.ts'
 import type { Pass, Step, StepResult } from './step.ts'
@@ -19,11 +20,11 @@ const notEmptyAgainMs = 30_000
 export const drain: Step = {
   condition: 'ScaleSettled',
   async run(pass) {
-    if (pass.surplus.length === 0) return { finding: good('ScaleSettled'), againMs: null }
+    const leaving = [...pass.surplus.map(({ id }) => id), ...tracelessBrokers(pass)]
+    if (leaving.length === 0) return { finding: good('ScaleSettled'), againMs: null }
     if (pass.live === null) {
       return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), againMs }
     }
-    const leaving = pass.surplus.map(({ id }) => id)
     const { clusterId } = pass.live
     const others = clusterIdsOf(pass.claims.filter((one) => leaving.includes(nodeIdOf(one) ?? -1)))
     if (others.some((id) => id !== clusterId)) {
@@ -44,6 +45,13 @@ export const drain: Step = {
   },
 }
 
+/** Removed brokers that only the cluster still knows, because users deleted their claims. */
+function tracelessBrokers({ nodes, surplus, live, clusterId }: Pass): number[] {
+  if (live?.clusterId !== clusterId) return []
+  const known = new Set([...nodes, ...surplus].map(({ id }) => id))
+  return live.brokers.filter(({ id, isFenced }) => isFenced && !known.has(id)).map(({ id }) => id)
+}
+
 /** Moves replicas off the brokers; null once they have none and no throttle is to be waited for. */
 async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResult | null> {
   const { live, cluster, admin, signal } = pass
@@ -58,6 +66,8 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
     await pass.events.record(cluster, { ...event, note: message })
     return { finding: bad('BrokersNotEmpty', message), againMs: notEmptyAgainMs }
   }
+  const danger = whyNothingMoves(pass)
+  if (live.reassigning === 0 && danger !== null) return { finding: danger, againMs }
   // The moves of a rebalance also empty these brokers, and a second plan would replace them.
   if (live.reassigning === 0 && !startsMoves(pass, live)) {
     const coming = pass.nodes

@@ -20,6 +20,14 @@ export function whyPodStays(pass: Pass, id: number): string | null {
   return why === null ? null : `pod ${pod.metadata.name} holds a deleted claim, and ${why}`
 }
 
+/** Why no replica or vote may move now: it could end on a volume that is about to be lost. */
+export function whyNothingMoves(pass: Pass): Finding | null {
+  const doomed = doomedNodes(pass)
+  const node = pass.nodes.find(({ id }) => doomed.has(id))
+  if (node === undefined) return null
+  return bad('ClaimDeleted', `node ${node.id} has a deleted claim: save or replace it first`)
+}
+
 const isDoomedOf = (id: number) => (claim: VolumeClaim) =>
   isBeingDeleted(claim) && nodeIdOf(claim) === id
 

@@ -5,6 +5,7 @@
 
 import { hasRole, hostOf, ports } from '../desired/names.ts'
 import { bad, good } from '../status/conditions.ts'
+import { whyNothingMoves } from './lost-volumes.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
 const againMs = 1_000
@@ -33,7 +34,8 @@ type Change =
   | { readonly type: 'add' | 'remove'; readonly id: number; readonly directoryId: string }
   | { readonly type: 'wait'; readonly what: string }
 
-function nextChange({ nodes, live }: Pass): Change | null {
+function nextChange(pass: Pass): Change | null {
+  const { nodes, live } = pass
   if (live === null) return null
   const { voters, voterDirectories, observerDirectories, caughtUp } = live.quorum
   const wanted = nodes.filter(({ pool }) => hasRole(pool, 'controller')).map(({ id }) => id)
@@ -49,6 +51,8 @@ function nextChange({ nodes, live }: Pass): Change | null {
   // Remove lagging voters first: otherwise they could become half of the remaining voters.
   const id = superfluous.find((voter) => !caughtUp.includes(voter)) ?? superfluous[0]
   if (id === undefined) return null
+  const danger = whyNothingMoves(pass)
+  if (danger !== null) return { type: 'wait', what: danger.message }
   // The remaining voters must be able to commit without it.
   const able = wanted.filter((voter) => caughtUp.includes(voter))
   if (able.length <= wanted.length / 2) {

@@ -9,6 +9,7 @@ import type { ClusterFacts } from '../cluster/admin.ts'
 import { annotationKeys, hasRole } from '../desired/names.ts'
 import { planBalance, type ReplicaMoves } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
+import { whyNothingMoves } from './lost-volumes.ts'
 import { withMachines } from './machines.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
@@ -88,6 +89,8 @@ async function spread(
   if (absent.length > 0)
     return waiting('WaitingForBrokers', `brokers ${absent.join(', ')} are not up`)
   if (live.reassigning > 0) return waiting('Moving', `${live.reassigning} partitions are moving`)
+  const danger = whyNothingMoves(pass)
+  if (danger !== null) return waiting(danger.reason, danger.message)
   const plan = planOf(pass, live)
   if (plan.problem !== null) return waiting('CannotBalance', plan.problem)
   if (plan.moves.length > 0) {
