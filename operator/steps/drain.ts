@@ -8,7 +8,7 @@ import { kinds } from '../kube/objects.ts'
 import { clusterIdsOf, nodeIdOf } from '../observe/volumes.ts'
 import { planDrain } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
-import { whyNothingMoves } from './lost-volumes.ts'
+import { ownFacts, whyNothingMoves } from './lost-volumes.ts'
 import { withMachines } from './machines.ts'
 import { isRebalancing, startsMoves } from './rebalance.ts'
 import type { Pass, Step, StepResult } from './step.ts'
@@ -46,10 +46,10 @@ export const drain: Step = {
 }
 
 /** Removed brokers that only the cluster still knows, because users deleted their claims. */
-function tracelessBrokers({ nodes, surplus, live, clusterId }: Pass): number[] {
-  if (live?.clusterId !== clusterId) return []
-  const known = new Set([...nodes, ...surplus].map(({ id }) => id))
-  return live.brokers.filter(({ id, isFenced }) => isFenced && !known.has(id)).map(({ id }) => id)
+function tracelessBrokers(pass: Pass): number[] {
+  const known = new Set([...pass.nodes, ...pass.surplus].map(({ id }) => id))
+  const brokers = ownFacts(pass)?.brokers ?? []
+  return brokers.filter(({ id, isFenced }) => isFenced && !known.has(id)).map(({ id }) => id)
 }
 
 /** Moves replicas off the brokers; null once they have none and no throttle is to be waited for. */

@@ -8,7 +8,7 @@ import { viewOf } from '../observe/pods.ts'
 import { clusterIdsOf, nodeIdOf, type VolumeClaim } from '../observe/volumes.ts'
 import { lastRecords, whyNeeded } from '../rollout/last-copies.ts'
 import { isAlive } from './lost-pods.ts'
-import { doomedNodes } from './lost-volumes.ts'
+import { doomedNodes, ownFacts } from './lost-volumes.ts'
 import type { Pass } from './step.ts'
 
 const { giveUp } = annotationKeys
@@ -60,7 +60,7 @@ function whyKept(pass: Pass, id: number): string | null {
   if (answers.some((answer) => answer !== 'true' && answer !== acceptsLoss)) {
     return `${kept}: ${giveUp} must be true or ${acceptsLoss}`
   }
-  const live = pass.live?.clusterId === pass.clusterId ? pass.live : null
+  const live = ownFacts(pass)
   const away = unreliable(pass)
   const needed = whyNeeded(id, away, live === null ? null : { ...live, partitions: [] })
   if (needed !== null) return `${kept}: ${needed}`

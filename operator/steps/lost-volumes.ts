@@ -7,6 +7,11 @@ import { whyNeeded } from '../rollout/last-copies.ts'
 import { bad, type Finding } from '../status/conditions.ts'
 import type { Pass } from './step.ts'
 
+/** Null also if another cluster answers: it knows nothing about the data on these volumes. */
+export function ownFacts({ live, clusterId }: Pass): Pass['live'] {
+  return live?.clusterId === clusterId ? live : null
+}
+
 /** The nodes with a claim that is being deleted. */
 export function doomedNodes({ claims }: Pass): ReadonlySet<number> {
   return new Set(claims.filter(isBeingDeleted).flatMap((claim) => nodeIdOf(claim) ?? []))
@@ -16,7 +21,7 @@ export function doomedNodes({ claims }: Pass): ReadonlySet<number> {
 export function whyPodStays(pass: Pass, id: number): string | null {
   const pod = pass.pods.get(id)
   if (pod === undefined || !pass.claims.some(isDoomedOf(id))) return null
-  const why = whyNeeded(id, doomedNodes(pass), pass.live)
+  const why = whyNeeded(id, doomedNodes(pass), ownFacts(pass))
   return why === null ? null : `pod ${pod.metadata.name} holds a deleted claim, and ${why}`
 }
 

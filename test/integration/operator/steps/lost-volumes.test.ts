@@ -79,6 +79,16 @@ describe('a claim that is being deleted', () => {
     expect(stage.condition('StorageReady')?.message).toContain('all records of t-0')
   })
 
+  it('keeps its pod while another cluster answers, which cannot have its data', async () => {
+    await running(3)
+    const claims = claimUids()
+    stage.cluster.clusterId = 'another'
+    stage.deleteClaim('data-0-c-1')
+    restart()
+    await stage.passes(6)
+    expect(claimUids()).toEqual(claims)
+  })
+
   it('goes with the next restart if other nodes have all its data', async () => {
     await running(3)
     const before = claimUids()
