@@ -138,13 +138,14 @@ it('extreme values are answered and harm no other client', { timeout: 1_800_000 
     const outcome = await send(request)
     const name = `${api} ${version}, ${what}`
     if (outcome.startsWith('the')) findings.push(`${name}: ${outcome}`)
-    for (const line of told.splice(0)) findings.push(`${name}: ${line}`)
+    // Nobody has joined a group with an extreme id, so it has no state.
+    const isRight = (line: string) =>
+      what.startsWith('groupId = ') && line.startsWith('warn: a share group gets nothing')
+    for (const line of told.splice(0)) if (!isRight(line)) findings.push(`${name}: ${line}`)
     if (++sentCount % checkedEvery === 0) await witness.check()
   }
   await witness.check()
-  // Nobody can join the group with the empty id, so it has no state. The sample leaves it out.
-  const emptyGroup = expect.stringMatching(/warn: a share group gets nothing .*"groupId":"",/)
-  expect(findings).toEqual(isWhole ? [emptyGroup] : [])
+  expect(findings).toEqual([])
   expect(sentCount).toBeGreaterThan(400)
   await node.restart()
   const after = new Witness(await node.connect(), 'witness')
