@@ -2,7 +2,6 @@
 // started with --expose-gc, as `npm start` and the image do; otherwise V8 collects by itself, at a
 // higher cost. V8's flags are never changed in a running node, which may crash it.
 
-import { executionAsyncResource } from 'node:async_hooks'
 import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks'
 import { native } from '@samsa/proto/record/native'
 
@@ -53,15 +52,4 @@ export function collectAll(): void {
   if (process.memoryUsage().heapUsed > heapBytesMax) return
   globalThis.gc?.({ type: 'major', flavor: 'last-resort' })
   native.trimMemory?.()
-}
-
-const kept: object[] = []
-
-/**
- * Call when a thread starts. Keeps one entry of the `process.nextTick` queue alive. If none is, a
- * full collection drops the entries' hidden class, and V8 never optimizes their creation again:
- * each tick, of which streams and gRPC make several per message, then costs four times as much.
- */
-export function keepTicksFast(): void {
-  process.nextTick(() => kept.push(executionAsyncResource()))
 }

@@ -5,7 +5,6 @@ import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { registerClusterMetrics } from '../peer/cluster-metrics.ts'
 import type { HttpServer } from '../protocols/http/http-server.ts'
-import { keepTicksFast } from '../runtime/garbage.ts'
 import { Registry } from '../runtime/prometheus.ts'
 import { randomUuid } from '../runtime/uuid.ts'
 import { AuditLog } from './audit-log.ts'
@@ -51,7 +50,6 @@ export interface RunningNode {
  * reason.
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
-  keepTicksFast()
   const { signal } = options
   signal?.throwIfAborted()
   // Checked first: a node with invalid keys must not write to its disk.

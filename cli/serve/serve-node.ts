@@ -8,7 +8,6 @@ import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { limitText } from '@samsa/broker/config/memory-budgets'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
-import { preferShortWaits } from '@samsa/broker/runtime/scheduling'
 import { type RunningNode, startNode } from '@samsa/broker/wiring/node'
 import { propertiesText } from '@samsa/proto/text'
 import { setTimeout } from '@samsa/proto/timers'
@@ -45,7 +44,6 @@ export async function serveNode(options: ServeOptions, io: Io): Promise<void> {
     const node = await startOrGiveUp(config, logger, io)
     if (node === undefined) return logger.info({}, 'stopped before it had started')
     try {
-      preferShortWaits()
       if (pidFile !== undefined) writePidFile(pidFile)
       await write(io.stdout, readyLine(config, node))
       logger.info({ clusterId: node.clusterId }, 'ready')

@@ -18,7 +18,6 @@
 #include <sched.h>
 #include <stdlib.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
@@ -92,35 +91,6 @@ static napi_value call_yield_thread(napi_env env, napi_callback_info info) {
   (void)env, (void)info;
   sched_yield();
   return NULL;
-}
-
-// shortenSlice(nanoseconds): see native.ts.
-static napi_value call_shorten_slice(napi_env env, napi_callback_info info) {
-  enum { reset_on_fork = 1 };
-  // The kernel's struct sched_attr, which only recent C libraries declare.
-  struct {
-    uint32_t size, policy;
-    uint64_t flags;
-    int32_t nice;
-    uint32_t priority;
-    uint64_t slice, deadline, period;
-  } own = {0};
-  size_t count = 1;
-  napi_value given, result = NULL;
-  uint32_t slice = 0;
-  napi_get_cb_info(env, info, &count, &given, NULL, NULL);
-  // Kernels that have no slices for each thread report 0.
-  bool is_shortened = napi_get_value_uint32(env, given, &slice) == 0 &&
-                      syscall(SYS_sched_getattr, 0, &own, sizeof own, 0) == 0 &&
-                      own.policy == SCHED_OTHER && own.slice > slice;
-  if (is_shortened) {
-    own.slice = slice;
-    // New threads get the default slice; but the flag would also take a negative nice value from them.
-    if (own.nice >= 0) own.flags |= reset_on_fork;
-    is_shortened = syscall(SYS_sched_setattr, 0, &own, 0) == 0;
-  }
-  napi_get_boolean(env, is_shortened, &result);
-  return result;
 }
 
 // heldMs(): see native.ts.
@@ -212,7 +182,6 @@ __attribute__((visibility("default"))) int32_t node_api_module_get_api_version_v
 __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_env env, napi_value exports) {
   if (has_crc32c()) add_function(env, exports, "crc32c", call_crc32c, NULL);
   add_function(env, exports, "yieldThread", call_yield_thread, NULL);
-  add_function(env, exports, "shortenSlice", call_shorten_slice, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
   add_function(env, exports, "listFolders", call_list_folders, NULL);
   add_function(env, exports, "makeFolder", call_make_folder, NULL);

@@ -11,11 +11,6 @@ interface Native {
   /** Yields the CPU to a waiting thread (sched_yield). */
   readonly yieldThread?: () => void
   /**
-   * Asks the kernel's scheduler for a shorter time slice for this thread alone. False if it has one
-   * as short, has a special policy, or the kernel refuses or is older than 6.12.
-   */
-  readonly shortenSlice?: (nanoseconds: number) => boolean
-  /**
    * CPU time of this thread, plus a million for each time that it blocked. Unlike the clock, it
    * does not advance while the thread is preempted.
    */

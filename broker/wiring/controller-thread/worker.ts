@@ -7,7 +7,6 @@ import { parentPort, workerData } from 'node:worker_threads'
 import type { Logger } from '@samsa/proto/logger'
 import { resolveBrokerConfig } from '../../config/broker-config.ts'
 import { fileLayer } from '../../config/layers.ts'
-import { keepTicksFast } from '../../runtime/garbage.ts'
 import { openKeys } from '../node-keys.ts'
 import { ControllerNode } from './controller-node.ts'
 import {
@@ -64,7 +63,6 @@ function goFirst(): void {
 
 async function run(): Promise<void> {
   goFirst()
-  keepTicksFast()
   const { settings, ...identity } = workerData as ControllerThreadData
   const config = resolveBrokerConfig(fileLayer(settings))
   // Threads cannot share loaded keys, so this one reads the controllers' key files itself.

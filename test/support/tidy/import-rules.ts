@@ -217,7 +217,6 @@ const cli: readonly Layer[] = [
     values: [
       'broker/wiring/node.ts',
       'broker/wiring/foreign-directory.ts',
-      'broker/runtime/scheduling.ts',
       'broker/runtime/address.ts',
       'broker/config',
       'broker/disk/directory-lock.ts',
