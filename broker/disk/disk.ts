@@ -73,37 +73,9 @@ export interface DirectoryLock {
   settled(): void
 }
 
-/** The size of a file, and some of its first and last bytes, which may overlap. */
-export interface FileEnds {
-  readonly sizeBytes: number
-  /** The whole file, or at least 64 bytes. */
-  readonly head: Buffer
-  readonly tail: Buffer
-}
-
-/** Its buffers may be views of a much larger one: copy what is kept. */
-export interface Folder {
-  readonly names: readonly string[]
-  /** The content of some of the files, by name. */
-  readonly contents: ReadonlyMap<string, Buffer>
-  /** The ends of some of the files, by name. */
-  readonly ends: ReadonlyMap<string, FileEnds>
-}
-
 export interface Disk {
   open(path: string, mode: OpenMode): Promise<DiskFile>
   readFile(path: string): Promise<Buffer>
-  /**
-   * An optimisation: lists folders and, for each suffix, reads the file whose name sorts last. May
-   * leave out any folder or file, and does leave out large and unreadable ones; never rejects. For
-   * the suffix `large` it reads only the ends of that file. Segments may be asked for only in
-   * this way, because they may be encrypted.
-   */
-  readFolders(
-    paths: readonly string[],
-    suffixes: readonly string[],
-    large?: string,
-  ): Promise<(Folder | null)[]>
   /** Names only; in no order. */
   list(path: string): Promise<string[]>
   /** Null when there is nothing at the path. */

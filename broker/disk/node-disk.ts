@@ -26,7 +26,6 @@ import { cachedLimits, ImmediateReads, StartReads } from './immediate-reads.ts'
 import { ImmediateWrites } from './immediate-writes.ts'
 import { makeFolderWith } from './make-folder.ts'
 import { hasZeroPage } from './missing-page.ts'
-import { readFolders } from './read-folders.ts'
 import { RecentWrites } from './recent-writes.ts'
 
 const fstat = promisify(fs.fstat)
@@ -66,7 +65,6 @@ const cachedReads = new ImmediateReads(monotonicMs, cachedLimits)
 export const nodeDisk: Disk = {
   open,
   readFile,
-  readFolders,
   list: (path) => startReads.run(() => fs.readdirSync(path)) ?? readdir(path),
   status,
   makeDirectory: async (path) => {

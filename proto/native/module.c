@@ -1,11 +1,10 @@
 // The Node-API functions for proto/record/native.ts: CRC-32C (if the processor has an instruction
-// for it), validating a batch's records, measuring and scheduling the thread's CPU time, page
-// cache access, sending to sockets, reading folders, and encrypting in place.
+// for it), validating a batch's records, measuring the thread's CPU time, page cache access,
+// sending to sockets, making folders, and encrypting in place.
 
 #define _GNU_SOURCE
 #include "aes-gcm.h"
 #include "crc32c.h"
-#include "folder.h"
 #include "new-folder.h"
 #include "node-api.h"
 #include "page-cache.h"
@@ -183,7 +182,6 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
   if (has_crc32c()) add_function(env, exports, "crc32c", call_crc32c, NULL);
   add_function(env, exports, "yieldThread", call_yield_thread, NULL);
   add_function(env, exports, "heldMs", call_held_ms, NULL);
-  add_function(env, exports, "listFolders", call_list_folders, NULL);
   add_function(env, exports, "makeFolder", call_make_folder, NULL);
   add_function(env, exports, "acceptWaiting", call_accept_waiting, NULL);
   void *sender = new_sender(env);

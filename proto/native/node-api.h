@@ -29,9 +29,7 @@ extern int napi_get_value_bool(napi_env, napi_value, bool *);
 extern int napi_get_boolean(napi_env, bool, napi_value *);
 extern int napi_create_uint32(napi_env, uint32_t, napi_value *);
 extern int napi_create_double(napi_env, double, napi_value *);
-extern int napi_get_null(napi_env, napi_value *);
 extern int napi_create_string_utf8(napi_env, const char *, size_t, napi_value *);
-extern int napi_create_buffer_copy(napi_env, size_t, const void *, void **, napi_value *);
 extern int napi_create_promise(napi_env, napi_deferred *, napi_value *);
 extern int napi_resolve_deferred(napi_env, napi_deferred, napi_value);
 extern int napi_create_async_work(napi_env, napi_value, napi_value, void (*)(napi_env, void *),

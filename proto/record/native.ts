@@ -31,19 +31,6 @@ interface Native {
     isRecent: boolean,
   ) => number
   /**
-   * See `Disk.readFolders`. Each path and suffix ends with a zero byte. The result is a series of
-   * fields, each an int32 size (-1: no value) and bytes. Each folder has one field with its
-   * zero-terminated file names and, if it could be listed, for each suffix: an int32, which is an
-   * index into those names, and a field with that file's content. Then comes such an index for the
-   * suffix in `large`, which may be empty, and three fields: the file's size as decimal text, its
-   * head and its tail. Null or undefined when out of memory.
-   */
-  readonly listFolders?: (
-    paths: Buffer,
-    suffixes: Buffer,
-    large: Buffer,
-  ) => Promise<Buffer | null> | undefined
-  /**
    * See `Disk.makeFolderWith`. No argument may be empty or have a zero byte. Resolves with 0 or an
    * errno; undefined when out of memory.
    */

@@ -2,7 +2,7 @@
 // whether it is encrypted: both kinds can coexist, and a file with data never changes its kind.
 // Encrypted files are recognized even without keys, so that they are not mistaken for damaged ones.
 
-import type { Disk, DiskFile, FileStatus, Folder, OpenMode } from '../disk.ts'
+import type { Disk, DiskFile, FileStatus, OpenMode } from '../disk.ts'
 import { FileDamagedError } from '../disk-errors.ts'
 import { EncryptedFile, type FileKey } from './encrypted-file.ts'
 import {
@@ -115,16 +115,6 @@ export class EncryptedDisk implements Disk {
       throw new KeyMissingError(path, id, fix)
     }
     return { key, header }
-  }
-
-  /** Leaves out the ends of encrypted files, which only `open` can read. */
-  async readFolders(...asked: Parameters<Disk['readFolders']>): Promise<(Folder | null)[]> {
-    const folders = await this.#disk.readFolders(...asked)
-    return folders.map((folder) => {
-      if (folder === null) return null
-      const plain = [...folder.ends].filter(([, { head }]) => !isEncrypted(head))
-      return plain.length === folder.ends.size ? folder : { ...folder, ends: new Map(plain) }
-    })
   }
 
   /** The size of an encrypted file is that of its plain bytes. */

@@ -25,7 +25,6 @@ export class LeasedDisk implements Disk {
   /** By directory path, normalized by `whole`. */
   readonly #leases = new Map<string, DirectoryLease>()
   readonly readFile: Disk['readFile']
-  readonly readFolders: Disk['readFolders']
   readonly list: Disk['list']
   readonly status: Disk['status']
   readonly space: Disk['space']
@@ -34,7 +33,6 @@ export class LeasedDisk implements Disk {
     this.#disk = disk
     this.#options = options
     this.readFile = disk.readFile.bind(disk)
-    this.readFolders = disk.readFolders.bind(disk)
     this.list = disk.list.bind(disk)
     this.status = disk.status.bind(disk)
     this.space = disk.space.bind(disk)

@@ -18,10 +18,9 @@ export interface PartitionMetadata {
 export async function readPartitionMetadata(
   disk: Disk,
   directory: string,
-  readAhead?: Buffer | null,
+  known?: Buffer | null,
 ): Promise<TopicId | null> {
-  const content =
-    readAhead ?? (await readFileIfExists(disk, join(directory, partitionMetadataFile)))
+  const content = known ?? (await readFileIfExists(disk, join(directory, partitionMetadataFile)))
   const match = /^topic_id: ([A-Za-z0-9_-]{22})$/m.exec(content?.toString('utf8') ?? '')
   return match?.[1] ?? null
 }

@@ -74,19 +74,13 @@ export class IndexFile {
     return this.#tail.length
   }
 
-  /**
-   * Counts the entries of the file; an incomplete last one is ignored. `content`, if the whole file
-   * was read already, becomes the tail.
-   */
-  async load(content?: Buffer): Promise<void> {
-    const size = content?.length ?? (await this.#file.sizeBytes())
+  /** Counts the entries of the file; an incomplete last one is ignored. */
+  async load(): Promise<void> {
+    const size = await this.#file.sizeBytes()
     this.#count = Math.floor(size / this.entryBytes)
     this.#written = this.#count
     this.#attempted = this.#count
-    this.#tailStart = content === undefined ? this.#count : 0
-    if (content === undefined || this.#count === 0) return
-    this.#tail = Buffer.alloc(this.sizeBytes)
-    content.copy(this.#tail)
+    this.#tailStart = this.#count
   }
 
   /** Adds an entry and returns where to write it. */

@@ -29,8 +29,8 @@ export class TimeIndex {
     this.#baseOffset = baseOffset
   }
 
-  async load(content?: Buffer): Promise<void> {
-    await this.entries.load(content)
+  async load(): Promise<void> {
+    await this.entries.load()
     this.#last = undefined
   }
 

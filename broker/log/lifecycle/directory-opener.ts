@@ -5,7 +5,7 @@
 import { join, sep } from 'node:path'
 import { forEachLimited } from '@samsa/proto/limited-tasks'
 import { readFileIfExists } from '../../disk/atomic-file.ts'
-import type { DirectoryLock, Disk, Folder } from '../../disk/disk.ts'
+import type { DirectoryLock, Disk } from '../../disk/disk.ts'
 import { isNotDirectory, isNotFound, isSystemError } from '../../disk/disk-errors.ts'
 import { KeyMissingError } from '../../disk/encryption/encrypted-disk.ts'
 import { unrecoveredOf } from '../checkpoint/clean-mark.ts'
@@ -28,7 +28,6 @@ import type { DamagedLog, LogManagerOptions } from '../log-manager.ts'
 import type { LogIdentity } from '../log-state.ts'
 import { findSharedSegments, type SharedSegments } from '../segment/shared-segments.ts'
 import { type DirectoryOptions, LogDirectory } from './log-directory.ts'
-import { LogFolders } from './log-folder.ts'
 import { loadLog } from './log-loader.ts'
 
 export interface OpenedDirectory {
@@ -116,11 +115,7 @@ class DirectoryOpener {
     await this.#removeDeleted(names)
     // Not `join` for each: its result is a dozen linked strings, which a log would keep.
     const prefix = join(path, sep)
-    const paths = partitions.map((name) => prefix + name)
-    const folders = new LogFolders(disk, paths)
-    await forEachLimited(partitions, openLogsAtOnce, (name) =>
-      this.#openLog(name, prefix + name, folders),
-    )
+    await forEachLimited(partitions, openLogsAtOnce, (name) => this.#openLog(name, prefix + name))
     await this.#directory.checkSpace()
     return this.#damaged
   }
@@ -142,23 +137,21 @@ class DirectoryOpener {
     for (const name of names) if (isDeletedDirectory(name)) await disk.remove(join(path, name))
   }
 
-  async #openLog(name: string, directory: string, folders: LogFolders): Promise<void> {
+  async #openLog(name: string, directory: string): Promise<void> {
     const parsed = parsePartitionDirectory(name)
     if (parsed === null) return
     const { disk, logs } = this.#directory
-    const folder = await folders.take(directory).catch((error: unknown) => {
+    const names = await disk.list(directory).catch((error: unknown) => {
       if (isNotDirectory(error) || isNotFound(error)) return null
       throw error
     })
-    if (folder === null) return
-    const metadata =
-      folder.contents.get(partitionMetadataFile) ??
-      (await readFileIfExists(disk, join(directory, partitionMetadataFile)))
+    if (names === null) return
+    const metadata = await readFileIfExists(disk, join(directory, partitionMetadataFile))
     const topicId = await readPartitionMetadata(disk, directory, metadata)
     if (topicId === null) {
-      if (isUnfinished(folder)) return disk.remove(directory)
+      if (isUnfinished(names)) return disk.remove(directory)
       // Not a log, although it is named like one.
-      if (!folder.names.some(parseOffsetFileName)) return
+      if (!names.some(parseOffsetFileName)) return
       const error = new Error(`${directory} has files but no partition.metadata`)
       this.#keepApart({ ...parsed, topicId, directory, error })
       return
@@ -172,7 +165,7 @@ class DirectoryOpener {
       assignedEpoch: assignedEpochIn(metadata),
     }
     try {
-      logs.set(name, await this.#load(name, identity, folder))
+      logs.set(name, await this.#load(name, identity, names))
     } catch (error) {
       // Disk errors concern the whole directory; errors in the data only this log.
       if (isSystemError(error) || !(error instanceof Error)) throw error
@@ -195,14 +188,18 @@ class DirectoryOpener {
     this.#options.events.error(fields, `${what}: the partition is offline, its files are kept`)
   }
 
-  async #load(name: string, identity: LogIdentity, folder: Folder): Promise<DiskPartitionLog> {
+  async #load(
+    name: string,
+    identity: LogIdentity,
+    names: readonly string[],
+  ): Promise<DiskPartitionLog> {
     const { clock, random, events, topicConfig } = this.#options
     const config = topicConfig(identity.topic)
     const logStartOffset = this.#logStartOffsets.get(name) ?? 0
     const loaded = await loadLog({
       context: this.#directory.context,
       directory: identity.directory,
-      folder,
+      names,
       config,
       clean: this.#isClean(name),
       recoveryPoint: this.#recoveryPoints.get(name) ?? 0,
@@ -224,6 +221,6 @@ class DirectoryOpener {
  * Whether the node stopped while creating the folder: it has at most a partly written
  * partition.metadata.
  */
-function isUnfinished({ names }: Folder): boolean {
+function isUnfinished(names: readonly string[]): boolean {
   return names.every((name) => name.startsWith(partitionMetadataFile))
 }

@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import type { Logger } from '@samsa/proto/logger'
 import { baseOffset, lastOffset, leaderEpoch } from '@samsa/proto/record/batch'
 import { readFileIfExists } from '../../disk/atomic-file.ts'
-import type { FileEnds, Folder } from '../../disk/disk.ts'
 import { isDiskFull } from '../../disk/disk-errors.ts'
 import { CheckpointDamagedError } from '../checkpoint/checkpoint-text.ts'
 import { LeaderEpochs } from '../checkpoint/leader-epochs.ts'
@@ -25,14 +24,13 @@ import { SegmentList } from '../segment/segment-list.ts'
 import { type ScanResult, scanBatches } from '../segment/segment-scan.ts'
 import { cutLateWrites } from '../segment/shared-segments.ts'
 import { examineDamage } from './damage.ts'
-import { nothingRead } from './log-folder.ts'
 import { type LogListing, listLog } from './log-listing.ts'
 
 export interface LoadOptions {
   readonly context: SegmentContext
   readonly directory: string
-  /** Left out for a folder that was just made. */
-  readonly folder?: Folder
+  /** The files in the folder, in any order; left out if it was just made. */
+  readonly names?: readonly string[]
   readonly config: LogConfig
   /** The node was shut down cleanly, so the files can be trusted. */
   readonly clean: boolean
@@ -80,9 +78,6 @@ class LogLoader {
   readonly #producers = new ProducerState()
   #epochs = new LeaderEpochs()
   #epochsAreSound = true
-  #readAhead = nothingRead
-  /** The ends of the last segment. Outdated once it is scanned, as recovery may cut the file. */
-  #activeEnds: FileEnds | undefined
   /** Index of the first segment to scan; the number of segments if there is none. */
   #firstUnsafe = 0
 
@@ -91,11 +86,9 @@ class LogLoader {
   }
 
   async load(): Promise<LoadedLog> {
-    const { directory, context, folder, shared } = this.#options
-    const listed = folder?.names ?? []
-    // What was read ahead would be outdated by finishing a swap of the cleaner, or by late writes.
+    const { directory, context } = this.#options
+    const listed = this.#options.names?.toSorted() ?? []
     const wasCleaning = listed.some(isCleanerFile)
-    if (folder !== undefined && !wasCleaning && shared === undefined) this.#readAhead = folder
     const names = wasCleaning ? await recoverSwaps(context.files, directory, listed) : listed
     const listing = listLog(names)
     for (const name of listing.leftovers) await context.files.disk.remove(join(directory, name))
@@ -126,8 +119,7 @@ class LogLoader {
     const segments: Segment[] = []
     for (const names of listing.segments) {
       const segment = this.#newSegment(names.baseOffset)
-      await segment.loadKnown({ names, readAhead: this.#readAhead })
-      this.#activeEnds = this.#readAhead.ends.get(names.log)
+      await segment.loadKnown(names)
       segments.push(segment)
     }
     if (segments.length === 0) {
@@ -162,9 +154,7 @@ class LogLoader {
   async #readEpochs(): Promise<void> {
     const { directory, context, events } = this.#options
     const path = `${directory}/${leaderEpochFile}`
-    const content =
-      this.#readAhead.contents.get(leaderEpochFile) ??
-      (await readFileIfExists(context.files.disk, path))
+    const content = await readFileIfExists(context.files.disk, path)
     if (content === null) return
     try {
       this.#epochs = LeaderEpochs.decode(content, path)
@@ -221,7 +211,6 @@ class LogLoader {
     await reloadProducers({
       producers: this.#producers,
       snapshots,
-      readAhead: this.#readAhead.contents,
       segments,
       known: start,
       endOffset: start?.offset ?? trustedEnd,
@@ -265,7 +254,6 @@ class LogLoader {
       to: active.sizeBytes,
       nextOffset: active.baseOffset,
       checkCrc: false,
-      tail: this.#activeEnds?.tail,
       onBatch: () => undefined,
     })
     return scan.damage === null ? scan.nextOffset : null
@@ -284,7 +272,6 @@ class LogLoader {
       to: fileBytes,
       nextOffset: start?.offset ?? segment.baseOffset,
       checkCrc: true,
-      tail: later.length === 0 ? this.#activeEnds?.tail : undefined,
       onBatch: (buffer, at, _position, size) => this.#take(segment, buffer, at, size),
     })
     segment.writtenBytes = segment.sizeBytes
@@ -361,7 +348,7 @@ class LogLoader {
       // A full disk is tolerated only for the indexes that the next flush writes.
       await (index >= firstUnflushed ? unlessFull(segment.freeze()) : segment.seal())
     }
-    if (firstUnsafe >= segments.length) await list.active.activate(this.#activeEnds)
+    if (firstUnsafe >= segments.length) await list.active.activate()
     await snapshots.removeAbove(endOffset)
     const logStartOffset = Math.min(
       Math.max(this.#options.logStartOffset, list.first.baseOffset),

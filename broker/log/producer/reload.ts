@@ -15,8 +15,6 @@ export interface ReloadOptions {
   readonly snapshots: SnapshotFiles
   /** Used in place of the latest of `snapshots`. */
   readonly known?: LoadedSnapshot | null
-  /** See `Folder.contents`. */
-  readonly readAhead?: ReadonlyMap<string, Buffer>
   readonly segments: readonly Segment[]
   /** Only batches below it are applied. */
   readonly endOffset: number
@@ -27,7 +25,7 @@ export interface ReloadOptions {
 export async function reloadProducers(options: ReloadOptions): Promise<void> {
   const { producers, snapshots, segments, endOffset, nowMs, expirationMs } = options
   const firstOffset = segments[0]?.baseOffset ?? 0
-  const latest = options.known ?? (await snapshots.loadLatest(endOffset, options.readAhead))
+  const latest = options.known ?? (await snapshots.loadLatest(endOffset))
   // A crash may leave a snapshot from before the first segment. Its transactions may have ended
   // since.
   const snapshot = latest !== null && latest.offset >= firstOffset ? latest : null

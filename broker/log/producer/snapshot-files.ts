@@ -47,14 +47,10 @@ export class SnapshotFiles {
   }
 
   /** The latest valid snapshot at or below `offset`; damaged ones are deleted. */
-  async loadLatest(
-    offset: number,
-    readAhead?: ReadonlyMap<string, Buffer>,
-  ): Promise<LoadedSnapshot | null> {
+  async loadLatest(offset: number): Promise<LoadedSnapshot | null> {
     for (const candidate of this.#offsets.filter((known) => known <= offset).toReversed()) {
       try {
-        const name = offsetFileName(candidate, fileSuffix.producerSnapshot)
-        const content = readAhead?.get(name) ?? (await this.#disk.readFile(this.#path(candidate)))
+        const content = await this.#disk.readFile(this.#path(candidate))
         return { offset: candidate, entries: decodeSnapshot(content) }
       } catch (error) {
         if (!(error instanceof SnapshotDamagedError) && !isNotFound(error)) throw error

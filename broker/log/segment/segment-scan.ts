@@ -26,8 +26,6 @@ export interface ScanOptions {
   readonly checkCrc: boolean
   /** Bytes per read, unless a batch is larger; `scanChunkBytes` by default. */
   readonly chunkBytes?: number
-  /** The bytes that end at `to`, if they are known. The file is not read if they suffice. */
-  readonly tail?: Buffer | undefined
   /** The view is reused afterwards. Return false to end the scan before this batch. */
   readonly onBatch: (buffer: Buffer, at: number, position: number, size: number) => boolean | void
 }
@@ -50,11 +48,6 @@ export interface ScanDamage {
 export async function scanBatches(options: ScanOptions): Promise<ScanResult> {
   const scan = new Scan(options)
   if (scan.wantedBytes <= 0) return scan.result()
-  const { from, to, tail } = options
-  if (tail !== undefined && to - from <= tail.length) {
-    scan.take(tail.subarray(from - to))
-    return scan.result()
-  }
   return options.file.use(async (file) => {
     while (scan.wantedBytes > 0) {
       const buffer = scan.buffer()

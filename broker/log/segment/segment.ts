@@ -14,7 +14,6 @@ import {
 } from '@samsa/proto/record/batch'
 import { latestTimestamp } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
-import type { FileEnds, Folder } from '../../disk/disk.ts'
 import { isUnreadable } from '../../disk/disk-errors.ts'
 import type { TimeIndexEntry } from '../index/time-index.ts'
 import type { SegmentNames } from '../lifecycle/log-listing.ts'
@@ -43,12 +42,6 @@ export interface SegmentPrefix {
   readonly offsetEntries: number
   readonly timeEntries: number
   readonly transactionEntries: number
-}
-
-/** What the loader knows of a segment's files. */
-interface KnownFiles {
-  readonly names: Readonly<SegmentNames>
-  readonly readAhead: Omit<Folder, 'names'>
 }
 
 export class Segment extends SegmentFiles {
@@ -122,13 +115,12 @@ export class Segment extends SegmentFiles {
     await this.transactionIndex.load()
   }
 
-  /** Like `load`, but asks the disk only for what is not known. */
-  async loadKnown({ names, readAhead: { contents, ends } }: KnownFiles): Promise<void> {
-    const { log, offsetIndex, timeIndex, transactionIndex } = names
+  /** Like `load`, but asks the disk only about the files that exist. */
+  async loadKnown({ offsetIndex, timeIndex, transactionIndex }: SegmentNames): Promise<void> {
     // The loader reads the file next, so opening it here saves a call.
-    this.#loaded(ends.get(log)?.sizeBytes ?? (await this.file.use((file) => file.sizeBytes())))
-    if (offsetIndex !== null) await this.offsetIndex.entries.load(contents.get(offsetIndex))
-    if (timeIndex !== null) await this.timeIndex.load(contents.get(timeIndex))
+    this.#loaded(await this.file.use((file) => file.sizeBytes()))
+    if (offsetIndex !== null) await this.offsetIndex.entries.load()
+    if (timeIndex !== null) await this.timeIndex.load()
     if (transactionIndex !== null) await this.transactionIndex.load()
   }
 
@@ -140,13 +132,13 @@ export class Segment extends SegmentFiles {
     this.#isSealed = true
   }
 
-  /** Prepares a loaded segment for appends. `ends`, if they are known, save a read. */
-  async activate(ends?: FileEnds): Promise<void> {
+  /** Prepares a loaded segment for appends. */
+  async activate(): Promise<void> {
     this.#isSealed = false
     await this.offsetIndex.entries.thaw()
     await this.timeIndex.entries.thaw()
     this.#maxTimestamp = await this.timeIndex.last()
-    this.#firstTimestamp = await this.#readFirstTimestamp(ends?.head)
+    this.#firstTimestamp = await this.#readFirstTimestamp()
   }
 
   /** Null for a segment without batches. */
@@ -155,9 +147,8 @@ export class Segment extends SegmentFiles {
     return this.#firstTimestamp
   }
 
-  async #readFirstTimestamp(head?: Buffer): Promise<Timestamp | null> {
+  async #readFirstTimestamp(): Promise<Timestamp | null> {
     if (this.writtenBytes < batchHeaderBytes) return null
-    if (head !== undefined) return maxTimestamp(head, 0)
     const header = Buffer.allocUnsafe(batchHeaderBytes)
     await this.file.use((file) => file.read(header, 0, batchHeaderBytes, 0))
     return maxTimestamp(header, 0)

@@ -17,7 +17,6 @@ import {
   strayNoteFile,
 } from '../file-names.ts'
 import type { LogDirectory } from '../lifecycle/log-directory.ts'
-import { nothingRead } from '../lifecycle/log-folder.ts'
 import { loadLog } from '../lifecycle/log-loader.ts'
 import type { LogConfig } from '../log-config.ts'
 import { storageError } from '../log-errors.ts'
@@ -246,7 +245,7 @@ async function load(
   const loaded = await loadLog({
     context: home.context,
     directory,
-    folder: { ...nothingRead, names: (await home.disk.list(directory)).toSorted() },
+    names: await home.disk.list(directory),
     config,
     clean: false,
     recoveryPoint: Math.max(0, note.logEndOffset),

@@ -9,9 +9,7 @@ import type {
   Disk,
   DiskFile,
   DiskSpace,
-  FileEnds,
   FileStatus,
-  Folder,
   OpenMode,
 } from '@samsa/broker/disk/disk'
 import { hasZeroPage } from '@samsa/broker/disk/missing-page'
@@ -175,39 +173,6 @@ export class MemoryDisk implements Disk {
   async readFile(path: string): Promise<Buffer> {
     await this.step('read', path)
     return Buffer.from(this.inode(path).bytes())
-  }
-
-  /** The size limit is low, so that tests with small logs also use the ordinary read path. */
-  readFolders(
-    paths: readonly string[],
-    suffixes: readonly string[],
-    large?: string,
-  ): Promise<(Folder | null)[]> {
-    const read = (path: string) => this.#readFolder(path, suffixes, large).catch(() => null)
-    return Promise.all(paths.map(read))
-  }
-
-  async #readFolder(path: string, suffixes: readonly string[], large?: string): Promise<Folder> {
-    const names = await this.list(path)
-    const lastWith = (suffix: string) => {
-      const name = names.toSorted().findLast((one) => one.endsWith(suffix)) ?? ''
-      const entry = this.#tree.get(`${path}/${name}`)
-      return entry === undefined || entry === 'directory' ? [] : [{ name, bytes: entry.bytes() }]
-    }
-    const contents = new Map<string, Buffer>()
-    for (const { name, bytes } of suffixes.flatMap(lastWith)) {
-      if (bytes.length <= 64) contents.set(name, Buffer.from(bytes))
-    }
-    const ends = new Map<string, FileEnds>()
-    for (const { name, bytes } of large === undefined ? [] : lastWith(large)) {
-      const [head, tail] = [Buffer.from(bytes.subarray(0, 64)), Buffer.from(bytes.subarray(-512))]
-      // A read that a test makes fail leaves the file out.
-      await this.step('read', `${path}/${name}`).then(
-        () => ends.set(name, { sizeBytes: bytes.length, head, tail }),
-        () => undefined,
-      )
-    }
-    return { names, contents, ends }
   }
 
   async list(path: string): Promise<string[]> {

@@ -58,60 +58,6 @@ describe.runIf(native.makeFolder)('makeFolderWith', () => {
   })
 })
 
-describe.runIf(native.listFolders)('readFolders', () => {
-  it('returns the content of the last file with each suffix, if it is small', async () => {
-    const small = { '2.a': 0, '2.größe-€': 100, '2.b': 4095 }
-    const others = { '1.a': 10, '10.b': 10, '1.c': 10, '2.c': 4096, '3.a.tmp': 10 }
-    const sizes = Object.entries({ ...small, ...others })
-    const written = sizes.map(([name, size]) => [name, randomBytes(size)] as const)
-    for (const [name, content] of written) await writeFile(at(name), content)
-    await nodeDisk.makeDirectory(at('folder'))
-    const suffixes = ['.a', '.größe-€', '.b', '.c', 'folder', 'missing']
-    const [read] = await nodeDisk.readFolders([folder], suffixes)
-    expect(read?.names.toSorted()).toEqual((await readdir(folder)).sort())
-    expect(read?.contents).toEqual(new Map(written.slice(0, 3)))
-  })
-
-  it.each([0, 1, 128, 129, 16_384, 16_385, 1_000_000])(
-    'returns the ends of the last file with a suffix, of %i bytes',
-    async (sizeBytes) => {
-      const content = randomBytes(sizeBytes)
-      await writeFile(at('1.log'), 'text')
-      await writeFile(at('2.log'), content)
-      const [read] = await nodeDisk.readFolders([folder], [], '.log')
-      const [head, tail] = [content.subarray(0, 128), content.subarray(-16_384)]
-      expect(read?.ends).toEqual(new Map([['2.log', { sizeBytes, head, tail }]]))
-      expect(read?.contents).toEqual(new Map())
-    },
-  )
-
-  it.each(['folder', 'missing', undefined])('returns no ends for the suffix %s', async (suffix) => {
-    await writeFile(at('1.log'), 'text')
-    await nodeDisk.makeDirectory(at('folder'))
-    const [read] = await nodeDisk.readFolders([folder], [], suffix)
-    expect(read?.names.toSorted()).toEqual(['1.log', 'folder'])
-    expect(read?.ends).toEqual(new Map())
-  })
-
-  it.each([0, 500])('lists all %i names of a folder', async (count) => {
-    const names = Array.from({ length: count }, (_, index) => `${index}.`.padEnd(255, 'x'))
-    for (const name of names) await writeFile(at(name), '')
-    const [read] = await nodeDisk.readFolders([folder], ['x'])
-    expect(read?.names.toSorted()).toEqual(names.sort())
-  })
-
-  it('returns null for each folder that cannot be listed, and reads the others', async () => {
-    await writeFile(at('file'), 'text')
-    const contents = new Map([['file', Buffer.from('text')]])
-    const good = { names: ['file'], contents, ends: new Map() }
-    const paths = [at('missing'), folder, at('file'), '', folder + '/.'.repeat(3000), folder]
-    const expected = [null, good, null, null, null, good]
-    expect(await nodeDisk.readFolders(paths, ['file'])).toEqual(expected)
-    expect(await nodeDisk.readFolders([`${folder}\0more`], [])).toEqual([null])
-    expect(await nodeDisk.readFolders([], [])).toEqual([])
-  })
-})
-
 describe('a file', () => {
   it('is written at any position by many buffers, and read back', async () => {
     const file = await nodeDisk.open(at('f'), 'create')

@@ -114,24 +114,10 @@ describe('a start after a clean shutdown', () => {
     return disk
   }
 
-  // The disk of these tests reads the last 512 bytes ahead. A batch gets an index entry if 4 KiB
-  // precede it.
-  it.each([
-    { valueBytes: [], isOpened: false },
-    { valueBytes: [10, 10], isOpened: false },
-    { valueBytes: [5000, 10, 10], isOpened: false },
-    { valueBytes: [5000, 10, 600], isOpened: true },
-  ])('finds the end of $valueBytes, opens the file: $isOpened', async (expected) => {
-    const disk = await stopped(expected.valueBytes)
-    const opened: string[] = []
-    disk.onOperation = ({ kind, path }) => {
-      if (kind === 'open') opened.push(path)
-      return undefined
-    }
-    const log = await openLog(await openManager(disk))
-    expect(log.logEndOffset).toBe(expected.valueBytes.length)
-    const hasEncryptedData = isEncrypted && expected.valueBytes.length > 0
-    expect(opened.includes(segment)).toBe(expected.isOpened || hasEncryptedData)
+  // A batch gets an index entry if 4 KiB precede it.
+  it.each([[[]], [[10, 10]], [[5000, 10, 10]]])('finds the end of %j', async (valueBytes) => {
+    const log = await openLog(await openManager(await stopped(valueBytes)))
+    expect(log.logEndOffset).toBe(valueBytes.length)
   })
 
   it.skipIf(isEncrypted)('still notices an incomplete last batch, and cuts it', async () => {
@@ -145,18 +131,12 @@ describe('a start after a clean shutdown', () => {
   })
 })
 
-it('a small active segment is recovered from what was read with its folder', async () => {
+it('a small active segment is recovered with its aborted transaction', async () => {
   const first = new MemoryDisk()
   const before = await openLog(await openManager(first), config)
   await abortOne(before)
   const disk = first.afterCrash('process', () => 0)
-  const opened: string[] = []
-  disk.onOperation = ({ kind, path }) => {
-    if (kind === 'open' && path.endsWith('.log')) opened.push(path)
-    return undefined
-  }
   const log = await openLog(await openManager(disk), config)
-  expect(opened).toHaveLength(isEncrypted ? 1 : 0)
   expect(log.logEndOffset).toBe(2)
   expect(await abortedAfter(disk, 'process')).toEqual(aborted)
 })
