@@ -3,7 +3,7 @@
 //
 // Node documents `onread` (reading into a caller's buffer) for outgoing plain sockets only, but all
 // sockets are built for it. Without it, a node under TLS load spent an eighth of its time
-// collecting garbage buffers (`npm run bench:tls`, seen with perf).
+// collecting garbage buffers (`npm run bench:tls`, seen with perf). That is the fallback.
 
 import { type Server, Socket, type SocketConstructorOpts } from 'node:net'
 
@@ -15,24 +15,15 @@ export interface ReadTarget {
 }
 
 interface ReadingSocket extends Socket {
-  readonly _handle: { readonly fd?: number; useUserBuffer(buffer: Buffer): void } | null
+  readonly _handle: { readonly fd?: number; useUserBuffer?(buffer: Buffer): void } | null
   [field: symbol]: unknown
 }
 
 const fields = Object.getOwnPropertySymbols(new Socket())
-
-/** The internal property that Node stores an `onread` option in. */
-function field(name: string): symbol {
-  const found = fields.find(({ description }) => description === name)
-  if (found === undefined) {
-    throw new Error(`Node ${process.version} has other socket internals: use Node 24`)
-  }
-  return found
-}
-
-const nextBufferField = field('kBufferGen')
-const bufferField = field('kBuffer')
-const filledField = field('kBufferCb')
+/** The internal properties that Node stores an `onread` option in. */
+const [nextBufferField, bufferField, filledField] = ['kBufferGen', 'kBuffer', 'kBufferCb'].map(
+  (name) => fields.find(({ description }) => description === name),
+)
 
 /** Null once the socket is closed, and for TLS, whose bytes must pass through Node. */
 export function descriptorOf(socket: Socket): number | null {
@@ -57,7 +48,7 @@ export function pausedSocket(descriptor: number): Socket {
  */
 const keptPieceBytes = 4096
 
-/** Passes received bytes to a target, starting with the first `resume()`. */
+/** Passes received bytes to a target; call `resume()` to start. */
 export class SocketReader {
   readonly #socket: Socket
   readonly #target: ReadTarget
@@ -69,11 +60,16 @@ export class SocketReader {
     this.#socket = accepted
     this.#target = target
     const socket = accepted as ReadingSocket
+    if (!nextBufferField || !bufferField || !filledField || !socket._handle?.useUserBuffer) {
+      // With this listener the stream does not flow, and reads ahead only to its high-water mark.
+      socket.on('readable', () => this.#deliverKept())
+      return
+    }
     const first = this.#nextBuffer()
     socket[nextBufferField] = () => this.#nextBuffer()
     socket[filledField] = (count: number, buffer: Buffer) => this.#filled(count, buffer)
     socket[bufferField] = first
-    socket._handle?.useUserBuffer(first)
+    socket._handle.useUserBuffer(first)
   }
 
   pause(): void {
@@ -107,7 +103,9 @@ export class SocketReader {
     const socket = this.#socket
     while (!this.#paused && socket.readableLength > 0) {
       const space = this.#target.space()
-      const kept = socket.read(Math.min(space.length, socket.readableLength)) as Buffer
+      // Asking for more than the high-water mark would raise it.
+      const bytes = Math.min(space.length, socket.readableLength, socket.readableHighWaterMark)
+      const kept = socket.read(bytes) as Buffer
       kept.copy(space)
       if (!this.#target.filled(kept.length)) this.#paused = true
     }
