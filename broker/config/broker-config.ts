@@ -420,6 +420,7 @@ function clusterFields(values: BrokerValues) {
     electionTimeoutSpreadMs: ifSet('controller.quorum.election.backoff.max.ms') ?? 300,
     brokerHeartbeatIntervalMs: heartbeatMs ?? (isRelaxed ? 1_000 : 200),
     brokerSessionTimeoutMs: sessionMs ?? (isRelaxed ? 5_000 : 1_000),
+    followsByGrpcJs: values.string('samsa.replication.transport') === 'grpc-js',
     replicaLagTimeMaxMs: values.number('replica.lag.time.max.ms'),
     replicaSelectorClass: values.string('replica.selector.class'),
     leaderReplicationThrottledRate: values.number('leader.replication.throttled.rate'),

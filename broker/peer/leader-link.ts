@@ -7,6 +7,7 @@ import { type BrokerId, grpcListenerName, type MetadataImage } from '@samsa/cont
 import { type Address, addressText } from '@samsa/proto/address'
 import type {
   FollowerEventInit,
+  FollowerMessageInit,
   LeaderEvent,
   LeaderMessage,
 } from '@samsa/proto/grpc/gen/replication'
@@ -37,12 +38,17 @@ export interface LeaderLinkOptions {
   readonly memory: Pick<YoungMemory, 'shortLived'>
   /** Makes the TLS handshake with a broker; null for plaintext. */
   readonly secure: ((socket: Socket, brokerId: BrokerId) => Promise<Socket>) | null
-  /** gRPC by default; the simulation passes its own. */
-  readonly openStream?: (address: Address) => LeaderStream
+  /** Replaces the call of follow-call/. */
+  readonly openStream?: ((address: Address, leaderId: BrokerId) => LeaderStream) | undefined
 }
 
 /** The used methods of a stream to a leader. */
-export type LeaderStream = Pick<OutgoingCall, 'on' | 'write' | 'cancel'>
+export interface LeaderStream {
+  on(event: 'data', listener: (message: LeaderMessage) => void): unknown
+  on(event: 'error', listener: (error: Error) => void): unknown
+  write(message: FollowerMessageInit): void
+  cancel(): void
+}
 
 /** Short at first, since the leader may be back at once; longer while it stays away. */
 const reconnectMsMin = 20
@@ -233,7 +239,7 @@ export class LeaderLink implements PeerLink {
 
   #open(address: Address): LeaderStream {
     const { openStream, secure, leaderId, timers } = this.#options
-    if (openStream !== undefined) return openStream(address)
+    if (openStream !== undefined) return openStream(address, leaderId)
     return new OutgoingCall(address, {
       timers,
       secure: secure === null ? null : (socket) => secure(socket, leaderId),

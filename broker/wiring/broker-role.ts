@@ -200,6 +200,7 @@ export class BrokerRole {
       leadership: coordinators,
       grpc,
       secure: this.#options.keys.secureToBroker,
+      credentials: this.#options.keys.toBrokers,
       events,
     })
     this.#replication = replication

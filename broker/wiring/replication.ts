@@ -2,6 +2,7 @@
 // leaders, and the service for followers.
 
 import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
+import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { Logger } from '@samsa/proto/logger'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { LogManager } from '../log/log-manager.ts'
@@ -11,6 +12,7 @@ import {
 } from '../partition/replica/directory-assignments.ts'
 import { ReplicaManager, type ReplicaManagerOptions } from '../partition/replica/replica-manager.ts'
 import { Scrubber } from '../partition/replica/scrubber.ts'
+import { GrpcJsCall } from '../peer/grpc-js-call.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
 import { ReplicationClient, type ReplicationClientOptions } from '../peer/replication-client.ts'
 import { ReplicationServer } from '../peer/replication-server.ts'
@@ -32,6 +34,7 @@ export interface ReplicationOptions extends Pick<ReplicaManagerOptions, FromNode
   readonly grpc: GrpcServer
   readonly events: Logger
   readonly secure: ReplicationClientOptions['secure']
+  readonly credentials: NodeCredentials
   readonly assignDirectories: DirectoryAssignmentsOptions['assign']
 }
 
@@ -50,6 +53,9 @@ export class Replication {
     this.#links = new ReplicationClient({
       ...shared,
       secure: options.secure,
+      openStream: config.broker.followsByGrpcJs
+        ? (address, leaderId) => new GrpcJsCall(address, options.credentials(leaderId))
+        : undefined,
       memory,
       throttledRate: () => config.broker.followerReplicationThrottledRate,
       throttledReplicas: (topic) => config.topic(topic).followerThrottledReplicas,

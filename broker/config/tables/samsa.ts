@@ -34,6 +34,11 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     check: hostAndPort,
     effective: 'host:port at which other nodes reach samsa.grpc.listener; the same when unset.',
   }),
+  string('samsa.replication.transport', 'builtin', 'low', {
+    check: oneOf('builtin', 'grpc-js'),
+    effective:
+      "How this broker follows leaders: by Samsa's own HTTP/2, or by grpc-js, which costs more.",
+  }),
   long('samsa.log.dir.reserve.bytes', 268_435_456, 'medium', {
     check: atLeast(0),
     dynamic: 'cluster-wide',

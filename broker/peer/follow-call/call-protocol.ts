@@ -1,6 +1,6 @@
 // One end of an HTTP/2 connection with a single gRPC call: answers settings and pings, keeps the
 // peer's window open, and passes on messages and the end of the call. Pure. Of received headers
-// only the HTTP status is read: both ends know the method, and a call that ends is opened again.
+// only a refusal is read: both ends know the method, and a call that ends is opened again.
 
 import {
   callStreamId,
@@ -15,8 +15,8 @@ import {
   settingsFrame,
   windowUpdateFrame,
 } from './frames.ts'
-import { refusedWith, statusOfHeaders } from './http-status.ts'
 import { FrameSplitter, MessageSplitter, type ReceiveLimits } from './receiving.ts'
+import { refusalIn } from './refusal.ts'
 import { MessageSender, type Send } from './sending.ts'
 
 /**
@@ -59,13 +59,11 @@ export class CallProtocol {
   #receivedBytes = 0
   #unsentAnswers = 0
   #responseHeaders: Buffer | undefined
-  #awaitsStatus: boolean
   #hasEnded = false
 
   constructor(limits: ReceiveLimits, host: CallHost) {
     this.#host = host
     this.#responseHeaders = host.responseHeaders
-    this.#awaitsStatus = host.responseHeaders === undefined
     this.sender = new MessageSender(host.send)
     this.#frames = new FrameSplitter(limits, (header, payload) => {
       if (!this.#hasEnded) this.#onFrame(header, payload)
@@ -141,9 +139,9 @@ export class CallProtocol {
   }
 
   #onHeaders(block: Buffer): void {
-    const status = this.#awaitsStatus ? statusOfHeaders(block) : null
-    this.#awaitsStatus = false
-    if (status !== null && status !== 200) throw new ProtocolError(refusedWith(status))
+    const isCaller = this.#host.responseHeaders === undefined
+    const refusal = isCaller ? refusalIn(block) : null
+    if (refusal !== null) throw new ProtocolError(refusal)
     if (this.#responseHeaders !== undefined) this.#host.send([this.#responseHeaders])
     this.#responseHeaders = undefined
   }

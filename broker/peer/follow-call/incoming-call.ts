@@ -110,7 +110,7 @@ export class IncomingCall extends EventEmitter<Events> {
 
   /** Idempotent. */
   end({ code, details }: CallStatus = { code: status.OK, details: '' }): void {
-    const trailers = { 'grpc-status': String(code), 'grpc-message': encodeURIComponent(details) }
+    const trailers = { 'grpc-status': String(code), 'grpc-message': encodeURI(details) }
     this.#call.close(headersFrame(trailers, true))
   }
 }

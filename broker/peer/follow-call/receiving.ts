@@ -2,7 +2,7 @@
 // never written twice, so frames and messages are views that stay valid.
 
 import { type FrameHeader, frameHeaderBytes, ProtocolError } from './frames.ts'
-import { refusedWith, statusOfHttp1 } from './http-status.ts'
+import { refusedWith, statusOfHttp1 } from './refusal.ts'
 
 /** A byte that says whether the message is compressed, and its size. */
 export const messageHeaderBytes = 5

@@ -167,7 +167,7 @@ const peer = [
       'proto/record',
       'proto/timers.ts',
     ],
-    ['@grpc/grpc-js', 'node:net', 'node:tls'],
+    ['@grpc/grpc-js', 'node:events', 'node:net', 'node:tls'],
   ),
   // The replication stream without grpc-js: HTTP/2 on a socket.
   part(

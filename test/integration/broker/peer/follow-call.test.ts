@@ -5,13 +5,15 @@ import { once } from 'node:events'
 import { connect as connectHttp2 } from 'node:http2'
 import { connect, type Socket } from 'node:net'
 import { setImmediate as nextIteration } from 'node:timers/promises'
-import { Client, credentials, Server, ServerCredentials, status } from '@grpc/grpc-js'
+import { Client, credentials, Server, ServerCredentials } from '@grpc/grpc-js'
 import { listen } from '@samsa/broker/network/accept'
 import { clientPreface } from '@samsa/broker/peer/follow-call/frames'
 import { IncomingCall, recognizeFollower } from '@samsa/broker/peer/follow-call/incoming-call'
 import { followerOpening, OutgoingCall } from '@samsa/broker/peer/follow-call/outgoing-call'
 import type { FollowerCall } from '@samsa/broker/peer/follower-stream'
+import { GrpcJsCall } from '@samsa/broker/peer/grpc-js-call'
 import { GrpcServer } from '@samsa/broker/peer/grpc-server'
+import type { LeaderStream } from '@samsa/broker/peer/leader-link'
 import { JoinedPieces, serializeJoined } from '@samsa/broker/peer/outbox'
 import { openBidiStream } from '@samsa/proto/grpc/calls'
 import { LeaderMessage, Replication } from '@samsa/proto/grpc/gen/replication'
@@ -22,13 +24,16 @@ import { FakeTime } from '../../../support/fake-time.ts'
 const host = '127.0.0.1'
 const within = { timeout: 20_000, interval: 5 }
 const follow = { ...Replication.follow, responseSerialize: serializeJoined }
+const printable = String.fromCharCode(...Array(127).keys()).slice(32)
+/** With so many letters, grpc-js sends it in Huffman's code. */
+const reason = 'ä is not allowed'.repeat(20) + printable
 const recordsOf = (slot: number, size: number) => Buffer.alloc(size, `records of ${slot};`)
 
 /** Answers each progress with as many bytes of records as its offset says; refuses a leave. */
 function answer(call: FollowerCall): void {
   call.on('data', ({ events }) => {
     for (const event of events) {
-      if (event.event === 'leave') call.emit('error', { code: 9, details: 'ä'.repeat(100) })
+      if (event.event === 'leave') call.emit('error', { code: 9, details: reason })
       if (event.event !== 'progress') continue
       const { slot, logEndOffset } = event.progress
       const data = { channel: slot, records: recordsOf(slot, logEndOffset) }
@@ -104,7 +109,7 @@ const undiscerningLeader = () =>
     socket.resume()
   })
 
-function watched<Call extends OutgoingCall>(call: Call) {
+function watched(call: LeaderStream) {
   const received: { channel: number; records: Buffer }[] = []
   const errors: Error[] = []
   call.on('data', ({ events }) => {
@@ -127,13 +132,17 @@ function grpcJsFollower(port: number) {
   const options = { ...channelOptions, ...pinging(20) }
   const client = new Client(`${host}:${port}`, credentials.createInsecure(), options)
   onTestFinished(() => client.close())
-  return watched(openBidiStream(client, Replication.follow) as unknown as OutgoingCall)
+  return watched(openBidiStream(client, Replication.follow))
 }
+
+const configuredFollower = (port: number) =>
+  watched(new GrpcJsCall({ host, port }, credentials.createInsecure()))
 
 describe.each([
   ['a follower and a leader', ownFollower, () => ownLeader()],
   ['a follower and a leader on grpc-js', ownFollower, grpcJsLeader],
   ['a follower on grpc-js and a leader', grpcJsFollower, () => ownLeader()],
+  ['a follower that is set to grpc-js and a leader', configuredFollower, () => ownLeader()],
   ["grpc-js and the leader's own HTTP/2", grpcJsFollower, undiscerningLeader],
 ])('%s', (_, follower, leader) => {
   it('exchange messages of all sizes, beyond the windows of both', async () => {
@@ -152,13 +161,13 @@ describe.each([
     expect(wrong.map(({ channel }) => channel)).toEqual([])
   }, 60_000)
 
-  it('end the call when the leader refuses it', async () => {
+  it('end the call with the reason when the leader refuses it', async () => {
     const { call, errors } = follower((await leader()).port)
     call.write({ events: [{ leave: 1 }] })
     await vi.waitFor(() => expect(errors).toHaveLength(1), within)
-    const refusal = { code: status.FAILED_PRECONDITION, details: 'ä'.repeat(100) }
-    const ended = { message: 'the leader has ended the call' }
-    expect(errors[0]).toMatchObject(follower === grpcJsFollower ? refusal : ended)
+    const isOwn = follower === ownFollower
+    const message = `${isOwn ? 'refused with gRPC status 9' : '9 FAILED_PRECONDITION'}: ${reason}`
+    expect(errors[0]?.message).toBe(message)
   })
 })
 
