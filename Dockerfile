@@ -2,7 +2,8 @@
 # non-root user on a read-only root file system; data goes to the volume at /data. Any user id in
 # group 0 can write there, as OpenShift expects.
 
-ARG NODE_IMAGE=docker.io/library/node:24-bookworm-slim
+# The version of the package "node" in package.json, which the tests run on.
+ARG NODE_IMAGE=docker.io/library/node:24.21.0-bookworm-slim
 
 # Compiles with the development dependencies; only dist/ ships from this stage.
 FROM ${NODE_IMAGE} AS build
@@ -18,10 +19,8 @@ COPY cli/package.json cli/
 COPY client/package.json client/
 COPY operator/package.json operator/
 RUN npm ci --no-audit --no-fund --ignore-scripts
-# A C compiler for the fast batch checks (proto/native). If this fails, the build omits them.
-RUN apt-get update -q \
- && apt-get install -y -q --no-install-recommends gcc libc6-dev \
- || echo 'no C compiler: the image will check batches more slowly'
+# A C compiler for proto/native.
+RUN apt-get update -q && apt-get install -y -q --no-install-recommends gcc libc6-dev
 COPY . .
 RUN npm run build
 
@@ -40,6 +39,8 @@ ENV NODE_ENV=production
 COPY --from=packages /build/node_modules /opt/samsa/node_modules
 COPY --from=build /build/dist /opt/samsa/dist
 COPY LICENSE /opt/samsa/LICENSE
+# Fails unless the C module was built and loads.
+RUN node --require /opt/samsa/dist/native/records.node --eval ''
 # These flags avoid most of a node's full garbage collections, which are half the work of
 # replication. The operator and the console keep smaller heaps. NODE_OPTIONS stays free for users.
 RUN printf '%s\n' '#!/bin/sh' \

@@ -44,6 +44,7 @@ function project(name: string, test: object) {
 
 export default defineConfig({
   test: {
+    globalSetup: 'test/support/fresh-native.ts',
     sequence: { sequencer: ChangedFirst },
     projects: [
       // Its files share processes: one for each would take as long as all their tests.

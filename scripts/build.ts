@@ -4,7 +4,7 @@
 // costs time and memory at every start.
 
 import { spawnSync } from 'node:child_process'
-import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'rolldown'
@@ -122,11 +122,9 @@ function checkTypes(): void {
   process.exit(1)
 }
 
-/** Built only if there is a C compiler; see proto/record/native.ts. */
+/** Optional: the script says why it fails, and the Dockerfile checks the result. */
 function buildNative(): void {
-  spawnSync('sh', [join(root, 'proto/native/build.sh'), join(dist, 'native')])
-  if (existsSync(join(dist, 'native/records.node'))) return
-  console.log('build: no C compiler, so checksums and checks of batches are slower')
+  spawnSync('sh', [join(root, 'proto/native/build.sh'), join(dist, 'native')], { stdio: 'inherit' })
 }
 
 /** kubectl finds its plugins by the name of a program. */

@@ -91,6 +91,7 @@ function nodeFields(values: BrokerValues) {
     isBroker: roles.includes('broker'),
     isController: roles.includes('controller'),
     brokerRack: values.string('broker.rack'),
+    usesNativeModule: values.flag('samsa.native.module.enable'),
     machine: values.string('samsa.machine'),
   }
 }

@@ -81,7 +81,7 @@ export const nodeDisk: Disk = {
 const dirtyPages = new DirtyPages(nodeDisk)
 const immediateWrites = new ImmediateWrites({
   monotonicMs,
-  heldMs: native.heldMs ?? monotonicMs,
+  heldMs: () => native.heldMs?.() ?? monotonicMs(),
   isDiskBehind: () => dirtyPages.areMany(),
 })
 

@@ -1,5 +1,6 @@
 // Metrics of the process, read when they are scraped. Owns the event-loop monitor.
 
+import { nativeState } from '@samsa/proto/record/native'
 import { EventLoopDelay } from './event-loop-delay.ts'
 import { Gauge, gaugesIn, type MetricsRegistry } from './prometheus.ts'
 
@@ -9,6 +10,9 @@ export function registerProcessMetrics(registry: MetricsRegistry, limitBytes: nu
   gauge('process_heap_bytes', 'Used heap of the main thread.', () => process.memoryUsage().heapUsed)
   gauge('samsa_memory_limit_bytes', 'The limit that heap and buffers follow; 0: none.', () => {
     return limitBytes ?? 0
+  })
+  gauge('samsa_native_module_in_use', '1 if the C module is built and not turned off.', () => {
+    return Number(nativeState() === 'in use')
   })
   gauge('process_cpu_seconds_total', 'User and system CPU time.', () => {
     const { user, system } = process.cpuUsage()

@@ -2,6 +2,7 @@
 // to its roles, and closes them in reverse order.
 
 import type { Logger } from '@samsa/proto/logger'
+import { nativeState, turnOffNative } from '@samsa/proto/record/native'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { registerClusterMetrics } from '../peer/cluster-metrics.ts'
 import type { HttpServer } from '../protocols/http/http-server.ts'
@@ -40,6 +41,7 @@ export interface RunningNode {
   /** Port of this node's controller; null if it has none. */
   readonly controllerPort: number | null
   readonly clusterId: string
+  readonly nativeModule: ReturnType<typeof nativeState>
   /** Resolves with the reason when the node cannot continue and should be stopped. */
   readonly failed: Promise<Error>
   close(): Promise<void>
@@ -52,6 +54,7 @@ export interface RunningNode {
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { signal } = options
   signal?.throwIfAborted()
+  if (!options.config.usesNativeModule) turnOffNative()
   // Checked first: a node with invalid keys must not write to its disk.
   const keys = await openKeys(options.config, options.events)
   const identity = await readIdentity(options.config).catch((error: unknown) => {
@@ -146,6 +149,7 @@ class Node {
       grpcPort: opened?.grpcPort ?? null,
       controllerPort: own?.port ?? null,
       clusterId: cluster.client.image().clusterId,
+      nativeModule: nativeState(),
       failed: this.#failed,
       close: () => this.close(),
     }

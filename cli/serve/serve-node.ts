@@ -170,7 +170,8 @@ function readyLine(config: BrokerConfig, node: RunningNode): string {
   // Includes the process's own start-up time.
   const seconds = (performance.now() / 1000).toFixed(2)
   const at = `${listeners.join(',')}${http}`
-  return `samsa ready: node ${config.nodeId} at ${at}${memory}, in ${seconds} s\n`
+  const native = `C module ${node.nativeModule}`
+  return `samsa ready: node ${config.nodeId} at ${at}${memory}, in ${seconds} s, ${native}\n`
 }
 
 function aborted(signal: AbortSignal): Promise<void> {

@@ -1,8 +1,9 @@
 // The functions of proto/native, if a C compiler has built it. The only file that loads it. Each
-// function may be absent, so every caller has a fallback. A checkout may keep a module built from
-// older sources, so a function whose arguments or result change gets a new name.
+// function may be absent, or be turned off at a node's start: so every caller has a fallback, and
+// keeps no function from the time of its import.
 
 import { createRequire } from 'node:module'
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 
 interface Native {
   /** See crc32c.ts; absent if the processor has no instruction for it. */
@@ -88,7 +89,21 @@ export type CheckRecords = (
 /** Three elements per span: a buffer or a file's descriptor, a position, and a length above 0. */
 export type Spans = readonly (Buffer | number)[]
 
-export const native: Native = loaded()
+/** The key of a mark that threads inherit. */
+const turnedOff = 'samsa.native.off'
+
+export const native: Native = getEnvironmentData(turnedOff) === true ? {} : loaded()
+
+/** For this thread, and those that it starts afterwards. Call before any file is opened. */
+export function turnOffNative(): void {
+  setEnvironmentData(turnedOff, true)
+  for (const name of Object.keys(native)) Reflect.deleteProperty(native, name)
+}
+
+export function nativeState(): 'in use' | 'off' | 'missing' {
+  if (getEnvironmentData(turnedOff) === true) return 'off'
+  return Object.keys(native).length > 0 ? 'in use' : 'missing'
+}
 
 function loaded(): Native {
   // In dist/ it has the same path relative to the built files.

@@ -96,6 +96,9 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
   flag('samsa.audit.topic.enable', false, 'medium', {
     effective: 'Whether the audit log is also written to the topic __samsa_audit.',
   }),
+  flag('samsa.native.module.enable', true, 'low', {
+    effective: "Whether Samsa's C module is used if it is built; without it a node costs more.",
+  }),
   string('samsa.log.level', 'info', 'low', {
     check: oneOf('trace', 'debug', 'info', 'warn', 'error', 'fatal'),
     dynamic: 'cluster-wide',

@@ -35,7 +35,10 @@ export class Yielder {
   }
 }
 
-const yielder = new Yielder(() => performance.now(), native.yieldThread ?? (() => {}))
+const yielder = new Yielder(
+  () => performance.now(),
+  () => native.yieldThread?.(),
+)
 
 /**
  * Whether the work that follows gives way. Deliveries that keep up with their due times should not:

@@ -3,11 +3,13 @@
 
 import { createRequire } from 'node:module'
 import type * as Zlib from 'node:zlib'
+import type * as Crc from '@node-rs/crc32'
 import type * as Lz4 from 'lz4-napi'
 import type * as Snappy from 'snappy'
 
 interface Modules {
   'node:zlib': typeof Zlib
+  '@node-rs/crc32': typeof Crc
   'lz4-napi': typeof Lz4
   snappy: typeof Snappy
 }

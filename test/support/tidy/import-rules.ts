@@ -14,7 +14,14 @@ const wire: readonly Layer[] = [
   {
     path: 'proto/record',
     values: ['proto/wire'],
-    packages: ['node:zlib', 'node:module', '@node-rs/crc32', 'lz4-napi', 'snappy'],
+    packages: [
+      'node:zlib',
+      'node:module',
+      'node:worker_threads',
+      '@node-rs/crc32',
+      'lz4-napi',
+      'snappy',
+    ],
   },
   { path: 'proto/grpc', packages: ['@grpc/grpc-js', 'node:module', 'protobufjs'] },
   { path: 'proto/text.ts', packages: ['node:buffer'] },

@@ -1,31 +1,19 @@
 // CRC-32C: our C version, the package's and the one in use, compared with the bitwise definition.
 
-import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { crc32c as packaged } from '@node-rs/crc32'
 import { crc32c } from '@samsa/proto/record/crc32c'
+import { native } from '@samsa/proto/record/native'
 import * as fc from 'fast-check'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 
-type Checksum = typeof crc32c
-
-const folder = mkdtempSync(join(tmpdir(), 'samsa-crc32c-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+type Checksum = NonNullable<typeof native.crc32c>
 
 const known: [string, Checksum][] = [
   ['the one in use', crc32c],
   ['the package', (buffer, start, end, before) => packaged(buffer.subarray(start, end), before)],
 ]
 // Without a compiler there is no native version to test.
-const { stdout, stderr, status } = spawnSync('sh', ['proto/native/build.sh', folder])
-const built = join(folder, 'records.node')
-if (existsSync(built)) {
-  const { crc32c: own } = createRequire(import.meta.url)(built) as { crc32c?: Checksum }
-  if (own !== undefined) known.push(['ours', own])
-}
+if (native.crc32c !== undefined) known.push(['ours', native.crc32c])
 
 /** Bitwise reference implementation. */
 function slowly(bytes: Buffer, before: number): number {
@@ -69,11 +57,4 @@ describe.each(known)('a checksum by %s', (_, checksum) => {
     expect(checksum(bytes, 10, 100, 5)).toBe(5)
     expect(checksum(bytes, 7, 3, 0)).toBe(0)
   })
-})
-
-it('the native build prints nothing, and also succeeds without a compiler', () => {
-  expect([status, stdout.toString()]).toEqual([0, ''])
-  const without = spawnSync('sh', ['proto/native/build.sh', folder], { env: { CC: 'absent' } })
-  expect(without.status).toBe(0)
-  expect(stderr.toString()).toBe('')
 })
