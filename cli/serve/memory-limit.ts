@@ -56,21 +56,9 @@ export function heapFlag(
   return fits ? null : `--max-old-space-size=${heapBytes / 2 ** 20}`
 }
 
-/** Node's flags for a process like this one under that limit. */
-export function nodeFlags(limitBytes: number | null, env: Environment): readonly string[] {
+/** The flags that a process like this one needs in addition under that limit. */
+export function heapFlags(limitBytes: number | null, env: Environment = {}): readonly string[] {
   const flags = [env['NODE_OPTIONS'], ...process.execArgv].join(' ')
   const flag = heapFlag(limitBytes, { flags, heapBytes: getHeapStatistics().heap_size_limit })
-  return flag === null ? process.execArgv : [...process.execArgv, flag]
-}
-
-/**
- * The size of the heap is fixed when V8 starts. So if it is too large, this replaces the program by
- * itself with another, under the same process id; call it before anything is opened.
- */
-export function fitHeap(limitBytes: number | null, env: Environment = {}): void {
-  const flags = nodeFlags(limitBytes, env)
-  // The channel to a parent would be closed; `samsa dev` gives its nodes the flag itself.
-  if (flags === process.execArgv || process.channel !== undefined) return
-  if (process.platform === 'win32') return
-  process.execve?.(process.execPath, [process.argv0, ...flags, ...process.argv.slice(1)], env)
+  return flag === null ? [] : [flag]
 }

@@ -6,7 +6,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
-import { type Environment, limitVariable, nodeFlags } from './memory-limit.ts'
+import { type Environment, heapFlags, limitVariable } from './memory-limit.ts'
 
 /** Exit code, or the signal that killed the process. */
 export interface ExitStatus {
@@ -39,7 +39,7 @@ export class NodeProcess {
     this.id = id
     this.configFile = configFile
     // Run the same program with the same Node and options.
-    const program = [...nodeFlags(limitBytes, env), process.argv[1] ?? '']
+    const program = [...process.execArgv, ...heapFlags(limitBytes, env), process.argv[1] ?? '']
     this.#child = spawn(process.execPath, [...program, 'node', '--config', configFile], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       detached: true,

@@ -13,10 +13,11 @@ import { propertiesText } from '@samsa/proto/text'
 import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
+import { restartWith } from '../v8-flags.ts'
 import type { Beside } from './beside.ts'
 import { isDevProperties } from './dev-properties.ts'
 import { openLogger } from './logger.ts'
-import { fitHeap, memoryLimitBytes } from './memory-limit.ts'
+import { heapFlags, memoryLimitBytes } from './memory-limit.ts'
 import { portsOf, refuseTakenPorts } from './node-ports.ts'
 import { pidFileName, removePidFile, writePidFile } from './pid-file.ts'
 
@@ -31,8 +32,8 @@ export interface ServeOptions {
 /** Resolves when the node has stopped cleanly; throws when it cannot start or fails. */
 export async function serveNode(options: ServeOptions, io: Io): Promise<void> {
   const limitBytes = memoryLimitBytes(io.env)
-  // A restart would lose a signal that has come, and the descriptor of a shell's `<(…)`.
-  if (!io.signal.aborted && !options.configFile.includes('/fd/')) fitHeap(limitBytes, io.env)
+  // A restart would lose a signal that has come.
+  if (!io.signal.aborted) restartWith(heapFlags(limitBytes, io.env), io.env ?? {})
   const text = readConfig(options.configFile)
   const { config, warnings } = load(text, options, limitBytes)
   const isDev = isDevProperties(text)

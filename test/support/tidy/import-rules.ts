@@ -229,6 +229,7 @@ const cli: readonly Layer[] = [
       'broker/disk/directory-lock.ts',
       'cli/command/io.ts',
       'cli/errors.ts',
+      'cli/v8-flags.ts',
       'proto/timers.ts',
     ],
     packages: ['node:child_process', 'node:fs', 'node:net', 'node:path', 'node:readline', 'pino'],

@@ -1,0 +1,21 @@
+// V8's flags for a node. They are fixed when V8 starts, so a process that lacks some replaces its
+// program by itself with them: under the same process id, and with the same standard streams.
+
+/** As in the image and in `npm start`; broker/runtime/README.md has the reasons. */
+export const nodeV8Flags: readonly string[] = ['--expose-gc', '--initial-old-space-size=64']
+
+/** Those that this command line needs; a value that the user has given stays. */
+export function missingFlags(args: readonly string[], given: readonly string[]): string[] {
+  if (args[0] !== 'node' && args[0] !== 'dev') return []
+  const nameOf = (flag: string) => flag.replace(/=.*/, '').replaceAll('_', '-')
+  return nodeV8Flags.filter((flag) => !given.map(nameOf).includes(nameOf(flag)))
+}
+
+/** Call before anything is opened. Returns only if there is nothing to add, or no way to. */
+export function restartWith(more: readonly string[], env: NodeJS.ProcessEnv): void {
+  if (more.length === 0 || process.platform === 'win32') return
+  // A restart would close the channel to a parent, and the descriptor of a shell's `<(…)`.
+  if (process.channel !== undefined || process.argv.some((arg) => arg.includes('/fd/'))) return
+  const args = [process.argv0, ...process.execArgv, ...more, ...process.argv.slice(1)]
+  process.execve?.(process.execPath, args, env)
+}

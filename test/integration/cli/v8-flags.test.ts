@@ -1,0 +1,58 @@
+// A node has the same flags of V8 however it is started, in the process that was started.
+
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { missingFlags, nodeV8Flags } from '../../../cli/v8-flags.ts'
+import { writeNodeConfig } from '../../support/cli/node-config.ts'
+import { SamsaProcess } from '../../support/cli/samsa-process.ts'
+
+it.each(['Dockerfile', 'package.json'])('%s starts a node with them', (file) => {
+  for (const flag of nodeV8Flags) expect(readFileSync(file, 'utf8')).toContain(flag)
+})
+
+it('the image has the Node that the tests run on', () => {
+  const { node } = JSON.parse(readFileSync('package.json', 'utf8')).devDependencies
+  expect(readFileSync('Dockerfile', 'utf8')).toContain(`library/node:${node}-`)
+})
+
+it("other commands get none, and the user's value stays", () => {
+  expect(missingFlags(['topic', 'list'], [])).toEqual([])
+  expect(missingFlags(['dev'], [])).toEqual(nodeV8Flags)
+  expect(missingFlags(['node'], ['--initial_old_space_size=9'])).toEqual(['--expose-gc'])
+})
+
+describe.runIf(process.platform === 'linux')('samsa node', { timeout: 90_000 }, () => {
+  /** Runs a shell's line, in which "$@" is the program and $0 a configuration. */
+  function start(line: string, ...settings: string[]): SamsaProcess {
+    const folder = mkdtempSync(join(tmpdir(), 'samsa-flags-'))
+    const args = [writeNodeConfig(folder, ...settings), process.execPath, 'cli/from-source.js']
+    const node = new SamsaProcess('bash', '-c', line, ...args)
+    onTestFinished(async () => {
+      await node.stop('SIGKILL')
+      rmSync(folder, { recursive: true })
+    })
+    return node
+  }
+
+  it('gets them without a second process, and stops cleanly', async () => {
+    const node = start('exec "$@" node --config "$0"')
+    await node.ready()
+    const args = readFileSync(`/proc/${node.child.pid}/cmdline`, 'utf8').split('\0')
+    expect(args.filter((arg) => arg.startsWith('--'))).toEqual([...nodeV8Flags, '--config'])
+    expect([await node.stop(), node.stderr]).toEqual([0, ''])
+  })
+
+  it('ends with 2 for a mistake in its configuration', async () => {
+    const node = start('exec "$@" node --config "$0"', 'samsa.replication.transport=grpc')
+    expect(await node.ended).toBe(2)
+    expect(node.stderr).toMatch(/^samsa: .*builtin, grpc-js.*\n$/)
+  })
+
+  it.each(['--config <(cat "$0")', '--config /dev/stdin <"$0"'])('starts with %s', async (from) => {
+    const node = start(`exec "$@" node ${from}`)
+    await node.ready()
+    expect(await node.stop()).toBe(0)
+  })
+})
