@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 /** Polls get rarer as the start gets longer, because they take CPU time from it. */
 const pollMsMin = 2
 const pollShare = 0.01
-const timeoutMs = 60_000
+const timeoutMs = 180_000
 
 /**
  * ApiVersions version 0: size 10, then key 18, version 0, correlation id 1 and a null client id.

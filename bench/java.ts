@@ -19,7 +19,7 @@ const performanceFlags = [
 /** The heap flags of kafka-server-start. */
 export const brokerHeap = ['-Xmx1G', '-Xms1G']
 /** The heap flags of kafka-producer-perf-test and the related tools. */
-const perfToolHeap = ['-Xmx512M']
+export const perfToolHeap = ['-Xmx512M']
 
 export function javaArguments(heap: readonly string[], mainClass: string, args: readonly string[]) {
   const logging = '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'

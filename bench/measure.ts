@@ -1,27 +1,34 @@
 // Measures the workloads ("rows", see rows.ts) on all systems, which run side by side while only
 // one has load: warm-ups first, then alternating runs, so that changes on the machine affect all.
+// Rows with the same setup share their nodes.
 
-import { mkdirSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { besideBystander } from './bystander.ts'
-import { firstAnswer } from './first-answer.ts'
 import { killGap } from './kill-gap.ts'
-import { type BenchOptions, isBaseline, type SystemName } from './options.ts'
+import { measureSteady, type SteadyContext } from './measure-steady.ts'
+import type { BenchOptions } from './options.ts'
 import { cacheTopic, warmPageCache } from './page-cache.ts'
 import type { Load } from './perf-tools.ts'
-import { type CpuTime, cpuSince, cpuTime, memory, sumCpu } from './process-stats.ts'
-import type { Server } from './processes.ts'
+import { memory } from './process-stats.ts'
 import type { Figures, Run } from './results.ts'
 import {
-  clusterNodes,
-  isOnCluster,
+  type Group,
+  groupsOf,
+  isRunBy,
+  isSteady,
   type LoadRowName,
   type Row,
   type RowName,
   rows,
 } from './rows.ts'
-import { systems } from './systems.ts'
+import {
+  cpuFigures,
+  type RunningSystem,
+  startCpuMeter,
+  startSystem,
+  stopSystem,
+} from './running-system.ts'
+import { SteadyLoad } from './steady-load.ts'
 import { createTopic, deleteTopic } from './topics.ts'
 
 /** An idle node has settled by then. */
@@ -29,77 +36,77 @@ const settleMs = 5_000
 const idleMs = 10_000
 /** Files of a deleted topic are gone by then. */
 const deletionMs = 2_000
-/** Distance between the first ports of two systems. */
-const portStep = 10
 
 /** With less, Java spends half of its CPU time on JIT compilation. */
 const warmUpScaleMin = 0.5
+/** Keeps the warm-up short at scales that only try the bench out. */
+const warmUpRunsMax = 5
 
-interface RunningSystem {
-  name: SystemName
-  port: number
-  dir: string
-  servers: readonly [Server, ...Server[]]
-  startMs: number
+export interface Failure {
+  row: RowName
+  error: unknown
 }
 
-/** Rows of one node, then those of clusters. */
-export async function* measureAll(options: BenchOptions): AsyncGenerator<Run, void> {
-  const ofCluster = options.rows.filter(isOnCluster)
-  const ofNode = options.rows.filter((name) => !isOnCluster(name))
-  if (ofNode.length > 0) yield* measureGroup(ofNode, 1, options)
-  if (ofCluster.length > 0) yield* measureGroup(ofCluster, clusterNodes, options)
-}
-
-async function* measureGroup(
-  names: readonly RowName[],
-  nodes: number,
-  options: BenchOptions,
-): AsyncGenerator<Run, void> {
-  const running: RunningSystem[] = []
+/** A row that fails does not end the bench, which would lose the time of all others. */
+export async function* measureAll(options: BenchOptions): AsyncGenerator<Run | Failure, void> {
+  const load = new SteadyLoad()
   try {
-    for (const [index, name] of options.systems.entries()) {
-      running.push(await startSystem(name, options.port + index * portStep, nodes, options))
-    }
-    // Idle figures are taken before any load.
-    if (names.includes('idle')) yield* measureIdle(running, options)
-    for (const name of names) {
-      if (name !== 'idle' && name !== 'cluster-kill') yield* measureRow(name, running, options)
-    }
-    // Last, because it kills a node and the other rows need all of them.
-    if (names.includes('cluster-kill')) yield* measureKill(running)
-    for (const { name: system, servers, startMs } of running) {
-      const used = servers.filter(({ isRunning }) => isRunning()).map(({ pid }) => memory(pid))
-      const figures = {
-        startMs,
-        residentAfterMb: Math.max(...used.map(({ residentMb }) => residentMb)),
-        residentPeakMb: Math.max(...used.map(({ peakMb }) => peakMb)),
-      }
-      yield { system, round: 1, workload: nodes === 1 ? 'node' : 'cluster', figures }
+    for (const group of groupsOf(options.rows)) {
+      yield* measureGroup(group, { options, load, warm: new Set() })
     }
   } finally {
-    for (const { servers, dir } of running) {
-      // Cluster nodes are killed: a clean stop would wait for another node to take over.
-      for (const server of servers) await (nodes === 1 ? server.stop() : server.kill())
-      rmSync(dir, { recursive: true, force: true })
-    }
+    load.close()
   }
 }
 
-async function startSystem(
-  name: SystemName,
-  port: number,
-  nodes: number,
-  { dataDir, nodeFlags, baselineMain }: BenchOptions,
-): Promise<RunningSystem> {
-  const dir = join(dataDir, nodes === 1 ? name : `${name}-cluster`)
-  rmSync(dir, { recursive: true, force: true })
-  mkdirSync(dir, { recursive: true })
-  const paths = { port, dir, nodeFlags, nodes, main: isBaseline(name) ? baselineMain : undefined }
-  await systems[name].prepare(paths)
-  const servers = systems[name].start(paths)
-  await Promise.all(servers.map(({ assertRuns }, index) => firstAnswer(port + index, assertRuns)))
-  return { name, port, dir, servers, startMs: performance.now() - servers[0].startedAtMs }
+async function* measureGroup(
+  { setup, names }: Group,
+  context: SteadyContext,
+): AsyncGenerator<Run | Failure, void> {
+  const { options } = context
+  const running: RunningSystem[] = []
+  try {
+    for (const system of options.systems) {
+      const isNeeded = names.some((name) => isRunBy(name, system))
+      if (isNeeded) running.push(await startSystem(system, setup, options))
+    }
+    for (const row of names) {
+      const able = running.filter(({ name }) => isRunBy(row, name))
+      try {
+        yield* measureRow(row, able, context)
+      } catch (error) {
+        yield { row, error }
+      }
+    }
+    if (!setup.hasTls) yield* running.map(memoryAfterRows)
+  } finally {
+    for (const system of running) await stopSystem(system)
+  }
+}
+
+async function* measureRow(
+  name: RowName,
+  running: readonly RunningSystem[],
+  context: SteadyContext,
+): AsyncGenerator<Run, void> {
+  if (name === 'idle') yield* measureIdle(running, context.options)
+  else if (name === 'cluster-kill') yield* measureKill(running)
+  else {
+    if (isSteady(name)) yield* measureSteady(name, running, context)
+    else yield* measureFlatOut(name, running, context.options)
+    for (const { port } of running) await deleteTopic(port, name)
+    await delay(deletionMs)
+  }
+}
+
+function memoryAfterRows({ name: system, servers, startMs }: RunningSystem): Run {
+  const used = servers.filter(({ isRunning }) => isRunning()).map(({ pid }) => memory(pid))
+  const figures = {
+    startMs,
+    residentAfterMb: Math.max(0, ...used.map(({ residentMb }) => residentMb)),
+    residentPeakMb: Math.max(0, ...used.map(({ peakMb }) => peakMb)),
+  }
+  return { system, round: 1, workload: servers.length === 1 ? 'node' : 'cluster', figures }
 }
 
 async function* measureIdle(
@@ -108,12 +115,12 @@ async function* measureIdle(
 ): AsyncGenerator<Run, void> {
   await delay(settleMs)
   for (let round = 1; round <= rounds; round++) {
-    const before = running.map(({ servers }) => cpuOf(servers))
+    const meters = running.map((system) => ({ ...system, readCpu: startCpuMeter(system) }))
     const fromMs = performance.now()
     await delay(idleMs)
     const seconds = (performance.now() - fromMs) / 1000
-    for (const [index, { name: system, servers, startMs }] of running.entries()) {
-      const { userSeconds, systemSeconds } = usedSince(servers, before[index] ?? [])
+    for (const { name: system, servers, startMs, readCpu } of meters) {
+      const { userSeconds, systemSeconds } = readCpu()
       const figures = {
         startMs,
         idleCpuMsPerSecond: ((userSeconds + systemSeconds) * 1000) / seconds,
@@ -131,80 +138,49 @@ async function* measureKill(running: readonly RunningSystem[]): AsyncGenerator<R
   }
 }
 
-async function* measureRow(
+async function* measureFlatOut(
   name: LoadRowName,
   running: readonly RunningSystem[],
   options: BenchOptions,
 ): AsyncGenerator<Run, void> {
   const row = rows[name]
-  const loads: Load[] = []
-  const bystanders = []
-  for (const { port, dir, servers } of running) {
-    const replicas = servers.length
-    const place = await createTopic(port, name, { partitions: row.partitions, replicas })
-    bystanders.push(await createTopic(port, `${name}-bystander`, { partitions: 1, replicas }))
-    const load = { port, topic: name, place, recordBytes: row.recordBytes, dir }
-    const recordsOf = (scale: number) => Math.ceil(row.records * scale)
-    await row.warmUp({ ...load, records: recordsOf(Math.max(options.scale, warmUpScaleMin)) })
-    const warmUpRecords = recordsOf(options.scale * options.producerWarmUp)
-    loads.push({ ...load, records: recordsOf(options.scale), warmUpRecords })
+  const { partitions, recordBytes, configs = {} } = row
+  const { scale } = options
+  const recordsOf = (share: number) => Math.ceil(row.records * share)
+  const warmUpScale = Math.min(Math.max(scale, warmUpScaleMin), scale * warmUpRunsMax)
+  const prepared = []
+  for (const system of running) {
+    const { port, dir, access } = system
+    const replicas = system.servers.length
+    const place = await createTopic(port, name, { partitions, replicas, configs })
+    const bystander = await createTopic(port, `${name}-bystander`, { partitions: 1, replicas })
+    const load = { ...access, topic: name, place, recordBytes, dir }
+    await row.warmUp({ ...load, records: recordsOf(warmUpScale) })
+    const warmUpRecords = recordsOf(scale * options.producerWarmUp)
+    const measured = { ...load, records: recordsOf(scale), warmUpRecords }
+    prepared.push({ system, bystander, load: measured })
   }
   for (let round = 1; round <= options.rounds; round++) {
-    for (const [index, { name: system, servers }] of running.entries()) {
-      const [load, bystander] = [loads[index], bystanders[index]]
-      if (load === undefined || bystander === undefined) continue
+    for (const { system, bystander, load } of prepared) {
       await warmPageCache(options.dataDir, options.pageCacheBytes)
       if (row.reads === true) cacheTopic(load.dir, name)
-      const measured = await measureRun(row, load, servers)
+      const measured = await measureRun(row, load, system)
       const beside = options.hasBystander
         ? await besideBystander(bystander, () => row.measure(load))
         : {}
-      yield { system, round, workload: name, figures: { ...measured, ...beside } }
+      yield { system: system.name, round, workload: name, figures: { ...measured, ...beside } }
     }
   }
-  for (const { port } of running) {
-    await deleteTopic(port, name)
-    await deleteTopic(port, `${name}-bystander`)
-  }
-  await delay(deletionMs)
+  for (const { port } of running) await deleteTopic(port, `${name}-bystander`)
 }
 
-async function measureRun(row: Row, load: Load, servers: readonly Server[]): Promise<Figures> {
-  const before = cpuOf(servers)
+async function measureRun(row: Row, load: Load, system: RunningSystem): Promise<Figures> {
+  const readCpu = startCpuMeter(system)
   const { recordsPerSecond, latencyMs, warmUpRecords = 0 } = await row.measure(load)
-  const used = usedSince(servers, before)
-  for (const { assertRuns } of servers) assertRuns()
   return {
     ...(recordsPerSecond === undefined ? {} : { recordsPerSecond }),
     ...(latencyMs === undefined ? {} : { p50Ms: latencyMs.p50, p99Ms: latencyMs.p99 }),
     // The broker's time includes the producer's warm-up, so its records count, too.
-    ...cpuFigures(used, { ...load, records: warmUpRecords + load.records }, row.per),
-  }
-}
-
-function cpuOf(servers: readonly Server[]): CpuTime[] {
-  return servers.map(({ pid }) => cpuTime(pid))
-}
-
-/** Summed over all nodes. */
-function usedSince(servers: readonly Server[], before: readonly CpuTime[]): CpuTime {
-  return sumCpu(servers.map(({ pid }, index) => cpuSince(pid, before[index] ?? cpuTime(pid))))
-}
-
-function cpuFigures(cpu: CpuTime, { records, recordBytes }: Load, per: Row['per']): Figures {
-  const { userSeconds, systemSeconds } = cpu
-  if (per === 'record') {
-    const microseconds = 1e6 / records
-    return {
-      cpuMicrosecondsPerRecord: (userSeconds + systemSeconds) * microseconds,
-      cpuUserMicrosecondsPerRecord: userSeconds * microseconds,
-      cpuSystemMicrosecondsPerRecord: systemSeconds * microseconds,
-    }
-  }
-  const gigabytes = (records * recordBytes) / 1e9
-  return {
-    cpuSecondsPerGb: (userSeconds + systemSeconds) / gigabytes,
-    cpuUserSecondsPerGb: userSeconds / gigabytes,
-    cpuSystemSecondsPerGb: systemSeconds / gigabytes,
+    ...cpuFigures(readCpu(), { ...load, records: warmUpRecords + load.records }, row.per),
   }
 }

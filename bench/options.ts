@@ -5,7 +5,14 @@ import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { mainRowNames, otherRowNames, type RowName, rowNames } from './rows.ts'
 
-const systemNames = ['samsa', 'kafka', 'samsa-encrypted', 'baseline', 'baseline-encrypted'] as const
+const systemNames = [
+  'samsa',
+  'kafka',
+  'samsa-encrypted',
+  'baseline',
+  'baseline-encrypted',
+  'relay',
+] as const
 export type SystemName = (typeof systemNames)[number]
 
 export interface BenchOptions {
@@ -26,7 +33,7 @@ export interface BenchOptions {
   nodeFlags: readonly string[]
   /** The main file of another build of Samsa, for the `baseline` systems. */
   baselineMain: string | undefined
-  /** Whether docs/PERFORMANCE.md is written. */
+  /** Whether the figures in docs/PERFORMANCE.md and README.md are written. */
   writesPage: boolean
   /** Whether a missed requirement makes the bench fail. */
   checks: boolean
@@ -42,40 +49,39 @@ Usage: npm run bench -- [options]
                         ${wrapped(mainRowNames)}
                         Only by name:
                         ${wrapped(otherRowNames)}
-  --rounds N            measured runs of each row, the systems in turn; the best counts (default 3)
-  --scale X             share of the full number of records (default 1: a GB, or 200,000 requests)
+  --rounds N            measured runs of each row, the systems in turn; the best counts (default 2)
+  --scale X             share of the full number of records, or of a steady load's time (default 1).
+                        Below 0.1 it is only for trying the bench out: nothing gets warm
   --producer-warm-up X  more records, as a share of the run's, that each Java producer sends first.
                         Its JIT compiler takes a third of two cores meanwhile. They count for
                         processor time, but not for rate and latency (default 0.5; 0: none)
   --quick               one round, a fifth of the records, a file of 512 MB
-  --no-bystander        leaves out the second half of each run (see below): half the time
-  --systems NAME,...    samsa, kafka (default both), baseline (see --baseline); samsa-encrypted and
-                        baseline-encrypted have encrypted segments. Ratios are of the first two
+  --bystander           repeats each run that is not steady beside a client that sends one small
+                        record every 2 ms, and shows its latency (default: --no-bystander)
+  --systems NAME,...    samsa, kafka, relay (default all three), baseline (see --baseline);
+                        samsa-encrypted and baseline-encrypted have encrypted segments. Ratios are
+                        of the first two. The naive relay (bench/relay.ts) does the least that a
+                        record needs, in the steady rows with one producer and no TLS
   --baseline DIR        another checkout of Samsa, built: compares a change with it in one run
-  --page                writes the results to docs/PERFORMANCE.md
+  --page                writes the figures of docs/PERFORMANCE.md and README.md
   --check               exits with 1 if a figure misses what is required
   --from FILE,...       shows kept results, of several files together, and measures nothing
-  --page-cache-mb N     file written and deleted before each measured run (default 5000; 0: none)
-  --data-dir DIR        where the systems keep their data (default bench/data); 50 GB at full scale
-  --port P              first of the ports used, which are all below P + 400 (default 12000)
+  --page-cache-mb N     file written and deleted before each measured run (default 3000; 0: none)
+  --data-dir DIR        where the systems keep their data (default bench/data); needs 20 GB
+  --port P              first of the ports used, which are all below P + 400 (default 22000)
   --node-flags="..."    flags of Node for Samsa, such as "--cpu-prof --cpu-prof-dir=/tmp"
   --help                this text
 
-The page of figures, from a built Samsa on a machine that does nothing else:
-  npm run build && npm run bench -- --page
+The page of figures, on a machine that does nothing else (under 30 minutes on two recent cores):
+  npm run bench -- --page
 One row, quickly, while working on it:
-  npm run bench -- --rows produce-1k --rounds 2 --scale 0.5 --no-bystander
+  npm run bench -- --rows cluster-steady-1000 --systems samsa,relay
 
-All systems run side by side, and only one has work to do at a time. Each row begins with a warm-up
-as long as a run, of half the full number of records at least; rows that read do it five times.
-Then a run is measured: processor time of the broker, rate, and latency as the client sees it; and
-done once more with a bystander, who sends one small record every 2 ms: the p99.9 and the longest of
-its answers. \`idle\` takes 10 s a round.
-The ratio is Samsa's figure divided by Kafka's; beside it stands what is required and what is aimed
-at. Nothing fails by its figures without --check.
+docs/PERFORMANCE.md has the method. The ratio is Samsa's figure divided by Kafka's; beside it stand
+what is required and the goal. Nothing fails by its figures without --check.
 
-Needs Java and the jars of \`npm run setup:java\`. Samsa runs from dist/ where \`npm run build\`
-made it, from source otherwise. Every run is printed, and kept as JSON in bench/results.`
+Needs Java and the jars of \`npm run setup:java\`. Samsa is built first if its source has changed.
+Every run is printed, and kept as JSON in bench/results.`
 
 function wrapped(names: readonly string[]): string {
   const lines = ['']
@@ -93,6 +99,7 @@ function wrapped(names: readonly string[]): string {
 export function parseOptions(args: readonly string[]): BenchOptions | undefined {
   const { values } = parseArgs({
     args: [...args],
+    allowNegative: true,
     options: {
       quick: { type: 'boolean', default: false },
       rounds: { type: 'string' },
@@ -102,10 +109,10 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       baseline: { type: 'string' },
       scale: { type: 'string' },
       'producer-warm-up': { type: 'string', default: '0.5' },
-      'no-bystander': { type: 'boolean', default: false },
+      bystander: { type: 'boolean', default: false },
       'page-cache-mb': { type: 'string' },
       'data-dir': { type: 'string' },
-      port: { type: 'string', default: '12000' },
+      port: { type: 'string', default: '22000' },
       'node-flags': { type: 'string', default: '' },
       page: { type: 'boolean', default: false },
       check: { type: 'boolean', default: false },
@@ -117,18 +124,18 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
   const quick = values.quick
   const rows = values.rows ?? values.only ?? mainRowNames.join()
   const { baseline } = values
-  const usual = baseline === undefined ? 'samsa,kafka' : 'samsa,baseline'
+  const usual = baseline === undefined ? 'samsa,kafka,relay' : 'samsa,baseline'
   const systems = chosen(values.systems ?? usual, systemNames)
   const runsBaseline = values.from === undefined && systems.some(isBaseline)
   return {
     systems,
     rows: rows === 'all' ? rowNames : chosen(rows, rowNames),
-    rounds: number('rounds', values.rounds ?? (quick ? '1' : '3')),
+    rounds: number('rounds', values.rounds ?? (quick ? '1' : '2')),
     scale: number('scale', values.scale ?? (quick ? '0.2' : '1')),
     producerWarmUp: number('producer-warm-up', values['producer-warm-up']),
-    hasBystander: !values['no-bystander'],
+    hasBystander: values.bystander,
     pageCacheBytes:
-      number('page-cache-mb', values['page-cache-mb'] ?? (quick ? '512' : '5000')) * 1e6,
+      number('page-cache-mb', values['page-cache-mb'] ?? (quick ? '512' : '3000')) * 1e6,
     dataDir: values['data-dir'] ?? new URL('./data', import.meta.url).pathname,
     port: number('port', values.port),
     nodeFlags: values['node-flags'].split(' ').filter((flag) => flag !== ''),

@@ -1,17 +1,18 @@
-// docs/PERFORMANCE.md: the tables between its two marks are made from results; the rest of the page
-// is written by hand and stays.
+// The figures of docs/PERFORMANCE.md and README.md: what stands between the marks of each page is
+// made from results; the rest is written by hand and stays.
 
 import { readFileSync, writeFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
-import type { SystemName } from './options.ts'
-import { format } from './report.ts'
-import { best, type FigureName, type Results, type Run } from './results.ts'
-import { rows } from './rows.ts'
+import { format, headingOf } from './report.ts'
+import { requirementOf } from './requirements.ts'
+import { bestOf, type FigureName, type Results, type Run } from './results.ts'
+import { isSteady, rowNames } from './rows.ts'
 
-const pageFile = 'docs/PERFORMANCE.md'
 const begin = '<!-- figures: made by npm run bench -- --page -->'
 const end = '<!-- end of figures -->'
 const compared = ['samsa', 'kafka'] as const
+const headlineCount = 3
+
+type Workload = Run['workload']
 
 interface Column {
   title: string
@@ -20,64 +21,135 @@ interface Column {
   hasRatio?: boolean
 }
 
-/** Updates the page's tables; returns its path. */
-export function writePage(results: Results): string {
-  const file = fileURLToPath(new URL(`../${pageFile}`, import.meta.url))
-  const text = readFileSync(file, 'utf8')
-  const [from, to] = [text.indexOf(begin), text.indexOf(end)]
-  if (from < 0 || to < from) throw new Error(`${pageFile} has lost the marks of its figures`)
-  const made = `${begin}\n\n${figuresOf(results)}\n\n`
-  writeFileSync(file, text.slice(0, from) + made + text.slice(to))
-  return pageFile
+/** Updates both pages, or neither; returns their paths. */
+export function writePages(results: Results): string[] {
+  const blocks = { 'docs/PERFORMANCE.md': figuresOf(results), 'README.md': headlinesOf(results) }
+  const pages = Object.entries(blocks).map(([path, block]) => {
+    const file = new URL(`../${path}`, import.meta.url)
+    return { file, text: withBlock(readFileSync(file, 'utf8'), block) }
+  })
+  for (const { file, text } of pages) writeFileSync(file, text)
+  return Object.keys(blocks)
+}
+
+export function withBlock(page: string, block: string): string {
+  const [from, to] = [page.indexOf(begin), page.indexOf(end)]
+  if (from < 0 || to < from) throw new Error(`a page has lost its marks: ${begin} ${end}`)
+  return `${page.slice(0, from)}${begin}\n\n${block}\n\n${page.slice(to)}`
 }
 
 export function figuresOf({ runs, machine, command, options }: Results): string {
   const best = options.rounds === 1 ? 'one round' : `the best of ${options.rounds} rounds`
   const scale = options.scale === 1 ? '' : `, ${options.scale} of the full number of records`
+  const { steady = [], others = [] } = Object.groupBy(runs, ({ workload }) =>
+    isSteady(workload) ? 'steady' : 'others',
+  )
   return [
     `\`\`\`text\n${command}\n\n${machine.join('\n')}\n\`\`\``,
     `Shown is ${best}${scale}. Ratios are Samsa's figure divided by Kafka's.`,
-    ...section('Processor time of the broker', runs, [
+    ...steadyCost(steady),
+    ...steadyLatency(steady),
+    ...section('Flat out: processor time of the brokers (user + system)', others, [
       { title: 'CPU-s per GB', figure: 'cpuSecondsPerGb', digits: 2, hasRatio: true },
       { title: 'CPU-µs per record', figure: 'cpuMicrosecondsPerRecord', digits: 1, hasRatio: true },
     ]),
-    ...section('Rate and latency, as the client sees them', runs, [
+    ...section('Flat out: rate and latency, as the client sees them', others, [
       { title: 'records/s', figure: 'recordsPerSecond', digits: 0, hasRatio: true },
       { title: 'p99, ms', figure: 'p99Ms', digits: 1 },
     ]),
-    ...section('What others notice of the load: one small record every 2 ms', runs, [
+    ...section('What others notice of the load: one small record every 2 ms', others, [
       { title: 'p99.9, ms', figure: 'bystanderP999Ms', digits: 1 },
       { title: 'longest, ms', figure: 'bystanderLongestMs', digits: 0 },
     ]),
-    ...idleSection(runs),
+    ...section('Memory and time to start', others, [
+      { title: 'resident memory, MB', figure: 'residentIdleMb', digits: 0, hasRatio: true },
+      { title: 'CPU-ms a second', figure: 'idleCpuMsPerSecond', digits: 1, hasRatio: true },
+      { title: 'from start to first answer, ms', figure: 'startMs', digits: 0, hasRatio: true },
+      { title: 'peak resident memory, MB', figure: 'residentPeakMb', digits: 0, hasRatio: true },
+      { title: 'longest silence, ms', figure: 'killGapMs', digits: 0, hasRatio: true },
+    ]),
   ].join('\n\n')
 }
 
-function section(title: string, runs: readonly Run[], columns: readonly Column[]): string[] {
-  const lines = Object.entries(rows).flatMap(([name, row]) => {
-    const ofRow = runs.filter(({ workload }) => workload === name)
-    return columns.flatMap(({ title: unit, figure, digits, hasRatio }) => {
-      const [samsa, kafka] = compared.map((system) => bestOf(ofRow, system, figure))
-      if (samsa === undefined && kafka === undefined) return []
-      const known = hasRatio && samsa !== undefined && kafka !== undefined
-      const ratio = known ? (samsa / kafka).toFixed(2) : ''
-      const cells = compared.map((system) => cell(ofRow, system, figure, digits))
-      return `| ${row.title} | ${unit} | ${cells.join(' | ')} | ${ratio} |`
-    })
+/** The candidates for the README; it shows the first that both systems have. */
+const headlines: readonly (Column & { row: Workload })[] = [
+  {
+    row: 'cluster-steady-1000-tls',
+    title: 'CPU-µs per record',
+    figure: 'cpuMicrosecondsPerRecord',
+    digits: 0,
+  },
+  { row: 'cluster-produce-1k', title: 'records/s flat out', figure: 'recordsPerSecond', digits: 0 },
+  { row: 'idle', title: 'resident memory, MB', figure: 'residentIdleMb', digits: 0 },
+  { row: 'idle', title: 'from start to first answer, ms', figure: 'startMs', digits: 0 },
+]
+
+export function headlinesOf({ runs, machine }: Results): string {
+  const lines = headlines.flatMap(({ row, title, figure, digits }) => {
+    const values = compared.map((system) => bestOf(ofRow(runs, row), system, figure))
+    if (values.includes(undefined)) return []
+    return [[headingOf(row), title, ...values.map((value) => format(value, digits))]]
   })
-  if (lines.length === 0) return []
-  return [
-    `### ${title}`,
-    ['| | | Samsa | Kafka | ratio |', '|--|--|--|--|--|', ...lines].join('\n'),
-  ]
+  if (lines.length === 0) {
+    const needed = [...new Set(headlines.map(({ row }) => row))].join(', ')
+    throw new Error(`--page needs figures of samsa and kafka in one of these rows: ${needed}`)
+  }
+  const said = (name: string) =>
+    machine.find((line) => line.startsWith(`${name}:`))?.replace(/^\w+: +/, '')
+  const head = ['', '', `Samsa ${said('Samsa') ?? ''}`.trim(), 'Kafka 4.3.1']
+  const link = '[all figures and the method](docs/PERFORMANCE.md)'
+  const source = `Measured on ${said('machine')}: ${link}.`
+  return `${table(head, lines.slice(0, headlineCount))}\n\n${source}`
+}
+
+function steadyCost(runs: readonly Run[]): string[] {
+  const figure = 'cpuMicrosecondsPerRecord'
+  const lines = rowsIn(runs).map(([name, own]) => [
+    headingOf(name),
+    ...compared.map((system) => format(bestOf(own, system, figure), 0)),
+    ...ratioAndGoal(name, own, figure),
+    format(bestOf(own, 'relay', figure), 0),
+    format(bestOf(own, 'kafka', 'cpuCompilerPercent'), 0),
+  ])
+  const head = ['CPU-µs per record', 'Samsa', 'Kafka', 'ratio', 'goal', 'naive relay']
+  return titled('Steady loads: processor time of the brokers', [...head, "Kafka's JIT, %"], lines)
+}
+
+function steadyLatency(runs: readonly Run[]): string[] {
+  const lines = rowsIn(runs).map(([name, own]) => [
+    headingOf(name),
+    ...compared.map((system) =>
+      (['p50Ms', 'p99Ms', 'p999Ms'] as const)
+        .map((figure) => format(bestOf(own, system, figure), 1))
+        .join(' / '),
+    ),
+    ...ratioAndGoal(name, own, 'p99Ms'),
+    compared.map((system) => format(bestOf(own, system, 'cpuBusyPercent'), 0)).join(' / '),
+  ])
+  const head = ['p50 / p99 / p99.9, ms', 'Samsa', 'Kafka', 'ratio of p99', 'goal']
+  const busy = 'cores busy with Samsa / Kafka, %'
+  return titled('Steady loads: latency from producer to consumer', [...head, busy], lines)
+}
+
+function section(title: string, runs: readonly Run[], columns: readonly Column[]): string[] {
+  const lines = rowsIn(runs).flatMap(([name, own]) =>
+    columns.flatMap(({ title: unit, figure, digits, hasRatio }) => {
+      // The nodes' first start says nothing about their state after all rows.
+      if (figure === 'startMs' && name !== 'idle') return []
+      const cells = compared.map((system) => cell(own, system, { figure, digits }))
+      if (cells.every((text) => text === '-')) return []
+      const ratio = hasRatio === true ? ratioAndGoal(name, own, figure) : ['', '']
+      return [[headingOf(name), unit, ...cells, ...ratio]]
+    }),
+  )
+  return titled(title, ['', '', 'Samsa', 'Kafka', 'ratio', 'goal'], lines)
 }
 
 /** Formats a table cell; a CPU time is followed by its user and system parts. */
 function cell(
   runs: readonly Run[],
-  system: SystemName,
-  figure: FigureName,
-  digits: number,
+  system: Run['system'],
+  { figure, digits }: Pick<Column, 'figure' | 'digits'>,
 ): string {
   const value = format(bestOf(runs, system, figure), digits)
   const parts =
@@ -88,24 +160,32 @@ function cell(
   return `${value} (${parts.map((part) => format(bestOf(runs, system, part), digits)).join(' + ')})`
 }
 
-function idleSection(runs: readonly Run[]): string[] {
-  const ofRow = runs.filter(({ workload }) => workload === 'idle')
-  if (ofRow.length === 0) return []
-  const columns: readonly Column[] = [
-    { title: 'resident memory, MB', figure: 'residentIdleMb', digits: 0 },
-    { title: 'processor time, ms a second', figure: 'idleCpuMsPerSecond', digits: 1 },
-    { title: 'from start to first answer, ms', figure: 'startMs', digits: 0 },
+function ratioAndGoal(name: Workload, runs: readonly Run[], figure: FigureName): string[] {
+  const [samsa, kafka] = compared.map((system) => bestOf(runs, system, figure))
+  const limit = requirementOf(name, figure)
+  const hasGoal = limit?.goal !== undefined && limit.isRatio
+  return [
+    samsa === undefined || kafka === undefined ? '' : (samsa / kafka).toFixed(2),
+    hasGoal ? `${limit.bound === '<=' ? '≤' : '≥'} ${limit.goal}` : '',
   ]
-  const lines = columns.map(({ title, figure, digits }) => {
-    const cells = compared.map((system) => format(bestOf(ofRow, system, figure), digits))
-    return `| ${title} | ${cells.join(' | ')} |`
-  })
-  return ['### An idle node', ['| | Samsa | Kafka |', '|--|--|--|', ...lines].join('\n')]
 }
 
-function bestOf(runs: readonly Run[], system: SystemName, figure: FigureName): number | undefined {
-  return best(
-    runs.filter((run) => run.system === system),
-    figure,
-  )
+function ofRow(runs: readonly Run[], name: Workload): Run[] {
+  return runs.filter(({ workload }) => workload === name)
+}
+
+/** The rows that have runs, in the order of the page. */
+function rowsIn(runs: readonly Run[]): (readonly [Workload, Run[]])[] {
+  return ([...rowNames, 'node', 'cluster'] as const)
+    .map((name) => [name, ofRow(runs, name)] as const)
+    .filter(([, own]) => own.length > 0)
+}
+
+function titled(title: string, head: readonly string[], lines: readonly string[][]): string[] {
+  return lines.length === 0 ? [] : [`### ${title}`, table(head, lines)]
+}
+
+function table(head: readonly string[], lines: readonly string[][]): string {
+  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`.replaceAll('  ', ' ')
+  return [line(head), `|${'--|'.repeat(head.length)}`, ...lines.map(line)].join('\n')
 }

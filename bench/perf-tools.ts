@@ -17,6 +17,8 @@ export interface ToolResult {
 
 export interface Load {
   port: number
+  /** The authority that `produce` trusts; plaintext if absent. */
+  caFile?: string | undefined
   topic: string
   place: TopicPlace
   records: number
@@ -35,11 +37,15 @@ export interface ProducerSettings {
 }
 
 export async function produce(
-  { port, topic, records, warmUpRecords = 0, recordBytes, dir }: Load,
+  { port, caFile, topic, records, warmUpRecords = 0, recordBytes, dir }: Load,
   { compression, batchBytes }: ProducerSettings = {},
 ): Promise<ToolResult> {
   const configs = ['acks=all']
   const payload = ['--record-size', String(recordBytes)]
+  if (caFile !== undefined) {
+    const trust = ['ssl.truststore.type=PEM', `ssl.truststore.location=${caFile}`]
+    configs.push('security.protocol=SSL', ...trust)
+  }
   if (batchBytes !== undefined) configs.push(`batch.size=${batchBytes}`)
   if (compression !== undefined) {
     configs.push(`compression.type=${compression}`)

@@ -34,6 +34,30 @@ export function cpuSeconds(pid: number): number {
   }, 0)
 }
 
+/** Of the living threads of a JVM's JIT compilers. */
+export function compilerSeconds(pid: number): number {
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => {
+    const read = (file: string) => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'utf8')
+    try {
+      return /^C\d Compiler/.test(read('comm'))
+        ? sum + Number.parseInt(read('schedstat'), 10) / 1e9
+        : sum
+    } catch {
+      // The thread has ended meanwhile.
+      return sum
+    }
+  }, 0)
+}
+
+/** Of all cores since the machine started. Time that the host of a VM took away counts as busy. */
+export function machineTicks(): { busy: number; all: number } {
+  const [total = ''] = readFileSync('/proc/stat', 'utf8').split('\n')
+  const ticks = total.split(/ +/).slice(1, 9).map(Number)
+  const [, , , idle = 0, waitingForDisk = 0] = ticks
+  const all = ticks.reduce((sum, each) => sum + each, 0)
+  return { busy: all - idle - waitingForDisk, all }
+}
+
 /** CPU time of several processes together. */
 export function sumCpu(times: readonly CpuTime[]): CpuTime {
   return {

@@ -4,6 +4,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync, readFileSync } from 'node:fs'
+import { createInterface } from 'node:readline'
 
 const stopTimeoutMs = 60_000
 const shownTailChars = 2_000
@@ -31,6 +32,35 @@ export async function run(command: string, args: readonly string[]): Promise<str
     throw new Error(`${command} ${args.join(' ')}\nended with ${code}\n${tail(output)}`)
   }
   return output
+}
+
+export interface Dialog {
+  say: (line: string) => void
+  /** The next line of output that matches; throws if the program ends before. */
+  waitFor: (pattern: RegExp) => Promise<string>
+  kill: () => void
+}
+
+/** Starts a program that takes its orders as lines. */
+export function startDialog(command: string, args: readonly string[]): Dialog {
+  const child = spawn(command, args)
+  track(child)
+  let errors = ''
+  child.stderr.on('data', (chunk: Buffer) => (errors = tail(errors + chunk.toString())))
+  child.stdin.on('error', (error) => (errors += error.message))
+  const closed = once(child, 'close')
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
+  return {
+    say: (line) => void child.stdin.write(`${line}\n`),
+    waitFor: async (pattern) => {
+      for (let next = await lines.next(); next.done !== true; next = await lines.next()) {
+        if (pattern.test(next.value)) return next.value
+      }
+      await closed
+      throw new Error(`${command} ${args.at(-1)} has ended\n${errors}`)
+    },
+    kill: () => void child.kill('SIGKILL'),
+  }
 }
 
 export interface Server {

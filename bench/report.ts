@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
 import type { SystemName } from './options.ts'
 import { requirementOf } from './requirements.ts'
-import { best, type FigureName, type Run } from './results.ts'
-import { rowNames, rows } from './rows.ts'
+import { bestOf, type FigureName, type Run } from './results.ts'
+import { rowNames, titleOf } from './rows.ts'
 import { systems } from './systems.ts'
 
 interface ShownFigure {
@@ -22,9 +22,12 @@ const shownFigures: readonly ShownFigure[] = [
   { figure: 'cpuMicrosecondsPerRecord', title: 'CPU us per record', digits: 1 },
   { figure: 'cpuUserMicrosecondsPerRecord', title: '  user', digits: 1 },
   { figure: 'cpuSystemMicrosecondsPerRecord', title: '  system', digits: 1 },
+  { figure: 'cpuCompilerPercent', title: '  JIT compiler, %', digits: 0 },
+  { figure: 'cpuBusyPercent', title: 'cores busy, %', digits: 0 },
   { figure: 'recordsPerSecond', title: 'records/s', digits: 0 },
   { figure: 'p50Ms', title: 'p50 ms', digits: 1 },
   { figure: 'p99Ms', title: 'p99 ms', digits: 1 },
+  { figure: 'p999Ms', title: 'p99.9 ms', digits: 1 },
   { figure: 'bystanderP999Ms', title: 'bystander p99.9 ms', digits: 1 },
   { figure: 'bystanderLongestMs', title: 'bystander longest ms', digits: 0 },
   { figure: 'idleCpuMsPerSecond', title: 'CPU ms a second', digits: 1 },
@@ -36,12 +39,15 @@ const shownFigures: readonly ShownFigure[] = [
 ]
 
 export function machineLines(): string[] {
+  const manifest = readFileSync(new URL('../package.json', import.meta.url), 'utf8')
+  const { version } = JSON.parse(manifest) as { version: string }
   const processors = cpus()
   const gibibytes = Math.round(totalmem() / 2 ** 30)
   const javaVersion = execFileSync('java', ['--version'], { encoding: 'utf8' }).split('\n')[0]
   // BBR paces packets with timers, which changes the system time of large responses.
   const tcp = readFileSync('/proc/sys/net/ipv4/tcp_congestion_control', 'utf8').trim()
   return [
+    `Samsa:   ${version}`,
     `machine: ${processors.length} x ${processors[0]?.model}, ${gibibytes} GiB`,
     `kernel:  ${release().split('-')[0]}, TCP with ${tcp}`,
     `Node:    ${process.version}`,
@@ -54,7 +60,7 @@ export function printRun({ system, round, workload, figures }: Run): void {
     const value = figures[figure]
     return value === undefined ? [] : `${title.trim()} ${format(value, digits)}`
   })
-  console.log(`  round ${round} ${system.padEnd(18)} ${workload.padEnd(20)} ${parts.join(', ')}`)
+  console.log(`  round ${round} ${system.padEnd(18)} ${workload.padEnd(24)} ${parts.join(', ')}`)
 }
 
 /**
@@ -63,47 +69,38 @@ export function printRun({ system, round, workload, figures }: Run): void {
  */
 export function printComparison(runs: readonly Run[], names: readonly SystemName[]): void {
   const titles = names.map((name) => systems[name].title.padStart(20)).join('')
-  const asked = `${'ratio'.padStart(8)}${'required'.padStart(11)}${'aim'.padStart(9)}`
+  const asked = `${'ratio'.padStart(8)}${'required'.padStart(11)}${'goal'.padStart(9)}`
   console.log(`\n${'best of all rounds'.padEnd(32)}${titles}${asked}`)
   for (const workload of [...rowNames, 'node', 'cluster'] as const) {
     const ofRow = runs.filter((run) => run.workload === workload)
     if (ofRow.length === 0) continue
-    console.log(titleOf(workload))
+    console.log(headingOf(workload))
     for (const { figure, title, digits } of shownFigures) {
       const values = names.map((name) => bestOf(ofRow, name, figure))
       if (values.every((value) => value === undefined)) continue
       const cells = values.map((value) => format(value, digits).padStart(20)).join('')
-      const [required, aim] = limitsOf(workload, figure)
-      const limits = `${required.padStart(11)}${aim.padStart(9)}`
+      const [required, goal] = limitsOf(workload, figure)
+      const limits = `${required.padStart(11)}${goal.padStart(9)}`
       console.log(`  ${title.padEnd(30)}${cells}${ratio(values).padStart(8)}${limits}`.trimEnd())
     }
   }
 }
 
-function bestOf(runs: readonly Run[], system: SystemName, figure: FigureName): number | undefined {
-  return best(
-    runs.filter((run) => run.system === system),
-    figure,
-  )
-}
-
-function titleOf(workload: Run['workload']): string {
-  if (workload === 'idle') return 'idle'
-  if (workload === 'cluster-kill') return 'three nodes: the active controller is killed'
-  if (workload === 'node') return 'the node, after all rows'
+export function headingOf(workload: Run['workload']): string {
+  if (workload === 'node') return 'one node, after all rows'
   if (workload === 'cluster') return 'the largest of three nodes, after all rows'
-  return rows[workload].title
+  return titleOf(workload)
 }
 
 /** The required and the target value of a figure, if it has any. */
 function limitsOf(workload: Run['workload'], figure: FigureName): readonly [string, string] {
   const limit = requirementOf(workload, figure)
   if (limit === null) return ['', '']
-  const { bound, required, aim } = limit
+  const { bound, required, goal } = limit
   const unit = limit.isRatio ? 'x' : ''
   return [
     required === undefined ? '' : `${bound} ${required}${unit}`,
-    aim === undefined ? '' : `${aim}${unit}`,
+    goal === undefined ? '' : `${goal}${unit}`,
   ]
 }
 

@@ -1,14 +1,14 @@
 // The limits that the figures must meet, and which of them the runs miss. Pure.
 
 import { best, type FigureName, type Run } from './results.ts'
-import { idleLimits, rows } from './rows.ts'
+import { idleLimits, isSteady, rows, steadyRows } from './rows.ts'
 
 export interface Requirement {
   readonly bound: '<=' | '>='
   /** Whether the limits are for Samsa's figure divided by Kafka's, not for the figure itself. */
   readonly isRatio: boolean
   readonly required: number | undefined
-  readonly aim: number | undefined
+  readonly goal: number | undefined
 }
 
 export function requirementOf(workload: Run['workload'], figure: FigureName): Requirement | null {
@@ -16,15 +16,18 @@ export function requirementOf(workload: Run['workload'], figure: FigureName): Re
   if (workload === 'idle') {
     if (figure !== 'residentIdleMb' && figure !== 'idleCpuMsPerSecond') return null
     const name = figure === 'residentIdleMb' ? 'residentMb' : 'cpuMsPerSecond'
-    const { required, aim } = idleLimits
-    return { bound: '<=', isRatio: false, required: required[name], aim: aim[name] }
+    const { required, goal } = idleLimits
+    return { bound: '<=', isRatio: false, required: required[name], goal: goal[name] }
   }
-  const { required, aim } = rows[workload]
+  const { required, goal } = isSteady(workload) ? steadyRows[workload] : rows[workload]
+  if (figure === 'p99Ms') {
+    return { bound: '<=', isRatio: true, required: required?.p99, goal: goal?.p99 }
+  }
   if (figure === 'recordsPerSecond') {
-    return { bound: '>=', isRatio: true, required: required?.rate, aim: aim?.rate }
+    return { bound: '>=', isRatio: true, required: required?.rate, goal: goal?.rate }
   }
   if (figure !== 'cpuSecondsPerGb' && figure !== 'cpuMicrosecondsPerRecord') return null
-  return { bound: '<=', isRatio: true, required: required?.cost, aim: aim?.cost }
+  return { bound: '<=', isRatio: true, required: required?.cost, goal: goal?.cost }
 }
 
 /** A line for each required limit that Samsa's best round misses, or that lacks Kafka's figure. */

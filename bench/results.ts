@@ -10,6 +10,7 @@ export interface Figures {
   recordsPerSecond?: number
   p50Ms?: number
   p99Ms?: number
+  p999Ms?: number
   /** CPU time of the broker alone, per 10^9 bytes of records. */
   cpuSecondsPerGb?: number
   cpuUserSecondsPerGb?: number
@@ -18,6 +19,10 @@ export interface Figures {
   cpuMicrosecondsPerRecord?: number
   cpuUserMicrosecondsPerRecord?: number
   cpuSystemMicrosecondsPerRecord?: number
+  /** The part of a JVM's CPU time that its JIT compilers took. */
+  cpuCompilerPercent?: number
+  /** How busy the machine's cores were, with the clients and the systems that had no load. */
+  cpuBusyPercent?: number
   /** Latency of a separate producer that sends one small record every 2 ms during the load. */
   bystanderP999Ms?: number
   bystanderLongestMs?: number
@@ -58,6 +63,17 @@ export function best(runs: readonly Run[], figure: FigureName): number | undefin
   const values = runs.flatMap(({ figures }) => figures[figure] ?? [])
   if (values.length === 0) return undefined
   return figure === 'recordsPerSecond' ? Math.max(...values) : Math.min(...values)
+}
+
+export function bestOf(
+  runs: readonly Run[],
+  system: SystemName,
+  figure: FigureName,
+): number | undefined {
+  return best(
+    runs.filter((run) => run.system === system),
+    figure,
+  )
 }
 
 function thriftiest(runs: readonly Run[]): Run | undefined {

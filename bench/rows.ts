@@ -1,5 +1,6 @@
-// The workloads, one per row, and Samsa's targets relative to Kafka in each.
+// The workloads, one per row, the nodes that they run on, and Samsa's targets relative to Kafka.
 
+import { isDeepStrictEqual } from 'node:util'
 import {
   consume,
   endToEnd,
@@ -11,19 +12,36 @@ import {
 } from './perf-tools.ts'
 import { consumeShared } from './share-consumer.ts'
 
+/** In the order of the page. */
+const steadyRowNames = [
+  'cluster-steady-200-tls',
+  'cluster-steady-1000-tls',
+  'cluster-steady-5000-tls',
+  'cluster-steady-1000',
+  'cluster-steady-5000',
+  'cluster-steady-many',
+  'steady-1000-tls',
+  'steady-5000-tls',
+  'steady-1000',
+  'steady-5000',
+] as const
+
 /** The rows that `npm run bench` measures by default. */
 export const mainRowNames = [
+  ...steadyRowNames,
+  'cluster-produce-1k-tls',
+  'cluster-produce-1k',
+  'cluster-durable',
   'produce-1k',
+  'consume-1k',
+  'idle',
+] as const
+export const otherRowNames = [
   'produce-1k-lz4',
   'produce-1k-zstd',
   'produce-100b',
   'small-light',
   'small-kafka',
-  'consume-1k',
-  'cluster-produce-1k',
-  'idle',
-] as const
-export const otherRowNames = [
   'share',
   'end-to-end',
   'cluster-produce-100b',
@@ -33,32 +51,124 @@ export const otherRowNames = [
 ] as const
 export const rowNames = [...mainRowNames, ...otherRowNames] as const
 export type RowName = (typeof rowNames)[number]
-export type LoadRowName = Exclude<RowName, 'idle' | 'cluster-kill'>
+export type SteadyRowName = (typeof steadyRowNames)[number]
+export type LoadRowName = Exclude<RowName, SteadyRowName | 'idle' | 'cluster-kill'>
 
-/** Nodes of the cluster that the cluster rows run on, and replicas of their topics. */
-export const clusterNodes = 3
-
-export function isOnCluster(name: RowName): boolean {
-  return name.startsWith('cluster-')
+export function isSteady(name: string): name is SteadyRowName {
+  return name in steadyRows
 }
 
-/** Limits as fractions of Kafka's figures: the maximum CPU time and the minimum rate. */
+export interface Setup {
+  /** Also the replicas of each topic. */
+  nodes: number
+  /** For clients and between nodes. */
+  hasTls: boolean
+}
+
+/** Rows that share their nodes. */
+export interface Group {
+  setup: Setup
+  names: readonly RowName[]
+}
+
+function setupOf(name: RowName): Setup {
+  return { nodes: name.startsWith('cluster-') ? 3 : 1, hasTls: name.endsWith('-tls') }
+}
+
+/** The groups and their rows in the order in which they are measured. */
+export function groupsOf(names: readonly RowName[]): Group[] {
+  const ordered = [...new Set(names)].toSorted((a, b) => turnOf(a) - turnOf(b))
+  return [1, 3]
+    .flatMap((nodes) => [false, true].map((hasTls) => ({ nodes, hasTls })))
+    .map((setup) => ({
+      setup,
+      names: ordered.filter((name) => isDeepStrictEqual(setupOf(name), setup)),
+    }))
+    .filter((group) => group.names.length > 0)
+}
+
+/**
+ * Idle comes before any load. Steady loads follow those at full speed and go from heavy to light,
+ * so that the JIT compilers have done the most where they would weigh the most. Then come the rows
+ * that leave something behind: a thousand partitions to delete, and a dead node.
+ */
+function turnOf(name: RowName): number {
+  if (name === 'idle') return 0
+  if (name === 'cluster-steady-many') return 3
+  if (name === 'cluster-kill') return 4
+  return isSteady(name) ? 2 + 1 / steadyRows[name].recordsPerSecond : 1
+}
+
+/** The naive relay has neither TLS nor fetch sessions, and serves only steady loads. */
+export function isRunBy(name: RowName, system: string): boolean {
+  if (system !== 'relay') return true
+  return isSteady(name) && !setupOf(name).hasTls && steadyRows[name].producers === 1
+}
+
+export function titleOf(name: RowName): string {
+  if (name === 'idle') return 'an idle node'
+  if (name === 'cluster-kill') return 'three nodes: the active controller is killed'
+  const { nodes, hasTls } = setupOf(name)
+  const { title } = isSteady(name) ? steadyRows[name] : rows[name]
+  return `${nodes === 1 ? 'one node' : 'three nodes'}${hasTls ? ', TLS' : ''}: ${title}`
+}
+
+/** Limits as fractions of Kafka's figures: the maximum CPU time and p99, and the minimum rate. */
 export interface Share {
   cost: number
   rate?: number
+  p99?: number
 }
 
+/** Producers with acks=all at a fixed rate, and one consumer at the end of the log. */
+export interface SteadyRow {
+  title: string
+  recordsPerSecond: number
+  producers: number
+  partitions: number
+  required?: Share
+  goal?: Share
+}
+
+export const steadyRecordBytes = 1024
+
+function steady(recordsPerSecond: number): SteadyRow {
+  const title = `${recordsPerSecond.toLocaleString('en')} records/s`
+  return { title, recordsPerSecond, producers: 1, partitions: 6 }
+}
+
+export const steadyRows: Record<SteadyRowName, SteadyRow> = {
+  'cluster-steady-200-tls': steady(200),
+  'cluster-steady-1000-tls': steady(1_000),
+  'cluster-steady-5000-tls': steady(5_000),
+  'cluster-steady-1000': { ...steady(1_000), goal: { cost: 0.35, p99: 0.5 } },
+  'cluster-steady-5000': { ...steady(5_000), goal: { cost: 0.35, p99: 0.5 } },
+  'cluster-steady-many': {
+    title: '1,000 records/s from 100 producers to 1,000 partitions',
+    recordsPerSecond: 1_000,
+    producers: 100,
+    partitions: 1_000,
+  },
+  'steady-1000-tls': steady(1_000),
+  'steady-5000-tls': steady(5_000),
+  'steady-1000': steady(1_000),
+  'steady-5000': { ...steady(5_000), goal: { cost: 0.3 } },
+}
+
+/** A fixed number of records, as fast as the clients can. */
 export interface Row {
   title: string
   records: number
   recordBytes: number
   partitions: number
+  /** Of the topic. */
+  configs?: Readonly<Record<string, string>>
   /** The unit of work that CPU time is divided by. */
   per: 'gigabyte' | 'record'
   /** Whether the run reads what the warm-up has stored. */
   reads?: boolean
   required?: Share
-  aim?: Share
+  goal?: Share
   /** Prepares the measured run and warms up the same code paths. */
   warmUp(load: Load): Promise<unknown>
   measure(load: Load): Promise<ToolResult>
@@ -93,7 +203,7 @@ const compressed = {
   records: gigabyteOf1k,
   recordBytes: 1024,
   required: { cost: 0.8 },
-  aim: { cost: 0.6 },
+  goal: { cost: 0.6 },
 }
 
 export const rows: Record<LoadRowName, Row> = {
@@ -102,7 +212,7 @@ export const rows: Record<LoadRowName, Row> = {
     records: gigabyteOf1k,
     recordBytes: 1024,
     required: { cost: 0.75, rate: 1.1 },
-    aim: { cost: 0.5, rate: 1.2 },
+    goal: { cost: 0.6, rate: 1.2 },
     ...producing(),
   },
   'produce-1k-lz4': {
@@ -120,7 +230,7 @@ export const rows: Record<LoadRowName, Row> = {
     records: gigabyteOf100b,
     recordBytes: 100,
     required: { cost: 0.8 },
-    aim: { cost: 0.6 },
+    goal: { cost: 0.6 },
     ...producing(),
   },
   'small-light': {
@@ -130,7 +240,7 @@ export const rows: Record<LoadRowName, Row> = {
     partitions: 6,
     per: 'record',
     required: { cost: 0.35 },
-    aim: { cost: 0.2 },
+    goal: { cost: 0.2 },
     warmUp: lightLoad,
     measure: lightLoad,
   },
@@ -139,7 +249,7 @@ export const rows: Record<LoadRowName, Row> = {
     records: smallRequests * 2,
     recordBytes: smallRecordBytes,
     required: { cost: 0.8 },
-    aim: { cost: 0.5 },
+    goal: { cost: 0.5 },
     ...producing({ batchBytes: 1 }),
     per: 'record',
   },
@@ -148,7 +258,7 @@ export const rows: Record<LoadRowName, Row> = {
     records: gigabyteOf1k,
     recordBytes: 1024,
     required: { cost: 0.7 },
-    aim: { cost: 0.5 },
+    goal: { cost: 0.5 },
     ...reading(consume),
   },
   share: {
@@ -165,27 +275,42 @@ export const rows: Record<LoadRowName, Row> = {
     ...oneByOne,
   },
   'cluster-produce-1k': {
-    title: 'three nodes, three replicas: produce 1 KiB, acks=all',
+    title: 'produce 1 KiB, acks=all',
     records: gigabyteOf1k / 2,
     recordBytes: 1024,
     required: { cost: 0.38, rate: 1.6 },
-    aim: { cost: 0.33, rate: 2 },
+    goal: { cost: 0.3, rate: 2.2 },
+    ...producing(),
+  },
+  'cluster-produce-1k-tls': {
+    title: 'produce 1 KiB, acks=all',
+    records: gigabyteOf1k * 0.4,
+    recordBytes: 1024,
+    goal: { cost: 0.35, rate: 2 },
+    ...producing(),
+  },
+  'cluster-durable': {
+    title: 'produce 1 KiB, acks=all, flush.messages=1',
+    records: gigabyteOf1k / 10,
+    recordBytes: 1024,
+    configs: { 'flush.messages': '1' },
+    goal: { cost: 0.5, rate: 2 },
     ...producing(),
   },
   'cluster-produce-100b': {
-    title: 'three nodes: produce 100 B, acks=all',
+    title: 'produce 100 B, acks=all',
     records: gigabyteOf100b / 4,
     recordBytes: 100,
     ...producing(),
   },
   'cluster-consume-1k': {
-    title: 'three nodes: consume 1 KiB',
+    title: 'consume 1 KiB',
     records: gigabyteOf1k / 2,
     recordBytes: 1024,
     ...reading(consume),
   },
   'cluster-end-to-end': {
-    title: 'three nodes: end to end, 100 B, one at a time',
+    title: 'end to end, 100 B, one at a time',
     records: roundTrips / 4,
     recordBytes: 100,
     ...oneByOne,
@@ -195,5 +320,5 @@ export const rows: Record<LoadRowName, Row> = {
 /** Limits for an idle built node: absolute, not relative to Kafka. */
 export const idleLimits = {
   required: { residentMb: 90, cpuMsPerSecond: 10 },
-  aim: { residentMb: 80, cpuMsPerSecond: 5 },
+  goal: { residentMb: 80, cpuMsPerSecond: 5 },
 }

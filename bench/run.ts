@@ -6,10 +6,11 @@
 import { requireJars } from './java.ts'
 import { measureAll } from './measure.ts'
 import { type BenchOptions, help, parseOptions } from './options.ts'
-import { writePage } from './page.ts'
+import { writePages } from './page.ts'
 import { machineLines, printComparison, printRun } from './report.ts'
 import { misses } from './requirements.ts'
 import { type Results, type Run, readResults, resultsFile, saveResults } from './results.ts'
+import type { RowName } from './rows.ts'
 
 async function main(): Promise<void> {
   const args = process.argv.slice(2)
@@ -20,7 +21,7 @@ async function main(): Promise<void> {
   }
   const results = options.from.length > 0 ? kept(options) : await measured(options, args)
   printComparison(results.runs, options.systems)
-  if (options.writesPage) console.log(`\nwritten: ${writePage(results)}`)
+  if (options.writesPage) console.log(`\nwritten: ${writePages(results).join(', ')}`)
   const missed = options.checks ? misses(results.runs) : []
   if (missed.length > 0) throw new Error(`requirements are missed:\n  ${missed.join('\n  ')}`)
 }
@@ -34,13 +35,27 @@ async function measured(options: BenchOptions, args: readonly string[]): Promise
   const command = ['npm run bench', ...(args.length === 0 ? [] : ['--', ...args])].join(' ')
   const results = { machine, command, options, runs }
   const file = resultsFile()
+  const failed = new Set<RowName>()
+  console.log(`results go to ${file}`)
   for await (const run of measureAll(options)) {
+    if ('error' in run) {
+      console.error(`${run.row} has failed: ${messageOf(run.error)}`)
+      failed.add(run.row)
+      continue
+    }
     printRun(run)
     runs.push(run)
     saveResults(file, results)
   }
-  console.log(`\nkept in ${file}`)
-  return results
+  console.log(`\nkept in ${file} after ${Math.ceil(process.uptime() / 60)} min`)
+  if (failed.size === 0) return results
+  printComparison(runs, options.systems)
+  const again = `--rows ${[...failed].join()}`
+  throw new Error(`rows have failed; measure them by ${again}, and join both files by --from`)
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error)
 }
 
 /** The machine and the options are taken from the first file. */
@@ -49,7 +64,8 @@ function kept({ from }: BenchOptions): Results {
   const [first] = all
   if (first === undefined) throw new Error('no results')
   for (const { machine } of all) {
-    if (machine.join() !== first.machine.join()) throw new Error('these are of different machines')
+    if (machine.join() !== first.machine.join())
+      throw new Error('these are of different machines or versions')
   }
   const commands = [...new Set(all.map(({ command }) => command))]
   return { ...first, command: commands.join('\n'), runs: all.flatMap(({ runs }) => runs) }
@@ -58,6 +74,7 @@ function kept({ from }: BenchOptions): Results {
 try {
   await main()
 } catch (error) {
-  console.error(`bench: ${error instanceof Error ? error.message : String(error)}`)
-  process.exitCode = 1
+  console.error(`bench: ${messageOf(error)}`)
+  // Also ends the nodes of a start that has failed.
+  process.exit(1)
 }

@@ -32,7 +32,7 @@ import { createTopic, deleteTopic } from './topics.ts'
 
 const help = `usage: npm run bench:scale -- [options]
 
-Measures one node: the built one after npm run build, else the source. A count of 0 skips its rows.
+Measures one node, built from this checkout. A count of 0 skips its rows.
 The scrubber is off: its hourly round would begin with the idle measurement.
 
   --consumers N    consumers of one partition each, in long polls of 500 ms (2000)

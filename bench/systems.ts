@@ -1,14 +1,16 @@
 // The systems under test, of one node or several, every node a broker and a controller, with an
 // empty store: how to lay it out and how to start it.
 
-import { appendFileSync, existsSync, globSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { devProperties, logDirOf } from '@samsa/cli/serve/dev-properties'
+import { currentBuild } from '../cli/checkout-build.js'
 import { firstAnswer } from './first-answer.ts'
 import { brokerHeap, java, javaArguments } from './java.ts'
 import type { SystemName } from './options.ts'
 import { type Server, startServer } from './processes.ts'
+import { kafkaNodeSettings, samsaNodeSettings, withTls } from './tls-setup.ts'
 
 export interface SystemPaths {
   /** The first node's client port; see `otherPorts`. */
@@ -20,6 +22,8 @@ export interface SystemPaths {
   main?: string | undefined
   /** One by default. */
   nodes?: number
+  /** For clients and between nodes; none by default. */
+  hasTls?: boolean
 }
 
 interface System {
@@ -47,18 +51,21 @@ export function otherPorts(port: number): { grpc: number; controller: number; ht
 }
 
 const samsa: System = {
-  title: isBuilt() ? 'Samsa (dist)' : 'Samsa (source)',
+  title: 'Samsa',
   async prepare(paths) {
-    warnOfOldBuild()
     const { port, dir, nodes = 1 } = paths
     const { grpc, controller, http } = otherPorts(port)
     const ports = { kafkaPort: port, grpcPort: grpc, controllerPort: controller, httpPort: http }
+    const keys = paths.hasTls === true ? await samsaNodeSettings(dir, idsOf(paths)) : []
     for (const id of idsOf(paths)) {
       const nodeDir = join(dir, `node-${id}`)
       mkdirSync(nodeDir, { recursive: true })
       const identity = { cluster: { nodes, host, ...ports }, id, logDir: logDirOf(nodeDir) }
       const lines = [devProperties(identity, undefined), ...sharedSettings]
-      writeFileSync(samsaConfig(paths, id), `${lines.join('\n')}\n`)
+      writeFileSync(
+        samsaConfig(paths, id),
+        configText(paths, id, { lines, tls: keys[id - 1] ?? [] }),
+      )
     }
     // The first start founds the cluster.
     const servers = this.start({ ...paths, nodeFlags: [] })
@@ -110,6 +117,30 @@ export const systems: Record<SystemName, System> = {
       })
     },
   },
+
+  relay: {
+    title: 'Naive relay',
+    prepare: () => Promise.resolve(),
+    start(paths) {
+      const { port, dir } = paths
+      const from = (first: number) => idsOf(paths).map((id) => first + id - 1)
+      return eachNode(paths, (id) => {
+        const args = [id - 1, from(port), from(otherPorts(port).grpc), dir].map(String)
+        const main = [...nodeFlags, join(root, 'bench/relay.ts')]
+        return startServer(node, [...main, ...args], join(dir, `relay-${id}.log`))
+      })
+    },
+  },
+}
+
+/** `tls`: the settings for connections between nodes, which are used only with TLS. */
+function configText(
+  { port, hasTls = false }: SystemPaths,
+  id: number,
+  { lines, tls }: { lines: readonly string[]; tls: readonly string[] },
+): string {
+  const text = lines.join('\n')
+  return hasTls ? withTls(text, port + id - 1, tls) : `${text}\n`
 }
 
 function idsOf({ nodes = 1 }: SystemPaths): number[] {
@@ -121,21 +152,13 @@ function eachNode(paths: SystemPaths, start: (id: number) => Server): [Server, .
   return [start(1), ...others.map(start)]
 }
 
-function isBuilt(): boolean {
-  return existsSync(join(root, 'dist/cli/main.js'))
-}
+let build: string | null = null
 
-function warnOfOldBuild(): void {
-  if (!isBuilt()) return
-  const builtMs = statSync(samsaMain()).mtimeMs
-  const sources = globSync('{proto,raft,controller,broker,cli}/**/*.{ts,c}', { cwd: root })
-  const changed = sources.find((path) => statSync(join(root, path)).mtimeMs > builtMs)
-  if (changed === undefined) return
-  console.warn(`warning: this measures dist/, which is older than ${changed}: npm run build`)
-}
-
+/** The build of the checkout as it is at the first call; later edits do not change a bench. */
 export function samsaMain(): string {
-  return join(root, isBuilt() ? 'dist/cli/main.js' : 'cli/main.ts')
+  build ??= currentBuild(root)
+  if (build === null) throw new Error('Samsa cannot be built: npm run build shows why')
+  return join(build, 'cli/main.js')
 }
 
 export function samsaConfig({ dir }: SystemPaths, id: number): string {
@@ -172,7 +195,7 @@ function kafkaProperties(paths: SystemPaths, id: number): string {
   const own = `${host}:${paths.port + id - 1}`
   const controllers = idsOf(paths).map((each) => controllerOf(paths, each))
   const copies = Math.min(3, controllers.length)
-  return `${[
+  const lines = [
     'process.roles=broker,controller',
     `node.id=${id}`,
     `listeners=PLAINTEXT://${own},CONTROLLER://${controllerOf(paths, id)}`,
@@ -187,5 +210,6 @@ function kafkaProperties(paths: SystemPaths, id: number): string {
     // As in `samsa dev`: the measured consumers do not wait for other members.
     'group.initial.rebalance.delay.ms=0',
     ...sharedSettings,
-  ].join('\n')}\n`
+  ]
+  return configText(paths, id, { lines, tls: kafkaNodeSettings })
 }

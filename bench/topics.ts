@@ -14,17 +14,24 @@ export interface TopicPlace {
   readonly leaderPorts: readonly number[]
 }
 
+interface TopicShape {
+  partitions: number
+  replicas: number
+  configs?: Readonly<Record<string, string>>
+}
+
 /** Resolves when all replicas are in sync. */
 export async function createTopic(
   port: number,
   name: string,
-  { partitions, replicas }: { partitions: number; replicas: number },
+  { partitions, replicas, configs = {} }: TopicShape,
 ): Promise<TopicPlace> {
   const client = await KafkaClient.connect({ port })
   try {
     const minInSync = { name: 'min.insync.replicas', value: String(Math.max(1, replicas - 1)) }
     const size = { numPartitions: partitions, replicationFactor: replicas, assignments: [] }
-    const topic = { name, ...size, configs: [minInSync] }
+    const more = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
+    const topic = { name, ...size, configs: [minInSync, ...more] }
     const { topics } = await client.send('createTopics', 7, { topics: [topic], timeoutMs })
     const code = topics[0]?.errorCode ?? 0
     if (code !== 0) throw new Error(`${name} was not made: ${errorByCode(code).name}`)
@@ -43,7 +50,7 @@ export async function createTopic(
 async function placeOf(
   client: KafkaClient,
   name: string,
-  { partitions, replicas }: { partitions: number; replicas: number },
+  { partitions, replicas }: TopicShape,
 ): Promise<TopicPlace | undefined> {
   const request = { topics: [{ name }], allowAutoTopicCreation: false }
   const { topics, brokers } = await client.send('metadata', 12, request)
