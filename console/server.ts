@@ -93,7 +93,9 @@ export class Console {
       if (status === undefined) this.#options.onError(error)
       if (response.headersSent) return void response.destroy()
       const reason =
-        status === undefined ? 'the console has failed: its log says why' : (error as Error).message
+        status === undefined
+          ? 'internal error: see the log of samsa console'
+          : (error as Error).message
       await sendJson(request, response, { error: reason }, status ?? 500)
     }
   }
@@ -161,7 +163,7 @@ export class Console {
 
   async #api(request: IncomingMessage, response: ServerResponse, url: URL): Promise<void> {
     const found = findRoute(routes, request.method ?? 'GET', url.pathname)
-    if (found === undefined) throw new HttpError(404, 'there is no such question')
+    if (found === undefined) throw new HttpError(404, 'there is no such API route')
     // Read before any await: a closed socket has no address.
     const host = request.socket.remoteAddress
     const person = await this.#people.find(this.#secretOf(request), Date.now())
@@ -180,7 +182,7 @@ export class Console {
     try {
       if (request.method !== 'GET') this.#checkChange(request, person, route.changes)
       if (person.requests.waiting >= person.waitingMax) {
-        throw new HttpError(429, 'too many questions at once: wait for their answers')
+        throw new HttpError(429, 'too many requests at once: try again in a moment')
       }
       // The slot covers sending the response, too: a large one takes memory until it is written.
       await person.requests.run(async () => {
@@ -217,10 +219,10 @@ export class Console {
 
   #checkChange(request: IncomingMessage, person: Person, changes: boolean): void {
     if (!isTokenOf(person, oneOf(request.headers['x-samsa-token']))) {
-      throw new HttpError(403, 'this page is of an earlier session: load it again')
+      throw new HttpError(403, 'the session has changed: reload the page')
     }
     if (changes && this.#options.isReadOnly) {
-      throw new HttpError(403, 'this console is read-only: samsa console was started so')
+      throw new HttpError(403, 'this console is read-only: it was started with --read-only')
     }
   }
 }

@@ -27,7 +27,7 @@ export function answerOf(acls: readonly Acl[], question: Question): RightsAnswer
   )
   const denied = denying.find(({ host }) => host === '*')
   if (denied !== undefined) {
-    return { isAllowed: false, verdict: onlySuper, reason: 'An entry denies it.', because: denied }
+    return { isAllowed: false, verdict: onlySuper, reason: 'An ACL denies it.', because: denied }
   }
   const enough = [...(implied[operation] ?? [operation]), 'All']
   const refused = new Set(denying.map(({ host }) => host))
@@ -40,29 +40,29 @@ export function answerOf(acls: readonly Acl[], question: Question): RightsAnswer
     const except = refused.size === 0 ? '' : `, but not from ${[...refused].join(', ')}`
     const where = allowed.host === '*' ? except : `, but only from ${allowed.host}`
     const brought = allowed.operation === operation || allowed.operation === 'All'
-    const how = brought ? 'An entry allows it' : `The right to ${allowed.operation} brings it`
+    const how = brought ? 'An ACL allows it' : `The ${allowed.operation} permission implies it`
     return { isAllowed: true, verdict: 'Yes.', reason: `${how}${where}.`, because: allowed }
   }
   if (about.length > 0) {
-    const reason = 'Entries about this resource allow others, or something else.'
+    const reason = 'The ACLs of this resource do not allow it.'
     return { isAllowed: false, verdict: onlySuper, reason, because: null }
   }
   const reason =
-    'No entry is about this resource. Then only super users may, unless the brokers have ' +
+    'Only super users have access then, unless the brokers have ' +
     'allow.everyone.if.no.acl.found=true.'
-  return { isAllowed: false, verdict: 'Not by an entry.', reason, because: null }
+  return { isAllowed: false, verdict: 'No ACL matches this resource.', reason, because: null }
 }
 
 /** Kafka's protocol does not tell who the super users are. */
 const onlySuper = 'Only as a super user.'
 
-/** Corrects a refusal by the entries with what the brokers themselves say of this user. */
+/** Corrects a refusal by the ACLs with what the brokers themselves say of this user. */
 export function withBrokersWord(answer: RightsAnswer, isAllowed: boolean): RightsAnswer {
   if (!isAllowed) return { ...answer, verdict: 'No.' }
   const reason =
     answer.verdict === onlySuper
-      ? 'It is a super user: the brokers allow it whatever the entries say.'
-      : 'The brokers allow it without an entry: to a super user, or to everybody.'
+      ? 'It is a super user: the brokers allow it regardless of ACLs.'
+      : 'The brokers allow it without an ACL: for a super user, or for all users.'
   return { isAllowed, verdict: 'Yes.', reason, because: null }
 }
 

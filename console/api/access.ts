@@ -62,7 +62,7 @@ async function view({ cluster }: Call): Promise<Access> {
       if (!(error instanceof KafkaError)) throw error
       reasons.push(
         isUnchecked(error)
-          ? 'The brokers check no rights: set authorizer.class.name in their configuration.'
+          ? 'Authorization is disabled: to use ACLs, set authorizer.class.name on the brokers.'
           : error.message,
       )
       return null
@@ -83,7 +83,7 @@ async function view({ cluster }: Call): Promise<Access> {
 const operations = Object.keys(aclOperations) as AclOperation[]
 const resourceTypes = Object.keys(aclResourceTypes) as AclResourceType[]
 
-const everybody = 'The brokers check no rights: everybody may do everything.'
+const everybody = 'Authorization is disabled: all users have full access.'
 
 async function rights({ cluster, query, user }: Call): Promise<RightsAnswer> {
   const fields = Object.fromEntries(query)
@@ -168,12 +168,12 @@ const iterations = 8_192
 async function setPassword({ cluster, fields }: Call): Promise<void> {
   const name = textField(fields, 'name')
   const password = textField(fields, 'password')
-  if (name === '' || password === '') throw new HttpError(400, 'name and password are needed')
+  if (name === '' || password === '') throw new HttpError(400, 'username and password are required')
   const mechanisms = Object.keys(scramNumbers) as ScramName[]
   const chosen = wordField(fields, 'mechanism', mechanisms)
   const known = await describeScram(cluster, name)
   if (fields.isNew === true && known.length > 0) {
-    throw new HttpError(409, `there is a user ${name}: choose it to give it a new password`)
+    throw new HttpError(409, `user ${name} already exists: use Change password instead`)
   }
   // Update all of the user's mechanisms, or the old password would still work with the other one.
   const all = [...new Set([chosen, ...known])]
@@ -212,7 +212,7 @@ async function setQuotas({ cluster, fields }: Call): Promise<void> {
   const changes = listField(fields, 'values', 10).map((one): [string, number | null] => {
     const { value } = one
     if (value !== null && (typeof value !== 'number' || !(value > 0))) {
-      throw new HttpError(400, 'a quota is a number above 0')
+      throw new HttpError(400, 'a quota must be a number above 0')
     }
     return [textField(one, 'name'), value]
   })

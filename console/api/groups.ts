@@ -177,7 +177,7 @@ async function previewMoves({ cluster, names, fields }: Call): Promise<OffsetMov
           all.map(({ index }) => ({ topic, partition: index })),
         )
   if (partitions.length === 0) {
-    throw new HttpError(409, 'the group has committed nothing: name a topic')
+    throw new HttpError(409, 'the group has no committed offsets: enter a topic')
   }
   const places = await positionsAt(cluster, target, partitions, 'read_uncommitted')
   return places.map(({ topic: name, partition, offset }) => {
@@ -191,7 +191,7 @@ async function moveOffsets({ cluster, names, fields }: Call): Promise<void> {
   const { members, type } = await describeGroup(cluster, groupId)
   if (members.length > 0) {
     const what = members.length === 1 ? 'a member' : `${members.length} members`
-    throw new HttpError(409, `${groupId} has ${what}: stop its consumers, then move the offsets`)
+    throw new HttpError(409, `${groupId} has ${what}: stop its consumers, then reset the offsets`)
   }
   const offsets = listField(fields, 'moves', 10_000).map((one) => ({
     topic: textField(one, 'topic'),

@@ -39,7 +39,8 @@ async function cancel({ cluster, names, fields }: Call): Promise<{ cancelled: nu
   const [topic, name] = [names.topic ?? '', textField(fields, 'name')]
   await cluster.refresh([topic])
   const { found, late } = await cancelNamed(cluster, topic, name)
-  if (found === 0) throw new HttpError(404, `nothing of this name waits in ${topic}`)
+  if (found === 0)
+    throw new HttpError(404, `there is no delayed message with this name in ${topic}`)
   if (late === 0) return { cancelled: found }
   const text = `${late} of ${found} fell due before the cancel, and may have been delivered`
   throw new TooLateError(text)

@@ -25,7 +25,7 @@ export const listedRecordRoutes: readonly Route[] = [
   ask('/api/topics/:topic/outcomes', outcomes),
 ]
 
-const instead = 'samsa consume writes them all'
+const instead = 'use samsa consume instead'
 
 /** All of the records or none, oldest first, for `samsa produce --format json`. */
 async function lines(call: Call): Promise<Download> {
@@ -34,11 +34,11 @@ async function lines(call: Call): Promise<Download> {
     const line = writeJsonRecord(record)
     bytes += Buffer.byteLength(line)
     if (bytes <= fileBytesMax) return line
-    throw new HttpError(413, `these records are too large together: ${instead}`)
+    throw new HttpError(413, `these messages are too large for one download: ${instead}`)
   })
   if (missing > 0) {
-    const gone = counted(missing, 'record')
-    throw new HttpError(409, `the topic no longer has ${gone} of this list: load the list again`)
+    const gone = counted(missing, 'message')
+    throw new HttpError(409, `the topic no longer has ${gone} of this list: reload the list`)
   }
   const text = records.map(({ record }) => record).join('')
   return new Download(`${call.names.topic ?? ''}.jsonl`, Buffer.from(text))
@@ -67,7 +67,7 @@ async function readListed<T>(
   const untilMs = performance.now() + fileTimeMs
   while (partitions.length > 0) {
     if (performance.now() > untilMs) {
-      throw new HttpError(413, `these records lie too far apart: ${instead}`)
+      throw new HttpError(413, `these messages are too far apart for one download: ${instead}`)
     }
     const { next } = await readPage(call.cluster, {
       topic: call.names.topic ?? '',

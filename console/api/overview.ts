@@ -2,7 +2,7 @@
 // survey, reduced to what the brokers let the logged-in user see; without one, the cluster is
 // surveyed as that user.
 
-import { formatCount } from '@samsa/kafka-client/counted'
+import { counted } from '@samsa/kafka-client/counted'
 import { findCoordinator } from '@samsa/kafka-client/groups'
 import { diskWarnings, healthOf, nodesOf, topicsBelow } from '@samsa/kafka-client/health'
 import { listReassignments } from '@samsa/kafka-client/partitions'
@@ -88,11 +88,7 @@ function hintsOf({ partitions }: Survey, sight: Sight, brokers: number): string[
   const single = brokers < 2 ? [] : topicsBelow(own, 2)
   if (single.length === 0) return []
   const named = single.slice(0, 3).join(', ') + (single.length > 3 ? ', …' : '')
-  const what =
-    single.length === 1
-      ? '1 topic has one copy only'
-      : `${formatCount(single.length)} topics have one copy only`
-  return [`${what}, and stop when its broker does: ${named}`]
+  return [`${counted(single.length, 'topic')} with only one replica, so without failover: ${named}`]
 }
 
 const seriesInAnswerMax = 20

@@ -233,7 +233,7 @@ async function oneRecord(call: Call): Promise<OneRecord> {
   })
   if (records[0]?.offset === offset) return records[0].record
   if (damaged[0] !== undefined) throw new HttpError(409, damaged[0])
-  throw new HttpError(404, `there is no record at offset ${offset} any more`)
+  throw new HttpError(404, `there is no message at offset ${offset} any more`)
 }
 
 async function whole(call: Call): Promise<WholeRecord> {
@@ -291,7 +291,11 @@ async function download(call: Call): Promise<Download> {
 async function send({ cluster, schemas, names, fields }: Call): Promise<void> {
   const topic = names.topic ?? ''
   const schema = textOrNull(fields, 'valueSchema')
-  if (schema !== null && schemas === null) throw new HttpError(409, 'no schema registry is named')
+  if (schema !== null && schemas === null)
+    throw new HttpError(
+      409,
+      'no schema registry is configured: start samsa console with --schema-registry',
+    )
   const encode = schema === null ? undefined : await schemas?.writer(schema)
   const value = bytesOf(fields, 'value')
   // Check that the topic exists, or a broker might auto-create one with a mistyped name.

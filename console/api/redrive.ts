@@ -32,7 +32,7 @@ async function send(call: Call): Promise<void> {
   const options = { perSecondMax: 1_000, signal: cluster.signal, onSent: () => undefined }
   const { sent, refusals } = await redrive(cluster, plan, options)
   if (sent > 0) return
-  const gone = 'the letter has no copy of its record, and the topic has deleted it'
+  const gone = 'the dead letter has no copy of the message, and the original was deleted'
   throw new HttpError(409, refusals[0]?.reason ?? gone)
 }
 
@@ -49,6 +49,6 @@ async function planOf(call: Call, fields: Fields): Promise<RedrivePlan> {
 }
 
 function refusalOf({ parts, missingTopics: [missing] }: RedrivePlan): string | null {
-  if (parts.length === 0) return 'this letter was sent back already, or is not there any more'
+  if (parts.length === 0) return 'this dead letter was already redriven, or was deleted'
   return missing === undefined ? null : `its topic ${missing} does not exist any more`
 }

@@ -137,7 +137,7 @@ async function grow({ cluster, watch, names, fields }: Call): Promise<void> {
 async function remove({ cluster, watch, names, fields }: Call): Promise<void> {
   const name = names.topic ?? ''
   if (textField(fields, 'confirm') !== name) {
-    throw new HttpError(400, 'the name of the topic confirms that it is deleted')
+    throw new HttpError(400, 'type the topic name to confirm')
   }
   throwIfRefused(await deleteTopics(cluster, [name]))
   watch?.changed()

@@ -167,6 +167,6 @@ async function abort({ cluster, fields }: Call): Promise<void> {
   const leader = await cluster.leaderOf(place.topic, place.partition)
   const startOffset = numberField(fields, 'startOffset')
   const open = await openTransactionAt(cluster, leader, place, startOffset)
-  if (open === undefined) throw new HttpError(409, 'this transaction has ended by itself')
+  if (open === undefined) throw new HttpError(409, 'this transaction has already ended')
   await abortAt(cluster, leader, place, open)
 }

@@ -57,7 +57,7 @@ function viewOf({ path, query }: Place, mayChange: boolean): JSX.Element {
       break
     default:
   }
-  return empty('There is no such page.', h('a', { href: '/' }, 'Go to the overview'))
+  return empty('Page not found.', h('a', { href: '/' }, 'Go to the overview'))
 }
 
 followLinks()

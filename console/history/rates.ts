@@ -95,16 +95,16 @@ export function changesBetween(before: Survey, after: Survey): Event[] {
   const fenced = new Map(before.state.brokers.map((one) => [one.id, one.fenced]))
   for (const { id, fenced: isFenced } of after.state.brokers) {
     const was = fenced.get(id)
-    if (was === undefined) add('good', `Broker ${id} has joined`, `/nodes/${id}`)
-    else if (was && !isFenced) add('good', `Broker ${id} is back`, `/nodes/${id}`)
-    else if (!was && isFenced) add('bad', `Broker ${id} has gone`, `/nodes/${id}`)
+    if (was === undefined) add('good', `Broker ${id} joined`, `/nodes/${id}`)
+    else if (was && !isFenced) add('good', `Broker ${id} is online again`, `/nodes/${id}`)
+    else if (!was && isFenced) add('bad', `Broker ${id} went offline`, `/nodes/${id}`)
     fenced.delete(id)
   }
   for (const id of fenced.keys()) add('neutral', `Broker ${id} was unregistered`, null)
   if (after.quorum !== null && before.quorum !== null) {
     const { leaderId } = after.quorum
     if (leaderId !== before.quorum.leaderId && leaderId >= 0) {
-      add('neutral', `Controller ${leaderId} leads the quorum`, null)
+      add('neutral', `Controller ${leaderId} became the active controller`, null)
     }
   }
   const link = (name: string) => `/topics/${pathPart(name)}`
@@ -114,7 +114,7 @@ export function changesBetween(before: Survey, after: Survey): Event[] {
     const subject = { kind: 'topic', name } as const
     if (had === undefined) add('neutral', `Topic ${name} was created`, link(name), subject)
     else if (had < partitions) {
-      const text = `Topic ${name} has ${partitions} partitions, ${partitions - had} more`
+      const text = `Topic ${name} grew from ${had} to ${partitions} partitions`
       add('neutral', text, link(name), subject)
     }
   }
@@ -126,9 +126,9 @@ export function changesBetween(before: Survey, after: Survey): Event[] {
     const was = statesBefore.get(groupId)
     const path = `/groups/${pathPart(groupId)}`
     const subject = { kind: 'group', name: groupId } as const
-    if (was === undefined) add('neutral', `Group ${groupId} has begun`, path, subject)
+    if (was === undefined) add('neutral', `Group ${groupId} was created`, path, subject)
     else if (state === 'Empty' && was !== 'Empty') {
-      add('neutral', `Group ${groupId} has no members any more`, path, subject)
+      add('neutral', `Group ${groupId} became empty`, path, subject)
     }
   }
   return events

@@ -103,7 +103,7 @@ export class Watch {
     // That survey may have started before a change.
     if (this.#failure === null && this.#taken < this.#wanted) await this.#lookNow()
     if (this.#failure !== null) throw this.#failure
-    if (this.#latest === null) throw new ClientError('the cluster was not looked at yet')
+    if (this.#latest === null) throw new ClientError('there is no data from the cluster yet')
     return this.#latest
   }
 
@@ -205,7 +205,7 @@ export class Watch {
         .map(({ text }) => event('bad', text)),
       ...[...earlier.values()]
         .filter(({ key }) => !now.has(key))
-        .map(({ text }) => event('good', `Over: ${text}`)),
+        .map(({ text }) => event('good', `Resolved: ${text}`)),
     ]
   }
 
@@ -214,7 +214,7 @@ export class Watch {
     const more = changes.length - told.length
     const rest: Event[] =
       more > 0
-        ? [{ timeMs, kind: 'neutral', text: `and ${more} more changes`, link: null, subject: null }]
+        ? [{ timeMs, kind: 'neutral', text: `and ${more} more events`, link: null, subject: null }]
         : []
     this.#events = [...told, ...rest, ...this.#events].slice(0, eventsMax)
   }

@@ -23,7 +23,7 @@ export function textOrNull(fields: Fields, name: string): string | null {
 export function numberField(fields: Fields, name: string): number {
   const value = fields[name]
   if (typeof value === 'number' && Number.isSafeInteger(value)) return value
-  throw new HttpError(400, `${name} is a whole number`)
+  throw new HttpError(400, `${name} must be a whole number`)
 }
 
 export function listField(fields: Fields, name: string, itemsMax = 1_000): readonly Fields[] {
@@ -42,5 +42,5 @@ export function wordField<const W extends readonly string[]>(
   const value = fields[name]
   const found = words.find((word) => word === value)
   if (found !== undefined) return found
-  throw new HttpError(400, `${name} is one of ${words.join(', ')}`)
+  throw new HttpError(400, `${name} must be one of ${words.join(', ')}`)
 }

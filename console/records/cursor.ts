@@ -16,7 +16,7 @@ export function cursorOf(places: Places): string {
 export function parseCursor(text: string): Places {
   const places = text.split(',').map((part): [number, number | null] => {
     const match = /^(\d{1,9}):(\d{1,16}|-)$/.exec(part)
-    if (match === null) throw new HttpError(400, 'the cursor is of another page')
+    if (match === null) throw new HttpError(400, 'the cursor is not valid: reload the list')
     return [Number(match[1]), match[2] === '-' ? null : Number(match[2])]
   })
   return new Map(places)

@@ -57,11 +57,7 @@ export function Chart({ title, lines, history, format, heightPx = 112 }: ChartPr
       h('span', { class: 'chart-time' }, points < 2 ? '' : when),
     ),
     points < 2
-      ? h(
-          'div',
-          { class: 'chart-empty', style: { height: `${heightPx}px` } },
-          'Begins in a few seconds',
-        )
+      ? h('div', { class: 'chart-empty', style: { height: `${heightPx}px` } }, 'Collecting data…')
       : h('div', {
           ref: frame,
           role: 'img',

@@ -33,7 +33,7 @@ export function state(tone: Tone, text: string): JSX.Element {
   )
 }
 
-export const notKnown = 'not known'
+export const notKnown = 'unknown'
 
 /** A claim about the present, such as "in sync": withdrawn while the page is out of date. */
 export function whileFresh(
@@ -123,7 +123,7 @@ export interface Tab {
 export function tabs(all: readonly Tab[], current: string, path: string): JSX.Element {
   return h(
     'nav',
-    { class: 'tabs', 'aria-label': 'Parts of this page' },
+    { class: 'tabs', 'aria-label': 'Tabs' },
     all.map(({ id, title, count }, index) =>
       h(
         'a',

@@ -13,9 +13,9 @@ import { failure } from './elements.ts'
 const views = [
   { path: '/', title: 'Overview' },
   { path: '/topics', title: 'Topics' },
-  { path: '/groups', title: 'Groups' },
+  { path: '/groups', title: 'Consumer groups' },
   { path: '/transactions', title: 'Transactions' },
-  { path: '/access', title: 'Access' },
+  { path: '/access', title: 'Security' },
 ]
 
 export interface FrameProps {
@@ -39,7 +39,7 @@ export function Frame({ session, place, onSession, children }: FrameProps): JSX.
   return h(
     'div',
     { class: 'frame' },
-    h('a', { class: 'skip', href: '#content' }, 'Go to the content'),
+    h('a', { class: 'skip', href: '#content' }, 'Skip to content'),
     h(
       'header',
       null,
@@ -81,8 +81,8 @@ function Age({ answeredMs }: { readonly answeredMs: number }): JSX.Element {
   return h(
     'p',
     { class: 'age' },
-    h('b', { role: 'status' }, 'The present state is not known.'),
-    ` This page is from ${time(answeredMs, nowMs)}, ${duration(nowMs - answeredMs)} ago.`,
+    h('b', { role: 'status' }, 'The current state is unknown.'),
+    ` Last updated at ${time(answeredMs, nowMs)}, ${duration(nowMs - answeredMs)} ago.`,
   )
 }
 
@@ -152,8 +152,8 @@ function Finder(): JSX.Element {
       ref: input,
       type: 'search',
       role: 'combobox',
-      placeholder: 'Find a topic or group',
-      'aria-label': 'Find a topic or group',
+      placeholder: 'Search topics and groups',
+      'aria-label': 'Search topics and groups',
       'aria-expanded': found.length > 0,
       'aria-controls': 'found',
       'aria-activedescendant': found.length > 0 ? `found-${chosen}` : undefined,
@@ -173,7 +173,7 @@ function Finder(): JSX.Element {
       ? failure(topics.error ?? groups.error)
       : h(
           'ul',
-          { id: 'found', role: 'listbox', 'aria-label': 'Found' },
+          { id: 'found', role: 'listbox', 'aria-label': 'Search results' },
           found.map(({ path, label, kind }, index) =>
             h(
               'li',

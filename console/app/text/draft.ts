@@ -74,7 +74,7 @@ export function recordOf(form: RecordForm, draft: RecordDraft | null): SentRecor
   }
 }
 
-/** 'A record with a key of 3 B, no value and 1 header'. */
+/** 'A message with a key of 3 B, no value and 1 header'. */
 export function sentText({ key, value, valueSchema, headers }: SentRecord): string {
   const part = (what: string, given: SentRecord['value']) => {
     if (given === null) return `no ${what}`
@@ -83,7 +83,7 @@ export function sentText({ key, value, valueSchema, headers }: SentRecord): stri
     return bytes.length === 0 ? `an empty ${what}` : `a ${what} of ${size(bytes.length)}`
   }
   const valueText = valueSchema === null ? part('value', value) : 'a value encoded by its schema'
-  return `A record with ${part('key', key)}, ${valueText} and ${counted(headers.length, 'header')}`
+  return `A message with ${part('key', key)}, ${valueText} and ${counted(headers.length, 'header')}`
 }
 
 /** Parses one name=value per line. An unedited line yields its original header from `kept`. */

@@ -47,7 +47,7 @@ export function duration(ms: number): string {
 
 export function lagText({ lag, isPartial }: Pick<Distance, 'lag' | 'isPartial'>): string {
   if (isPartial !== true) return count(lag)
-  return lag === 0 ? 'not known' : `at least ${count(lag)}`
+  return lag === 0 ? 'unknown' : `at least ${count(lag)}`
 }
 
 export interface Distance {
@@ -59,16 +59,16 @@ export interface Distance {
   readonly hasMembers: boolean
 }
 
-/** When a group will have read everything: 'in 12 min'. */
-export function caughtUp({ lag, isPartial, perSecond, hasMembers }: Distance): string {
-  if (isPartial === true) return 'not known'
-  if (lag === 0) return 'yes'
-  if (perSecond === null) return 'not known yet'
+/** Where a group's lag is heading: 'catches up in 12 min'. */
+export function lagTrend({ lag, isPartial, perSecond, hasMembers }: Distance): string {
+  if (isPartial === true) return 'unknown'
+  if (lag === 0) return 'caught up'
+  if (perSecond === null) return 'measuring…'
   // A rate that would take over a day to change the lag by its own size is treated as noise.
   const isSteady = Math.abs(perSecond) * daySeconds < lag
-  if (isSteady) return hasMembers ? 'keeps pace' : 'no consumers'
-  if (perSecond > 0) return `no: ${short(perSecond)}/s more`
-  return `in ${duration((lag / -perSecond) * 1000)}`
+  if (isSteady) return hasMembers ? 'steady' : 'no consumers'
+  if (perSecond > 0) return `growing by ${short(perSecond)}/s`
+  return `catches up in ${duration((lag / -perSecond) * 1000)}`
 }
 
 const daySeconds = 86_400
@@ -77,10 +77,10 @@ const two = (value: number) => String(value).padStart(2, '0')
 
 /** Formats in local time: '14:05:09', with the date if it is not that of `nowMs`. */
 export function time(ms: number, nowMs: number, isExact = false): string {
-  if (ms < 0) return 'no time'
+  if (ms < 0) return 'no timestamp'
   const at = new Date(ms)
   const now = new Date(nowMs)
-  if (Number.isNaN(at.getTime())) return 'no time'
+  if (Number.isNaN(at.getTime())) return 'no timestamp'
   const clock = `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}`
   const exact = isExact ? `${clock}.${String(at.getMilliseconds()).padStart(3, '0')}` : clock
   const isToday = at.toDateString() === now.toDateString()

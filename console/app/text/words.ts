@@ -1,7 +1,7 @@
 // Puts retention, moved offsets, unread partitions and principals into the page's words. Pure.
 
 import type { OffsetMove, UnreadPartition } from '../../model.ts'
-import { count, counted, duration, size } from './format.ts'
+import { counted, duration, size } from './format.ts'
 
 /** The values of cleanup.policy, retention.ms and retention.bytes; null if unknown. */
 export interface Retention {
@@ -10,11 +10,11 @@ export interface Retention {
   readonly bytes: string | null
 }
 
-export function keptFor({ policy, ms, bytes }: Retention): string {
+export function retentionText({ policy, ms, bytes }: Retention): string {
   if (policy === null) return '–'
-  if (policy === 'compact') return 'the last of each key'
+  if (policy === 'compact') return 'compacted'
   const limits = [...limitOf(ms, duration), ...limitOf(bytes, size)]
-  return limits.length === 0 ? 'for ever' : limits.join(' or ')
+  return limits.length === 0 ? 'infinite' : limits.join(' or ')
 }
 
 /** 0 is a limit; -1 and Java's Long.MAX_VALUE are not. */
@@ -29,8 +29,8 @@ export function effectOf(moves: readonly OffsetMove[]): string {
   const passed = distances.reduce((sum, one) => sum + Math.max(0, one), 0)
   const unread = moves.length - distances.length
   const said = [
-    ...(again > 0 ? [`${counted(again, 'record')} will be read again`] : []),
-    ...(passed > 0 ? [`${count(passed)} will be passed over`] : []),
+    ...(again > 0 ? [`${counted(again, 'message')} will be consumed again`] : []),
+    ...(passed > 0 ? [`${counted(passed, 'message')} will be skipped`] : []),
     ...(unread > 0 ? [`${counted(unread, 'partition')} will get a first offset`] : []),
   ]
   return said.length === 0 ? 'Nothing would change.' : `${said.join(', ')}.`
@@ -39,17 +39,17 @@ export function effectOf(moves: readonly OffsetMove[]): string {
 const unreadReasons = {
   'no leader': 'no leader',
   'no answer': 'no answer from the leader',
-  back: 'readable again',
+  back: 'available again',
 } as const
 
-/** 'This list lacks partitions 1, 4 (no leader).' */
+/** 'Missing from this list: partitions 1, 4 (no leader).' */
 export function unreadText(unread: readonly UnreadPartition[]): string {
   const parts = Object.entries(unreadReasons).flatMap(([reason, text]) => {
     const indexes = unread.filter((one) => one.reason === reason).map((one) => one.partition)
     if (indexes.length === 0) return []
     return [`partition${indexes.length === 1 ? '' : 's'} ${indexes.join(', ')} (${text})`]
   })
-  return `This list lacks ${parts.join(' and ')}.`
+  return `Missing from this list: ${parts.join(' and ')}.`
 }
 
 /** Strips 'User:' for the rights check, unless the name has a colon and would be misread. */

@@ -27,14 +27,14 @@ export function SetPassword({
   return h(
     Dialog,
     {
-      title: user === null ? 'New user' : `New password for ${visible(user)}`,
-      action: user === null ? 'Add the user' : 'Set the password',
+      title: user === null ? 'Create user' : `Change password of ${visible(user)}`,
+      action: user === null ? 'Create' : 'Change password',
       preview:
         user !== null
-          ? 'The old password no longer works from then on. Connections that are open stay.'
+          ? 'The old password will stop working. Open connections stay open.'
           : name === ''
             ? null
-            : `${visible(name)} will log in by ${mechanism}, with the rights of this name.`,
+            : `${visible(name)} will be able to log in with ${mechanism}. Existing ACLs for this name apply.`,
       onClose,
       onAction: async () => {
         await send('/api/users', { name, password, mechanism, isNew: user === null })
@@ -42,7 +42,7 @@ export function SetPassword({
       },
     },
     user === null
-      ? field({ label: 'Name', value: name, onInput: setName, isRequired: true })
+      ? field({ label: 'Username', value: name, onInput: setName, isRequired: true })
       : null,
     field({
       label: 'Password',
@@ -52,7 +52,12 @@ export function SetPassword({
       isRequired: true,
       autocomplete: 'new-password',
     }),
-    field({ label: 'Logs in by', value: mechanism, onInput: setMechanism, choices: mechanisms }),
+    field({
+      label: 'SASL mechanism',
+      value: mechanism,
+      onInput: setMechanism,
+      choices: mechanisms,
+    }),
   )
 }
 
@@ -62,10 +67,10 @@ export function RemoveUser({
   onDone,
 }: Closing & { readonly user: string }): JSX.Element {
   return h(Dialog, {
-    title: `Remove ${visible(user)}`,
-    action: 'Remove the user',
+    title: `Delete user ${visible(user)}`,
+    action: 'Delete user',
     preview:
-      'It can no longer log in. Its rights stay, and hold for a new user of this name: remove them as well.',
+      'The user will no longer be able to log in. Its ACLs stay, and would apply to a new user with this name: delete them too.',
     isDanger: true,
     onClose,
     onAction: async () => {
@@ -87,7 +92,7 @@ const operations = [
   'All',
 ] as const
 const kinds = ['topic', 'group', 'transactional-id', 'cluster'] as const
-const patterns = { 'this name': 'literal', 'names that begin so': 'prefixed' } as const
+const patterns = ['literal', 'prefixed'] as const
 
 export function AddAcl({ onClose, onDone }: Closing): JSX.Element {
   const [principal, setPrincipal] = useState('')
@@ -95,10 +100,9 @@ export function AddAcl({ onClose, onDone }: Closing): JSX.Element {
   const [operation, setOperation] = useState('Read')
   const [resourceType, setType] = useState('topic')
   const [typedName, setName] = useState('')
-  const [pattern, setPattern] = useState('this name')
+  const [pattern, setPattern] = useState('literal')
   const resourceName = resourceType === 'cluster' ? 'kafka-cluster' : typedName
-  const patternType =
-    resourceType === 'cluster' ? 'literal' : patterns[pattern as keyof typeof patterns]
+  const patternType = resourceType === 'cluster' ? 'literal' : pattern
   const acl = {
     principal,
     permission,
@@ -111,8 +115,8 @@ export function AddAcl({ onClose, onDone }: Closing): JSX.Element {
   return h(
     Dialog,
     {
-      title: 'Add an entry',
-      action: permission === 'allow' ? 'Allow it' : 'Deny it',
+      title: 'Create ACL',
+      action: 'Create',
       preview:
         principal === '' || resourceName === ''
           ? null
@@ -127,35 +131,38 @@ export function AddAcl({ onClose, onDone }: Closing): JSX.Element {
       },
     },
     field({
-      label: 'User',
+      label: 'Principal',
       value: principal,
       onInput: setPrincipal,
       isRequired: true,
-      hint: '* is everybody',
+      hint: 'A username, or * for all users',
     }),
     field({
-      label: 'May or may not',
+      label: 'Permission',
       value: permission,
       onInput: setPermission,
       choices: ['allow', 'deny'],
     }),
     field({ label: 'Operation', value: operation, onInput: setOperation, choices: operations }),
-    field({ label: 'On a', value: resourceType, onInput: setType, choices: kinds }),
+    field({ label: 'Resource type', value: resourceType, onInput: setType, choices: kinds }),
     resourceType === 'cluster'
       ? null
       : [
           field({
-            label: 'Name',
+            label: 'Resource name',
             value: typedName,
             onInput: setName,
             isRequired: true,
-            hint: patternType === 'literal' ? '* is all of them' : 'Their beginning, without a *',
+            hint:
+              patternType === 'literal'
+                ? 'The exact name, or * for all'
+                : 'The prefix, without a *',
           }),
           field({
-            label: 'That is',
+            label: 'Pattern type',
             value: pattern,
             onInput: setPattern,
-            choices: Object.keys(patterns),
+            choices: patterns,
           }),
         ],
   )
@@ -167,14 +174,14 @@ export function RemoveAcl({
   onDone,
 }: Closing & { readonly acl: AclRow }): JSX.Element {
   return h(Dialog, {
-    title: 'Remove this entry',
-    action: 'Remove it',
+    title: 'Delete ACL',
+    action: 'Delete ACL',
     isDanger: true,
     preview: [
       h('p', { class: 'name' }, aclText(acl)),
       acl.permission === 'allow'
-        ? 'The user can no longer do this, unless another entry allows it.'
-        : 'The user can do this again where another entry allows it.',
+        ? 'The principal loses this permission, unless another ACL grants it.'
+        : 'The principal gets this permission back if another ACL grants it.',
     ],
     onClose,
     onAction: async () => {
@@ -193,15 +200,19 @@ export function SetQuota(props: Closing & { readonly quotas: readonly QuotaRow[]
   const [value, setValue] = useState('')
   // Addresses have only the quota of connections, and nothing else can have it (KIP-612).
   const kinds = quotaKinds.filter(({ isOfAddress }) => isOfAddress === (type === 'ip'))
-  const { key = '', label = '' } = kinds.find((one) => one.label === chosen) ?? kinds[0] ?? {}
+  const {
+    key = '',
+    label = '',
+    unit = '',
+  } = kinds.find((one) => one.label === chosen) ?? kinds[0] ?? {}
   const entity = [{ type, name: isDefault ? null : name }]
   const isReady = (isDefault || name !== '') && Number(value) > 0
   const old = quotas.find((one) => JSON.stringify(one.entity) === JSON.stringify(entity))
   return h(
     Dialog,
     {
-      title: 'Set a quota',
-      action: 'Set the quota',
+      title: 'Set quota',
+      action: 'Save',
       isReady,
       preview: isReady ? quotaChange(entity, key, old?.values[key], Number(value)) : null,
       onClose,
@@ -210,20 +221,37 @@ export function SetQuota(props: Closing & { readonly quotas: readonly QuotaRow[]
         onDone()
       },
     },
-    field({ label: 'For a', value: type, onInput: setType, choices: ['user', 'client-id', 'ip'] }),
+    field({
+      label: 'Entity type',
+      value: type,
+      onInput: setType,
+      choices: ['user', 'client-id', 'ip'],
+    }),
     isDefault ? null : field({ label: 'Name', value: name, onInput: setName, isRequired: true }),
     h(
       'label',
       { class: 'check' },
       h('input', { type: 'checkbox', checked: isDefault, onChange: () => setDefault(!isDefault) }),
-      'The default, for all that have none of their own',
+      'Default for all without their own quota',
     ),
-    field({ label: 'Of', value: label, onInput: setWhat, choices: kinds.map((one) => one.label) }),
-    field({ label: 'At most', value, onInput: setValue, type: 'number', isRequired: true }),
+    field({
+      label: 'Quota',
+      value: label,
+      onInput: setWhat,
+      choices: kinds.map((one) => one.label),
+    }),
+    field({
+      label: 'Limit',
+      hint: unit,
+      value,
+      onInput: setValue,
+      type: 'number',
+      isRequired: true,
+    }),
   )
 }
 
-const allQuotas = 'All of them'
+const allQuotas = 'All'
 
 export function RemoveQuota(props: Closing & { readonly quota: QuotaRow }): JSX.Element {
   const { quota, onClose, onDone } = props
@@ -235,8 +263,8 @@ export function RemoveQuota(props: Closing & { readonly quota: QuotaRow }): JSX.
   return h(
     Dialog,
     {
-      title: `Remove the quota of ${entityText(entity)}`,
-      action: 'Remove the quota',
+      title: `Delete quota of ${entityText(entity)}`,
+      action: 'Delete quota',
       isDanger: true,
       preview: keys.map((key) => quotaChange(entity, key, values[key], undefined)),
       onClose,
@@ -245,7 +273,7 @@ export function RemoveQuota(props: Closing & { readonly quota: QuotaRow }): JSX.
         onDone()
       },
     },
-    set.length < 2 ? null : field({ label: 'Of', value: chosen, onInput: setChosen, choices }),
+    set.length < 2 ? null : field({ label: 'Quota', value: chosen, onInput: setChosen, choices }),
   )
 }
 
@@ -258,5 +286,5 @@ function quotaChange(
   const label = quotaKinds.find((one) => one.key === key)?.label ?? key
   const text = (value: number | undefined) => (value === undefined ? 'none' : quotaText(key, value))
   const change = [h('del', null, text(from)), ' → ', h('ins', null, text(to))]
-  return h('p', { key }, `${label} by ${entityText(entity)}: `, change)
+  return h('p', { key }, `${label} of ${entityText(entity)}: `, change)
 }

@@ -30,7 +30,7 @@ export interface AccessProps {
 type Open = ReturnType<typeof useDialog>['open']
 
 export function Access({ part = 'rights', query, mayChange }: AccessProps): JSX.Element {
-  useTitle('Access')
+  useTitle('Security')
   const { data, error, reload } = useAnswer<View>('/api/access')
   const { dialog, open } = useDialog()
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
@@ -38,11 +38,11 @@ export function Access({ part = 'rights', query, mayChange }: AccessProps): JSX.
   return h(
     'div',
     null,
-    h('div', { class: 'title' }, h('h1', null, 'Access')),
+    h('div', { class: 'title' }, h('h1', null, 'Security')),
     h(Question, { query, access: data }),
     tabs(
       [
-        { id: 'rights', title: 'Rights', ...countOf(data.acls) },
+        { id: 'rights', title: 'ACLs', ...countOf(data.acls) },
         { id: 'users', title: 'Users', ...countOf(data.users) },
         { id: 'quotas', title: 'Quotas', ...countOf(data.quotas) },
       ],
@@ -128,7 +128,7 @@ function Question({ query, access }: QuestionProps): JSX.Element {
         'aria-label': 'User',
         list: 'users',
         required: true,
-        placeholder: 'a user',
+        placeholder: 'user',
         value: given.user,
         onInput: set('user'),
         autocomplete: 'off',
@@ -141,20 +141,20 @@ function Question({ query, access }: QuestionProps): JSX.Element {
       ),
       choice('Operation', given.verb, [...verbs.keys()], 'verb'),
       ' the ',
-      choice('Kind', given.type, things, 'type'),
+      choice('Resource type', given.type, things, 'type'),
       given.type === 'cluster'
         ? null
         : h('input', {
             'aria-label': 'Name',
             required: true,
-            placeholder: 'its name',
+            placeholder: 'name',
             value: given.thing,
             onInput: set('thing'),
             autocomplete: 'off',
             spellcheck: false,
           }),
       ' ? ',
-      h('button', { type: 'submit', class: 'main' }, 'Ask'),
+      h('button', { type: 'submit', class: 'main' }, 'Check'),
     ),
     h(
       'div',
@@ -182,48 +182,44 @@ function rights(
 ): JSX.Element | null {
   if (all === null) return null
   const add = () => open?.((onClose) => h(AddAcl, { onClose, onDone }))
-  const button =
-    open === null ? null : h('button', { type: 'button', onClick: add }, 'Add an entry')
+  const button = open === null ? null : h('button', { type: 'button', onClick: add }, 'Create ACL')
   if (all.length === 0)
-    return empty(
-      'There are no entries.',
-      'Where the brokers ask for rights, only super users may do anything. ',
-      button,
-    )
+    return empty('No ACLs.', 'By default, only super users have access without an ACL. ', button)
   return h(
     'div',
     null,
     h('div', { class: 'filters' }, h('span', { class: 'space' }), button),
     h(Table<AclRow>, {
-      label: 'Entries',
+      label: 'ACLs',
       rows: all,
       keyOf: (row) => JSON.stringify(row),
-      sorted: 'User',
+      sorted: 'Principal',
       columns: [
         {
-          title: 'User',
+          title: 'Principal',
           cell: ({ principal }) => name(principal.replace(/^User:/, '')),
           sort: ({ principal }) => principal,
         },
         {
-          title: 'Right',
+          title: 'Permission',
           cell: ({ permission, operation }) =>
             state(permission === 'allow' ? 'good' : 'bad', `${permission} ${operation}`),
           sort: ({ operation }) => operation,
         },
         {
-          title: 'On',
+          title: 'Resource',
           class: 'wide',
           cell: ({ resourceType, resourceName, patternType }) => [
             h('small', null, `${resourceType} `),
             name(patternType === 'prefixed' ? `${resourceName}…` : resourceName),
+            patternType === 'prefixed' ? h('span', { class: 'tag' }, 'prefixed') : null,
           ],
           sort: ({ resourceName }) => resourceName,
         },
         {
-          title: 'From',
+          title: 'Host',
           isExtra: true,
-          cell: ({ host }) => (host === '*' ? 'anywhere' : name(host)),
+          cell: ({ host }) => (host === '*' ? 'any' : name(host)),
         },
         {
           title: 'Action',
@@ -238,7 +234,7 @@ function rights(
                     class: 'quiet danger-text',
                     onClick: () => open((onClose) => h(RemoveAcl, { acl, onClose, onDone })),
                   },
-                  'Remove',
+                  'Delete',
                 ),
         },
       ],
@@ -249,11 +245,11 @@ function rights(
 function users({ users: all }: View, open: Open | null, onDone: () => void): JSX.Element | null {
   if (all === null) return null
   const add = () => open?.((onClose) => h(SetPassword, { user: null, onClose, onDone }))
-  const button = open === null ? null : h('button', { type: 'button', onClick: add }, 'New user')
+  const button = open === null ? null : h('button', { type: 'button', onClick: add }, 'Create user')
   if (all.length === 0)
     return empty(
-      'No user logs in by SCRAM.',
-      'Users of certificates and tokens are not listed by Kafka. ',
+      'No SCRAM users.',
+      'Users who log in with a certificate or token are not listed. ',
       button,
     )
   type User = (typeof all)[number]
@@ -273,7 +269,7 @@ function users({ users: all }: View, open: Open | null, onDone: () => void): JSX
           cell: (user) => name(user.name),
           sort: (user) => user.name,
         },
-        { title: 'Logs in by', cell: ({ mechanisms }) => mechanisms.join(', ') },
+        { title: 'SASL mechanisms', cell: ({ mechanisms }) => mechanisms.join(', ') },
         {
           title: 'Action',
           class: 'action',
@@ -289,7 +285,7 @@ function users({ users: all }: View, open: Open | null, onDone: () => void): JSX
                       onClick: () =>
                         open((onClose) => h(SetPassword, { user: user.name, onClose, onDone })),
                     },
-                    'New password',
+                    'Change password',
                   ),
                   h(
                     'button',
@@ -299,7 +295,7 @@ function users({ users: all }: View, open: Open | null, onDone: () => void): JSX
                       onClick: () =>
                         open((onClose) => h(RemoveUser, { user: user.name, onClose, onDone })),
                     },
-                    'Remove',
+                    'Delete',
                   ),
                 ],
         },
@@ -315,7 +311,7 @@ function quotas(
 ): JSX.Element | null {
   if (all === null) return null
   const add = () => open?.((onClose) => h(SetQuota, { quotas: all, onClose, onDone }))
-  const button = open === null ? null : h('button', { type: 'button', onClick: add }, 'Set a quota')
+  const button = open === null ? null : h('button', { type: 'button', onClick: add }, 'Set quota')
   if (all.length === 0) return empty('No quotas are set.', 'Clients are not throttled. ', button)
   return h(
     'div',
@@ -326,12 +322,12 @@ function quotas(
       rows: all,
       keyOf: ({ entity }) => JSON.stringify(entity),
       columns: [
-        { title: 'For', class: 'wide', cell: ({ entity }) => entityText(entity) },
-        limit('Writes', 'producer_byte_rate'),
-        limit('Reads', 'consumer_byte_rate'),
-        { ...limit('Requests', 'request_percentage'), isExtra: true },
-        { ...limit('Changes', 'controller_mutation_rate'), isExtra: true },
-        limit('Connections', 'connection_creation_rate'),
+        { title: 'Entity', class: 'wide', cell: ({ entity }) => entityText(entity) },
+        limit('Producer rate', 'producer_byte_rate'),
+        limit('Consumer rate', 'consumer_byte_rate'),
+        { ...limit('Request time', 'request_percentage'), isExtra: true },
+        { ...limit('Controller mutation rate', 'controller_mutation_rate'), isExtra: true },
+        limit('Connection rate', 'connection_creation_rate'),
         {
           title: 'Action',
           class: 'action',
@@ -345,7 +341,7 @@ function quotas(
                     class: 'quiet danger-text',
                     onClick: () => open((onClose) => h(RemoveQuota, { quota, onClose, onDone })),
                   },
-                  'Remove',
+                  'Delete',
                 ),
         },
       ],

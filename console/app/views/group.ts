@@ -22,7 +22,7 @@ import {
 } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
 import { send, useAnswer } from '../server.ts'
-import { caughtUp, count, lagText, short, visible } from '../text/format.ts'
+import { count, lagText, lagTrend, short, visible } from '../text/format.ts'
 import { groupState } from './groups.ts'
 import { MoveOffsets } from './move-offsets.ts'
 import { Settings } from './settings.ts'
@@ -32,8 +32,8 @@ const freshMs = 5_000
 /** Of a share group's messages; the dead ones are shown with their letters. */
 const states = [
   { key: 'ready', title: 'Ready' },
-  { key: 'locked', title: 'Locked' },
-  { key: 'held', title: 'Held' },
+  { key: 'locked', title: 'Unacked' },
+  { key: 'held', title: 'Delayed' },
 ] as const
 
 export interface GroupProps {
@@ -60,12 +60,12 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
     h(
       'div',
       { class: 'title' },
-      h('h1', null, h('a', { href: '/groups', class: 'parent' }, 'Groups'), nameOf(name)),
+      h('h1', null, h('a', { href: '/groups', class: 'parent' }, 'Consumer groups'), nameOf(name)),
       data === undefined ? null : groupState(data.state),
       h('span', { class: 'space' }),
       mayChange && data !== undefined
         ? [
-            h('button', { type: 'button', onClick: move }, 'Move offsets'),
+            h('button', { type: 'button', onClick: move }, 'Reset offsets'),
             isIdle
               ? h(
                   'button',
@@ -124,12 +124,12 @@ function Summary({ group, history, series }: SummaryProps): JSX.Element {
         ? []
         : [deadLetters(group.deadLetters, letters, backlog?.dead ?? 0)]),
       {
-        label: 'Caught up',
-        value: isKnown ? whileFresh(caughtUp({ lag, isPartial, perSecond, hasMembers })) : '–',
+        label: 'Lag trend',
+        value: isKnown ? whileFresh(lagTrend({ lag, isPartial, perSecond, hasMembers })) : '–',
       },
       { label: 'Members', value: count(group.members.length) },
       { label: 'Topics', value: count(topics.size) },
-      { label: 'Kind', value: visible(group.type === '' ? 'Consumer' : group.type) },
+      { label: 'Type', value: visible(group.type === '' ? 'Consumer' : group.type) },
       ...(group.protocol === '' ? [] : [{ label: 'Assignor', value: visible(group.protocol) }]),
       { label: 'Coordinator', value: link(String(group.coordinator), 'nodes', group.coordinator) },
     ]),
@@ -137,7 +137,7 @@ function Summary({ group, history, series }: SummaryProps): JSX.Element {
       title: 'Lag',
       history,
       format: short,
-      lines: [{ series, label: 'records', color: '--lag' }],
+      lines: [{ series, label: 'messages', color: '--lag' }],
     }),
   )
 }
@@ -162,7 +162,7 @@ function partOf(group: GroupView, part: string, mayChange: boolean): JSX.Element
       [
         { id: 'partitions', title: 'Partitions', count: group.partitions.length },
         { id: 'members', title: 'Members', count: group.members.length },
-        { id: 'settings', title: 'Settings' },
+        { id: 'settings', title: 'Configuration' },
       ],
       part,
       pathTo('groups', group.groupId),
@@ -190,8 +190,8 @@ function GroupSettings({
   })
   if (configs.length === 0 && data.length > 0) {
     return empty(
-      'The cluster has no settings for a group of this kind.',
-      'Its members bring theirs along, such as session.timeout.ms.',
+      'This type of group has no configuration on the cluster.',
+      'Configs such as session.timeout.ms are set in its consumers.',
     )
   }
   return h(Settings, { type: 'group', name: groupId, configs, mayChange, onDone: reload })
@@ -200,13 +200,13 @@ function GroupSettings({
 function partitions({ partitions: all, members: there, type }: GroupView): JSX.Element {
   if (all.length === 0)
     return empty(
-      'It has committed no offset, and has no partition.',
-      'They appear when a member reads.',
+      'No committed offsets or assigned partitions.',
+      'They appear when a member starts to consume.',
     )
   const client = new Map(there.map(({ memberId, clientId }) => [memberId, clientId]))
   const most = Math.max(1, ...all.map(({ lag }) => lag ?? 0))
   return h(Table<GroupPartition>, {
-    label: 'Partitions of the group',
+    label: 'Group partitions',
     rows: all,
     keyOf: ({ topic, partition }) => `${topic}-${partition}`,
     columns: [
@@ -222,7 +222,7 @@ function partitions({ partitions: all, members: there, type }: GroupView): JSX.E
         sort: ({ partition }) => partition,
       },
       {
-        title: 'Read by',
+        title: 'Assigned member',
         isExtra: true,
         cell: ({ memberId }) =>
           memberId === null
@@ -231,14 +231,14 @@ function partitions({ partitions: all, members: there, type }: GroupView): JSX.E
         sort: ({ memberId }) => memberId,
       },
       {
-        title: type.toLowerCase() === 'share' ? 'Start' : 'Committed',
+        title: type.toLowerCase() === 'share' ? 'Start offset' : 'Committed offset',
         isNumber: true,
         isExtra: true,
         cell: ({ committed }) => (committed === null ? '–' : count(committed)),
         sort: ({ committed }) => committed,
       },
       {
-        title: 'End',
+        title: 'End offset',
         isNumber: true,
         isExtra: true,
         cell: ({ end }) => (end === null ? '–' : count(end)),
@@ -258,7 +258,7 @@ function partitions({ partitions: all, members: there, type }: GroupView): JSX.E
         sort: ({ backlog }: GroupPartition) => backlog?.[key] ?? null,
       })),
       {
-        title: 'Behind',
+        title: 'Distribution',
         class: 'share',
         cell: ({ lag }) => ribbon([{ share: (lag ?? 0) / most, kind: 'lag' }]),
       },
@@ -275,7 +275,7 @@ function members({ members: all }: GroupView): JSX.Element {
     keyOf: ({ memberId }) => memberId,
     columns: [
       {
-        title: 'Client',
+        title: 'Client ID',
         cell: ({ clientId }) => nameOf(clientId),
         sort: ({ clientId }) => clientId,
       },
@@ -287,7 +287,7 @@ function members({ members: all }: GroupView): JSX.Element {
         sort: ({ partitions: owned }) => owned,
       },
       {
-        title: 'Member',
+        title: 'Member ID',
         isExtra: true,
         class: 'wide',
         cell: ({ memberId, instanceId }) => nameOf(instanceId ?? memberId),
@@ -305,9 +305,9 @@ function DeleteGroup({
 }): JSX.Element {
   return h(Dialog, {
     title: `Delete group ${visible(name)}`,
-    action: 'Delete the group',
+    action: 'Delete group',
     preview:
-      'Its offsets are forgotten. Consumers that come back under this name begin where their auto.offset.reset says.',
+      'Its committed offsets will be deleted. Consumers that use this group ID again start at their auto.offset.reset.',
     isDanger: true,
     onClose,
     onAction: async () => {

@@ -15,7 +15,7 @@ import {
 } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
-import { caughtUp, count, lagText, visible } from '../text/format.ts'
+import { count, lagText, lagTrend, visible } from '../text/format.ts'
 
 const freshMs = 10_000
 
@@ -37,8 +37,8 @@ const columns: readonly Column<GroupRow>[] = [
     class: 'wide',
   },
   { title: 'State', cell: ({ state: one }) => groupState(one), sort: ({ state: one }) => one },
-  { title: 'Kind', isExtra: true, cell: kindOf, sort: kindOf },
-  { title: 'Reads', isExtra: true, cell: topicsOf },
+  { title: 'Type', isExtra: true, cell: kindOf, sort: kindOf },
+  { title: 'Topics', isExtra: true, cell: topicsOf },
   {
     title: 'Lag',
     isNumber: true,
@@ -49,7 +49,7 @@ const columns: readonly Column<GroupRow>[] = [
     sort: ({ lag }) => lag,
   },
   {
-    title: 'Caught up',
+    title: 'Lag trend',
     isExtra: true,
     cell: ({ lag, isPartial, lagPerSecond: perSecond, state: one }) =>
       h(
@@ -57,7 +57,7 @@ const columns: readonly Column<GroupRow>[] = [
         { class: lag === null || lag === 0 ? 'none' : '' },
         lag === null
           ? '–'
-          : whileFresh(caughtUp({ lag, isPartial, perSecond, hasMembers: one !== 'Empty' })),
+          : whileFresh(lagTrend({ lag, isPartial, perSecond, hasMembers: one !== 'Empty' })),
       ),
   },
 ]
@@ -78,7 +78,7 @@ function topicsOf({ topics }: GroupRow): JSX.Element | string {
 }
 
 export function Groups({ query }: { readonly query: URLSearchParams }): JSX.Element {
-  useTitle('Groups')
+  useTitle('Consumer groups')
   const { data, error } = useAnswer<readonly GroupRow[]>('/api/groups', freshMs)
   const missing = useAnswer<{ reason: string | null }>('/api/missing-groups', freshMs).data?.reason
   const find = query.get('find') ?? ''
@@ -90,7 +90,7 @@ export function Groups({ query }: { readonly query: URLSearchParams }): JSX.Elem
     h(
       'div',
       { class: 'title' },
-      h('h1', null, 'Groups'),
+      h('h1', null, 'Consumer groups'),
       h('span', { class: 'muted' }, count(rows.length)),
     ),
     failure(error ?? (missing ? new Error(missing) : undefined)),
@@ -100,15 +100,15 @@ export function Groups({ query }: { readonly query: URLSearchParams }): JSX.Elem
       h('input', {
         type: 'search',
         value: find,
-        placeholder: 'Part of the name',
-        'aria-label': 'Part of the name',
+        placeholder: 'Filter by name',
+        'aria-label': 'Filter by name',
         onInput: (event: Event) =>
           setQuery({ find: (event.target as HTMLInputElement).value }, { replace: true }),
       }),
     ),
     rows.length > 0
       ? h(Table<GroupRow>, {
-          label: 'Groups',
+          label: 'Consumer groups',
           columns,
           rows,
           keyOf: ({ groupId }) => groupId,
@@ -116,10 +116,10 @@ export function Groups({ query }: { readonly query: URLSearchParams }): JSX.Elem
         })
       : data.length === 0
         ? empty(
-            missing ? 'No group can be listed.' : 'No group reads from this cluster yet.',
-            'A consumer with a group.id begins one: ',
+            missing ? 'No group can be listed.' : 'No consumer groups yet.',
+            'Start a consumer with a group ID: ',
             h('code', null, 'samsa consume --topic greetings --group my-group'),
           )
-        : empty(`No group has “${find}” in its name.`, h('a', { href: '/groups' }, 'Show all')),
+        : empty(`No group matches “${find}”.`, h('a', { href: '/groups' }, 'Show all')),
   )
 }

@@ -25,7 +25,10 @@ export function Held({ topic, query, mayChange }: HeldProps): JSX.Element {
   const { data, error, reload } = useAnswer<HeldView>(`${path}?name=${encodeURIComponent(wanted)}`)
   const { dialog, open } = useDialog()
   if (data?.count === null) {
-    return empty('This topic holds nothing back.', 'It has no delivery.target or queue.enable.')
+    return empty(
+      'This topic does not delay messages.',
+      'It has no delivery.target or queue.enable.',
+    )
   }
   const cancel = (name: string) => {
     open((onClose) => h(CancelHeld, { path, name, onClose, onDone: reload }))
@@ -64,11 +67,11 @@ function Filter({ wanted, onSame }: FilterProps): JSX.Element {
     h('input', {
       type: 'search',
       value: typed,
-      placeholder: 'Whole name (x-delay-id)',
-      'aria-label': 'Name of the message',
+      placeholder: 'Exact name (x-delay-id)',
+      'aria-label': 'Message name',
       onInput: (event: Event) => setTyped((event.target as HTMLInputElement).value),
     }),
-    h('button', { type: 'submit' }, typed === wanted ? 'Refresh' : 'Find'),
+    h('button', { type: 'submit' }, typed === wanted ? 'Refresh' : 'Search'),
   )
 }
 
@@ -76,21 +79,22 @@ function list(held: HeldView, columns: readonly Column<HeldRow>[], wanted: strin
   const { records } = held
   const isWhole = held.unread.length === 0
   if (records.length === 0) {
-    const none = wanted === '' ? 'No message' : `No message named “${visible(wanted)}”`
-    if (!isWhole) return empty(`${none} waits in the partitions that can be read.`)
+    const none =
+      wanted === '' ? 'No delayed messages' : `No delayed messages named “${visible(wanted)}”`
+    if (!isWhole) return empty(`${none} in the partitions that can be read.`)
     return wanted === ''
-      ? empty(`${none} waits.`, 'All that were sent have been delivered or cancelled.')
-      : empty(`${none} waits.`, 'The whole name must match.')
+      ? empty(`${none}.`, 'All that were sent have been delivered or cancelled.')
+      : empty(`${none}.`, 'The name must match exactly.')
   }
   const all = held.count ?? 0
   // The count is of the whole topic, whatever the filter.
-  const which = wanted === '' ? `the next ${records.length}` : 'of this name'
-  const shown = all > records.length ? `; these are ${which}` : ''
+  const which = wanted === '' ? `the next ${records.length}` : 'those with this name'
+  const shown = all > records.length ? `; showing ${which}` : ''
   return h(
     'div',
     null,
     h(Table<HeldRow>, {
-      label: 'Held messages',
+      label: 'Delayed messages',
       rows: records,
       keyOf: ({ partition, offset }) => `${partition}-${offset}`,
       columns,
@@ -132,9 +136,9 @@ function columnsOf(topic: string, cancel: ((name: string) => void) | null): Colu
 }
 
 function dueOf({ dueMs, isOnItsWay, isUndecided }: HeldRow): JSX.Element | string {
-  if (isUndecided) return state('warn', 'undecided')
-  if (isOnItsWay) return state('good', 'on its way')
-  return dueMs === 0 ? 'at once' : time(dueMs, 0)
+  if (isUndecided) return state('warn', 'awaiting commit')
+  if (isOnItsWay) return state('good', 'delivering')
+  return dueMs === 0 ? 'now' : time(dueMs, 0)
 }
 
 interface CancelHeldProps {
@@ -148,8 +152,8 @@ interface CancelHeldProps {
 const listedMax = 50
 
 function cancelText(listed: number): string {
-  const what = `${counted(listed, 'message')} of this name${listed < listedMax ? '' : ', or more,'}`
-  return `${what} will not be delivered, whatever the key. This cannot be undone.`
+  const what = `${counted(listed, 'message')} with this name${listed < listedMax ? '' : ', or more,'}`
+  return `${what} will not be delivered, regardless of key. This cannot be undone.`
 }
 
 function CancelHeld({ path, name, onClose, onDone }: CancelHeldProps): JSX.Element {

@@ -39,12 +39,12 @@ export function LogIn({ session, onDone }: LogInProps): JSX.Element {
       h(
         'p',
         null,
-        'With a user of ',
+        'Use your account on ',
         h('code', null, session.bootstrap),
-        '. You may do here what that user may do.',
+        '. Its permissions apply here.',
       ),
       field({
-        label: 'User',
+        label: 'Username',
         value: user,
         onInput: setUser,
         isRequired: true,

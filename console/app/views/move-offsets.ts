@@ -23,7 +23,7 @@ interface Previewed {
   readonly moves: readonly OffsetMove[]
 }
 
-const places = ['To a time', 'To the beginning', 'To the end', 'To an offset'] as const
+const places = ['Timestamp', 'Earliest', 'Latest', 'Specific offset'] as const
 
 export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps): JSX.Element {
   const [place, setPlace] = useState<string>(places[0])
@@ -50,9 +50,8 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
   return h(
     Dialog,
     {
-      title: `Move the offsets of ${visible(group)}`,
-      action:
-        moves === undefined ? 'Show what would change' : `Move ${counted(moves.length, 'offset')}`,
+      title: `Reset offsets of ${visible(group)}`,
+      action: moves === undefined ? 'Preview' : `Reset ${counted(moves.length, 'offset')}`,
       preview: moves === undefined ? null : preview(moves),
       isReady: wanted !== '' && (moves === undefined || (isIdle && moves.length > 0)),
       onClose,
@@ -72,14 +71,14 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
       : h(
           'p',
           { class: 'hint' },
-          'The group has members. Look at what would change; to move the offsets, stop them first.',
+          'The group has active members. You can preview a reset; to apply it, stop them first.',
         ),
-    field({ label: 'Where', value: place, onInput: changed(setPlace), choices: places }),
+    field({ label: 'Reset to', value: place, onInput: changed(setPlace), choices: places }),
     place === places[0]
       ? h(
           'label',
           { class: 'field' },
-          h('span', null, 'Time'),
+          h('span', null, 'Timestamp'),
           h('input', {
             type: 'datetime-local',
             step: 1,
@@ -87,7 +86,7 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
             required: true,
             onInput: (event: Event) => changed(setAt)((event.target as HTMLInputElement).value),
           }),
-          h('small', null, 'Each partition goes to its first record from then on'),
+          h('small', null, 'Each partition is reset to its first message at or after this time'),
         )
       : null,
     place === places[3]
@@ -97,7 +96,7 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
       label: 'Topic',
       value: topic,
       onInput: changed(setTopic),
-      hint: 'Empty: all that the group has read',
+      hint: 'Leave empty for all topics of the group',
     }),
   )
 }
@@ -124,7 +123,9 @@ function preview(moves: readonly OffsetMove[]): JSX.Element {
           'tr',
           null,
           h('th', { scope: 'col' }, 'Partition'),
-          ['From', 'To'].map((one) => h('th', { key: one, scope: 'col', class: 'number' }, one)),
+          ['Current offset', 'New offset'].map((one) =>
+            h('th', { key: one, scope: 'col', class: 'number' }, one),
+          ),
         ),
       ),
       h(

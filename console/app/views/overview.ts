@@ -36,7 +36,10 @@ export function Overview(): JSX.Element {
     'div',
     { class: 'overview' },
     failure(error ?? (data.watchedSinceMs === null ? undefined : history.error)),
-    whileFresh(headline(data), h('section', { class: 'headline' }, h('h1', null, 'Not known'))),
+    whileFresh(
+      headline(data),
+      h('section', { class: 'headline' }, h('h1', null, 'Cluster status unknown')),
+    ),
     data.watchedSinceMs === null ? unwatched() : charts(history.data),
     h('div', { class: 'columns' }, h('div', null, nodes(data), first(data)), changes(data)),
   )
@@ -54,11 +57,11 @@ function refused(error: Error): JSX.Element {
       : h(
           'p',
           { class: 'hint' },
-          'To see how the cluster stands takes the right to describe it. Your ',
+          'The overview needs the Describe permission on the cluster. You can still open your ',
           h('a', { href: '/topics' }, 'topics'),
           ' and ',
           h('a', { href: '/groups' }, 'groups'),
-          ' are there all the same.',
+          '.',
         ),
   )
 }
@@ -80,11 +83,11 @@ function headline({
     plural(health.topics, 'topic'),
     plural(health.partitions, 'partition'),
     plural(groups, 'group'),
-    ...(reassigning > 0 ? [`${plural(reassigning, 'partition')} being moved`] : []),
+    ...(reassigning > 0 ? [`${plural(reassigning, 'partition')} being reassigned`] : []),
     ...(ageMs > toldAgeMs ? [`as of ${duration(ageMs)} ago`] : []),
   ].join(' · ')
   const isWell = problems.length === 0
-  const title = isWell ? 'All is well' : sentence(problems[0]?.text ?? '').replace(/\.$/, '')
+  const title = isWell ? 'Cluster is healthy' : sentence(problems[0]?.text ?? '').replace(/\.$/, '')
   return h(
     'section',
     { class: `headline ${isWell ? 'good' : 'bad'}`, 'aria-live': 'polite' },
@@ -106,7 +109,7 @@ function problemOf(
   watchedMs: number | null,
 ): JSX.Element {
   const lasts = duration(Date.now() - sinceMs)
-  const since = watchedMs === null ? '' : isOlder ? `for ${lasts} at least` : `for ${lasts}`
+  const since = watchedMs === null ? '' : isOlder ? `for at least ${lasts}` : `for ${lasts}`
   return h(
     'li',
     { key },
@@ -124,7 +127,7 @@ function unwatched(): JSX.Element {
   return h(
     'p',
     { class: 'hint' },
-    'Charts need a user of the console’s own: set sasl.username and sasl.password in the file of --command-config.',
+    'To get charts, give the console its own user: set sasl.username and sasl.password in the file of --command-config.',
   )
 }
 
@@ -133,33 +136,33 @@ const perSecond = (value: number) => `${short(value)}/s`
 function charts(history: History | undefined): JSX.Element {
   return h(
     'section',
-    { class: 'charts', 'aria-label': 'The last hours' },
+    { class: 'charts', 'aria-label': 'Charts' },
     h(Chart, {
-      title: 'Records',
+      title: 'Message rate',
       history,
       format: perSecond,
       lines: [
-        { series: 'recordsIn', label: 'written', color: '--in' },
-        { series: 'recordsOut', label: 'read', color: '--out' },
+        { series: 'recordsIn', label: 'in', color: '--in' },
+        { series: 'recordsOut', label: 'out', color: '--out' },
       ],
     }),
     h(Chart, {
-      title: 'Data',
+      title: 'Throughput',
       history,
       format: (value) => `${size(value)}/s`,
       lines: [
-        { series: 'bytesIn', label: 'written', color: '--in' },
-        { series: 'bytesOut', label: 'read (est.)', color: '--out' },
+        { series: 'bytesIn', label: 'in', color: '--in' },
+        { series: 'bytesOut', label: 'out (est.)', color: '--out' },
       ],
     }),
     h(Chart, {
-      title: 'Lag of all groups',
+      title: 'Consumer lag',
       history,
       format: short,
-      lines: [{ series: 'lag', label: 'records', color: '--lag' }],
+      lines: [{ series: 'lag', label: 'messages', color: '--lag' }],
     }),
     h(Chart, {
-      title: 'Disks',
+      title: 'Disk usage',
       history,
       format: size,
       lines: [{ series: 'disk', label: 'used', color: '--disk' }],
@@ -191,10 +194,10 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
           sort: ({ id }) => id,
         },
         {
-          title: 'State',
+          title: 'Status',
           cell: (node) => [
             state(tones[node.state], node.state),
-            node.id === controller ? h('span', { class: 'tag' }, 'leads the quorum') : null,
+            node.id === controller ? h('span', { class: 'tag' }, 'active controller') : null,
           ],
         },
         {
@@ -203,13 +206,13 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
           cell: ({ address }) => h('span', { class: 'name' }, address),
         },
         {
-          title: 'Leaders',
+          title: 'Leader partitions',
           isNumber: true,
           cell: ({ leaders }) => count(leaders),
           sort: ({ leaders }) => leaders,
         },
         {
-          title: 'Out of sync',
+          title: 'Out-of-sync replicas',
           isNumber: true,
           cell: ({ outOfSync }) =>
             outOfSync === 0
@@ -217,7 +220,12 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
               : h('b', { class: 'bad' }, count(outOfSync)),
           sort: ({ outOfSync }) => outOfSync,
         },
-        { title: 'Disk', isExtra: true, class: 'disk', cell: ({ id }) => diskOf(disk.get(id)) },
+        {
+          title: 'Disk usage',
+          isExtra: true,
+          class: 'disk',
+          cell: ({ id }) => diskOf(disk.get(id)),
+        },
       ],
     }),
   )
@@ -226,7 +234,7 @@ function nodes({ nodes: all, disks, controller }: View): JSX.Element {
 /** The busiest topics, and the groups with the largest lag. */
 function first({ busiest, behind, rates, isLagWhole }: View): JSX.Element {
   const none = (text: string | null) => {
-    return h('p', { class: 'muted' }, whileFresh(text ?? 'Not known.', 'Not known.'))
+    return h('p', { class: 'muted' }, whileFresh(text ?? 'Unknown.', 'Unknown.'))
   }
   const most = busiest[0]?.recordsIn ?? 1
   const worst = behind[0]?.lag ?? 1
@@ -237,7 +245,7 @@ function first({ busiest, behind, rates, isLagWhole }: View): JSX.Element {
       'section',
       null,
       h('h2', null, 'Busiest topics'),
-      busiest.length === 0 ? none(rates === null ? null : 'Nothing is written now.') : null,
+      busiest.length === 0 ? none(rates === null ? null : 'No incoming messages.') : null,
       h(
         'ol',
         { class: 'ranks' },
@@ -255,8 +263,8 @@ function first({ busiest, behind, rates, isLagWhole }: View): JSX.Element {
     h(
       'section',
       null,
-      h('h2', null, 'Groups furthest behind'),
-      behind.length === 0 ? none(isLagWhole ? 'All groups have read everything.' : null) : null,
+      h('h2', null, 'Groups with the highest lag'),
+      behind.length === 0 ? none(isLagWhole ? 'No group has lag.' : null) : null,
       h(
         'ol',
         { class: 'ranks' },
@@ -291,15 +299,15 @@ function changes({ events, watchedSinceMs }: View): JSX.Element {
   const since = watchedSinceMs === null ? null : time(watchedSinceMs, Date.now())
   return h(
     'section',
-    { class: 'lately' },
-    h('h2', null, 'Lately'),
+    { class: 'events' },
+    h('h2', null, 'Recent events'),
     events.length === 0
       ? h(
           'p',
           { class: 'muted' },
           since === null
-            ? 'Nothing is watched.'
-            : whileFresh(`Nothing has changed since ${since}.`, 'Not known.'),
+            ? 'Events need the console’s own user, as charts do.'
+            : whileFresh(`No events since ${since}.`, 'Unknown.'),
         )
       : h('ol', null, events.slice(0, 30).map(changeOf)),
   )

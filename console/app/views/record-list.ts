@@ -17,25 +17,25 @@ export function list(
   if (rows.length === 0) {
     if (isLoading) return loading()
     if (last === undefined) return null
-    if (last.scanned === 0 && unread.length > 0) return empty('No record can be read here.')
+    if (last.scanned === 0 && unread.length > 0) return empty('No messages can be read.')
     return last.scanned === 0 && last.isDone
       ? empty(
-          'There are no records here.',
-          'Write one: ',
+          'No messages.',
+          'Produce one: ',
           h('code', null, `echo hello | samsa produce --topic ${topic}`),
         )
-      : empty('No record matches so far.', `${count(last.scanned)} were looked at.`)
+      : empty(last.isDone ? 'No message matches.' : 'No match so far.')
   }
   return h(
     'table',
-    { 'aria-label': 'Records', class: 'record-table' },
+    { 'aria-label': 'Messages', class: 'record-table' },
     h(
       'thead',
       null,
       h(
         'tr',
         null,
-        ['Time', 'Partition', 'Offset', 'Key', 'Value'].map((one) =>
+        ['Timestamp', 'Partition', 'Offset', 'Key', 'Value'].map((one) =>
           h('th', { key: one, scope: 'col' }, one),
         ),
       ),
@@ -91,11 +91,11 @@ function previewOf(preview: Preview | null): JSX.Element {
 export function foot(pages: Pages, isBack: boolean, topic: string): JSX.Element | null {
   const { rows, last, isLoading, isFull, scanned, unread, more } = pages
   if (last === undefined) return null
-  const looked = scanned > rows.length ? `, ${count(scanned)} looked at` : ''
+  const looked = scanned > rows.length ? `, ${count(scanned)} scanned` : ''
   const uncommitted = rows.filter(({ transaction }) => transaction !== null).length
-  const among = uncommitted === 0 ? '' : ` (${count(uncommitted)} not committed)`
-  const full = 'The list is full. To see more, begin at a time or an offset.'
-  const whole = isBack ? 'This is the beginning.' : 'This is the end.'
+  const among = uncommitted === 0 ? '' : ` (${count(uncommitted)} uncommitted)`
+  const full = 'The list is full. To see more, start from a timestamp or an offset.'
+  const whole = isBack ? 'No older messages.' : 'No newer messages.'
   const end = unread.length === 0 ? whole : 'No more can be read.'
   return h(
     'div',
@@ -106,7 +106,7 @@ export function foot(pages: Pages, isBack: boolean, topic: string): JSX.Element 
       : h(
           'button',
           { type: 'button', disabled: isLoading, onClick: more },
-          isLoading ? 'Looking…' : isBack ? 'Older records' : 'Later records',
+          isLoading ? 'Loading…' : isBack ? 'Load older' : 'Load newer',
         ),
     rows.length === 0 ? null : h(Download, { topic, rows }),
   )
@@ -128,7 +128,7 @@ function Download({ topic, rows }: DownloadProps): JSX.Element {
       .catch(setError)
       .finally(() => setBusy(false))
   }
-  const title = 'The records of this list as lines of JSON, oldest first'
+  const title = 'The listed messages as JSON lines, oldest first'
   return h(
     'div',
     null,

@@ -50,7 +50,7 @@ export function RecordPanel({ topic, place, rows, onAgain }: RecordPanelProps): 
   })
   return h(
     'aside',
-    { class: 'panel', 'aria-label': `Record ${offset} of partition ${partition}` },
+    { class: 'panel', 'aria-label': `Message ${offset} of partition ${partition}` },
     h(
       'header',
       null,
@@ -121,7 +121,7 @@ function whole(
         : h(
             'button',
             { type: 'button', class: 'quiet', onClick: () => onAgain(again) },
-            'Send it again',
+            'form' in again ? 'Produce again' : 'Redrive',
           ),
     ),
     record.transaction === null
@@ -163,10 +163,10 @@ function storyOf({ story }: WholeRecord): JSX.Element | null {
   return h(
     'p',
     { class: 'story' },
-    'Given up by group ',
+    'Dead-lettered by group ',
     h('a', { href: pathTo('groups', group), class: 'name' }, visible(group)),
     reason === null ? '' : ` (${visible(reason).replaceAll('_', ' ')})`,
-    ': see it in ',
+    '. Original message in ',
     h('a', { href: pathTo('topics', topic) + record, class: 'name' }, visible(topic)),
     '.',
   )
@@ -267,7 +267,7 @@ function Bytes({ title, part, download }: BytesProps): JSX.Element {
       h('a', { href: download, download: '', class: 'button quiet' }, 'Download'),
     ),
     bySchema !== null && 'reason' in bySchema
-      ? h('p', { class: 'hint' }, `Shown as it is stored: ${visible(bySchema.reason)}.`)
+      ? h('p', { class: 'hint' }, `Not decoded: ${visible(bySchema.reason)}.`)
       : null,
     h('pre', { tabIndex: 0, class: form.toLowerCase() }, shown),
     isCut ? h('p', { class: 'muted' }, `${portion}. The download has all of it.`) : null,
@@ -283,7 +283,7 @@ function Copy({ text }: { readonly text: string }): JSX.Element {
       await navigator.clipboard.writeText(text)
       setSaid('Copied')
     } catch {
-      setSaid('Not allowed')
+      setSaid('Copy failed')
     }
     window.setTimeout(() => setSaid('Copy'), saidMs)
   }

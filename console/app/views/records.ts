@@ -26,8 +26,8 @@ export interface RecordsProps {
 const asked = ['from', 'partition', 'find', 'key', 'isolation'] as const
 
 const skipped =
-  'Records came faster than they can be shown, so the list has started over with the newest. ' +
-  'To read the others, turn Live off and choose Older records.'
+  'Messages arrived faster than they can be shown, so the list skipped to the newest. ' +
+  'To see the others, turn Live off and choose Load older.'
 
 export function Records(props: RecordsProps): JSX.Element {
   const { topic, partitions, query, mayChange, hasRegistry } = props
@@ -75,7 +75,7 @@ export function Records(props: RecordsProps): JSX.Element {
           'p',
           { class: 'failure', role: 'alert' },
           `${unreadText(pages.unread)} `,
-          h('button', { type: 'button', onClick: pages.again }, 'Load the list again'),
+          h('button', { type: 'button', onClick: pages.again }, 'Reload'),
         ),
     pages.damaged.map((one) => h('p', { key: one, class: 'failure' }, one)),
     h(
@@ -146,17 +146,17 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
     { class: 'filters', onSubmit: apply },
     h(
       'select',
-      { 'aria-label': 'Where to begin', value: shown, onChange: choose },
+      { 'aria-label': 'Start offset', value: shown, onChange: choose },
       h('option', { value: 'newest' }, 'Newest first'),
-      h('option', { value: 'oldest' }, 'From the beginning'),
-      h('option', { value: 'time' }, 'From a time'),
-      h('option', { value: 'offset' }, 'From an offset'),
+      h('option', { value: 'oldest' }, 'Oldest first'),
+      h('option', { value: 'time' }, 'From timestamp'),
+      h('option', { value: 'offset' }, 'From offset'),
     ),
     shown === 'time'
       ? h('input', {
           type: 'datetime-local',
           step: 1,
-          'aria-label': 'Time',
+          'aria-label': 'Timestamp',
           value: place,
           onInput: onPlace,
         })
@@ -188,19 +188,19 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
       : null,
     h('input', {
       type: 'search',
-      placeholder: 'Text in the record',
-      'aria-label': 'Text in the record',
+      placeholder: 'Search text',
+      'aria-label': 'Search text',
       value: find,
       onInput: (event: Event) => setFind((event.target as HTMLInputElement).value),
     }),
     h('input', {
       type: 'search',
-      placeholder: 'Whole key',
-      'aria-label': 'Whole key',
+      placeholder: 'Exact key',
+      'aria-label': 'Exact key',
       value: key,
       onInput: (event: Event) => setKey((event.target as HTMLInputElement).value),
     }),
-    h('button', { type: 'submit' }, 'Find'),
+    h('button', { type: 'submit' }, 'Search'),
     h(
       'label',
       { class: 'check' },
@@ -225,7 +225,7 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
           'Live',
         )
       : null,
-    onSend === null ? null : h('button', { type: 'button', onClick: onSend }, 'Send a record'),
+    onSend === null ? null : h('button', { type: 'button', onClick: onSend }, 'Produce message'),
   )
 }
 

@@ -30,20 +30,20 @@ export function Redrive({ topic, letter, onClose, onDone }: RedriveProps): JSX.E
   const query = `group=${encodeURIComponent(group)}&partition=${partition}&offset=${offset}`
   const { data, error } = useAnswer<RedrivePreview>(`${path}?${query}`)
   const effect =
-    `Its record goes back to ${visible(source)}, as a new record for every group that reads ` +
-    'that topic. The letter stays here, with a note that it was sent.'
+    `The original message will be produced to ${visible(source)} again, for every group of ` +
+    'that topic. The dead letter stays here, and is marked as redriven.'
   const all = h('code', null, `samsa group redrive ${visible(shellWord(group))}`)
   return h(
     Dialog,
     {
       title: 'Redrive this dead letter',
-      action: `Send it back to ${visible(source)}`,
+      action: `Redrive to ${visible(source)}`,
       isReady: data?.refusal === null,
       preview:
         data === undefined
           ? null
           : data.refusal === null
-            ? [h('p', null, effect), h('p', null, 'For all letters: ', all)]
+            ? [h('p', null, effect), h('p', null, 'To redrive all dead letters: ', all)]
             : visible(sentence(data.refusal)),
       onClose,
       onAction: async () => {

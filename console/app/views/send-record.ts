@@ -18,7 +18,7 @@ export interface SendRecordProps {
   readonly onDone: () => void
 }
 
-const anywhere = 'By the key'
+const anywhere = 'Auto'
 
 export function SendRecord(props: SendRecordProps): JSX.Element {
   const { topic, partitions, hasRegistry, draft, onClose, onDone } = props
@@ -34,9 +34,9 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
   return h(
     Dialog,
     {
-      title: `Send a record to ${visible(topic)}`,
-      action: 'Send',
-      preview: `${sentText(record)} goes to ${where} of ${visible(topic)}, for all its readers.`,
+      title: `Produce a message to ${visible(topic)}`,
+      action: 'Produce',
+      preview: `${sentText(record)} will be produced to ${where} of ${visible(topic)}.`,
       onClose,
       onAction: async () => {
         await send(`/api${pathTo('topics', topic)}/records`, {
@@ -50,15 +50,15 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
       label: 'Key',
       value: key,
       onInput: setKey,
-      hint: draft?.key === '' ? 'Empty: an empty key, as the record has' : 'Empty: no key',
+      hint: draft?.key === '' ? 'Leave empty to keep the empty key' : 'Leave empty for no key',
     }),
     isTombstone ? null : field({ label: 'Value', value, onInput: setValue, isLong: true }),
     hasRegistry && !isTombstone
       ? field({
-          label: 'Schema of the value',
+          label: 'Value schema',
           value: valueSchema,
           onInput: setValueSchema,
-          hint: `A subject, as ${visible(topic)}-value, or an id: the value is then JSON. Empty: sent as it is`,
+          hint: `A subject such as ${visible(topic)}-value, or a schema ID, to encode the JSON value. Leave empty for plain text`,
         })
       : null,
     h(
@@ -69,13 +69,13 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
         checked: isTombstone,
         onChange: () => setTombstone(!isTombstone),
       }),
-      'No value: compaction then removes the key',
+      'Tombstone (null value)',
     ),
     field({
       label: 'Headers',
       value: headers,
       onInput: setHeaders,
-      hint: 'One a line: name=value',
+      hint: 'One name=value per line',
       isLong: true,
       rows: 2,
     }),

@@ -22,7 +22,7 @@ export function Settings({ type, name, configs, mayChange, onDone }: SettingsPro
   const [find, setFind] = useState('')
   const { dialog, open } = useDialog()
   if (configs.length === 0) {
-    return empty('No settings to show.', 'This user may not see them: that takes DescribeConfigs.')
+    return empty('No configuration to show.', 'It needs the DescribeConfigs permission.')
   }
   const wanted = find.toLowerCase()
   const shown = configs.filter((one) => {
@@ -55,13 +55,13 @@ export function Settings({ type, name, configs, mayChange, onDone }: SettingsPro
       h('input', {
         type: 'search',
         value: find,
-        placeholder: 'Name or meaning',
-        'aria-label': 'Name or meaning',
+        placeholder: 'Filter by name or description',
+        'aria-label': 'Filter by name or description',
         onInput: (event: Event) => setFind((event.target as HTMLInputElement).value),
       }),
     ),
     part(`Set for this ${type}`, own.toSorted(byName)),
-    part('As the cluster has them', others.toSorted(byName)),
+    part('Defaults', others.toSorted(byName)),
     dialog,
   )
 }
@@ -99,16 +99,16 @@ function rowOf(
           {
             type: 'button',
             class: 'quiet',
-            'aria-label': `Change ${name}`,
+            'aria-label': `Edit ${name}`,
             onClick: () => edit(config),
           },
-          'Change',
+          'Edit',
         ),
   )
 }
 
 function valueOf({ value, isSensitive }: ConfigRow): string {
-  if (isSensitive) return 'not shown'
+  if (isSensitive) return 'hidden'
   return value === null || value === '' ? '–' : visible(value)
 }
 
@@ -131,8 +131,8 @@ function firstSentence(text: string): string {
 }
 
 function unitsHint(name: string): { hint?: string } {
-  if (name.endsWith('.ms')) return { hint: 'With a unit, as 30s, 12h or 7d; else milliseconds' }
-  return name.endsWith('.bytes') ? { hint: 'With a unit, as 50MB or 2GiB; else bytes' } : {}
+  if (name.endsWith('.ms')) return { hint: 'Milliseconds, or with a unit: 30s, 12h, 7d' }
+  return name.endsWith('.bytes') ? { hint: 'Bytes, or with a unit: 50MB, 2GiB' } : {}
 }
 
 interface ChangeConfigProps {
@@ -156,19 +156,19 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
   const meaning = config.isSensitive ? undefined : inWords({ ...config, value: stored })
   const told = [...(stored === wanted ? [] : [stored]), ...(meaning === undefined ? [] : [meaning])]
   const typed = config.isSensitive ? 'the new value' : value
-  const what = wanted === null ? 'its default' : wanted === '' ? 'an empty value' : typed
+  const what = wanted === null ? 'the default' : wanted === '' ? 'an empty value' : typed
   const sent = { changes: [{ name: config.name, value: wanted }] }
   const assignment = `${config.name}=${config.isSensitive ? 'VALUE' : value}`
   const command = isDefault ? `--delete ${config.name}` : shellWord(assignment)
   return h(
     Dialog,
     {
-      title: `Change ${config.name}`,
-      action: isChecked ? `Set it to ${visible(what)}` : 'Check the change',
+      title: `Edit ${config.name}`,
+      action: isChecked ? `Set to ${visible(what)}` : 'Preview',
       preview: isChecked
         ? [
             warnings.map((one) => h('p', { key: one, class: 'failure' }, visible(sentence(one)))),
-            h('p', null, 'The cluster accepts it. Nothing has changed yet.'),
+            h('p', null, 'The cluster accepts this value. It is not applied yet.'),
             h(
               'p',
               { class: 'name' },
@@ -213,7 +213,7 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
             checked: isDefault,
             onChange: () => setDefault(!isDefault),
           }),
-          'Back to the default',
+          'Reset to default',
         )
       : null,
   )

@@ -12,29 +12,29 @@ import { userOf } from '../text/words.ts'
 export function TopicAccess({ topic }: { readonly topic: string }): JSX.Element | null {
   const { data, error } = useAnswer<Answer>(`/api${pathTo('topics', topic)}/access`)
   if (data === undefined) return error === undefined ? loading() : failure(error)
-  if (data.reason !== null) return empty('Everybody may use this topic.', data.reason)
+  if (data.reason !== null) return empty('Access to this topic is not restricted.', data.reason)
   if (data.rights.length === 0) {
     return empty(
-      'No entry grants access to this topic.',
-      'Super users may do everything. ',
-      h('a', { href: '/access' }, 'Add an entry'),
+      'No ACL grants access to this topic.',
+      'Super users always have access. ',
+      h('a', { href: '/access' }, 'Go to ACLs'),
     )
   }
   return h(Table<TopicRights>, {
-    label: 'Who may use this topic',
+    label: 'Permissions',
     rows: data.rights,
     keyOf: ({ principal }) => principal,
-    sorted: 'User',
+    sorted: 'Principal',
     columns: [
       {
-        title: 'User',
+        title: 'Principal',
         class: 'wide',
         cell: ({ principal }) =>
-          principal === 'User:*' ? 'everybody' : nameOf(principal.replace(/^User:/, '')),
+          principal === 'User:*' ? 'all users' : nameOf(principal.replace(/^User:/, '')),
         sort: ({ principal }) => principal,
       },
       {
-        title: 'May',
+        title: 'Allowed operations',
         cell: ({ principal, operations }) =>
           h(
             'span',

@@ -6,7 +6,7 @@ import type { Reader } from '../../model.ts'
 import { goTo, pathTo } from '../address.ts'
 import { Dialog, field } from '../parts/dialog.ts'
 import { send } from '../server.ts'
-import { visible } from '../text/format.ts'
+import { counted, visible } from '../text/format.ts'
 
 export interface DeleteTopicProps {
   readonly name: string
@@ -21,13 +21,15 @@ export function DeleteTopic({ name, readers, onClose }: DeleteTopicProps): JSX.E
   return h(
     Dialog,
     {
-      title: `Delete ${visible(name)}`,
-      action: 'Delete the topic',
+      title: `Delete topic ${visible(name)}`,
+      action: 'Delete topic',
       isDanger: true,
       isReady: typed === name,
       preview: [
-        h('p', null, 'All its records are deleted on every broker. Nothing brings them back.'),
-        groups.length === 0 ? null : h('p', null, `Groups that read it: ${groups.join(', ')}.`),
+        h('p', null, 'The topic and all its messages will be deleted. This cannot be undone.'),
+        groups.length === 0
+          ? null
+          : h('p', null, `Consumer groups of this topic: ${groups.join(', ')}.`),
       ],
       onClose,
       onAction: async () => {
@@ -36,7 +38,7 @@ export function DeleteTopic({ name, readers, onClose }: DeleteTopicProps): JSX.E
       },
     },
     field({
-      label: 'Type the name of the topic',
+      label: 'Type the topic name to confirm',
       value: typed,
       onInput: setTyped,
       isRequired: true,
@@ -62,9 +64,9 @@ export function AddPartitions({
     Dialog,
     {
       title: `Add partitions to ${visible(name)}`,
-      action: `Make it ${typed} partitions`,
+      action: `Increase to ${typed} partitions`,
       isReady: Number(typed) > partitions,
-      preview: `There are ${partitions}, and they can only grow in number. New records of a key may go to another partition than its old ones: consumers that rely on their order notice it.`,
+      preview: `The topic has ${counted(partitions, 'partition')}; partitions cannot be removed later. New messages with a key may go to a different partition than earlier ones, which breaks their order.`,
       onClose,
       onAction: async () => {
         await send(`/api${pathTo('topics', name)}/partitions`, { count: Number(typed) })
@@ -72,7 +74,7 @@ export function AddPartitions({
       },
     },
     field({
-      label: 'Partitions',
+      label: 'New partition count',
       value: typed,
       onInput: setTyped,
       type: 'number',

@@ -23,7 +23,7 @@ import {
 import { Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
 import { count, lagText, short, size } from '../text/format.ts'
-import { keptFor } from '../text/words.ts'
+import { retentionText } from '../text/words.ts'
 import { Held } from './held.ts'
 import { Records } from './records.ts'
 import { Settings } from './settings.ts'
@@ -78,12 +78,12 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
     data === undefined ? loading() : summary(data),
     tabs(
       [
-        { id: 'records', title: 'Records' },
-        ...(part === 'held' || holdsBack(data) ? [{ id: 'held', title: 'Held' }] : []),
+        { id: 'records', title: 'Messages' },
+        ...(part === 'held' || holdsBack(data) ? [{ id: 'held', title: 'Delayed' }] : []),
         { id: 'partitions', title: 'Partitions', count: data?.partitions.length ?? 0 },
-        { id: 'readers', title: 'Readers', ...(data?.readers && { count: data.readers.length }) },
-        { id: 'settings', title: 'Settings' },
-        { id: 'access', title: 'Access' },
+        { id: 'readers', title: 'Consumers', ...(data?.readers && { count: data.readers.length }) },
+        { id: 'settings', title: 'Configuration' },
+        { id: 'access', title: 'ACLs' },
       ],
       part,
       pathTo('topics', name),
@@ -135,13 +135,13 @@ function summary({ partitions, configs }: TopicView): JSX.Element {
   const bytes = least(sized === partitions.length) + size(sum((one) => one.bytes))
   return figures([
     {
-      label: 'Records',
+      label: 'Messages',
       value: counted === 0 ? notKnown : least(counted === partitions.length) + count(records),
     },
     ...(sized > 0 ? [{ label: 'Size', value: bytes }] : []),
-    { label: 'Copies', value: Math.min(...partitions.map(({ replicas }) => replicas.length)) },
+    { label: 'Replicas', value: Math.min(...partitions.map(({ replicas }) => replicas.length)) },
     {
-      label: 'In sync',
+      label: 'Partitions in sync',
       value: whileFresh(
         behind === 0 ? 'all' : `${partitions.length - behind} of ${partitions.length}`,
       ),
@@ -156,8 +156,8 @@ function summary({ partitions, configs }: TopicView): JSX.Element {
         ]
       : []),
     {
-      label: 'Kept',
-      value: keptFor({
+      label: 'Retention',
+      value: retentionText({
         policy: config('cleanup.policy'),
         ms: config('retention.ms'),
         bytes: config('retention.bytes'),
@@ -175,10 +175,10 @@ function Partitions({ topic }: { readonly topic: TopicView }): JSX.Element {
     null,
     failure(history.error),
     h(Chart, {
-      title: 'Records written',
+      title: 'Message rate',
       history: history.data,
       format: (value) => `${short(value)}/s`,
-      lines: [{ series, label: '', color: '--in' }],
+      lines: [{ series, label: 'in', color: '--in' }],
     }),
     h(Table<PartitionRow>, {
       label: 'Partitions',
@@ -197,22 +197,22 @@ function Partitions({ topic }: { readonly topic: TopicView }): JSX.Element {
             leader < 0 ? state('bad', 'none') : link(String(leader), 'nodes', leader),
           sort: ({ leader }) => leader,
         },
-        { title: 'Copies on', cell: copies },
+        { title: 'Replicas', cell: copies },
         {
-          title: 'Share',
+          title: 'Distribution',
           class: 'share',
           isExtra: true,
           cell: ({ start, end }) =>
             ribbon([{ share: ((end ?? 0) - (start ?? 0)) / most, kind: 'data' }]),
         },
         {
-          title: 'Records',
+          title: 'Messages',
           isNumber: true,
           cell: ({ start, end }) => (end === null ? '–' : count(end - (start ?? 0))),
           sort: ({ start, end }) => (end === null ? null : end - (start ?? 0)),
         },
         {
-          title: 'First offset',
+          title: 'Start offset',
           isNumber: true,
           isExtra: true,
           cell: ({ start }) => (start === null ? '–' : count(start)),
@@ -256,20 +256,20 @@ function copies({ replicas, isr, offline }: PartitionRow): JSX.Element {
 function readers({ name, readers: all }: TopicView): JSX.Element {
   if (all === null) {
     return empty(
-      'It is not known which groups read this topic.',
-      h('a', { href: '/groups' }, 'The page of each group'),
-      ' shows what it reads.',
+      'The consumers of this topic are unknown.',
+      h('a', { href: '/groups' }, 'Each consumer group'),
+      ' lists its topics.',
     )
   }
   if (all.length === 0) {
     return empty(
-      'No group has read this topic.',
-      'Read it as one: ',
+      'No consumer group has committed offsets for this topic.',
+      'Start one: ',
       h('code', null, `samsa consume --topic ${name} --group my-group`),
     )
   }
   return h(Table<NonNullable<TopicView['readers']>[number]>, {
-    label: 'Groups that read this topic',
+    label: 'Consumers',
     rows: all,
     keyOf: ({ groupId }) => groupId,
     sorted: '-Lag',

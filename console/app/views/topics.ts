@@ -20,7 +20,7 @@ const columns: readonly Column<TopicRow>[] = [
     class: 'wide',
   },
   {
-    title: 'State',
+    title: 'Status',
     cell: stateOf,
     sort: ({ leaderless, outOfSync }) => -(leaderless * 1e6 + outOfSync),
   },
@@ -31,7 +31,7 @@ const columns: readonly Column<TopicRow>[] = [
     sort: ({ partitions }) => partitions,
   },
   {
-    title: 'Copies',
+    title: 'Replicas',
     isNumber: true,
     isExtra: true,
     cell: ({ replicas }) => replicas,
@@ -44,7 +44,7 @@ const columns: readonly Column<TopicRow>[] = [
     sort: ({ bytes }) => bytes,
   },
   {
-    title: 'Written',
+    title: 'Messages in',
     isNumber: true,
     cell: ({ recordsIn }) =>
       recordsIn === null || recordsIn === 0
@@ -56,7 +56,7 @@ const columns: readonly Column<TopicRow>[] = [
 
 function stateOf({ leaderless, outOfSync }: TopicRow): JSX.Element {
   if (leaderless > 0) return state('bad', `${leaderless} without a leader`)
-  return outOfSync > 0 ? state('warn', `${outOfSync} out of sync`) : state('good', 'in sync')
+  return outOfSync > 0 ? state('warn', `${outOfSync} under-replicated`) : state('good', 'healthy')
 }
 
 export interface TopicsProps {
@@ -77,7 +77,7 @@ export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
   })
   const create = () => open((onClose) => h(NewTopic, { onClose }))
   const button = mayChange
-    ? h('button', { type: 'button', class: 'main', onClick: create }, 'New topic')
+    ? h('button', { type: 'button', class: 'main', onClick: create }, 'Create topic')
     : null
   const isNone = data.every((one) => one.isInternal)
   return h(
@@ -98,8 +98,8 @@ export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
       h('input', {
         type: 'search',
         value: find,
-        placeholder: 'Part of the name',
-        'aria-label': 'Part of the name',
+        placeholder: 'Filter by name',
+        'aria-label': 'Filter by name',
         onInput: (event: Event) =>
           setQuery({ find: (event.target as HTMLInputElement).value }, { replace: true }),
       }),
@@ -111,7 +111,7 @@ export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
           checked: isInternal,
           onChange: () => setQuery({ internal: isInternal ? null : '1' }, { replace: true }),
         }),
-        'Internal topics',
+        'Show internal topics',
       ),
     ),
     rows.length > 0
@@ -124,11 +124,11 @@ export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
         })
       : isNone && find === ''
         ? empty(
-            'There is no topic yet.',
-            'Make the first one here, or write to it: ',
+            'No topics yet.',
+            'Create one here, or produce to a new one: ',
             h('code', null, 'echo hello | samsa produce --topic greetings'),
           )
-        : empty(`No topic has “${find}” in its name.`, h('a', { href: '/topics' }, 'Show all')),
+        : empty(`No topic matches “${find}”.`, h('a', { href: '/topics' }, 'Show all')),
     dialog,
   )
 }

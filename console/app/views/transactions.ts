@@ -11,10 +11,10 @@ import { count, counted, duration, visible } from '../text/format.ts'
 const freshMs = 10_000
 
 const oneHangs =
-  'No coordinator will end it, and readers of committed records wait behind it. ' +
+  'No coordinator will end it, and it blocks read_committed consumers. ' +
   'Abort it once its producer is gone for good.'
 const manyHang =
-  'No coordinator will end them, and readers of committed records wait behind them. ' +
+  'No coordinator will end them, and they block read_committed consumers. ' +
   'Abort them once their producers are gone for good.'
 
 export function Transactions({ mayChange }: { readonly mayChange: boolean }): JSX.Element {
@@ -34,21 +34,17 @@ export function Transactions({ mayChange }: { readonly mayChange: boolean }): JS
       ? h(
           'section',
           { class: 'headline bad' },
-          h(
-            'h2',
-            null,
-            hanging.length === 1 ? 'A transaction hangs' : `${hanging.length} transactions hang`,
-          ),
+          h('h2', null, counted(hanging.length, 'hanging transaction')),
           h('p', { class: 'facts' }, hanging.length === 1 ? oneHangs : manyHang),
         )
       : null,
     data.open.length > 0 ? openTable(data.open, mayChange ? abort : null) : null,
     data.transactions.length === 0
       ? empty(
-          'No producer uses transactions here.',
-          'Those with a transactional.id appear when they begin.',
+          'No transactional producers.',
+          'Producers with a transactional.id appear here once they start.',
         )
-      : h('section', null, h('h2', null, 'Transactional ids'), ids(data.transactions)),
+      : h('section', null, h('h2', null, 'Transactional IDs'), ids(data.transactions)),
     dialog,
   )
 }
@@ -57,12 +53,12 @@ function openTable(rows: readonly OpenRow[], abort: ((row: OpenRow) => void) | n
   return h(
     'section',
     null,
-    h('h2', null, 'Open now'),
+    h('h2', null, 'Open transactions'),
     h(Table<OpenRow>, {
       label: 'Open transactions',
       rows,
       keyOf: ({ topic, partition, producerId }) => `${topic}-${partition}-${producerId}`,
-      sorted: 'Last record',
+      sorted: 'Last message',
       columns: [
         {
           title: 'Partition',
@@ -72,20 +68,20 @@ function openTable(rows: readonly OpenRow[], abort: ((row: OpenRow) => void) | n
         },
         {
           title: 'State',
-          cell: ({ isHanging }) => (isHanging ? state('bad', 'hangs') : state('good', 'under way')),
+          cell: ({ isHanging }) => (isHanging ? state('bad', 'hanging') : state('good', 'ongoing')),
         },
         {
           title: 'Producer',
           cell: ({ transactionalId, producerId }) => name(transactionalId ?? String(producerId)),
         },
         {
-          title: 'Blocks from offset',
+          title: 'Start offset',
           isNumber: true,
           isExtra: true,
           cell: ({ startOffset }) => count(startOffset),
         },
         {
-          title: 'Last record',
+          title: 'Last message',
           isExtra: true,
           isNumber: true,
           cell: ({ lastMs }) => (lastMs < 0 ? '–' : `${duration(Date.now() - lastMs)} ago`),
@@ -110,13 +106,13 @@ function openTable(rows: readonly OpenRow[], abort: ((row: OpenRow) => void) | n
 
 function ids(rows: readonly TransactionRow[]): JSX.Element {
   return h(Table<TransactionRow>, {
-    label: 'Transactional ids',
+    label: 'Transactional IDs',
     rows,
     keyOf: ({ transactionalId }) => transactionalId,
-    sorted: 'Transactional id',
+    sorted: 'Transactional ID',
     columns: [
       {
-        title: 'Transactional id',
+        title: 'Transactional ID',
         cell: ({ transactionalId }) => name(transactionalId),
         sort: ({ transactionalId }) => transactionalId,
         class: 'wide',
@@ -133,7 +129,7 @@ function ids(rows: readonly TransactionRow[]): JSX.Element {
         sort: ({ startMs }) => startMs,
       },
       {
-        title: 'Producer id',
+        title: 'Producer ID',
         isNumber: true,
         isExtra: true,
         cell: ({ producerId }) => producerId,
@@ -152,9 +148,9 @@ interface AbortProps {
 function Abort({ row, onClose, onDone }: AbortProps): JSX.Element {
   const { topic, partition, startOffset, producerId } = row
   return h(Dialog, {
-    title: 'Abort the transaction',
-    action: 'Abort it',
-    preview: `What producer ${producerId} has written to ${visible(topic)}-${partition} from offset ${count(startOffset)} on will never be read as committed. Readers go on behind it.`,
+    title: 'Abort transaction',
+    action: 'Abort transaction',
+    preview: `The messages of producer ${producerId} in ${visible(topic)}-${partition} from offset ${count(startOffset)} will be aborted. Consumers with read_committed skip them and continue.`,
     isDanger: true,
     onClose,
     onAction: async () => {

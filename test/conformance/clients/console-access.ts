@@ -22,16 +22,16 @@ export function accessTests(stage: Stage): void {
       await page.getByLabel('User', { exact: true }).fill(user)
       await page.getByLabel('Operation').selectOption(operation)
       await page.getByLabel('Name', { exact: true }).fill('orders')
-      await browser.press('Ask')
+      await browser.press('Check')
     }
     await ask('billing', 'write')
-    await browser.shows('Only as a super user. An entry denies it.')
-    await browser.shows('User:billing is denied to Write topic orders')
+    await browser.shows('Only as a super user. An ACL denies it.')
+    await browser.shows('Deny Write on topic orders for User:billing')
     await ask(hostile('user').text, 'read')
-    await browser.shows('Yes. An entry allows it.')
-    await browser.shows(`User:${hostile('user').shown} is allowed to Read topic orders`)
+    await browser.shows('Yes. An ACL allows it.')
+    await browser.shows(`Allow Read on topic orders for User:${hostile('user').shown}`)
     await ask('stranger', 'read')
-    await browser.shows('Only as a super user. Entries about this resource allow others')
+    await browser.shows('Only as a super user. The ACLs of this resource do not allow it.')
     await ask('ANONYMOUS', 'write')
     await browser.shows('Yes. It is a super user')
   })
@@ -41,18 +41,18 @@ export function accessTests(stage: Stage): void {
     const user = hostile('entitled')
     const before = await listAcls(client, {})
     await stage.open('/access')
-    await browser.press('Add an entry')
+    await browser.press('Create ACL')
     await browser.enter({
-      User: user.text,
-      'May or may not': 'deny',
+      Principal: user.text,
+      Permission: 'deny',
       Operation: 'Delete',
-      'On a': 'group',
-      Name: 'shop-',
-      'That is': 'names that begin so',
+      'Resource type': 'group',
+      'Resource name': 'shop-',
+      'Pattern type': 'prefixed',
     })
     await inspect(browser, 'add-entry')
-    await browser.shows(`User:${user.shown} is denied to Delete groups that begin with shop-`)
-    await browser.confirm('Deny it')
+    await browser.shows(`Deny Delete on groups with prefix shop- for User:${user.shown}`)
+    await browser.confirm('Create')
     const principal = `User:${user.text}`
     await eventually(() => listAcls(client, { principal })).toEqual([
       {
@@ -65,43 +65,43 @@ export function accessTests(stage: Stage): void {
         host: '*',
       },
     ])
-    const row = browser.rows('Entries', user.shown)
+    const row = browser.rows('ACLs', user.shown)
     await browser.reloadUntil(row)
-    await browser.press('Remove', row)
-    await browser.shows('is denied to Delete groups that begin with shop-')
-    await browser.confirm('Remove it')
+    await browser.press('Delete', row)
+    await browser.shows('Deny Delete on groups with prefix shop-')
+    await browser.confirm('Delete ACL')
     await eventually(async () => new Set(await listAcls(client, {}))).toEqual(new Set(before))
     await browser.reloadUntil(row, 0)
   })
 
   it.each([
-    ['user', hostile('limited'), 'Bytes read a second', 'consumer_byte_rate', '2 MB/s'],
+    ['user', hostile('limited'), 'Consumer rate', 'consumer_byte_rate', '2 MB/s'],
     // An address for documentation (RFC 5737), which no client has.
     [
       'ip',
       plain('192.0.2.1'),
-      'New connections a second',
+      'Connection rate',
       'connection_creation_rate',
       '2,000,000/s',
     ],
-  ] as const)('sets the quota of one %s, and removes it', async (type, name, Of, key, shown) => {
+  ] as const)('sets the quota of one %s, and removes it', async (type, name, Quota, key, shown) => {
     const { browser, client } = stage
     const quotas = async () => {
       const found = await describeQuotas(client, [{ type, name: name.text }], { strict: true })
       return found.map(({ values }) => values)
     }
-    const fields = { 'For a': type, Name: name.text, Of }
+    const fields = { 'Entity type': type, Name: name.text, Quota }
     await stage.open('/access/quotas')
-    await browser.press('Set a quota')
-    await browser.enter({ ...fields, 'At most': '2000000' })
-    await browser.shows(`${Of} by ${type} ${name.shown}: none → ${shown}`)
+    await browser.press('Set quota')
+    await browser.enter({ ...fields, 'Limit': '2000000' })
+    await browser.shows(`${Quota} of ${type} ${name.shown}: none → ${shown}`)
     await inspect(browser, 'set-quota')
-    await browser.confirm('Set the quota')
+    await browser.confirm('Save')
     await eventually(quotas).toEqual([{ [key]: 2_000_000 }])
     await browser.reloadUntil(browser.rows('Quotas', name.shown).getByText(shown))
-    await browser.press('Remove', browser.rows('Quotas', name.shown))
+    await browser.press('Delete', browser.rows('Quotas', name.shown))
     await browser.shows(`${shown} → none`)
-    await browser.confirm('Remove the quota')
+    await browser.confirm('Delete quota')
     await eventually(quotas).toEqual([])
   })
 
@@ -129,7 +129,7 @@ function logInTests(stage: Stage): void {
   it('requires a log-in, and lets the user see and do only what the ACLs allow', async () => {
     const { browser } = stage
     const page = await browser.load(new URL('/topics', url))
-    await page.getByLabel('User').fill('billing')
+    await page.getByLabel('Username').fill('billing')
     await page.getByLabel('Password').fill('a wrong one')
     await browser.press('Log in')
     await page.getByRole('alert').waitFor()
@@ -139,9 +139,9 @@ function logInTests(stage: Stage): void {
     const topics = browser.rows('Topics').getByRole('link')
     await eventually(() => topics.allTextContents()).toEqual(['orders'])
     await topics.click()
-    await browser.rows('Records', 'order-119').waitFor()
-    await browser.press('Send a record')
-    await browser.press('Send')
+    await browser.rows('Messages', 'order-119').waitFor()
+    await browser.press('Produce message')
+    await browser.press('Produce')
     expect(await browser.dialog.getByRole('alert').textContent()).toContain('AUTHORIZATION_FAILED')
     expect(await stage.recordsOf('orders')).toHaveLength(orderCount)
     const line = { user: 'billing', action: 'send-record', outcome: 'failed' }
@@ -157,7 +157,7 @@ function logInTests(stage: Stage): void {
   it('reports a failed log-out, and logs out on the next try', async () => {
     const { browser } = stage
     const page = await browser.load(new URL('/topics', url))
-    await page.getByLabel('User').fill('billing')
+    await page.getByLabel('Username').fill('billing')
     await page.getByLabel('Password').fill(password)
     await browser.press('Log in')
     await browser.rows('Topics', 'orders').waitFor()
@@ -174,19 +174,19 @@ function logInTests(stage: Stage): void {
     // Apache Kafka accepts log-ins only for ASCII user names.
     const name = '<img src=x onerror=alert(1)>'
     await stage.open('/access/users')
-    await browser.press('New user')
-    await browser.enter({ Name: name, Password: 'the first' })
-    await browser.confirm('Add the user')
+    await browser.press('Create user')
+    await browser.enter({ Username: name, Password: 'the first' })
+    await browser.confirm('Create')
     await eventually(() => statusOf(name, 'the first')).toBe(200)
     const row = browser.rows('Users').filter({ has: browser.page.getByText(name, { exact: true }) })
     await browser.reloadUntil(row)
-    await browser.press('New password', row)
+    await browser.press('Change password', row)
     await browser.enter({ Password: 'the second' })
-    await browser.confirm('Set the password')
+    await browser.confirm('Change password')
     await eventually(() => statusOf(name, 'the second')).toBe(200)
     await eventually(() => statusOf(name, 'the first')).toBe(401)
-    await browser.press('Remove', row)
-    await browser.confirm('Remove the user')
+    await browser.press('Delete', row)
+    await browser.confirm('Delete user')
     const users = async () => (await listScram(client)).map((user) => user.name)
     await eventually(users).toEqual(['billing', hostile('user').text])
     await eventually(() => statusOf(name, 'the second')).toBe(401)

@@ -30,7 +30,7 @@ export function clusterTests(stage: Stage): void {
     })
     const url = await consoleUrlOf(dev)
     await browser.open(url)
-    await browser.shows('All is well')
+    await browser.shows('Cluster is healthy')
     await sendFirstRecord(browser, { topic: 'greetings', value: 'the first one' })
     const seconds = (performance.now() - startMs) / 1000
     console.log(`from the start of samsa dev to the first record: ${seconds.toFixed(1)} s`)
@@ -38,25 +38,25 @@ export function clusterTests(stage: Stage): void {
     const read = ['-b', `127.0.0.1:${port}`, '-t', 'greetings', '--from-beginning', '--until-end']
     expect((await runSamsa(['consume', ...read])).stdout).toBe('the first one\n')
     await browser.open(new URL('/access?user=anybody&name=greetings', url))
-    await browser.shows('Yes. The brokers check no rights')
+    await browser.shows('Yes. Authorization is disabled')
   })
 
   it('lets a hanging transaction be aborted, but not an ongoing one', async () => {
     const { browser } = stage
     expect(await stage.recordsOf('stuck')).toEqual([])
     await stage.open('/transactions')
-    await browser.shows('A transaction hangs')
+    await browser.shows('1 hanging transaction')
     const underWay = browser.rows('Open transactions', hostile('payer').shown)
-    expect(await underWay.textContent()).toMatch(/^payments 0under way/)
+    expect(await underWay.textContent()).toMatch(/^payments 0ongoing/)
     expect(await underWay.getByRole('button').count()).toBe(0)
     await browser.press('Abort', browser.rows('Open transactions', 'stuck'))
-    await browser.shows('What producer 77777 has written to stuck-0 from offset 0 on')
-    await browser.confirm('Abort it')
+    await browser.shows('The messages of producer 77777 in stuck-0 from offset 0')
+    await browser.confirm('Abort transaction')
     await eventually(() => stage.recordsOf('stuck')).toMatchObject([{ value: 'behind it' }])
     await browser.rows('Open transactions', 'stuck').waitFor({ state: 'detached' })
-    await browser.rows('Transactional ids', hostile('payer').shown).getByText('Ongoing').waitFor()
+    await browser.rows('Transactional IDs', hostile('payer').shown).getByText('Ongoing').waitFor()
     await stage.open('/topics/stuck')
-    await browser.rows('Records', 'hangs').getByText('aborted').waitFor()
+    await browser.rows('Messages', 'hangs').getByText('aborted').waitFor()
     await inspect(browser, 'aborted-record')
   })
 
@@ -64,14 +64,14 @@ export function clusterTests(stage: Stage): void {
     const { browser } = stage
     const page = await stage.open('/')
     await browser.shows(/^3 brokers · [\d,]+ topics/)
-    await page.getByRole('img', { name: /^Records over the last/ }).waitFor()
+    await page.getByRole('img', { name: /^Message rate over the last/ }).waitFor()
     await page.getByRole('link', { name: 'billing', exact: true }).waitFor()
     await browser.rows('Nodes').getByRole('link', { name: '2', exact: true }).click()
     const name = 'log.cleaner.backoff.ms'
-    await browser.press(`Change ${name}`)
+    await browser.press(`Edit ${name}`)
     await browser.enter({ 'Value for broker 2': '20000' })
-    await browser.press('Check the change')
-    await browser.confirm('Set it to 20000')
+    await browser.press('Preview')
+    await browser.confirm('Set to 20000')
     await eventually(() => stage.configOf({ type: 'broker', name: '2' }, name)).toBe('20000')
     expect(await stage.configOf({ type: 'broker', name: '1' }, name)).toBe('15000')
   })
@@ -102,8 +102,8 @@ export function clusterTests(stage: Stage): void {
     await eventually(brokers).toEqual([1, 2])
     // The console refreshes its view of the cluster right after making a change.
     const page = await stage.open('/topics')
-    await browser.press('New topic')
-    await browser.enter({ Name: 'meanwhile', Copies: '2' })
+    await browser.press('Create topic')
+    await browser.enter({ Name: 'meanwhile', 'Replication factor': '2' })
     await browser.confirm('Create meanwhile')
     await stage.open('/')
     await page.getByRole('heading', { level: 1, name: /^Broker 3 is (fenced|down)$/ }).waitFor()
@@ -111,22 +111,22 @@ export function clusterTests(stage: Stage): void {
     expect(await problem.locator('.since').textContent()).toMatch(/^for \d+ (s|min)$/)
     expect(await problem.locator('p').textContent()).toMatch(/start/i)
     await browser.shows('partitions with replicas out of sync')
-    await page.getByRole('link', { name: 'Broker 3 has gone' }).waitFor()
+    await page.getByRole('link', { name: 'Broker 3 went offline' }).waitFor()
     await page.getByRole('link', { name: 'Topic meanwhile was created' }).waitFor()
     await inspect(browser, 'overview-with-problem')
     await stage.open('/topics/orders/partitions')
-    await eventually(() => browser.figure('In sync').textContent()).toBe('0 of 3')
+    await eventually(() => browser.figure('Partitions in sync').textContent()).toBe('0 of 3')
   })
 
   it('shows the records that can be read, and names the partition without a leader', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/split')
-    await browser.shows(/This list lacks partition \d \(no leader\)/)
+    await browser.shows(/Missing from this list: partition \d \(no leader\)/)
     await browser.shows('No more can be read.')
-    expect(await browser.rows('Records').count()).toBe(2)
-    expect(await page.getByText('This is the beginning').count()).toBe(0)
-    await eventually(() => browser.figure('Records').textContent()).toBe('at least 2')
-    expect(await browser.figure('In sync').textContent()).toBe('2 of 3')
+    expect(await browser.rows('Messages').count()).toBe(2)
+    expect(await page.getByText('No older messages').count()).toBe(0)
+    await eventually(() => browser.figure('Messages').textContent()).toBe('at least 2')
+    expect(await browser.figure('Partitions in sync').textContent()).toBe('2 of 3')
     await inspect(browser, 'records-without-leader')
     await stage.open('/transactions')
     await browser.shows(/Transactions may be missing: \d+ partitions cannot be read/)
@@ -141,14 +141,14 @@ export function clusterTests(stage: Stage): void {
       stderr: expect.stringMatching(/at least 2 not [^]*read: split.later-\d \(no leader\)/),
     })
     const page = await stage.open('/topics/split.later/held')
-    await browser.shows(/This list lacks partition \d \(no leader\)/)
+    await browser.shows(/Missing from this list: partition \d \(no leader\)/)
     await browser.shows('At least 2 not delivered yet.')
     await page.getByRole('button', { name: 'Cancel delivery' }).first().click()
-    await browser.shows(/2 messages of this name will not be delivered/)
+    await browser.shows(/2 messages with this name will not be delivered/)
     await page.getByRole('button', { name: 'Do not deliver' }).click()
     await browser.shows(/2 cancelled, but more of this name may wait/i)
     await stage.open('/topics/split.later/held')
-    await browser.shows('No message waits in the partitions that can be read.')
+    await browser.shows('No delayed messages in the partitions that can be read.')
   })
 
   it('shows the lag that is known, as the commands do, which fail for the rest', async () => {
@@ -156,7 +156,7 @@ export function clusterTests(stage: Stage): void {
     await stage.open('/groups/splitters')
     await eventually(() => browser.figure('Lag').textContent()).toBe('at least 2')
     await stage.open('/groups?find=splitters')
-    await browser.rows('Groups', 'at least 2').waitFor()
+    await browser.rows('Consumer groups', 'at least 2').waitFor()
     const samsa = (...args: string[]) => runSamsa([...args, '-b', stage.cluster.bootstrap])
     const stderr = expect.stringMatching(/could not be read: split-\d \(no leader\)/)
     const stdout = expect.stringMatching(/(^split +\d +0 +1 +1 [^]*){2}/m)
@@ -168,14 +168,14 @@ export function clusterTests(stage: Stage): void {
   it('is not known, since when, while the answers of a page are overdue', async () => {
     const { browser } = stage
     const page = await stage.open('/topics')
-    await browser.rows('Topics', 'orders').getByText('out of sync').waitFor()
+    await browser.rows('Topics', 'orders').getByText('under-replicated').waitFor()
     const held: Route[] = []
     await page.route('**/api/topics', (route) => void held.push(route))
-    await browser.shows(/The present state is not known\. This page is from .*, \d+ s ago\./)
-    await browser.rows('Topics', 'orders').getByText('not known').waitFor()
+    await browser.shows(/The current state is unknown\. Last updated at .*, \d+ s ago\./)
+    await browser.rows('Topics', 'orders').getByText('unknown').waitFor()
     await page.unroute('**/api/topics')
     for (const route of held) await route.abort().catch(() => undefined)
-    await browser.rows('Topics', 'orders').getByText('out of sync').waitFor()
+    await browser.rows('Topics', 'orders').getByText('under-replicated').waitFor()
   })
 
   it('names a lost quorum, and calls no node of a dead cluster up', async () => {
@@ -188,10 +188,10 @@ export function clusterTests(stage: Stage): void {
     await browser.rows('Nodes').nth(1).getByText('down', { exact: true }).waitFor()
     await inspect(browser, 'overview-without-quorum')
     await stage.cluster.node(1).kill9()
-    await page.getByRole('heading', { level: 1, name: 'Not known' }).waitFor()
-    await browser.shows(/This page is from .* ago\./)
+    await page.getByRole('heading', { level: 1, name: 'Cluster status unknown' }).waitFor()
+    await browser.shows(/Last updated at .* ago\./)
     expect(await browser.rows('Nodes').locator('.state').allTextContents()).toEqual(
-      Array(3).fill('not known'),
+      Array(3).fill('unknown'),
     )
     await inspect(browser, 'overview-not-known')
   })

@@ -23,7 +23,7 @@ export function groupTests(stage: Stage): void {
   it('are all listed, highest lag first, and can be filtered by name', async () => {
     const { browser } = stage
     const page = await stage.open('/groups')
-    const first = browser.rows('Groups').first().getByRole('cell')
+    const first = browser.rows('Consumer groups').first().getByRole('cell')
     await eventually(async () => (await first.allTextContents()).slice(0, 5)).toEqual([
       'billing',
       'Empty',
@@ -31,14 +31,14 @@ export function groupTests(stage: Stage): void {
       'orders',
       '105',
     ])
-    await page.getByLabel('Part of the name').fill('group-')
-    const table = page.getByRole('table', { name: 'Groups' })
+    await page.getByLabel('Filter by name').fill('group-')
+    const table = page.getByRole('table', { name: 'Consumer groups' })
     await eventually(() => table.getAttribute('aria-rowcount')).toBe(String(scale.groups + 1))
-    expect(await browser.rows('Groups').count()).toBeLessThan(scale.groups)
+    expect(await browser.rows('Consumer groups').count()).toBeLessThan(scale.groups)
     await browser.press(/^Group/)
     await page.evaluate('scrollTo(0, document.documentElement.scrollHeight)')
     await page.getByRole('link', { name: `group-${scale.groups - 1}`, exact: true }).click()
-    await browser.rows('Partitions of the group', `topic-${scale.groups - 1}`).waitFor()
+    await browser.rows('Group partitions', `topic-${scale.groups - 1}`).waitFor()
   })
 
   it.each(['classic', 'consumer', 'share', 'streams'])(
@@ -49,15 +49,15 @@ export function groupTests(stage: Stage): void {
       await page.getByRole('link', { name: hostile(kind).shown }).click()
       // The share consumer is a real one, with the client id of its library.
       const client = kind === 'share' ? 'samsa' : hostile('client').shown
-      await eventually(() => browser.rows('Partitions of the group', client).count()).toBe(3)
-      expect((await browser.figure('Kind').textContent())?.toLowerCase()).toBe(kind)
+      await eventually(() => browser.rows('Group partitions', client).count()).toBe(3)
+      expect((await browser.figure('Type').textContent())?.toLowerCase()).toBe(kind)
       expect(await page.getByRole('button', { name: 'Delete' }).count()).toBe(0)
       await page.getByRole('link', { name: 'Members' }).click()
       await browser.rows('Members', client).getByRole('cell', { name: '3', exact: true }).waitFor()
-      await browser.press('Move offsets')
-      await browser.enter({ Where: 'To the beginning', Topic: 'orders' })
-      await browser.press('Show what would change')
-      expect(await page.getByRole('button', { name: 'Move 3 offsets' }).isDisabled()).toBe(true)
+      await browser.press('Reset offsets')
+      await browser.enter({ 'Reset to': 'Earliest', Topic: 'orders' })
+      await browser.press('Preview')
+      expect(await page.getByRole('button', { name: 'Reset 3 offsets' }).isDisabled()).toBe(true)
     },
   )
 
@@ -67,21 +67,24 @@ export function groupTests(stage: Stage): void {
     await commitOrders(stage.client, groupId, 5)
     const page = await stage.open(groupPath(groupId))
     const moves = [
-      { Where: 'To the end', preview: '105 will be passed over', to: [40, 40, 40] },
-      { Where: 'To a time', preview: '59 records will be read again', to: [21, 20, 20] },
-      { Where: 'To an offset', preview: '40 records will be read again', to: [7, 7, 7] },
-      { Where: 'To the beginning', preview: '21 records will be read again', to: [0, 0, 0] },
+      { place: 'Latest', preview: '105 messages will be skipped', to: [40, 40, 40] },
+      { place: 'Timestamp', preview: '59 messages will be consumed again', to: [21, 20, 20] },
+      { place: 'Specific offset', preview: '40 messages will be consumed again', to: [7, 7, 7] },
+      { place: 'Earliest', preview: '21 messages will be consumed again', to: [0, 0, 0] },
     ]
-    for (const { Where, preview, to } of moves) {
+    for (const { place, preview, to } of moves) {
       const before = await offsetsOf(groupId)
-      await browser.press('Move offsets')
-      await browser.enter({ Where, ...(Where === 'To an offset' && { Offset: '7' }) })
-      if (Where === 'To a time') await page.locator('[type=datetime-local]').fill(timeOfOrder(61))
-      await browser.press('Show what would change')
+      await browser.press('Reset offsets')
+      await browser.enter({
+        'Reset to': place,
+        ...(place === 'Specific offset' && { Offset: '7' }),
+      })
+      if (place === 'Timestamp') await page.locator('[type=datetime-local]').fill(timeOfOrder(61))
+      await browser.press('Preview')
       await browser.shows(preview)
-      if (Where === 'To a time') await inspect(browser, 'move-offsets')
+      if (place === 'Timestamp') await inspect(browser, 'move-offsets')
       expect(await offsetsOf(groupId)).toEqual(before)
-      await browser.confirm('Move 3 offsets')
+      await browser.confirm('Reset 3 offsets')
       expect(await offsetsOf(groupId)).toEqual(to)
       const lag = to.reduce((sum, offset) => sum + 40 - offset, 0)
       await eventually(() => browser.figure('Lag').textContent()).toBe(String(lag))
@@ -93,10 +96,10 @@ export function groupTests(stage: Stage): void {
     const { text, shown } = hostile('consumer')
     const name = 'consumer.heartbeat.interval.ms'
     await stage.open(`${groupPath(text)}/settings`)
-    await browser.press(`Change ${name}`)
+    await browser.press(`Edit ${name}`)
     await browser.enter({ [`Value for group ${shown}`]: '6000' })
-    await browser.press('Check the change')
-    await browser.confirm('Set it to 6000')
+    await browser.press('Preview')
+    await browser.confirm('Set to 6000')
     await eventually(() => stage.configOf({ type: 'group', name: text }, name)).toBe('6000')
   })
 
@@ -106,7 +109,7 @@ export function groupTests(stage: Stage): void {
     await commitOrders(client, groupId, 5)
     const page = await browser.load(new URL(groupPath(groupId), stage.url))
     await browser.press('Delete')
-    await browser.confirm('Delete the group')
+    await browser.confirm('Delete group')
     await page.waitForURL('**/groups')
     const ids = async () => (await listGroups(client)).map((group) => group.groupId)
     await eventually(ids).not.toContain(groupId)
@@ -129,16 +132,16 @@ function queueTests(stage: Stage): void {
     await eventually(held).toBe(2)
     const page = await stage.open('/topics/mails.later')
     expect(await browser.figure('Delivers to').textContent()).toBe('mails')
-    await page.getByRole('link', { name: 'Held' }).click()
+    await page.getByRole('link', { name: 'Delayed' }).click()
     await browser.shows('2 not delivered yet')
-    await page.getByLabel('Name of the message').fill(text)
-    await browser.press('Find')
-    await eventually(() => browser.rows('Held messages').count()).toBe(1)
-    await browser.press('Cancel delivery', browser.rows('Held messages', shown))
+    await page.getByLabel('Message name').fill(text)
+    await browser.press('Search')
+    await eventually(() => browser.rows('Delayed messages').count()).toBe(1)
+    await browser.press('Cancel delivery', browser.rows('Delayed messages', shown))
     await browser.confirm('Do not deliver')
     await eventually(held).toBe(1)
     await stage.open('/topics/mails.later/held')
-    await browser.rows('Held messages', hostile('invoice').shown).getByRole('link').click()
+    await browser.rows('Delayed messages', hostile('invoice').shown).getByRole('link').click()
     await page.getByRole('complementary').getByText('Please pay.').waitFor()
   })
 
@@ -147,25 +150,25 @@ function queueTests(stage: Stage): void {
     const page = await stage.open('/groups/mailers')
     await eventually(() => browser.figure('Dead letters').textContent()).toBe('dlq.mails 1')
     await page.getByRole('link', { name: 'dlq.mails' }).click()
-    await browser.rows('Records', 'To nobody.').click()
-    await browser.shows('Given up by group mailers (rejected): see it in mails.')
+    await browser.rows('Messages', 'To nobody.').click()
+    await browser.shows('Dead-lettered by group mailers (rejected). Original message in mails.')
     await page.getByRole('complementary').getByRole('link', { name: 'mails', exact: true }).click()
     await page.waitForURL('**/topics/mails?record=0-0')
     await page.getByRole('complementary').getByText('To nobody.').waitFor()
   })
 
-  it('get a dead letter back by "Send it again", once, and show it as ready', async () => {
+  it('get a dead letter back by "Redrive", once, and show it as ready', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/dlq.mails?record=0-0')
-    await browser.press('Send it again')
-    await browser.shows('Its record goes back to mails')
+    await browser.press('Redrive')
+    await browser.shows('The original message will be produced to mails again')
     await inspect(browser, 'redrive')
-    await browser.confirm('Send it back to mails')
+    await browser.confirm('Redrive to mails')
     await page.waitForURL('**/topics/mails?live=1')
-    await eventually(() => browser.rows('Records', 'To nobody.').count()).toBe(2)
+    await eventually(() => browser.rows('Messages', 'To nobody.').count()).toBe(2)
     await stage.open('/topics/dlq.mails?record=0-0')
-    await browser.press('Send it again')
-    await browser.shows('This letter was sent back already')
+    await browser.press('Redrive')
+    await browser.shows('This dead letter was already redriven')
     expect(await browser.dialog.locator('[type=submit]').isDisabled()).toBe(true)
     await browser.confirm('Cancel')
     await stage.open('/groups/mailers')

@@ -27,34 +27,34 @@ export function mistakeTests(stage: Stage): void {
   const beginMove = async (groupId: string) => {
     await commitOrders(stage.client, groupId, 5)
     const page = await stage.open(groupPath(groupId))
-    await stage.browser.press('Move offsets')
-    await stage.browser.enter({ Where: 'To the end' })
+    await stage.browser.press('Reset offsets')
+    await stage.browser.enter({ 'Reset to': 'Latest' })
     return page
   }
 
   it('drops a preview of offsets that arrives after its inputs have changed', async () => {
     const { browser } = stage
     const page = await beginMove('late')
-    const late = await hold(page, '**/moves', () => browser.press('Show what would change'))
-    await browser.enter({ Where: 'To the beginning' })
+    const late = await hold(page, '**/moves', () => browser.press('Preview'))
+    await browser.enter({ 'Reset to': 'Earliest' })
     await late.continue()
     await eventually(() => submit().isEnabled()).toBe(true)
-    expect(await submit().textContent()).toBe('Show what would change')
+    expect(await submit().textContent()).toBe('Preview')
     await page.unroute('**/moves')
-    await browser.press('Show what would change')
-    await browser.confirm('Move 3 offsets')
+    await browser.press('Preview')
+    await browser.confirm('Reset 3 offsets')
     expect(await offsetsOf('late')).toEqual([0, 0, 0])
   })
 
   it('does not confirm a preview by the second click of a double click', async () => {
     const { browser } = stage
     const page = await beginMove('clicked')
-    await browser.press('Show what would change')
+    await browser.press('Preview')
     // Not dblclick: the preview must arrive between the two clicks.
-    await page.getByRole('button', { name: 'Move 3 offsets' }).hover()
+    await page.getByRole('button', { name: 'Reset 3 offsets' }).hover()
     await page.mouse.down({ clickCount: 2 })
     await page.mouse.up({ clickCount: 2 })
-    expect(await submit().allTextContents()).toEqual(['Move 3 offsets'])
+    expect(await submit().allTextContents()).toEqual(['Reset 3 offsets'])
     expect(await offsetsOf('clicked')).toEqual([5, 5, 5])
   })
 
@@ -63,17 +63,17 @@ export function mistakeTests(stage: Stage): void {
     const page = await beginMove('entered')
     await browser.dialog.getByLabel('Topic').focus()
     await page.keyboard.down('Enter')
-    await browser.shows('Move 3 offsets')
+    await browser.shows('Reset 3 offsets')
     await page.keyboard.down('Enter')
     await page.keyboard.up('Enter')
-    expect(await submit().allTextContents()).toEqual(['Move 3 offsets'])
+    expect(await submit().allTextContents()).toEqual(['Reset 3 offsets'])
     expect(await offsetsOf('entered')).toEqual([5, 5, 5])
   })
 
   it('keeps a dialog open during its request, and shows the failure', async () => {
     const { browser } = stage
     const page = await beginMove('escaped')
-    const request = await hold(page, '**/moves', () => browser.press('Show what would change'))
+    const request = await hold(page, '**/moves', () => browser.press('Preview'))
     // Browsers let a page refuse only the first of several `cancel` events.
     for (let times = 0; times < 3; times++) await page.keyboard.press('Escape')
     await request.fulfill({ status: 503, json: { error: 'no coordinator' } })
@@ -86,14 +86,14 @@ export function mistakeTests(stage: Stage): void {
   it('creates a literal ACL for the cluster even if prefixed was selected before', async () => {
     const { browser, client } = stage
     await stage.open('/access')
-    await browser.press('Add an entry')
+    await browser.press('Create ACL')
     await browser.enter({
-      User: 'undecided',
-      'That is': 'names that begin so',
-      'On a': 'cluster',
+      Principal: 'undecided',
+      'Pattern type': 'prefixed',
+      'Resource type': 'cluster',
       Operation: 'Describe',
     })
-    await browser.confirm('Allow it')
+    await browser.confirm('Create')
     const entries = () => listAcls(client, { principal: 'User:undecided' })
     await eventually(entries).toHaveLength(1)
     expect(await entries()).toMatchObject([{ resourceType: 'cluster', patternType: 'literal' }])
@@ -106,14 +106,14 @@ export function mistakeTests(stage: Stage): void {
     await alterQuota(client, entity, rate)
     onTestFinished(() => alterQuota(client, entity, { producer_byte_rate: null }))
     await stage.open('/access/quotas')
-    await browser.reloadUntil(browser.rows('Quotas', 'every other user'))
-    await browser.press('Set a quota')
-    await browser.dialog.getByLabel('At most').press('Enter')
-    await browser.dialog.getByLabel('The default').check()
-    await browser.dialog.getByLabel('At most').press('Enter')
+    await browser.reloadUntil(browser.rows('Quotas', 'default user'))
+    await browser.press('Set quota')
+    await browser.dialog.getByLabel('Limit').press('Enter')
+    await browser.dialog.getByLabel('Default for all').check()
+    await browser.dialog.getByLabel('Limit').press('Enter')
     expect(await submit().isDisabled()).toBe(true)
-    await browser.enter({ 'At most': '1000' })
-    await browser.shows('by every other user: 900 MB/s → 1 kB/s')
+    await browser.enter({ Limit: '1000' })
+    await browser.shows('of default user: 900 MB/s → 1 kB/s')
     await browser.confirm('Cancel')
     expect(await describeQuotas(client, entity, { strict: true })).toMatchObject([{ values: rate }])
   })
@@ -122,14 +122,14 @@ export function mistakeTests(stage: Stage): void {
     const { browser } = stage
     const secret = 'open-sesame'
     const page = await stage.open('/nodes/1')
-    await page.getByLabel('Name or meaning').fill('ssl.key.password')
-    await browser.press('Change ssl.key.password')
+    await page.getByLabel('Filter by name or description').fill('ssl.key.password')
+    await browser.press('Edit ssl.key.password')
     await browser.enter({ 'Value for broker 1': secret })
     // The brokers have no TLS listener whose password could change.
-    const check = await hold(page, '**/check', () => browser.press('Check the change'))
+    const check = await hold(page, '**/check', () => browser.press('Preview'))
     expect(check.request().postData()).toContain(secret)
     await check.fulfill({ json: {} })
-    await browser.shows('The cluster accepts it.')
+    await browser.shows('The cluster accepts this value.')
     expect(await browser.dialog.textContent()).not.toContain(secret)
     expect(await page.getByLabel('Value for broker 1').getAttribute('type')).toBe('password')
   })

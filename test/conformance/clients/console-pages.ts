@@ -19,20 +19,20 @@ type Visit = readonly [name: string, path: string, text: string]
 const queuePages: readonly Visit[] = [
   ['held', '/topics/mails.later/held', hostile('invoice').shown],
   ['held-record', '/topics/mails.later?record=0-0', 'Is due at'],
-  ['dead-letter', '/topics/dlq.mails?record=0-0', 'Given up by group'],
+  ['dead-letter', '/topics/dlq.mails?record=0-0', 'Dead-lettered by group'],
 ]
 
 const pages: readonly Visit[] = [
-  ['overview', '/', 'All is well'],
+  ['overview', '/', 'Cluster is healthy'],
   ['node', '/nodes/1', 'log.retention.ms'],
   ['topics', '/topics', 'topic-0'],
   ['records', '/topics/orders', 'order-119'],
-  ['record', '/topics/orders?record=2-39', 'Send it again'],
+  ['record', '/topics/orders?record=2-39', 'Produce again'],
   ['hostile-record', '/topics/hostile?record=0-0', markup],
   ['hostile-records', '/topics/hostile', controls.shown],
   ['schema-record', '/topics/sales?record=0-0', 'schema 1'],
   ...(hasQueues ? queuePages : []),
-  ['topic-partitions', '/topics/orders/partitions', 'Copies on'],
+  ['topic-partitions', '/topics/orders/partitions', 'Start offset'],
   ['topic-readers', '/topics/orders/readers', 'billing'],
   ['topic-settings', '/topics/orders/settings', 'retention.ms'],
   ['topic-access', '/topics/orders/access', hostile('user').shown],
@@ -41,10 +41,10 @@ const pages: readonly Visit[] = [
   ['group-members', `${groupPath(hostile('classic').text)}/members`, hostile('client').shown],
   ['group-settings', `${groupPath(hostile('consumer').text)}/settings`, 'consumer.session'],
   ['transactions', '/transactions', hostile('payer').shown],
-  ['rights', '/access?user=billing&name=orders', 'An entry allows it.'],
+  ['rights', '/access?user=billing&name=orders', 'An ACL allows it.'],
   ['users', '/access/users', hostile('user').shown],
   ['quotas', '/access/quotas', hostile('quota').shown],
-  ['no-such-page', '/nowhere', 'There is no such page.'],
+  ['no-such-page', '/nowhere', 'Page not found.'],
 ]
 
 /** Checks that the current page fits a phone screen, and takes screenshots if enabled. */
@@ -103,7 +103,7 @@ export function pageTests(stage: Stage): void {
     const page = await stage.browser.load(new URL('/access', stage.url))
     await stage.browser.settled()
     await page.keyboard.press('Tab')
-    expect(await page.locator(':focus').textContent()).toBe('Go to the content')
+    expect(await page.locator(':focus').textContent()).toBe('Skip to content')
     await page.keyboard.press('Enter')
     await page.locator('main:focus').waitFor()
   })

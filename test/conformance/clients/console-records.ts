@@ -22,7 +22,7 @@ function orders(...numbers: readonly number[]): string[] {
 }
 
 export function recordTests(stage: Stage): void {
-  const values = () => stage.browser.rows('Records').locator('td.value').allTextContents()
+  const values = () => stage.browser.rows('Messages').locator('td.value').allTextContents()
   const panel = () => stage.browser.page.getByRole('complementary')
   const value = () => panel().locator('section.bytes').last()
   const shownValue = () => value().locator('pre').textContent()
@@ -34,10 +34,10 @@ export function recordTests(stage: Stage): void {
   it('come newest first, page by page back to the beginning', async () => {
     const { browser } = stage
     await stage.open('/topics/orders')
-    await browser.press('Older records')
+    await browser.press('Load older')
     await browser.shows('100 shown')
-    await browser.press('Older records')
-    await browser.shows('This is the beginning.')
+    await browser.press('Load older')
+    await browser.shows('No older messages.')
     const all = Array.from({ length: orderCount }, (_, n) => orderCount - 1 - n)
     expect(await values()).toEqual(orders(...all))
   })
@@ -45,30 +45,30 @@ export function recordTests(stage: Stage): void {
   it('are read from the beginning, from a time, and from an offset of a partition', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/orders')
-    const begin = page.getByLabel('Where to begin')
-    await begin.selectOption('From the beginning')
+    const begin = page.getByLabel('Start offset')
+    await begin.selectOption('Oldest first')
     await eventually(async () => (await values()).slice(0, 2)).toEqual(orders(0, 1))
-    await browser.press('Later records')
+    await browser.press('Load newer')
     await browser.shows('100 shown')
-    await begin.selectOption('From a time')
-    await page.getByLabel('Time', { exact: true }).fill(timeOfOrder(117))
-    await browser.press('Find')
+    await begin.selectOption('From timestamp')
+    await page.getByLabel('Timestamp', { exact: true }).fill(timeOfOrder(117))
+    await browser.press('Search')
     await eventually(values).toEqual(orders(117, 118, 119))
     await page.getByLabel('Partition', { exact: true }).selectOption('Partition 1')
     await eventually(values).toEqual(orders(118))
-    await begin.selectOption('From an offset')
+    await begin.selectOption('From offset')
     await page.getByLabel('Offset', { exact: true }).fill('37')
-    await browser.press('Find')
+    await browser.press('Search')
     await eventually(values).toEqual(orders(112, 115, 118))
   })
 
   it('are searched by text and by key, and the results can be downloaded', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/orders')
-    await page.getByLabel('Text in the record').fill('order-4')
-    await browser.press('Find')
+    await page.getByLabel('Search text').fill('order-4')
+    await browser.press('Search')
     await eventually(values).toEqual(orders(49, 48, 47, 46, 45, 44, 43, 42, 41, 40, 4))
-    await page.getByLabel('Whole key').fill('key-4')
+    await page.getByLabel('Exact key').fill('key-4')
     await page.keyboard.press('Enter')
     await eventually(values).toEqual(orders(4))
     const file = await download(page.getByRole('button', { name: 'Download' }))
@@ -78,9 +78,9 @@ export function recordTests(stage: Stage): void {
       value: '{"id":"order-4"}',
       headers: [{ key: 'source', value: 'shop' }],
     })
-    await page.getByLabel('Whole key').fill('key-5')
-    await browser.press('Find')
-    await browser.shows('No record matches so far.')
+    await page.getByLabel('Exact key').fill('key-5')
+    await browser.press('Search')
+    await browser.shows('No message matches.')
   })
 
   it('are downloaded as they are listed, oldest first, whatever was written since', async () => {
@@ -97,12 +97,12 @@ export function recordTests(stage: Stage): void {
   it('of an open transaction are marked, and left out of the committed ones', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/payments?record=0-0')
-    await browser.rows('Records', 'under way').getByText('open', { exact: true }).waitFor()
+    await browser.rows('Messages', 'under way').getByText('open', { exact: true }).waitFor()
     await browser.shows('Its transaction, or one before it, is open')
-    await browser.shows('1 shown (1 not committed)')
+    await browser.shows('1 shown (1 uncommitted)')
     await inspect(browser, 'open-record')
     await page.getByLabel('Committed only').check()
-    await browser.shows('There are no records here.')
+    await browser.shows('No messages.')
   })
 
   it('of a new partition appear while Live is on', async () => {
@@ -149,8 +149,8 @@ export function recordTests(stage: Stage): void {
     await burst('few', 120)
     expect(await values()).toHaveLength(121)
     await burst('many', 2_000)
-    await browser.shows('the list has started over with the newest')
-    await browser.press('Older records')
+    await browser.shows('the list skipped to the newest')
+    await browser.press('Load older')
     await eventually(values).toEqual(Array.from({ length: 100 }, (_, at) => `many-${1_999 - at}`))
   })
 
@@ -169,7 +169,7 @@ export function recordTests(stage: Stage): void {
   it('are navigated with J, K, Next and Previous, and closed with Escape', async () => {
     const { browser } = stage
     const page = await stage.open('/topics/orders')
-    await browser.rows('Records', 'order-119').click()
+    await browser.rows('Messages', 'order-119').click()
     await eventually(shownValue).toContain('order-119')
     await page.keyboard.press('j')
     await eventually(shownValue).toContain('order-118')
@@ -185,7 +185,7 @@ export function recordTests(stage: Stage): void {
 
   it('keep the focus on Next and Previous after Enter is pressed on them', async () => {
     const page = await stage.open('/topics/orders')
-    await stage.browser.rows('Records', 'order-117').click()
+    await stage.browser.rows('Messages', 'order-117').click()
     for (const [name, order] of [
       ['Next', 'order-116'],
       ['Previous', 'order-117'],
@@ -201,7 +201,7 @@ export function recordTests(stage: Stage): void {
     await stage.open('/topics/hostile')
     const parts = () => panel().locator('dt, dd, pre').allTextContents()
     for (const shown of [controls.shown, markup]) {
-      await browser.rows('Records', shown).click()
+      await browser.rows('Messages', shown).click()
       await eventually(parts).toEqual([shown, shown, shown, shown])
     }
   })
@@ -218,20 +218,22 @@ export function recordTests(stage: Stage): void {
     await addTopics(stage.client, ['sent'], { partitions: 3 })
     const page = await stage.open('/topics/sent')
     await browser.settled()
-    await browser.press('Send a record')
+    await browser.press('Produce message')
     await browser.enter({ Key: 'k', Value: markup, Headers: 'a=1\nb=2=3', Partition: '2' })
-    await browser.shows(/^A record with a key of 1 B, .* and 2 headers goes to partition 2 of sent/)
+    await browser.shows(
+      /^A message with a key of 1 B, .* 2 headers will be produced to partition 2 of/,
+    )
     await inspect(browser, 'send-record')
-    await browser.confirm('Send')
-    await browser.rows('Records', markup).click()
-    await browser.press('Send it again')
+    await browser.confirm('Produce')
+    await browser.rows('Messages', markup).click()
+    await browser.press('Produce again')
     await browser.enter({ Partition: '2' })
-    await browser.confirm('Send')
+    await browser.confirm('Produce')
     await eventually(values).toEqual([markup, markup])
-    await browser.press('Send a record')
+    await browser.press('Produce message')
     await browser.enter({ Key: 'k', Partition: '2' })
-    await page.getByLabel('No value').check()
-    await browser.confirm('Send')
+    await page.getByLabel('Tombstone').check()
+    await browser.confirm('Produce')
     await eventually(values).toEqual(['null', markup, markup])
     const headers = [
       { key: 'a', value: '1' },
@@ -247,12 +249,12 @@ export function recordTests(stage: Stage): void {
     await stage.open('/topics/sales')
     const items = { Avro: '<b id=injected>tea', Protobuf: 'coffee', 'JSON Schema': 'cocoa' }
     for (const [type, item] of Object.entries(items)) {
-      await browser.rows('Records', JSON.stringify({ item })).click()
+      await browser.rows('Messages', JSON.stringify({ item })).click()
       await eventually(shownValue).toBe(JSON.stringify({ item }, null, 2))
       expect(await value().getByRole('button', { pressed: true }).textContent()).toBe(type)
     }
-    await browser.rows('Records').first().click()
-    await browser.shows('Shown as it is stored: the schema registry has no schema 99')
+    await browser.rows('Messages').first().click()
+    await browser.shows('Not decoded: the schema registry has no schema 99')
   })
 
   it('are encoded with a schema, and refused if they do not match it', async () => {
@@ -260,12 +262,12 @@ export function recordTests(stage: Stage): void {
     await addTopics(stage.client, ['typed'])
     await stage.open('/topics/typed')
     await browser.settled()
-    await browser.press('Send a record')
-    await browser.enter({ Value: '{"item":7}', 'Schema of the value': 'sales-value' })
-    await browser.press('Send')
+    await browser.press('Produce message')
+    await browser.enter({ Value: '{"item":7}', 'Value schema': 'sales-value' })
+    await browser.press('Produce')
     expect(await browser.dialog.getByRole('alert').textContent()).toMatch(/item/i)
     await browser.enter({ Value: '{"item":"milk"}' })
-    await browser.confirm('Send')
+    await browser.confirm('Produce')
     await eventually(values).toEqual(['{"item":"milk"}'])
     const stored = framed(1, [2 * 'milk'.length], 'milk').toString()
     expect(await stage.recordsOf('typed')).toMatchObject([{ value: stored }])

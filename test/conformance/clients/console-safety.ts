@@ -58,13 +58,14 @@ export function safetyTests(stage: Stage): void {
   it('with --read-only shows no change button and refuses every changing request', async () => {
     const { browser } = stage
     const url = await stage.serve('-b', stage.cluster.bootstrap, '--read-only')
-    const changes = /^(New |Add |Delete|Send |Change |Move |Abort|Remove|Set |Cancel )/
+    const changes =
+      /^(Create|Add |Delete|Produce|Change|Edit|Reset|Abort|Set |Cancel |Purge|Redrive)/
     for (const [path, text] of Object.entries({
       '/topics': 'topic-0',
       '/topics/orders?record=0-0': 'shop',
       '/topics/orders/settings': 'retention.ms',
       '/groups/billing': 'Committed',
-      '/transactions': 'A transaction hangs',
+      '/transactions': '1 hanging transaction',
       '/access': 'allow Read',
       '/access/users': 'SCRAM-SHA-512',
       '/access/quotas': '1 MB/s',

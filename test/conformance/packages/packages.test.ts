@@ -92,7 +92,7 @@ conformanceSuite('packages', [], () => {
       const browser = await TestBrowser.start()
       onTestFinished(() => browser.close())
       const page = await browser.load(await consoleUrlOf(node))
-      await browser.shows('All is well')
+      await browser.shows('Cluster is healthy')
       expect(await page.locator('script').getAttribute('src')).toBe('/app/main.js')
       const { bytes, ms } = await page.evaluate<{ bytes: number; ms: number }>(firstView)
       console.log(`the console's first view: ${Math.round(bytes / 1000)} kB, ${Math.round(ms)} ms`)
@@ -156,7 +156,7 @@ async function useInstalled(project: string, version: RegExp): Promise<void> {
   await run(nodePath, [samsa, 'produce', '-t', 'greetings'], { env, input: 'hello\n' })
   const url = await consoleUrlOf(node)
   const textAt = async (path: string) => await (await fetch(new URL(path, url))).text()
-  expect(await textAt('/app/main.js')).toContain('All is well')
+  expect(await textAt('/app/main.js')).toContain('Cluster is healthy')
   expect(await textAt('/api/topics/greetings/records')).toContain('hello')
   writeFileSync(join(project, 'main.ts'), userProgram(port + 10_000))
   const compile = ['--noEmit', '--strict', '--module', 'nodenext', '--types', 'node', 'main.ts']

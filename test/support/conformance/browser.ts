@@ -82,7 +82,7 @@ export class TestBrowser {
       this.page.evaluate(`history.pushState(null, '', ${JSON.stringify(to)})
         dispatchEvent(new PopStateEvent('popstate'))`)
     await goTo('/nowhere')
-    await this.shows('There is no such page.')
+    await this.shows('Page not found.')
     await goTo(href)
     return this.page
   }

@@ -8,13 +8,13 @@ export async function sendFirstRecord(
   { topic, value }: { readonly topic: string; readonly value: string },
 ): Promise<void> {
   await browser.page.getByRole('link', { name: 'Topics', exact: true }).click()
-  await browser.shows('There is no topic yet.')
-  await browser.press('New topic')
+  await browser.shows('No topics yet.')
+  await browser.press('Create topic')
   await browser.enter({ Name: topic })
   await browser.confirm(`Create ${topic}`)
-  await browser.shows('There are no records here.')
-  await browser.press('Send a record')
+  await browser.shows('No messages.')
+  await browser.press('Produce message')
   await browser.enter({ Value: value })
-  await browser.confirm('Send')
-  await browser.rows('Records', value).waitFor()
+  await browser.confirm('Produce')
+  await browser.rows('Messages', value).waitFor()
 }

@@ -46,7 +46,7 @@ describe('the access check', () => {
   it('lets Read imply Describe, but not the reverse', () => {
     expect(ask([acl({})], 'Describe')).toMatchObject({
       isAllowed: true,
-      reason: 'The right to Read brings it.',
+      reason: 'The Read permission implies it.',
     })
     expect(ask([acl({ operation: 'Describe' })]).isAllowed).toBe(false)
   })
@@ -56,7 +56,7 @@ describe('the access check', () => {
     const denial = acl({ permission: 'deny', host: '10.0.0.1' })
     expect(ask([denial, acl({})])).toMatchObject({
       isAllowed: true,
-      reason: 'An entry allows it, but not from 10.0.0.1.',
+      reason: 'An ACL allows it, but not from 10.0.0.1.',
     })
     expect(ask([denial, acl({ host: '10.0.0.1' })]).isAllowed).toBe(false)
   })

@@ -2,9 +2,9 @@
 
 import { fromBase64, hexLines, textOf } from '@samsa/console/app/text/bytes'
 import {
-  caughtUp,
   count,
   duration,
+  lagTrend,
   shellWord,
   short,
   size,
@@ -17,12 +17,12 @@ import { describe, expect, it } from 'vitest'
 
 it('says when a group will have read everything', () => {
   const told = (lag: number, perSecond: number | null, hasMembers = true) =>
-    caughtUp({ lag, perSecond, hasMembers })
-  expect(told(0, null)).toBe('yes')
-  expect(told(600, null)).toBe('not known yet')
-  expect(told(600, -10)).toBe('in 1 min')
-  expect(told(600, 12.4)).toBe('no: 12/s more')
-  expect(told(1_000_000, 0.1)).toBe('keeps pace')
+    lagTrend({ lag, perSecond, hasMembers })
+  expect(told(0, null)).toBe('caught up')
+  expect(told(600, null)).toBe('measuring…')
+  expect(told(600, -10)).toBe('catches up in 1 min')
+  expect(told(600, 12.4)).toBe('growing by 12/s')
+  expect(told(1_000_000, 0.1)).toBe('steady')
   expect(told(600, 0, false)).toBe('no consumers')
 })
 
@@ -58,8 +58,8 @@ describe('numbers', () => {
     const at = new Date(2026, 0, 31, 9, 5, 7, 42).getTime()
     expect(time(at, at, true)).toBe('09:05:07.042')
     expect(time(at, at + 86_400_000)).toBe('2026-01-31 09:05:07')
-    expect(time(-1, at)).toBe('no time')
-    expect(time(Number.MAX_SAFE_INTEGER, at)).toBe('no time')
+    expect(time(-1, at)).toBe('no timestamp')
+    expect(time(Number.MAX_SAFE_INTEGER, at)).toBe('no timestamp')
   })
 })
 

@@ -89,12 +89,12 @@ describe('rates', () => {
 describe('changes', () => {
   it('are reported for brokers, topics and groups', () => {
     expect(changesBetween(before, after).map(({ text }) => text)).toEqual([
-      'Broker 2 has gone',
-      'Broker 3 has joined',
+      'Broker 2 went offline',
+      'Broker 3 joined',
       'Topic new was created',
       '1 topic deleted',
-      'Group billing has no members any more',
-      'Group audit has begun',
+      'Group billing became empty',
+      'Group audit was created',
     ])
   })
 

@@ -1,6 +1,6 @@
 // The page's texts for retention, offset changes and principals.
 
-import { effectOf, keptFor, userOf } from '@samsa/console/app/text/words'
+import { effectOf, retentionText, userOf } from '@samsa/console/app/text/words'
 import { expect, it } from 'vitest'
 
 it.each([
@@ -10,16 +10,16 @@ it.each([
   ['0', '-1', '0 s'],
   ['-1', '0', '0 B'],
   ['3600000', '1000000', '1 h or 1 MB'],
-  ['-1', '-1', 'for ever'],
-  ['9223372036854775807', '-1', 'for ever'],
+  ['-1', '-1', 'infinite'],
+  ['9223372036854775807', '-1', 'infinite'],
 ])('describes retention.ms=%s and retention.bytes=%s as %s', (ms, bytes, said) => {
-  expect(keptFor({ policy: 'delete', ms, bytes })).toBe(said)
+  expect(retentionText({ policy: 'delete', ms, bytes })).toBe(said)
 })
 
 it.each([
   [5, 5, 'Nothing would change.'],
-  [5, 3, '2 records will be read again.'],
-  [5, 9, '4 will be passed over.'],
+  [5, 3, '2 messages will be consumed again.'],
+  [5, 9, '4 messages will be skipped.'],
   [null, 9, '1 partition will get a first offset.'],
 ])('describes an offset change from %s to %s as: %s', (from, to, said) => {
   expect(effectOf([{ topic: 'orders', partition: 0, from, to }])).toBe(said)
