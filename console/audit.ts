@@ -71,8 +71,9 @@ function picked(fields: Fields, paths: readonly string[]): Fields {
   return found
 }
 
-/** Leaves out objects and lists, which could hold anything. */
+/** Leaves out objects and lists, which could hold anything; but not a list of broker ids. */
 function plain(value: unknown): unknown {
+  if (Array.isArray(value) && value.every(Number.isInteger)) return value.slice(0, auditedItemsMax)
   if (typeof value !== 'string')
     return typeof value === 'object' && value !== null ? undefined : value
   return value.length > auditedTextMax ? `${value.slice(0, auditedTextMax)}…` : value

@@ -42,6 +42,9 @@ export const readsPerUserMax = readsAtOnce - 1
 /** Bytes shown of a value in a list, and of an opened one; a download has the whole value. */
 export const previewBytes = 300
 export const shownBytesMax = 512 * 1024
+/** Characters of a search text, and the largest key or value that is parsed for a search. */
+export const searchTextMax = 1_000
+export const filteredBytesMax = 1024 * 1024
 /** Partitions whose records are merged into one page. */
 export const mergedPartitionsMax = 200
 
@@ -49,6 +52,10 @@ export const mergedPartitionsMax = 200
 export const listedBySchemaBytesMax = 64 * 1024
 /** Schema look-ups per page: bytes that only resemble the schema format yield many ids. */
 export const schemasAskedMax = 10
+
+/** Partitions in the list of a broker or a problem, and in one purge or reassignment. */
+export const listedPartitionsMax = 5_000
+export const changedPartitionsMax = 10_000
 
 /** Undelivered records in a list (api/held.ts): each may take a read of its batch. */
 export const heldListedMax = 50

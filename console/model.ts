@@ -1,6 +1,10 @@
 // The types of the API's responses, shared by the server and the page. Contains no code.
 
-import type { Health, NodeView, Problem } from '@samsa/kafka-client/health'
+import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-client/health'
+import type { DiskUse as Directory } from '@samsa/kafka-client/log-dirs'
+import type { Reassignment } from '@samsa/kafka-client/partitions'
+
+export type { PartitionProblem, Reassignment }
 
 export interface Session {
   /**
@@ -17,7 +21,12 @@ export interface Session {
   readonly bootstrap: string
 }
 
-export interface LastingProblem extends Problem {
+export interface LinkedProblem extends Problem {
+  /** The page of the console that lists its partitions. */
+  readonly link: string | null
+}
+
+export interface LastingProblem extends LinkedProblem {
   /** When it was first seen. */
   readonly sinceMs: number
   /** It already existed at the console's first survey, and may be older. */
@@ -106,6 +115,44 @@ export interface PartitionRow {
   readonly bytes: number | null
 }
 
+export interface PlacedPartition extends Omit<PartitionRow, 'start' | 'end'> {
+  readonly topic: string
+}
+
+export interface PartitionList {
+  readonly rows: readonly PlacedPartition[]
+  /** Partitions of topics that this user may not see. */
+  readonly hidden: number
+  /** Partitions beyond the limit of a list. */
+  readonly more: number
+}
+
+export interface BrokerView {
+  readonly node: NodeView
+  readonly isController: boolean
+  readonly problems: readonly LinkedProblem[]
+  /** Its working log directories; null if it does not answer. */
+  readonly directories: readonly Directory[] | null
+  /** With the size of this broker's replica. */
+  readonly partitions: PartitionList
+}
+
+export interface ReplicaPlan {
+  readonly moves: readonly {
+    readonly partition: number
+    readonly from: readonly number[]
+    readonly to: readonly number[]
+  }[]
+  readonly copiedBytes: number
+  readonly warning: string | null
+}
+
+export interface PurgePreview {
+  readonly topicId: string
+  /** The start offsets of the partitions that would lose records. */
+  readonly moves: readonly (OffsetMove & { readonly from: number })[]
+}
+
 export interface ConfigRow {
   readonly name: string
   readonly value: string | null
@@ -137,6 +184,8 @@ export interface TopicView {
   readonly configs: readonly ConfigRow[]
   /** Null while they are not known. */
   readonly readers: readonly Reader[] | null
+  /** The brokers that could take a replica. */
+  readonly brokers: readonly number[]
   /** Whether records can be encoded with a schema. */
   readonly hasRegistry: boolean
 }
@@ -177,6 +226,7 @@ export interface RecordPage {
   /** Offsets between `cursor` and `newest`. */
   readonly behind: number
   readonly scanned: number
+  /** Why records were left out: damaged batches, or values that a field filter cannot read. */
   readonly damaged: readonly string[]
   /** The partitions that this page lacks; `isDone` is about the others. */
   readonly unread: readonly UnreadPartition[]

@@ -6,15 +6,21 @@ import { groupRoutes } from './api/groups.ts'
 import { heldRoutes } from './api/held.ts'
 import { listedRecordRoutes } from './api/listed-records.ts'
 import { overviewRoutes } from './api/overview.ts'
+import { partitionRoutes } from './api/partitions.ts'
+import { purgeRoutes } from './api/purge.ts'
 import { recordRoutes } from './api/records.ts'
 import { redriveRoutes } from './api/redrive.ts'
+import { replicaRoutes } from './api/replicas.ts'
 import { topicRoutes } from './api/topics.ts'
 import { transactionRoutes } from './api/transactions.ts'
 import type { Route } from './http/routes.ts'
 
 export const routes: readonly Route[] = [
   ...overviewRoutes,
+  ...partitionRoutes,
   ...topicRoutes,
+  ...replicaRoutes,
+  ...purgeRoutes,
   ...recordRoutes,
   ...listedRecordRoutes,
   ...redriveRoutes,

@@ -41,22 +41,31 @@ export interface Health {
   readonly offline: number
 }
 
+export type PartitionProblem = Exclude<keyof Health, 'topics' | 'partitions'>
+
+type HasProblem = (partition: PartitionState, minInsync: ReadonlyMap<string, number>) => boolean
+
+export const partitionProblems: Readonly<Record<PartitionProblem, HasProblem>> = {
+  underReplicated: ({ isr, replicas }) => isr.length < replicas.length,
+  // A topic with fewer replicas than min.insync.replicas needs all of them.
+  belowMinInsync: ({ topic, isr, replicas }, minInsync) =>
+    isr.length < Math.min(minInsync.get(topic) ?? 1, replicas.length),
+  leaderless: ({ leader }) => leader < 0,
+  offline: ({ leader, offline }) => offline.includes(leader),
+}
+
 export function healthOf(
   partitions: readonly PartitionState[],
   minInsync: ReadonlyMap<string, number>,
 ): Health {
-  const count = (is: (partition: PartitionState) => boolean) => partitions.filter(is).length
+  const count = (has: HasProblem) => partitions.filter((one) => has(one, minInsync)).length
   return {
     topics: new Set(partitions.map(({ topic }) => topic)).size,
     partitions: partitions.length,
-    underReplicated: count(({ isr, replicas }) => isr.length < replicas.length),
-    belowMinInsync: count(
-      // A topic with fewer replicas than min.insync.replicas needs all of them.
-      ({ topic, isr, replicas }) =>
-        isr.length < Math.min(minInsync.get(topic) ?? 1, replicas.length),
-    ),
-    leaderless: count(({ leader }) => leader < 0),
-    offline: count(({ leader, offline }) => offline.includes(leader)),
+    underReplicated: count(partitionProblems.underReplicated),
+    belowMinInsync: count(partitionProblems.belowMinInsync),
+    leaderless: count(partitionProblems.leaderless),
+    offline: count(partitionProblems.offline),
   }
 }
 

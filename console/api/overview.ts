@@ -5,14 +5,21 @@
 import { counted } from '@samsa/kafka-client/counted'
 import { findCoordinator } from '@samsa/kafka-client/groups'
 import { diskWarnings, healthOf, nodesOf, topicsBelow } from '@samsa/kafka-client/health'
-import { listReassignments } from '@samsa/kafka-client/partitions'
 import { lacksGroups, lagsOf } from '../history/lags.ts'
 import { problemsIn } from '../history/problems.ts'
-import { type Survey, takeSurvey } from '../history/survey.ts'
+import type { Survey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Call, get, type Route } from '../http/routes.ts'
 import type { History, LastingProblem, Overview } from '../model.ts'
-import { lastLook, maySee, maySeeTrend, type Sight, sightOf } from './sight.ts'
+import {
+  clusterSurvey,
+  lastLook,
+  maySee,
+  maySeeTrend,
+  refuseWithoutDescribe,
+  type Sight,
+  sightOf,
+} from './sight.ts'
 
 export const overviewRoutes: readonly Route[] = [
   get('/api/overview', overview),
@@ -20,12 +27,8 @@ export const overviewRoutes: readonly Route[] = [
 ]
 
 async function overview(call: Call): Promise<Overview> {
-  const { cluster } = call
-  const seen = await lastLook(call)
-  await refuseWithoutDescribe(call, seen)
-  const watch = seen === undefined ? null : call.watch
-  const own = { cluster, prompt: cluster, silent: new Set<number>() }
-  const survey = seen ?? (await takeSurvey(own, Date.now(), new Map()))
+  const { survey, isShared } = await clusterSurvey(call)
+  const watch = isShared ? call.watch : null
   const sight = await sightOf(call)
   const health = healthOf(survey.partitions, survey.minInsync)
   const nodes = nodesOf({ ...survey, supports: new Map() })
@@ -68,15 +71,6 @@ async function overview(call: Call): Promise<Overview> {
     watchedSinceMs: watch?.sinceMs ?? null,
     surveyedMs: survey.timeMs,
   }
-}
-
-/**
- * Throws if the user may not describe the cluster. The request goes to the controller, so it is not
- * sent if a survey by the same user has the answer.
- */
-async function refuseWithoutDescribe(call: Call, survey: Survey | undefined): Promise<void> {
-  const isKnown = !call.isOther && survey !== undefined && survey.controller !== 'refuses'
-  if (!isKnown) await listReassignments(call.cluster)
 }
 
 /** Length of the lists of busiest topics and of groups with the largest lag. */

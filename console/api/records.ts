@@ -26,15 +26,10 @@ import {
   textOrNull,
 } from '../http/fields.ts'
 import { type Call, change, Download, get, type Route } from '../http/routes.ts'
-import {
-  mergedPartitionsMax,
-  pageBytesMax,
-  pageRecordsMax,
-  pageTimeMs,
-  schemasAskedMax,
-} from '../limits.ts'
+import { mergedPartitionsMax, pageBytesMax, pageRecordsMax, pageTimeMs } from '../limits.ts'
 import type { RecordPage, RecordRow, UnreadPartition, WholeRecord } from '../model.ts'
 import { cursorOf, type Places, parseCursor } from '../records/cursor.ts'
+import { filterOf } from '../records/filter.ts'
 import { partOf, previewOf, type SchemaReader } from '../records/preview.ts'
 import { storyOf } from '../records/story.ts'
 
@@ -45,19 +40,29 @@ export const recordRoutes: readonly Route[] = [
   change('/api/topics/:topic/records', { action: 'send-record', fields: ['partition'] }, send),
 ]
 
+const notFiltered =
+  'The field filter skipped messages that are not JSON, have no known schema, or exceed 1 MB.'
+
+/** `key`, `find` and `field` filter the records: see records/filter.ts. */
 async function page(call: Call): Promise<RecordPage> {
   const { schemas, query } = call
   const limit = Math.min(pageRecordsMax, Math.max(1, Number(query.get('limit') ?? 50) || 50))
-  const question = await questionIn(call)
   const reader = schemas === null ? null : { schemas, missing: new Set<number>() }
-  const keep = (record: ReadRecord, transaction: Uncommitted | null): RecordRow => {
-    return { ...rowOf(record, reader), transaction }
+  const text = (name: string) => query.get(name) ?? ''
+  const filter = filterOf({ key: text('key'), find: text('find'), field: text('field') }, reader)
+  const question = await questionIn(call)
+  let hasUnreadable = false
+  const keep = (record: ReadRecord, transaction: Uncommitted | null): RecordRow | undefined => {
+    const verdict = filter(record)
+    if (verdict === 'unreadable') hasUnreadable = true
+    return verdict === 'match' ? { ...rowOf(record, reader), transaction } : undefined
   }
   let found = await readOne(call, question, limit, keep)
   if (reader !== null && reader.missing.size > 0) {
     // Load the schemas and read the page again, as keeping all its bytes would take too much
     // memory. Later pages find the schemas cached.
-    await reader.schemas.load([...reader.missing].slice(0, schemasAskedMax))
+    await reader.schemas.load(reader.missing)
+    hasUnreadable = false
     found = await readOne(call, question, limit, keep)
   }
   const ends = question.partitions.map(({ partition, end }): [number, number] => [partition, end])
@@ -69,7 +74,7 @@ async function page(call: Call): Promise<RecordPage> {
     isDone: found.isDone,
     behind,
     scanned: found.scanned,
-    damaged: found.damaged,
+    damaged: hasUnreadable ? [...found.damaged, notFiltered] : found.damaged,
     unread: question.unread,
   }
 }
@@ -85,8 +90,7 @@ interface Question {
 
 /**
  * Parses the query. `from`: newest, oldest, an offset or a time. `cursor`: from an earlier page,
- * with `back=1` if that page was read backwards. `find`: text in key, value or headers; `key`: a
- * whole key.
+ * with `back=1` if that page was read backwards.
  */
 async function questionIn(call: Call): Promise<Question> {
   const { cluster, names, query } = call
@@ -113,10 +117,9 @@ async function readOne<T>(
   call: Call,
   { partitions, isBack, isolation }: Question,
   limit: number,
-  keep: (record: ReadRecord, uncommitted: Uncommitted | null) => T,
+  keep: (record: ReadRecord, uncommitted: Uncommitted | null) => T | undefined,
 ): Promise<Page<T>> {
-  const { cluster, names, query } = call
-  const wanted = filterOf(query.get('key'), query.get('find'))
+  const { cluster, names } = call
   return await readPage<T>(cluster, {
     topic: names.topic ?? '',
     partitions,
@@ -124,7 +127,7 @@ async function readOne<T>(
     limit,
     isolation,
     tellsUncommitted: true,
-    keep: (record, uncommitted) => (wanted(record) ? keep(record, uncommitted) : undefined),
+    keep,
     bytesMax: pageBytesMax,
     timeMs: pageTimeMs,
     queueRead: async (one) => await queueRead(call, one),
@@ -171,22 +174,6 @@ async function placesOf(
   const partitions = ranges.map(({ partition }) => ({ topic, partition }))
   const found = await positionsAt(cluster, target, partitions, 'read_uncommitted')
   return new Map(found.map(({ partition, offset }) => [partition, offset]))
-}
-
-/** Compares bytes, so that skipped records are never decoded to text. */
-export function filterOf(key: string | null, find: string | null): (record: ReadRecord) => boolean {
-  const wantedKey = key === null || key === '' ? null : Buffer.from(key)
-  const part = find === null || find === '' ? null : Buffer.from(find)
-  return (record) => {
-    if (wantedKey !== null && record.key?.equals(wantedKey) !== true) return false
-    if (part === null) return true
-    const has = (bytes: Buffer | null) => bytes?.includes(part) === true
-    return (
-      has(record.value) ||
-      has(record.key) ||
-      record.headers.some((one) => has(one.value) || has(Buffer.from(one.key)))
-    )
-  }
 }
 
 function rowOf(

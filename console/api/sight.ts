@@ -3,7 +3,8 @@
 // the topics and groups that they may see.
 
 import { AuthenticationError, KafkaError } from '@samsa/kafka-client/errors'
-import type { Survey } from '../history/survey.ts'
+import { listReassignments } from '@samsa/kafka-client/partitions'
+import { type Survey, takeSurvey } from '../history/survey.ts'
 import type { Call } from '../http/routes.ts'
 import type { Event } from '../model.ts'
 
@@ -34,6 +35,27 @@ export async function lastLook({ watch, isOther }: Call): Promise<Survey | undef
     if (isOther && isRefused) return undefined
     throw error
   }
+}
+
+/**
+ * The survey for a view of the whole cluster, which needs Describe on it. Without a shared survey,
+ * the cluster is surveyed as the requesting user.
+ */
+export async function clusterSurvey(call: Call): Promise<{ survey: Survey; isShared: boolean }> {
+  const shared = await lastLook(call)
+  await refuseWithoutDescribe(call, shared)
+  if (shared !== undefined) return { survey: shared, isShared: true }
+  const own = { cluster: call.cluster, prompt: call.cluster, silent: new Set<number>() }
+  return { survey: await takeSurvey(own, Date.now(), new Map()), isShared: false }
+}
+
+/**
+ * Throws if the user may not describe the cluster. The request goes to the controller, so it is not
+ * sent if a survey by the same user has the answer.
+ */
+export async function refuseWithoutDescribe(call: Call, survey: Survey | undefined): Promise<void> {
+  const isKnown = !call.isOther && survey !== undefined && survey.controller !== 'refuses'
+  if (!isKnown) await listReassignments(call.cluster)
 }
 
 /** Whether a group's lag over time may be shown: it is kept only as the sum of all its topics. */

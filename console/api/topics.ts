@@ -1,30 +1,33 @@
 // Routes for topics: the list, one topic with its partitions and consumer groups, creation, adding
 // partitions, and deletion.
 
-import { plainValue } from '@samsa/kafka-client/config-units'
+import { plainChanges } from '@samsa/kafka-client/config-units'
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { logEnds } from '@samsa/kafka-client/log-ends'
 import { earliestTimestamp, latestTimestamp } from '@samsa/kafka-client/offsets'
 import { describePartitions, type PartitionState } from '@samsa/kafka-client/partitions'
+import { missingUnitWarnings } from '@samsa/kafka-client/retention'
 import {
   addPartitions,
   createTopics,
   deleteTopics,
+  type NewTopic,
   type TopicOutcome,
   waitForLeaders,
 } from '@samsa/kafka-client/topics'
 import { leaderSizes } from '../history/rates.ts'
 import { rowsOf } from '../history/summary.ts'
 import { HttpError } from '../http/errors.ts'
-import { listField, numberField, textField } from '../http/fields.ts'
-import { type Call, change, get, type Route } from '../http/routes.ts'
-import type { ConfigRow, Reader, TopicRow, TopicView } from '../model.ts'
+import { type Fields, listField, numberField, textField } from '../http/fields.ts'
+import { ask, type Call, change, get, type Route } from '../http/routes.ts'
+import type { CheckedConfigs, ConfigRow, Reader, TopicRow, TopicView } from '../model.ts'
 import { lastLook } from './sight.ts'
 
 export const topicRoutes: readonly Route[] = [
   get('/api/topics', list),
   get('/api/topics/:topic', view),
+  ask('/api/new-topic/check', check),
   change(
     '/api/topics',
     { action: 'create-topic', fields: ['name', 'partitions', 'replicationFactor', 'configs.name'] },
@@ -87,6 +90,7 @@ async function view(call: Call): Promise<TopicView> {
     })),
     configs: await configsOf(cluster, name),
     readers: survey === undefined ? null : await readersOf(call, name),
+    brokers: cluster.brokers.map(({ id }) => id).toSorted((a, b) => a - b),
     hasRegistry: call.schemas !== null,
   }
 }
@@ -111,22 +115,35 @@ async function readersOf({ seen, watch }: Call, topic: string): Promise<Reader[]
   })
 }
 
+/** Has the cluster validate a new topic. */
+async function check({ cluster, fields }: Call): Promise<CheckedConfigs> {
+  throwIfRefused(await createTopics(cluster, [newTopicOf(fields)], true))
+  const given = configsIn(fields)
+  const converted = plainChanges(given).filter(({ value }, at) => value !== given[at]?.value)
+  return { converted, warnings: missingUnitWarnings(given) }
+}
+
 async function create({ cluster, watch, fields }: Call): Promise<void> {
-  const name = textField(fields, 'name')
-  const configs = listField(fields, 'configs', 100).map((one): [string, string] => {
-    const key = textField(one, 'name')
-    return [key, plainValue(key, textField(one, 'value'))]
-  })
-  const topic = {
-    name,
+  const topic = newTopicOf(fields)
+  throwIfRefused(await createTopics(cluster, [topic], false))
+  await waitForLeaders(cluster, [topic.name])
+  watch?.changed()
+}
+
+function newTopicOf(fields: Fields): NewTopic {
+  return {
+    name: textField(fields, 'name'),
     partitions: numberField(fields, 'partitions'),
     replicationFactor: numberField(fields, 'replicationFactor'),
     assignments: [],
-    configs,
+    configs: plainChanges(configsIn(fields)).map(({ name, value }) => [name, value]),
   }
-  throwIfRefused(await createTopics(cluster, [topic], false))
-  await waitForLeaders(cluster, [name])
-  watch?.changed()
+}
+
+function configsIn(fields: Fields): { name: string; value: string }[] {
+  return listField(fields, 'configs', 100).map((one) => {
+    return { name: textField(one, 'name'), value: textField(one, 'value') }
+  })
 }
 
 async function grow({ cluster, watch, names, fields }: Call): Promise<void> {

@@ -13,6 +13,7 @@ import { Groups } from './views/groups.ts'
 import { LogIn } from './views/log-in.ts'
 import { Node } from './views/node.ts'
 import { Overview } from './views/overview.ts'
+import { ProblemPartitions } from './views/partitions.ts'
 import { Topic } from './views/topic.ts'
 import { Topics } from './views/topics.ts'
 import { Transactions } from './views/transactions.ts'
@@ -52,8 +53,10 @@ function viewOf({ path, query }: Place, mayChange: boolean): JSX.Element {
       return h(Transactions, { mayChange })
     case 'access':
       return h(Access, { part: name, query, mayChange })
+    case 'partitions':
+      return h(ProblemPartitions, { part: name })
     case 'nodes':
-      if (name !== undefined) return h(Node, { key: name, id: name, mayChange })
+      if (name !== undefined) return h(Node, { key: name, id: name, part, mayChange })
       break
     default:
   }

@@ -1,7 +1,14 @@
 // The problems that a survey shows: those that `samsa cluster status` names, and a quorum that
-// does not answer. Pure.
+// does not answer. Each links to the page that lists its partitions. Pure.
 
-import { healthOf, nodesOf, type Problem, problemsOf } from '@samsa/kafka-client/health'
+import {
+  healthOf,
+  nodesOf,
+  type Problem,
+  partitionProblems,
+  problemsOf,
+} from '@samsa/kafka-client/health'
+import type { LinkedProblem } from '../model.ts'
 import type { Survey } from './survey.ts'
 
 const noController: Problem = {
@@ -12,10 +19,16 @@ const noController: Problem = {
     'say of leaders and replicas may be out of date.',
 }
 
-export function problemsIn(survey: Survey): Problem[] {
+export function problemsIn(survey: Survey): LinkedProblem[] {
   const nodes = nodesOf({ ...survey, supports: new Map() })
   return [
     ...(survey.controller === 'silent' ? [noController] : []),
     ...problemsOf(nodes, healthOf(survey.partitions, survey.minInsync), survey.quorum),
-  ]
+  ].map((problem) => ({ ...problem, link: linkOf(problem) }))
+}
+
+function linkOf({ key }: Problem): string | null {
+  if (Object.hasOwn(partitionProblems, key)) return `/partitions/${key}`
+  const broker = /^(?:broker|full|strays)-(\d+)/.exec(key)?.[1]
+  return broker === undefined ? null : `/nodes/${broker}`
 }

@@ -192,20 +192,20 @@ export class Watch {
   /** Problems that have appeared or been resolved. */
   #problemChangesSince(earlier: ReadonlyMap<string, LastingProblem>, timeMs: number): Event[] {
     const now = new Set(this.#problems.map(({ key }) => key))
-    const event = (kind: Event['kind'], text: string) => ({
+    const event = (kind: Event['kind'], text: string, link: string | null) => ({
       timeMs,
       kind,
       text,
-      link: null,
+      link,
       subject: null,
     })
     return [
       ...this.#problems
         .filter(({ key }) => !earlier.has(key))
-        .map(({ text }) => event('bad', text)),
+        .map(({ text, link }) => event('bad', text, link)),
       ...[...earlier.values()]
         .filter(({ key }) => !now.has(key))
-        .map(({ text }) => event('good', `Resolved: ${text}`)),
+        .map(({ text }) => event('good', `Resolved: ${text}`, null)),
     ]
   }
 

@@ -26,6 +26,13 @@ export function numberField(fields: Fields, name: string): number {
   throw new HttpError(400, `${name} must be a whole number`)
 }
 
+export function numbersField(fields: Fields, name: string, itemsMax = 1_000): readonly number[] {
+  const value = fields[name]
+  const isInt32 = (one: unknown) => typeof one === 'number' && (one | 0) === one
+  if (Array.isArray(value) && value.length <= itemsMax && value.every(isInt32)) return value
+  throw new HttpError(400, `${name} must be a list of up to ${itemsMax} whole numbers`)
+}
+
 export function listField(fields: Fields, name: string, itemsMax = 1_000): readonly Fields[] {
   const value = fields[name]
   if (!Array.isArray(value)) throw new HttpError(400, `${name} is missing`)

@@ -2,7 +2,7 @@
 // for an opened record. Pure.
 
 import type { Decoded, Schemas } from '@samsa/kafka-client/schema-registry/schemas'
-import { listedBySchemaBytesMax, previewBytes, shownBytesMax } from '../limits.ts'
+import { listedBySchemaBytesMax, previewBytes, schemasAskedMax, shownBytesMax } from '../limits.ts'
 import type { BySchema, Part, Preview } from '../model.ts'
 
 /** Control characters, which are rare in text and frequent in binary formats. */
@@ -14,17 +14,26 @@ export interface SchemaReader {
   readonly missing: Set<number>
 }
 
+/** Undefined for bytes without a schema, or whose schema is not loaded or does not fit. */
+export function jsonBySchema(
+  bytes: Buffer | null,
+  reader: SchemaReader | null,
+  bytesMax: number,
+): string | undefined {
+  if (bytes === null || reader === null || bytes.length > bytesMax) return undefined
+  const read = reader.schemas.read(bytes)
+  if (read?.kind === 'unknown' && reader.missing.size < schemasAskedMax) reader.missing.add(read.id)
+  return read?.kind === 'record' ? read.json : undefined
+}
+
 export function previewOf(
   bytes: Buffer | null,
   reader: SchemaReader | null = null,
 ): Preview | null {
   if (bytes === null) return null
-  if (reader !== null && bytes.length <= listedBySchemaBytesMax) {
-    const read = reader.schemas.read(bytes)
-    if (read?.kind === 'unknown') reader.missing.add(read.id)
-    if (read?.kind === 'record') {
-      return { kind: 'text', text: read.json.slice(0, previewBytes), bytes: bytes.length }
-    }
+  const json = jsonBySchema(bytes, reader, listedBySchemaBytesMax)
+  if (json !== undefined) {
+    return { kind: 'text', text: json.slice(0, previewBytes), bytes: bytes.length }
   }
   const first = bytes.subarray(0, previewBytes)
   const text = textOf(first)

@@ -115,12 +115,17 @@ export function useDialog(): {
   return { dialog, open: (make) => setDialog(make(close)) }
 }
 
+export function checkbox(label: string, checked: boolean, onChange: () => void): JSX.Element {
+  return h('label', { class: 'check' }, h('input', { type: 'checkbox', checked, onChange }), label)
+}
+
 export interface FieldProps {
   readonly label: string
   readonly value: string
   readonly onInput: (value: string) => void
   readonly hint?: string
-  readonly type?: 'text' | 'number' | 'password' | 'search'
+  readonly type?: 'text' | 'number' | 'password' | 'datetime-local'
+  readonly placeholder?: string
   readonly isRequired?: boolean
   readonly choices?: readonly string[]
   readonly isLong?: boolean
@@ -150,6 +155,8 @@ export function field(props: FieldProps): JSX.Element {
         : h('input', {
             ...shared,
             type,
+            placeholder: props.placeholder,
+            step: type === 'datetime-local' ? 1 : undefined,
             min: type === 'number' ? 1 : undefined,
             autocomplete: props.autocomplete ?? 'off',
             spellcheck: false,

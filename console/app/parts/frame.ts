@@ -35,7 +35,7 @@ export function Frame({ session, place, onSession, children }: FrameProps): JSX.
   }
   const { answeredMs, report } = useStaleness()
   const [view] = place.path
-  const current = view === 'nodes' ? '/' : `/${view ?? ''}`
+  const current = view === 'nodes' || view === 'partitions' ? '/' : `/${view ?? ''}`
   return h(
     'div',
     { class: 'frame' },

@@ -89,6 +89,12 @@ export function time(ms: number, nowMs: number, isExact = false): string {
     : `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${exact}`
 }
 
+/** The value of a datetime-local input as an ISO time; '' if it has none. */
+export function isoOf(local: string): string {
+  const at = new Date(local)
+  return Number.isNaN(at.getTime()) ? '' : at.toISOString()
+}
+
 /**
  * Replaces invisible characters, and those that change the text direction, by their codes. With
  * `lines`, line breaks and tabs are kept.

@@ -4,7 +4,7 @@
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { AclRow, QuotaRow } from '../../model.ts'
-import { Dialog, field } from '../parts/dialog.ts'
+import { checkbox, Dialog, field } from '../parts/dialog.ts'
 import { send } from '../server.ts'
 import { aclText, entityText, quotaKinds, quotaText } from '../text/access.ts'
 import { visible } from '../text/format.ts'
@@ -228,12 +228,7 @@ export function SetQuota(props: Closing & { readonly quotas: readonly QuotaRow[]
       choices: ['user', 'client-id', 'ip'],
     }),
     isDefault ? null : field({ label: 'Name', value: name, onInput: setName, isRequired: true }),
-    h(
-      'label',
-      { class: 'check' },
-      h('input', { type: 'checkbox', checked: isDefault, onChange: () => setDefault(!isDefault) }),
-      'Default for all without their own quota',
-    ),
+    checkbox('Default for all without their own quota', isDefault, () => setDefault(!isDefault)),
     field({
       label: 'Quota',
       value: label,

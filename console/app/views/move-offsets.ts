@@ -1,13 +1,14 @@
 // The dialog that resets a group's offsets to a time, an offset, or the log's start or end. It
 // first previews each partition, and how many records will be read again or skipped.
 
-import { Fragment, h, type JSX } from 'preact'
+import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { OffsetMove } from '../../model.ts'
 import { pathTo } from '../address.ts'
 import { Dialog, field } from '../parts/dialog.ts'
+import { changeTable } from '../parts/preview.ts'
 import { send } from '../server.ts'
-import { count, counted, visible } from '../text/format.ts'
+import { count, counted, isoOf, visible } from '../text/format.ts'
 import { effectOf } from '../text/words.ts'
 
 export interface MoveOffsetsProps {
@@ -75,19 +76,14 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
         ),
     field({ label: 'Reset to', value: place, onInput: changed(setPlace), choices: places }),
     place === places[0]
-      ? h(
-          'label',
-          { class: 'field' },
-          h('span', null, 'Timestamp'),
-          h('input', {
-            type: 'datetime-local',
-            step: 1,
-            value: at,
-            required: true,
-            onInput: (event: Event) => changed(setAt)((event.target as HTMLInputElement).value),
-          }),
-          h('small', null, 'Each partition is reset to its first message at or after this time'),
-        )
+      ? field({
+          label: 'Timestamp',
+          type: 'datetime-local',
+          value: at,
+          onInput: changed(setAt),
+          isRequired: true,
+          hint: 'Each partition is reset to its first message at or after this time',
+        })
       : null,
     place === places[3]
       ? field({ label: 'Offset', value: offset, onInput: changed(setOffset) })
@@ -101,51 +97,9 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
   )
 }
 
-function isoOf(local: string): string {
-  const at = new Date(local)
-  return Number.isNaN(at.getTime()) ? '' : at.toISOString()
-}
-
-const shownMax = 200
-
-function preview(moves: readonly OffsetMove[]): JSX.Element {
-  return h(
-    Fragment,
-    null,
-    h('p', null, effectOf(moves)),
-    h(
-      'table',
-      null,
-      h(
-        'thead',
-        null,
-        h(
-          'tr',
-          null,
-          h('th', { scope: 'col' }, 'Partition'),
-          ['Current offset', 'New offset'].map((one) =>
-            h('th', { key: one, scope: 'col', class: 'number' }, one),
-          ),
-        ),
-      ),
-      h(
-        'tbody',
-        null,
-        moves
-          .slice(0, shownMax)
-          .map((one) =>
-            h(
-              'tr',
-              { key: `${one.topic}-${one.partition}` },
-              h('td', { class: 'name' }, `${visible(one.topic)}-${one.partition}`),
-              h('td', { class: 'number' }, one.from === null ? '–' : count(one.from)),
-              h('td', { class: 'number' }, count(one.to)),
-            ),
-          ),
-      ),
-    ),
-    moves.length > shownMax
-      ? h('p', { class: 'muted' }, `and ${count(moves.length - shownMax)} more`)
-      : null,
-  )
+function preview(moves: readonly OffsetMove[]): JSX.Element[] {
+  const rows = moves.map(({ topic, partition, from, to }) => {
+    return [`${visible(topic)}-${partition}`, from === null ? '–' : count(from), count(to)] as const
+  })
+  return [h('p', null, effectOf(moves)), changeTable(['Current offset', 'New offset'], rows)]
 }

@@ -105,7 +105,7 @@ function headline({
 }
 
 function problemOf(
-  { key, text, fix, sinceMs, isOlder }: LastingProblem,
+  { key, text, fix, link: path, sinceMs, isOlder }: LastingProblem,
   watchedMs: number | null,
 ): JSX.Element {
   const lasts = duration(Date.now() - sinceMs)
@@ -113,8 +113,11 @@ function problemOf(
   return h(
     'li',
     { key },
-    h('b', null, sentence(text)),
+    h('b', null, visible(sentence(text))),
     h('span', { class: 'since' }, since),
+    path === null
+      ? null
+      : h('a', { href: path }, path.startsWith('/nodes') ? 'Show broker' : 'Show partitions'),
     h('p', null, fix),
   )
 }

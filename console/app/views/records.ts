@@ -1,10 +1,10 @@
-// A topic's records: newest first or from a time or offset, filtered by text or key, or live. The
-// selected record opens beside the list. All of this state is in the URL.
+// A topic's records: newest first or from a time or offset, filtered by text, key or field, or
+// live. The selected record opens beside the list. All of this state is in the URL.
 
 import { h, type JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { goTo, pathTo, setQuery } from '../address.ts'
-import { useDialog } from '../parts/dialog.ts'
+import { checkbox, useDialog } from '../parts/dialog.ts'
 import { failure } from '../parts/elements.ts'
 import { useTyped } from '../parts/typed.ts'
 import type { RecordDraft } from '../text/draft.ts'
@@ -23,7 +23,7 @@ export interface RecordsProps {
   readonly hasRegistry: boolean
 }
 
-const asked = ['from', 'partition', 'find', 'key', 'isolation'] as const
+const asked = ['from', 'partition', 'find', 'key', 'field', 'isolation'] as const
 
 const skipped =
   'Messages arrived faster than they can be shown, so the list skipped to the newest. ' +
@@ -117,6 +117,7 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
   const isCommitted = query.get('isolation') === 'read_committed'
   const [find, setFind] = useTyped(query.get('find') ?? '')
   const [key, setKey] = useTyped(query.get('key') ?? '')
+  const [field, setField] = useTyped(query.get('field') ?? '')
   const apply = (event?: Event) => {
     event?.preventDefault()
     const at = shown === 'time' ? new Date(place) : null
@@ -130,7 +131,7 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
             : Number.isNaN(at.getTime())
               ? null
               : at.toISOString()
-    setQuery({ from: chosen, find, key, record: null })
+    setQuery({ from: chosen, find, key, field, record: null })
   }
   const choose = (event: Event) => {
     const value = (event.target as HTMLSelectElement).value
@@ -186,31 +187,8 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
           ),
         )
       : null,
-    h('input', {
-      type: 'search',
-      placeholder: 'Search text',
-      'aria-label': 'Search text',
-      value: find,
-      onInput: (event: Event) => setFind((event.target as HTMLInputElement).value),
-    }),
-    h('input', {
-      type: 'search',
-      placeholder: 'Exact key',
-      'aria-label': 'Exact key',
-      value: key,
-      onInput: (event: Event) => setKey((event.target as HTMLInputElement).value),
-    }),
-    h('button', { type: 'submit' }, 'Search'),
-    h(
-      'label',
-      { class: 'check' },
-      h('input', {
-        type: 'checkbox',
-        checked: isCommitted,
-        onChange: () =>
-          setQuery({ isolation: isCommitted ? null : 'read_committed', record: null }),
-      }),
-      'Committed only',
+    checkbox('Committed only', isCommitted, () =>
+      setQuery({ isolation: isCommitted ? null : 'read_committed', record: null }),
     ),
     h('span', { class: 'space' }),
     isBack
@@ -226,7 +204,32 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
         )
       : null,
     onSend === null ? null : h('button', { type: 'button', onClick: onSend }, 'Produce message'),
+    h(
+      'div',
+      { class: 'search' },
+      searchBox('Search text', 'Search key, value and headers', find, setFind),
+      searchBox('Exact key', 'Exact key', key, setKey),
+      searchBox('Field filter', 'Field filter, such as customer.country = DE', field, setField),
+      h('button', { type: 'submit' }, 'Search'),
+    ),
   )
+}
+
+function searchBox(
+  label: string,
+  placeholder: string,
+  value: string,
+  set: (value: string) => void,
+): JSX.Element {
+  const onInput = (event: Event) => set((event.target as HTMLInputElement).value)
+  return h('input', {
+    type: 'search',
+    'aria-label': label,
+    placeholder,
+    value,
+    onInput,
+    spellcheck: false,
+  })
 }
 
 /** Converts an ISO time to local time without a zone, for a datetime-local input. */

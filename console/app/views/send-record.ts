@@ -3,7 +3,7 @@
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { pathTo } from '../address.ts'
-import { Dialog, field } from '../parts/dialog.ts'
+import { checkbox, Dialog, field } from '../parts/dialog.ts'
 import { send } from '../server.ts'
 import { type RecordDraft, recordOf, sentText } from '../text/draft.ts'
 import { visible } from '../text/format.ts'
@@ -61,16 +61,7 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
           hint: `A subject such as ${visible(topic)}-value, or a schema ID, to encode the JSON value. Leave empty for plain text`,
         })
       : null,
-    h(
-      'label',
-      { class: 'check' },
-      h('input', {
-        type: 'checkbox',
-        checked: isTombstone,
-        onChange: () => setTombstone(!isTombstone),
-      }),
-      'Tombstone (null value)',
-    ),
+    checkbox('Tombstone (null value)', isTombstone, () => setTombstone(!isTombstone)),
     field({
       label: 'Headers',
       value: headers,

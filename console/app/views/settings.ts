@@ -5,10 +5,12 @@ import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { CheckedConfigs, ConfigRow } from '../../model.ts'
 import { pathTo } from '../address.ts'
-import { Dialog, field, useDialog } from '../parts/dialog.ts'
-import { empty, sentence } from '../parts/elements.ts'
+import { checkbox, Dialog, field, useDialog } from '../parts/dialog.ts'
+import { empty } from '../parts/elements.ts'
+import { warning } from '../parts/preview.ts'
 import { send } from '../server.ts'
-import { duration, shellWord, size, visible } from '../text/format.ts'
+import { inWords } from '../text/configs.ts'
+import { shellWord, visible } from '../text/format.ts'
 
 export interface SettingsProps {
   readonly type: 'topic' | 'broker' | 'group'
@@ -90,7 +92,7 @@ function rowOf(
       { class: 'setting' },
       h('span', { class: 'name' }, valueOf(config)),
       // Omit the source if the section's heading already names it.
-      h('small', null, inWords(config) ?? (source === type ? '' : source)),
+      h('small', null, inWords(name, config.value) ?? (source === type ? '' : source)),
     ),
     edit === null
       ? h('span', null)
@@ -110,15 +112,6 @@ function rowOf(
 function valueOf({ value, isSensitive }: ConfigRow): string {
   if (isSensitive) return 'hidden'
   return value === null || value === '' ? '–' : visible(value)
-}
-
-/** A duration or size in readable units: '604800000' ms as '7 days'. */
-function inWords({ name, value }: ConfigRow): string | undefined {
-  const number = Number(value)
-  if (value === null || value === '' || !Number.isFinite(number) || number < 1_000) return undefined
-  if (number >= Number.MAX_SAFE_INTEGER) return 'no limit'
-  if (name.endsWith('.ms')) return duration(number)
-  return name.endsWith('bytes') ? size(number) : undefined
 }
 
 /** The first sentence, without the HTML tags that Kafka's documentation contains. */
@@ -153,7 +146,7 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
   const isChecked = checked?.value === wanted
   const { converted = [], warnings = [] } = isChecked ? checked : {}
   const stored = converted[0]?.value ?? wanted
-  const meaning = config.isSensitive ? undefined : inWords({ ...config, value: stored })
+  const meaning = config.isSensitive ? undefined : inWords(config.name, stored)
   const told = [...(stored === wanted ? [] : [stored]), ...(meaning === undefined ? [] : [meaning])]
   const typed = config.isSensitive ? 'the new value' : value
   const what = wanted === null ? 'the default' : wanted === '' ? 'an empty value' : typed
@@ -167,7 +160,7 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
       action: isChecked ? `Set to ${visible(what)}` : 'Preview',
       preview: isChecked
         ? [
-            warnings.map((one) => h('p', { key: one, class: 'failure' }, visible(sentence(one)))),
+            warnings.map(warning),
             h('p', null, 'The cluster accepts this value. It is not applied yet.'),
             h(
               'p',
@@ -205,16 +198,7 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
         }),
     // Removing a broker's own value does not touch one from its file, or one for all brokers.
     config.source === type
-      ? h(
-          'label',
-          { class: 'check' },
-          h('input', {
-            type: 'checkbox',
-            checked: isDefault,
-            onChange: () => setDefault(!isDefault),
-          }),
-          'Reset to default',
-        )
+      ? checkbox('Reset to default', isDefault, () => setDefault(!isDefault))
       : null,
   )
 }

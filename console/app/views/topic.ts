@@ -2,8 +2,9 @@
 // for undelivered records if it has delivery.target or queue.enable.
 
 import { h, type JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import type { History, PartitionRow, TopicView } from '../../model.ts'
-import { pathTo } from '../address.ts'
+import { goTo, pathTo } from '../address.ts'
 import { Chart } from '../parts/chart.ts'
 import { useDialog } from '../parts/dialog.ts'
 import {
@@ -15,7 +16,6 @@ import {
   name as nameOf,
   notKnown,
   ribbon,
-  state,
   tabs,
   useTitle,
   whileFresh,
@@ -25,7 +25,10 @@ import { useAnswer } from '../server.ts'
 import { count, lagText, short, size } from '../text/format.ts'
 import { retentionText } from '../text/words.ts'
 import { Held } from './held.ts'
+import { placeColumns, sizeColumn } from './partitions.ts'
+import { Purge } from './purge.ts'
 import { Records } from './records.ts'
+import { ChangeReplicas, Reassignments } from './replicas.ts'
 import { Settings } from './settings.ts'
 import { TopicAccess } from './topic-access.ts'
 import { AddPartitions, DeleteTopic } from './topic-changes.ts'
@@ -44,6 +47,8 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
   const path = `/api${pathTo('topics', name)}`
   const { data, error, reload } = useAnswer<TopicView>(path, freshMs)
   const { dialog, open } = useDialog()
+  // The key of the tabs that load their own data, so that they load it again after a change.
+  const [key, setChanges] = useState(0)
   if (data === undefined && error !== undefined) {
     return h(
       'div',
@@ -53,12 +58,9 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
       h('p', null, h('a', { href: '/topics' }, 'All topics')),
     )
   }
-  const remove = () => {
-    open((onClose) => h(DeleteTopic, { name, readers: data?.readers ?? [], onClose }))
-  }
-  const add = () => {
-    const partitions = data?.partitions.length ?? 1
-    open((onClose) => h(AddPartitions, { name, partitions, onClose, onDone: reload }))
+  const changed = () => {
+    reload()
+    setChanges((old) => old + 1)
   }
   return h(
     'div',
@@ -68,12 +70,7 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
       { class: 'title' },
       title(name),
       h('span', { class: 'space' }),
-      mayChange && data?.isInternal === false
-        ? [
-            h('button', { type: 'button', class: 'quiet', onClick: add }, 'Add partitions'),
-            h('button', { type: 'button', class: 'quiet danger-text', onClick: remove }, 'Delete'),
-          ]
-        : null,
+      mayChange && data !== undefined ? actions(data, open, changed) : null,
     ),
     data === undefined ? loading() : summary(data),
     tabs(
@@ -91,6 +88,7 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
     failure(error),
     part === 'records'
       ? h(Records, {
+          key,
           topic: name,
           partitions: data?.partitions.length ?? 1,
           query,
@@ -98,7 +96,10 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
           hasRegistry: data?.hasRegistry === true,
         })
       : null,
-    part === 'held' ? h(Held, { topic: name, query, mayChange }) : null,
+    part === 'held' ? h(Held, { key, topic: name, query, mayChange }) : null,
+    part === 'partitions'
+      ? h(Reassignments, { key, topic: name, mayChange, onDone: reload })
+      : null,
     part === 'partitions' && data !== undefined ? h(Partitions, { topic: data }) : null,
     part === 'readers' && data !== undefined ? readers(data) : null,
     part === 'settings' && data !== undefined
@@ -107,6 +108,42 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
     part === 'access' ? h(TopicAccess, { topic: name }) : null,
     dialog,
   )
+}
+
+type Open = ReturnType<typeof useDialog>['open']
+
+function actions(topic: TopicView, open: Open, onDone: () => void): JSX.Element[] {
+  const { name, readers: groups } = topic
+  const partitions = topic.partitions.length
+  const button = (text: string, dialog: Parameters<Open>[0], tone = '') => {
+    return h(
+      'button',
+      { type: 'button', class: `quiet ${tone}`, onClick: () => open(dialog) },
+      text,
+    )
+  }
+  const reassigned = () => {
+    onDone()
+    goTo(pathTo('topics', name, 'partitions'))
+  }
+  const replicas = button('Change replicas', (onClose) =>
+    h(ChangeReplicas, { topic, onClose, onDone: reassigned }),
+  )
+  if (topic.isInternal) return [replicas]
+  return [
+    button('Add partitions', (onClose) => h(AddPartitions, { name, partitions, onClose, onDone })),
+    replicas,
+    button(
+      'Purge',
+      (onClose) => h(Purge, { topic: name, partitions, onClose, onDone }),
+      'danger-text',
+    ),
+    button(
+      'Delete',
+      (onClose) => h(DeleteTopic, { name, readers: groups ?? [], onClose }),
+      'danger-text',
+    ),
+  ]
 }
 
 function holdsBack(topic: TopicView | undefined): boolean {
@@ -186,18 +223,7 @@ function Partitions({ topic }: { readonly topic: TopicView }): JSX.Element {
       keyOf: ({ index }) => String(index),
       sorted: 'Partition',
       columns: [
-        {
-          title: 'Partition',
-          cell: ({ index }) => index,
-          sort: ({ index }) => index,
-        },
-        {
-          title: 'Leader',
-          cell: ({ leader }) =>
-            leader < 0 ? state('bad', 'none') : link(String(leader), 'nodes', leader),
-          sort: ({ leader }) => leader,
-        },
-        { title: 'Replicas', cell: copies },
+        ...placeColumns,
         {
           title: 'Distribution',
           class: 'share',
@@ -225,30 +251,8 @@ function Partitions({ topic }: { readonly topic: TopicView }): JSX.Element {
           cell: ({ end }) => (end === null ? '–' : count(end)),
           sort: ({ end }) => end,
         },
-        {
-          title: 'Size',
-          isNumber: true,
-          cell: ({ bytes }) => (bytes === null ? '–' : size(bytes)),
-          sort: ({ bytes }) => bytes,
-        },
+        sizeColumn,
       ],
-    }),
-  )
-}
-
-/** Lists the replicas; those out of sync are marked by a word, not by colour alone. */
-function copies({ replicas, isr, offline }: PartitionRow): JSX.Element {
-  return h(
-    'span',
-    { class: 'copies' },
-    replicas.map((id) => {
-      const what = offline.includes(id) ? 'down' : isr.includes(id) ? '' : 'behind'
-      return h(
-        'span',
-        { key: id, class: what },
-        id,
-        what === '' ? null : h('small', null, ` ${what}`),
-      )
     }),
   )
 }

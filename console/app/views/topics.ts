@@ -1,14 +1,14 @@
-// The list of topics, sortable and filtered by a part of the name, and the dialog for a new topic.
+// The list of topics, sortable and filtered by a part of the name.
 
 import { h, type JSX } from 'preact'
-import { useState } from 'preact/hooks'
 import type { TopicRow } from '../../model.ts'
-import { goTo, pathTo, setQuery } from '../address.ts'
-import { Dialog, field, useDialog } from '../parts/dialog.ts'
+import { pathTo, setQuery } from '../address.ts'
+import { checkbox, useDialog } from '../parts/dialog.ts'
 import { empty, failure, link, loading, state, useTitle } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
-import { send, useAnswer } from '../server.ts'
-import { count, short, size, visible } from '../text/format.ts'
+import { useAnswer } from '../server.ts'
+import { count, short, size } from '../text/format.ts'
+import { NewTopic } from './new-topic.ts'
 
 const freshMs = 10_000
 
@@ -54,9 +54,13 @@ const columns: readonly Column<TopicRow>[] = [
   },
 ]
 
-function stateOf({ leaderless, outOfSync }: TopicRow): JSX.Element {
-  if (leaderless > 0) return state('bad', `${leaderless} without a leader`)
-  return outOfSync > 0 ? state('warn', `${outOfSync} under-replicated`) : state('good', 'healthy')
+function stateOf({ name, leaderless, outOfSync }: TopicRow): JSX.Element {
+  if (leaderless + outOfSync === 0) return state('good', 'healthy')
+  const problem =
+    leaderless > 0
+      ? state('bad', `${leaderless} without a leader`)
+      : state('warn', `${outOfSync} under-replicated`)
+  return h('a', { href: pathTo('topics', name, 'partitions') }, problem)
 }
 
 export interface TopicsProps {
@@ -103,15 +107,8 @@ export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
         onInput: (event: Event) =>
           setQuery({ find: (event.target as HTMLInputElement).value }, { replace: true }),
       }),
-      h(
-        'label',
-        { class: 'check' },
-        h('input', {
-          type: 'checkbox',
-          checked: isInternal,
-          onChange: () => setQuery({ internal: isInternal ? null : '1' }, { replace: true }),
-        }),
-        'Show internal topics',
+      checkbox('Show internal topics', isInternal, () =>
+        setQuery({ internal: isInternal ? null : '1' }, { replace: true }),
       ),
     ),
     rows.length > 0
@@ -130,60 +127,5 @@ export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
           )
         : empty(`No topic matches “${find}”.`, h('a', { href: '/topics' }, 'Show all')),
     dialog,
-  )
-}
-
-const nouns = { partitions: 'partition', copies: 'copy' }
-
-function many(typed: string, what: keyof typeof nouns): string {
-  if (typed === '') return `the cluster’s default number of ${what}`
-  return `${typed} ${typed === '1' ? nouns[what] : what}`
-}
-
-function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Element {
-  const [name, setName] = useState('')
-  const [partitions, setPartitions] = useState('')
-  const [copies, setCopies] = useState('')
-  const numberOf = (text: string) => (text === '' ? -1 : Number(text))
-  const shape = `${many(partitions, 'partitions')} and ${many(copies, 'copies')}`
-  const body = {
-    name,
-    partitions: numberOf(partitions),
-    replicationFactor: numberOf(copies),
-    configs: [],
-  }
-  return h(
-    Dialog,
-    {
-      title: 'New topic',
-      action: name === '' ? 'Create' : `Create ${name}`,
-      preview: name === '' ? null : `${visible(name)} will have ${shape}.`,
-      onClose,
-      onAction: async () => {
-        await send('/api/topics', body)
-        goTo(pathTo('topics', name))
-      },
-    },
-    field({
-      label: 'Name',
-      value: name,
-      onInput: setName,
-      isRequired: true,
-      hint: 'Letters, digits, dots, hyphens and underscores',
-    }),
-    field({
-      label: 'Partitions',
-      value: partitions,
-      onInput: setPartitions,
-      type: 'number',
-      hint: 'More let more consumers of a group read at once. Empty: the default of the cluster',
-    }),
-    field({
-      label: 'Copies',
-      value: copies,
-      onInput: setCopies,
-      type: 'number',
-      hint: 'Replication factor. Empty: the default of the cluster',
-    }),
   )
 }

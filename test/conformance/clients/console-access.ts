@@ -77,13 +77,7 @@ export function accessTests(stage: Stage): void {
   it.each([
     ['user', hostile('limited'), 'Consumer rate', 'consumer_byte_rate', '2 MB/s'],
     // An address for documentation (RFC 5737), which no client has.
-    [
-      'ip',
-      plain('192.0.2.1'),
-      'Connection rate',
-      'connection_creation_rate',
-      '2,000,000/s',
-    ],
+    ['ip', plain('192.0.2.1'), 'Connection rate', 'connection_creation_rate', '2,000,000/s'],
   ] as const)('sets the quota of one %s, and removes it', async (type, name, Quota, key, shown) => {
     const { browser, client } = stage
     const quotas = async () => {
@@ -93,7 +87,7 @@ export function accessTests(stage: Stage): void {
     const fields = { 'Entity type': type, Name: name.text, Quota }
     await stage.open('/access/quotas')
     await browser.press('Set quota')
-    await browser.enter({ ...fields, 'Limit': '2000000' })
+    await browser.enter({ ...fields, Limit: '2000000' })
     await browser.shows(`${Quota} of ${type} ${name.shown}: none → ${shown}`)
     await inspect(browser, 'set-quota')
     await browser.confirm('Save')

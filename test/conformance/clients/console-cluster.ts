@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { resetOffsets } from '@samsa/kafka-client/groups'
+import { alterReassignments } from '@samsa/kafka-client/partitions'
 import type { Route } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
@@ -67,6 +68,11 @@ export function clusterTests(stage: Stage): void {
     await page.getByRole('img', { name: /^Message rate over the last/ }).waitFor()
     await page.getByRole('link', { name: 'billing', exact: true }).waitFor()
     await browser.rows('Nodes').getByRole('link', { name: '2', exact: true }).click()
+    await eventually(() => browser.rows('Partitions', 'orders').count()).toBe(3)
+    expect(await browser.figure('Address').textContent()).toBe(
+      stage.cluster.bootstrap.split(',')[1],
+    )
+    await page.getByRole('link', { name: 'Configuration' }).click()
     const name = 'log.cleaner.backoff.ms'
     await browser.press(`Edit ${name}`)
     await browser.enter({ 'Value for broker 2': '20000' })
@@ -116,6 +122,49 @@ export function clusterTests(stage: Stage): void {
     await inspect(browser, 'overview-with-problem')
     await stage.open('/topics/orders/partitions')
     await eventually(() => browser.figure('Partitions in sync').textContent()).toBe('0 of 3')
+  })
+
+  it('leads from a problem to its partitions, and to the broker that is down', async () => {
+    const { browser } = stage
+    const page = await stage.open('/')
+    const follow = (text: string | RegExp) => {
+      return page.locator('.problems li').filter({ hasText: text }).getByRole('link').click()
+    }
+    await follow('without a leader')
+    const split = browser.rows('Partitions').getByRole('link', { name: 'split', exact: true })
+    await split.waitFor()
+    expect(await browser.rows('Partitions', 'orders').count()).toBe(0)
+    await inspect(browser, 'partitions-with-problem')
+    await split.click()
+    await page.waitForURL('**/topics/split/partitions')
+    await stage.open('/')
+    await follow(/^Broker 3 is/)
+    await eventually(() => browser.rows('Partitions', 'orders').count()).toBe(3)
+    expect(await browser.rows('Partitions', 'orders').first().textContent()).toContain('3 offline')
+    expect(await browser.figure('Disk usage').textContent()).toBe('unknown')
+    await inspect(browser, 'broker-down')
+  })
+
+  it('shows a reassignment that cannot end, plans no other, and cancels it', async () => {
+    const { browser, client } = stage
+    const replicas = async () => {
+      return (await client.listTopics(['meanwhile']))[0]?.partitions[0]?.replicas ?? []
+    }
+    const before = await replicas()
+    const move = { topic: 'meanwhile', index: 0, to: [...before, 3] }
+    expect(await alterReassignments(client, [move])).toEqual([])
+    await stage.open('/topics/meanwhile/partitions')
+    await browser.rows('Reassignment in progress').waitFor()
+    await inspect(browser, 'reassignment')
+    await browser.press('Change replicas')
+    await browser.enter({ 'Replication factor': '1' })
+    await browser.press('Preview')
+    await browser.shows('This topic is being reassigned')
+    await browser.confirm('Cancel')
+    await browser.press('Cancel reassignment')
+    await browser.confirm('Restore previous replicas')
+    await eventually(replicas).toEqual(before)
+    await browser.rows('Reassignment in progress').waitFor({ state: 'detached' })
   })
 
   it('shows the records that can be read, and names the partition without a leader', async () => {

@@ -121,7 +121,7 @@ export function mistakeTests(stage: Stage): void {
   it('does not put the value of a sensitive setting on the screen', async () => {
     const { browser } = stage
     const secret = 'open-sesame'
-    const page = await stage.open('/nodes/1')
+    const page = await stage.open('/nodes/1/settings')
     await page.getByLabel('Filter by name or description').fill('ssl.key.password')
     await browser.press('Edit ssl.key.password')
     await browser.enter({ 'Value for broker 1': secret })

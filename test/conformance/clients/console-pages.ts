@@ -24,7 +24,10 @@ const queuePages: readonly Visit[] = [
 
 const pages: readonly Visit[] = [
   ['overview', '/', 'Cluster is healthy'],
-  ['node', '/nodes/1', 'log.retention.ms'],
+  ['broker', '/nodes/1', 'hostile'],
+  ['broker-directories', '/nodes/1/directories', 'online'],
+  ['no-problem', '/partitions', 'No partition has this problem.'],
+  ['broker-settings', '/nodes/1/settings', 'log.retention.ms'],
   ['topics', '/topics', 'topic-0'],
   ['records', '/topics/orders', 'order-119'],
   ['record', '/topics/orders?record=2-39', 'Produce again'],

@@ -83,6 +83,27 @@ export function recordTests(stage: Stage): void {
     await browser.shows('No message matches.')
   })
 
+  it('are searched in any case, and filtered by a field of JSON or of a schema', async () => {
+    const { browser } = stage
+    const page = await stage.open('/topics/orders?find=ORDER-119')
+    await eventually(values).toEqual(orders(119))
+    await page.getByLabel('Search text').clear()
+    const filter = async (text: string) => {
+      await page.getByLabel('Field filter').fill(text)
+      await browser.press('Search')
+    }
+    await filter('id')
+    await browser.shows('A field filter is a field, one of')
+    await filter('id = Order-11')
+    await eventually(values).toEqual(orders(11))
+    expect(new URL(page.url()).searchParams.get('field')).toBe('id = Order-11')
+    await stage.open('/topics/sales')
+    await filter('item = coffee')
+    await eventually(values).toEqual(['{"item":"coffee"}'])
+    await browser.shows('The field filter skipped messages')
+    await inspect(browser, 'field-filter')
+  })
+
   it('are downloaded as they are listed, oldest first, whatever was written since', async () => {
     const { client } = stage
     await addTopics(client, ['saved'])

@@ -69,7 +69,7 @@ export function safetyTests(stage: Stage): void {
       '/access': 'allow Read',
       '/access/users': 'SCRAM-SHA-512',
       '/access/quotas': '1 MB/s',
-      '/nodes/1': 'log.retention.ms',
+      '/nodes/1/settings': 'log.retention.ms',
       ...(hasQueues && { '/topics/mails.later/held': 'not delivered yet' }),
     })) {
       const page = await browser.open(new URL(path, url))

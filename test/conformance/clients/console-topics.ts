@@ -1,7 +1,7 @@
 // The console's topic list, topic tabs and topic changes.
 
 import { expect, it } from 'vitest'
-import { addTopics, scale, write } from '../../support/console/contents.ts'
+import { addTopics, scale, timeOfOrder, write } from '../../support/console/contents.ts'
 import { eventually, type Stage } from '../../support/console/stage.ts'
 import { inspect } from './console-pages.ts'
 
@@ -78,6 +78,83 @@ export function topicTests(stage: Stage): void {
     await page.waitForURL('**/topics/created')
     const copies = async () => (await partitionsOf('created'))?.map((one) => one.replicas.length)
     await eventually(copies).toEqual([2, 2])
+  })
+
+  it('are created with configs, which the cluster validates first', async () => {
+    const { browser } = stage
+    await stage.open('/topics')
+    await browser.press('Create topic')
+    const more = 'Additional configuration'
+    const fields = {
+      Name: 'configured',
+      'Cleanup policy': 'compact,delete',
+      'Retention time': '3d',
+    }
+    await browser.enter({ ...fields, [more]: 'segment.byte=50MB' })
+    await browser.press('Preview')
+    expect(await browser.dialog.getByRole('alert').textContent()).toContain('segment.byte')
+    await browser.enter({ [more]: 'segment.bytes=50MB' })
+    await browser.press('Preview')
+    await browser.shows('retention.ms=259200000 (3 days)')
+    await inspect(browser, 'new-topic-with-configs')
+    expect(await partitionsOf('configured')).toBeUndefined()
+    await browser.confirm('Create configured')
+    const configOf = (name: string) => stage.configOf({ type: 'topic', name: 'configured' }, name)
+    await eventually(() =>
+      Promise.all(['cleanup.policy', 'retention.ms', 'segment.bytes'].map(configOf)),
+    ).toEqual(['compact,delete', '259200000', '50000000'])
+  })
+
+  it('are purged before a time or wholly, of what the preview has shown', async () => {
+    const { browser, client } = stage
+    await addTopics(client, ['purged'])
+    const old = { value: 'old', timestampMs: Date.now() - 86_400_000 }
+    await write(client, 'purged', [old, { value: 'recent' }])
+    await stage.open('/topics/purged')
+    const values = () => browser.rows('Messages').locator('td.value').allTextContents()
+    const purge = async () => {
+      await browser.press('Preview')
+      await browser.shows('Up to 1 message will be deleted')
+      expect(await browser.dialog.locator('[type=submit]').isDisabled()).toBe(true)
+      await browser.enter({ 'Type the topic name to confirm': 'purged' })
+    }
+    await browser.press('Purge')
+    await browser.enter({ Delete: 'Messages before a timestamp', Timestamp: timeOfOrder(0) })
+    await purge()
+    await inspect(browser, 'purge')
+    await browser.confirm('Purge messages')
+    await eventually(values).toEqual(['recent'])
+    await browser.press('Purge')
+    await purge()
+    await write(client, 'purged', [{ value: 'after the preview' }])
+    await browser.confirm('Purge messages')
+    await eventually(values).toEqual(['after the preview'])
+  })
+
+  it('get other replicas, as the preview has shown, and keep their records', async () => {
+    const { browser, client } = stage
+    await addTopics(client, ['moved'], { partitions: 2, copies: 1 })
+    await write(client, 'moved', [{ value: 'stays', partition: 0 }])
+    const page = await stage.open('/topics/moved')
+    const replicas = async () =>
+      (await partitionsOf('moved'))?.map((one) => one.replicas.join(', '))
+    const before = await replicas()
+    await browser.press('Change replicas')
+    await browser.dialog.getByLabel('Broker 1').uncheck()
+    await browser.enter({ 'Replication factor': '3' })
+    await browser.press('Preview')
+    await browser.shows('must be from 1 to the 2 selected brokers')
+    await browser.enter({ 'Replication factor': '2' })
+    await browser.press('Preview')
+    await browser.shows('will be copied')
+    await inspect(browser, 'change-replicas')
+    const planned = await browser.rows('Changes').locator('td:last-child').allTextContents()
+    expect(planned).toEqual(Array(2).fill(expect.stringMatching(/^(2, 3|3, 2)$/)))
+    expect(await replicas()).toEqual(before)
+    await browser.confirm('Reassign 2 partitions')
+    await page.waitForURL('**/topics/moved/partitions')
+    await eventually(replicas).toEqual(planned)
+    expect(await stage.recordsOf('moved')).toMatchObject([{ value: 'stays' }])
   })
 
   it('get more partitions', async () => {

@@ -1,13 +1,15 @@
 // The console's routes against a real node, without a browser: streams groups, held messages,
-// transactions, quotas of addresses, and the audit log of the changes.
+// transactions, quotas of addresses, purges, and the audit log of the changes.
 
 import { listen, type RunningConsole } from '@samsa/console/listen'
 import type {
   Access,
   GroupView,
   HeldView,
+  PurgePreview,
   RecordPage,
   Session,
+  TopicView,
   WholeRecord,
 } from '@samsa/console/model'
 import { Console } from '@samsa/console/server'
@@ -55,14 +57,19 @@ async function read<T>(path: string, { port } = running): Promise<T> {
   return (await (await fetch(`http://${host}:${port}/api${path}`)).json()) as T
 }
 
-/** Posts with the session's token and returns the HTTP status. */
-async function post(path: string, body: object, to = running): Promise<number> {
+/** Posts with the session's token. */
+async function send(path: string, body: object, to = running): Promise<Response> {
   const { token } = await read<Session>('/session', to)
-  const response = await fetch(`http://${host}:${to.port}/api${path}`, {
+  return await fetch(`http://${host}:${to.port}/api${path}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'x-samsa-token': token },
     body: JSON.stringify(body),
   })
+}
+
+/** Returns the HTTP status. */
+async function post(path: string, body: object, to = running): Promise<number> {
+  const response = await send(path, body, to)
   await response.arrayBuffer()
   return response.status
 }
@@ -201,4 +208,60 @@ it('refuses a download that would lack a record of the list', async () => {
   const places = [0, 1].map((offset) => ({ partition: 0, offset }))
   expect(await post('/topics/short/lines', { places: places.slice(0, 1) })).toBe(200)
   expect(await post('/topics/short/lines', { places })).toBe(409)
+})
+
+it('purges up to its preview, in the topic that was previewed, once that is named', async () => {
+  await create('purged', 2)
+  const path = '/topics/purged/purge'
+  const add = (partition: number) => post('/topics/purged/records', { ...record, partition })
+  const starts = async () => {
+    return (await read<TopicView>('/topics/purged')).partitions.map(({ start }) => start)
+  }
+  for (const partition of [0, 0, 1]) await add(partition)
+  const response = await send(`${path}/preview`, { before: 'latest', partition: 0 })
+  const previewed = (await response.json()) as PurgePreview
+  expect(previewed.moves).toEqual([{ topic: 'purged', partition: 0, from: 0, to: 2 }])
+  await add(0)
+  const confirmed = { ...previewed, confirm: 'purged' }
+  expect(await post(path, previewed)).toBe(400)
+  expect(await post(path, { ...confirmed, topicId: 'another' })).toBe(409)
+  expect(await post(path, { ...confirmed, moves: [{ partition: 0, to: -1 }] })).toBe(400)
+  expect(await starts()).toEqual([0, 0])
+  expect(await post(path, confirmed)).toBe(200)
+  expect(await starts()).toEqual([2, 0])
+  const details = { topic: 'purged', moves: [{ partition: 0, to: 2 }] }
+  expect(audit.at(-1)).toMatchObject({ action: 'purge-topic', details, outcome: 'done' })
+})
+
+it('purges delayed messages too, and refuses compacted and internal topics', async () => {
+  await create('waiting', 1, [{ name: 'queue.enable', value: 'true' }])
+  const headers = [{ key: 'x-delay-ms', value: '3600000' }]
+  await post('/topics/waiting/records', { ...record, headers })
+  const held = async () => (await read<HeldView>('/topics/waiting/held')).count
+  await expect.poll(held, patience).toBe(1)
+  const preview = async (topic: string) => {
+    return (await (
+      await send(`/topics/${topic}/purge/preview`, { before: 'latest' })
+    ).json()) as object
+  }
+  const confirmed = { ...(await preview('waiting')), confirm: 'waiting' }
+  expect(await post('/topics/waiting/purge', confirmed)).toBe(200)
+  await expect.poll(held, patience).toBe(0)
+  await create('compacted', 1, [{ name: 'cleanup.policy', value: 'compact' }])
+  expect(await preview('compacted')).toEqual({ error: expect.stringContaining('cleanup.policy') })
+  await (await node.connect()).send('findCoordinator', 4, { keyType: 0, coordinatorKeys: ['any'] })
+  await expect
+    .poll(() => preview('__consumer_offsets'), patience)
+    .toEqual({ error: 'an internal topic cannot be purged' })
+})
+
+it('refuses replicas on too few or unknown brokers, and a plan that is out of date', async () => {
+  await create('placed')
+  const path = '/topics/placed/reassignments'
+  expect(await post(`${path}/preview`, { replicationFactor: 2, brokers: [1, 1] })).toBe(400)
+  expect(await post(`${path}/preview`, { replicationFactor: 1, brokers: [77] })).toBe(409)
+  const response = await send(path, { moves: [{ partition: 0, from: [77], to: [1] }] })
+  expect(await response.text()).toContain('changed since the preview')
+  const details = { topic: 'placed', moves: [{ partition: 0, to: [1] }] }
+  expect(audit.at(-1)).toMatchObject({ action: 'change-replicas', details, outcome: 'failed' })
 })

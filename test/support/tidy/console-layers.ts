@@ -25,7 +25,13 @@ export const console: readonly Layer[] = [
   // Pure.
   {
     path: 'console/records',
-    values: ['console/http/errors.ts', 'console/limits.ts', 'proto/record'],
+    values: [
+      'console/http/errors.ts',
+      'console/limits.ts',
+      'kafka-client/schema-registry/exact-json.ts',
+      'kafka-client/schema-registry/schema-error.ts',
+      'proto/record',
+    ],
     types: ['console/model.ts', 'kafka-client/records.ts', 'kafka-client/schema-registry'],
   },
   { path: 'console/access', types: ['console/model.ts', 'kafka-client/acls.ts'] },

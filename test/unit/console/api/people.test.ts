@@ -24,11 +24,12 @@ const groupOf = (groupId: string, groupType: string) => ({
 interface Asked extends FakeAnswers {
   readonly path: string
   readonly names?: Readonly<Record<string, string>>
+  readonly query?: string
   /** What the console's own user sees. */
   readonly survey: () => Promise<ReturnType<typeof surveyOf>>
 }
 
-async function answer({ path, names = {}, survey, ...fake }: Asked): Promise<unknown> {
+async function answer({ path, names = {}, query, survey, ...fake }: Asked): Promise<unknown> {
   const watch = new Watch({ survey, onFailure: () => undefined })
   watches.push(watch)
   const route = routes.find((one) => one.method === 'GET' && one.path === path)
@@ -37,6 +38,7 @@ async function answer({ path, names = {}, survey, ...fake }: Asked): Promise<unk
     watch,
     isOther: true,
     names,
+    query: new URLSearchParams(query),
   })
   return await route?.handle(call)
 }
@@ -146,5 +148,36 @@ it('the page of a share group shows its start offsets as the committed offsets',
   expect(view).toMatchObject({
     type: 'share',
     partitions: [{ topic: 'jobs', partition: 0, committed: 7, end: 10 }],
+  })
+})
+
+describe.each([
+  ['/api/brokers/:id', (list: object) => ({ partitions: list })],
+  ['/api/partitions', (list: object) => list],
+])('%s', (path, around) => {
+  const broker = { id: 1, host: 'h', port: 9092, rack: null, fenced: false }
+  const well = surveyOf(['orders', 'secret'])
+  const survey = async () => ({
+    ...well,
+    state: { ...well.state, brokers: [broker] },
+    partitions: well.partitions.map((one) => ({ ...one, leader: -1 })),
+  })
+  const ask = (errorCode: number) => {
+    const answers = {
+      ...groupOf('billing', 'classic'),
+      listPartitionReassignments: () => ({ errorCode, topics: [] }),
+    }
+    const given = { names: { id: '1' }, query: 'problem=leaderless' }
+    return answer({ path, survey, topics: [fakeTopic('orders')], answers, ...given })
+  }
+
+  it('only counts the partitions of topics that the person may not see', async () => {
+    const found = await ask(0)
+    expect(found).toMatchObject(around({ rows: [{ topic: 'orders' }], hidden: 1 }))
+    expect(JSON.stringify(found)).not.toContain('secret')
+  })
+
+  it('needs Describe on the cluster', async () => {
+    await expect(ask(31)).rejects.toThrow('CLUSTER_AUTHORIZATION_FAILED')
   })
 })

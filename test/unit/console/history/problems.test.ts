@@ -29,3 +29,13 @@ it('names a controller that has stopped fetching', () => {
   const quorum = { leaderId: 7, epoch: 1, highWatermark: 0, members }
   expect(problemsIn({ ...well, quorum })).toMatchObject([{ text: 'controller 9 is down' }])
 })
+
+it('links each problem to the page of its broker or of its partitions', () => {
+  const partitions = well.partitions.map((one) => ({ ...one, leader: -1, isr: [] }))
+  expect(problemsIn({ ...well, partitions, sizes: new Map() }).map(({ link }) => link)).toEqual([
+    '/nodes/1',
+    '/partitions/leaderless',
+    '/partitions/belowMinInsync',
+    '/partitions/underReplicated',
+  ])
+})

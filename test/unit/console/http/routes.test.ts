@@ -26,6 +26,9 @@ describe('routes', () => {
     expect(routes.filter(({ method, changes }) => method === 'DELETE' && !changes)).toEqual([])
     const harmless = routes.filter(({ method, changes }) => method === 'POST' && !changes)
     expect(harmless.map(({ path }) => path)).toEqual([
+      '/api/new-topic/check',
+      '/api/topics/:topic/reassignments/preview',
+      '/api/topics/:topic/purge/preview',
       '/api/topics/:topic/lines',
       '/api/topics/:topic/outcomes',
       '/api/configs/:type/:name/check',

@@ -52,6 +52,6 @@ describe('a cursor', () => {
   })
 
   it.each(['', '0', '0:x', '-1:5', '0:5;1:2'])("is refused as '%s'", (text) => {
-    expect(() => parseCursor(text)).toThrow('another page')
+    expect(() => parseCursor(text)).toThrow('not valid')
   })
 })

@@ -1,0 +1,137 @@
+// Routes that change a topic's replication factor and brokers, by the plan that `samsa partition
+// reassign` makes; and that list and cancel its reassignments. The brokers do the copying.
+
+import { describeCluster } from '@samsa/kafka-client/cluster-state'
+import { topicConfig } from '@samsa/kafka-client/configs'
+import { counted } from '@samsa/kafka-client/counted'
+import { replicaSizes } from '@samsa/kafka-client/log-dirs'
+import { machinesOf } from '@samsa/kafka-client/machines'
+import {
+  alterReassignments,
+  describePartitions,
+  listReassignments,
+  type Reassignment,
+  type Refused,
+} from '@samsa/kafka-client/partitions'
+import { makePlan } from '@samsa/kafka-client/plan/plan'
+import { HttpError, statusOf } from '../http/errors.ts'
+import { listField, numberField, numbersField } from '../http/fields.ts'
+import { ask, type Call, change, get, type Route } from '../http/routes.ts'
+import { changedPartitionsMax } from '../limits.ts'
+import type { ReplicaPlan } from '../model.ts'
+import { lastLook } from './sight.ts'
+
+const path = '/api/topics/:topic/reassignments'
+
+export const replicaRoutes: readonly Route[] = [
+  get(path, list),
+  ask(`${path}/preview`, preview),
+  change(path, { action: 'change-replicas', fields: ['moves.partition', 'moves.to'] }, start),
+  change(`${path}/cancel`, { action: 'cancel-reassignment', fields: ['moves.partition'] }, cancel),
+]
+
+/** Empty for a user without Describe on the cluster, who still sees the rest of the topic. */
+async function list(call: Call): Promise<Reassignment[]> {
+  const survey = await lastLook(call)
+  // Spares the controller a request from every open page.
+  if (survey?.reassigning === 0 && survey.controller !== 'refuses') return []
+  try {
+    return await inProgress(call)
+  } catch (error) {
+    if (statusOf(error) === 403) return []
+    throw error
+  }
+}
+
+async function inProgress({ cluster, names }: Call): Promise<Reassignment[]> {
+  const name = names.topic ?? ''
+  // Fails unless the user may see the topic.
+  await cluster.refresh([name])
+  return (await listReassignments(cluster)).filter(({ topic }) => topic === name)
+}
+
+/** During a reassignment a partition lists its old and new replicas, which no plan can start from. */
+async function settledPartitions(call: Call) {
+  if ((await inProgress(call)).length > 0) {
+    throw new HttpError(409, 'this topic is being reassigned: wait for that, or cancel it')
+  }
+  return await describePartitions(call.cluster, [call.names.topic ?? ''])
+}
+
+async function preview(call: Call): Promise<ReplicaPlan> {
+  const { cluster, names, fields } = call
+  const topic = names.topic ?? ''
+  const replicationFactor = numberField(fields, 'replicationFactor')
+  const targets = [...new Set(numbersField(fields, 'brokers'))]
+  if (replicationFactor < 1 || replicationFactor > targets.length) {
+    const most = counted(targets.length, 'selected broker')
+    throw new HttpError(400, `the replication factor must be from 1 to the ${most}`)
+  }
+  const partitions = await settledPartitions(call)
+  const leaderless = partitions.find(({ leader }) => leader < 0)
+  if (leaderless !== undefined) {
+    throw new HttpError(409, `partition ${leaderless.index} has no leader to copy it from`)
+  }
+  const { brokers } = await describeCluster(cluster)
+  const up = brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
+  const indexes = partitions.map(({ index }) => index)
+  const sizes = await replicaSizes(cluster, up, [{ topic, partitions: indexes }])
+  const away = [...targets, ...partitions.map(({ leader }) => leader)].find((id) => !sizes.has(id))
+  if (away !== undefined) throw new HttpError(409, `broker ${away} is not available`)
+  const machines = await machinesOf(cluster, [...sizes.keys()])
+  const { moves, copiedBytes } = makePlan({
+    brokers: brokers.map(({ id, rack }) => ({ id, rack, machine: machines.get(id) })),
+    partitions: partitions.map(({ index, replicas, leader, isr }) => {
+      const sizeBytes = sizes.get(leader)?.sizes.get(`${topic}-${index}`) ?? 0
+      return { topic, index, replicas, leader, inSync: isr, sizeBytes }
+    }),
+    targets,
+    replicationFactor,
+  })
+  const minInsync = (await topicConfig(cluster, [topic], 'min.insync.replicas')).get(topic)
+  return {
+    moves: moves.map(({ partition: { index, replicas }, to }) => {
+      return { partition: index, from: replicas, to }
+    }),
+    copiedBytes,
+    warning: warningOf(replicationFactor, Number(minInsync ?? 1)),
+  }
+}
+
+function warningOf(replicationFactor: number, minInsync: number): string | null {
+  if (replicationFactor === 1) return 'with one replica, a failed disk loses messages'
+  if (replicationFactor > minInsync) return null
+  return `min.insync.replicas is ${minInsync}: producers with acks=all fail while one replica is down`
+}
+
+async function start(call: Call): Promise<void> {
+  const topic = call.names.topic ?? ''
+  const moves = listField(call.fields, 'moves', changedPartitionsMax).map((one) => {
+    const [from, to] = [numbersField(one, 'from'), numbersField(one, 'to')]
+    return { topic, index: numberField(one, 'partition'), from, to }
+  })
+  const present = new Map((await settledPartitions(call)).map((one) => [one.index, one.replicas]))
+  if (moves.some(({ index, from }) => present.get(index)?.join() !== from.join())) {
+    throw new HttpError(409, 'the replicas have changed since the preview: preview again')
+  }
+  const refused = await alterReassignments(call.cluster, moves)
+  call.watch?.changed()
+  throwIfRefused(refused, moves.length)
+}
+
+async function cancel({ cluster, names, fields, watch }: Call): Promise<void> {
+  const moves = listField(fields, 'moves', changedPartitionsMax).map((one) => {
+    return { topic: names.topic ?? '', index: numberField(one, 'partition'), to: null }
+  })
+  const refused = await alterReassignments(cluster, moves)
+  watch?.changed()
+  throwIfRefused(refused, moves.length)
+}
+
+function throwIfRefused(refused: readonly Refused[], asked: number): void {
+  const [first] = refused
+  if (first === undefined) return
+  if (refused.length === asked) throw first.error
+  const done = `done for ${asked - refused.length} of ${asked} partitions`
+  throw new HttpError(409, `${done}; ${first.error.message}`)
+}

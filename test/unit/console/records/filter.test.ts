@@ -1,0 +1,92 @@
+// Which records a search by key, text or field finds.
+
+import { filteredBytesMax, schemasAskedMax, searchTextMax } from '@samsa/console/limits'
+import { filterOf, type Search } from '@samsa/console/records/filter'
+import type { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
+import * as fc from 'fast-check'
+import { expect, it } from 'vitest'
+
+const nothing: Search = { key: '', find: '', field: '' }
+const order = `{"id":9007199254740993,"status":"Paid","total":99.5,"gift":false,"note":null,
+  "at":"2026-01-31","customer":{"city":"Köln"},"items":[{"sku":"a"},{"sku":"b"}],"tags":["x","y"]}`
+
+function recordOf(value: string | Buffer | null) {
+  const headers = [{ key: 'x.Source', value: Buffer.from('Shop') }]
+  return { key: Buffer.from('{"n":7}'), value: value === null ? null : Buffer.from(value), headers }
+}
+
+function verdictOf(search: Partial<Search>, value: string | null = order) {
+  return filterOf({ ...nothing, ...search }, null)(recordOf(value))
+}
+
+it.each(['paid', 'KÖLN', '"N"', 'x.source', 'SHOP'])('finds the text %s in any case', (find) => {
+  expect(verdictOf({ find })).toBe('match')
+})
+
+it('takes text as text, and a key only as it is', () => {
+  expect(verdictOf({ find: 'P.id' })).toBe('no match')
+  expect(verdictOf({ key: '{"n":7}' })).toBe('match')
+  expect(verdictOf({ key: '{"N":7}' })).toBe('no match')
+  expect(verdictOf({ key: '{"n":7}', find: 'paid', field: 'total > 100' })).toBe('no match')
+})
+
+it.each([
+  ['status = paid', 'status = pai'],
+  ['value.status=="PAID"', 'Status = paid'],
+  ['status ~ AI', 'status ~ ia'],
+  ['status != open', 'missing != open'],
+  ['total < 100', 'total > 100'],
+  ['total >= 99.50', 'total > 99.5'],
+  ['total <= 1e2', 'status > 5'],
+  ['id = 9007199254740993', 'id = 9007199254740992'],
+  ['gift = false', 'gift = true'],
+  ['note = null', 'missing = null'],
+  ['at > 2026-01-09', 'at < 2026-01-09'],
+  ['customer.city = köln', 'customer ~ object'],
+  ['items.sku = b', 'items.sku != b'],
+  ['items.0.sku = a', 'items.0.sku = b'],
+  ['tags = y', 'tags.length = 2'],
+  ['key.n = 7', 'n = 7'],
+  ['headers.x.Source = shop', 'constructor.name = Object'],
+])('matches the field filter %s, but not %s', (holds, fails) => {
+  expect([holds, fails].map((field) => verdictOf({ field }))).toEqual(['match', 'no match'])
+})
+
+it('tells of a value whose fields it cannot read', () => {
+  const field = 'a = 1'
+  expect(verdictOf({ field }, 'plain')).toBe('unreadable')
+  expect(verdictOf({ field }, `{"a":1}${' '.repeat(filteredBytesMax)}`)).toBe('unreadable')
+  expect(verdictOf({ field }, null)).toBe('no match')
+  expect(verdictOf({ field }, '['.repeat(100_000) + ']'.repeat(100_000))).toBe('no match')
+})
+
+it.each(['status', '= paid', 'status =', 'a..b = 1', 'a ! 1', 'a => 1', 'a === 1'])(
+  "refuses the field filter '%s' with examples",
+  (field) => expect(() => verdictOf({ field })).toThrow('customer.country = DE'),
+)
+
+it('refuses a text that is too long', () => {
+  expect(() => verdictOf({ find: 'a'.repeat(searchTextMax + 1) })).toThrow('at most')
+})
+
+it('searches what a schema decodes, and asks for a bounded number of schemas', () => {
+  const read = (bytes: Buffer) => {
+    const id = bytes[0] ?? 0
+    return id === 1 ? { kind: 'record', json: '{"size":"LARGE"}' } : { kind: 'unknown', id }
+  }
+  const reader = { schemas: { read } as unknown as Schemas, missing: new Set<number>() }
+  const byField = filterOf({ ...nothing, field: 'size = large' }, reader)
+  expect(byField(recordOf(Buffer.of(1)))).toBe('match')
+  expect(filterOf({ ...nothing, find: 'large' }, reader)(recordOf(Buffer.of(1)))).toBe('match')
+  for (let id = 2; id < 32; id++) expect(byField(recordOf(Buffer.of(id)))).toBe('unreadable')
+  expect(reader.missing.size).toBe(schemasAskedMax)
+})
+
+it('finds any string of any JSON value by its own field', () => {
+  fc.assert(
+    fc.property(fc.jsonValue(), fc.string(), (other, text) => {
+      const value = JSON.stringify({ other, a: text })
+      expect(verdictOf({ field: `a = "${text}"` }, value)).toBe('match')
+    }),
+  )
+})
