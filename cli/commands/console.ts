@@ -11,7 +11,6 @@ import { warnerOf } from '../command/io.ts'
 import { flag, text, withDefault } from '../command/options.ts'
 import { chosenRegistry, schemaRegistryOption } from '../command/schema-registry.ts'
 import { UsageError } from '../errors.ts'
-import { keepSmall } from '../serve/keep-small.ts'
 import { openConsole } from '../serve/serve-console.ts'
 
 export const serveConsole = defineCommand({
@@ -51,7 +50,6 @@ Examples:
         '--log-in needs --command-config, with security.protocol and sasl.mechanism',
       )
     }
-    const stopCollecting = keepSmall()
     const running = await openConsole(
       address,
       {
@@ -74,7 +72,6 @@ Examples:
         else io.signal.addEventListener('abort', () => resolve(), { once: true })
       })
     } finally {
-      stopCollecting()
       await running.close()
     }
   },

@@ -239,7 +239,6 @@ const cli: readonly Layer[] = [
     values: ['broker/config/memory-budgets.ts', 'cli/errors.ts', 'kafka-client/size.ts'],
     packages: ['node:v8'],
   },
-  { path: 'cli/serve/keep-small.ts', packages: ['node:perf_hooks', 'node:v8', 'node:vm'] },
   {
     path: 'cli/serve/serve-console.ts',
     values: ['cli/serve', 'cli/command/io.ts', 'cli/errors.ts', 'console'],
