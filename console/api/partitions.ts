@@ -43,7 +43,7 @@ async function withProblem(call: Call): Promise<PartitionList> {
   return await listOf(call, survey, found, ({ leader }) => leader)
 }
 
-/** `sizedAt`: the broker whose replica gives the size. */
+/** Internal topics come last. `sizedAt`: the broker whose replica gives the size. */
 async function listOf(
   call: Call,
   { sizes }: Survey,
@@ -51,7 +51,9 @@ async function listOf(
   sizedAt: (partition: PartitionState) => number,
 ): Promise<PartitionList> {
   const sight = await sightOf(call)
-  const seen = partitions.filter(({ topic }) => sight.topic(topic))
+  const seen = partitions
+    .filter(({ topic }) => sight.topic(topic))
+    .toSorted((a, b) => Number(a.isInternal) - Number(b.isInternal))
   const rows = seen.slice(0, listedPartitionsMax).map((one) => {
     const { topic, index, leader, replicas, isr, offline } = one
     const bytes = sizes.get(sizedAt(one))?.sizes.get(`${topic}-${index}`) ?? null

@@ -131,7 +131,10 @@ function Summary({ group, history, series }: SummaryProps): JSX.Element {
       { label: 'Topics', value: count(topics.size) },
       { label: 'Type', value: visible(group.type === '' ? 'Consumer' : group.type) },
       ...(group.protocol === '' ? [] : [{ label: 'Assignor', value: visible(group.protocol) }]),
-      { label: 'Coordinator', value: link(String(group.coordinator), 'nodes', group.coordinator) },
+      {
+        label: 'Coordinator',
+        value: link(`Broker ${group.coordinator}`, 'nodes', group.coordinator),
+      },
     ]),
     h(Chart, {
       title: 'Lag',

@@ -58,7 +58,7 @@ export function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Ele
           ? visible(typed)
           : name === ''
             ? null
-            : [h('p', null, `${visible(name)} will have ${shape}.`), checked(configs, found)],
+            : [h('p', null, `Topic ${visible(name)} will have ${shape}.`), checked(configs, found)],
       onClose,
       onAction: async () => await (configs.length > 0 ? step(create) : create()),
     },

@@ -113,14 +113,14 @@ function whole(
     null,
     h(
       'p',
-      { class: 'muted' },
+      { class: 'muted written' },
       time(timestampMs, 0, true),
       timestampMs < 0 ? null : ` · ${duration(Date.now() - timestampMs)} ago`,
       onAgain === null || again === null
         ? null
         : h(
             'button',
-            { type: 'button', class: 'quiet', onClick: () => onAgain(again) },
+            { type: 'button', onClick: () => onAgain(again) },
             'form' in again ? 'Produce again' : 'Redrive',
           ),
     ),
@@ -128,6 +128,7 @@ function whole(
       ? null
       : h('p', { class: 'story' }, uncommitted[record.transaction]),
     storyOf(record),
+    headers.length === 0 ? null : h('h3', { class: 'bytes' }, 'Headers'),
     headers.length === 0
       ? null
       : h(

@@ -83,8 +83,8 @@ function effect({ moves, copiedBytes, warning: risk }: ReplicaPlan, command: str
   return [
     risk === null ? null : warning(risk),
     h('p', null, `${size(copiedBytes)} will be copied. The topic stays available meanwhile.`),
-    changeTable(['Current replicas', 'New replicas'], rows),
     copiedBytes === 0 ? null : h('p', null, 'To limit the copy rate, run instead: ', code(command)),
+    changeTable(['Current replicas', 'New replicas'], rows),
   ]
 }
 

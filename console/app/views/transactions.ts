@@ -61,8 +61,11 @@ function openTable(rows: readonly OpenRow[], abort: ((row: OpenRow) => void) | n
       sorted: 'Last message',
       columns: [
         {
-          title: 'Partition',
-          cell: ({ topic, partition }) => [link(topic, 'topics', topic), ` ${partition}`],
+          title: 'Topic',
+          cell: ({ topic, partition }) => [
+            link(topic, 'topics', topic),
+            `, partition ${partition}`,
+          ],
           sort: ({ topic }) => topic,
           class: 'wide',
         },

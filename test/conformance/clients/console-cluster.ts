@@ -48,7 +48,7 @@ export function clusterTests(stage: Stage): void {
     await stage.open('/transactions')
     await browser.shows('1 hanging transaction')
     const underWay = browser.rows('Open transactions', hostile('payer').shown)
-    expect(await underWay.textContent()).toMatch(/^payments 0ongoing/)
+    expect(await underWay.textContent()).toMatch(/^payments, partition 0ongoing/)
     expect(await underWay.getByRole('button').count()).toBe(0)
     await browser.press('Abort', browser.rows('Open transactions', 'stuck'))
     await browser.shows('The messages of producer 77777 in stuck-0 from offset 0')

@@ -24,7 +24,7 @@ const queuePages: readonly Visit[] = [
 
 const pages: readonly Visit[] = [
   ['overview', '/', 'Cluster is healthy'],
-  ['broker', '/nodes/1', 'hostile'],
+  ['broker', '/nodes/1', 'Leader partitions'],
   ['broker-directories', '/nodes/1/directories', 'online'],
   ['no-problem', '/partitions', 'No partition has this problem.'],
   ['broker-settings', '/nodes/1/settings', 'log.retention.ms'],
@@ -82,7 +82,7 @@ export function pageTests(stage: Stage): void {
 
   it('let the user search for and open a topic or group by keyboard alone', async () => {
     const page = await stage.open('/transactions')
-    await page.getByRole('heading', { name: 'Transactions' }).waitFor()
+    await page.getByRole('heading', { name: 'Transactions', exact: true }).waitFor()
     await page.keyboard.press('/')
     await page.keyboard.type('host')
     await page.getByRole('option', { name: 'hostile topic' }).waitFor()

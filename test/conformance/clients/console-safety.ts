@@ -59,7 +59,7 @@ export function safetyTests(stage: Stage): void {
     const { browser } = stage
     const url = await stage.serve('-b', stage.cluster.bootstrap, '--read-only')
     const changes =
-      /^(Create|Add |Delete|Produce|Change|Edit|Reset|Abort|Set |Cancel |Purge|Redrive)/
+      /^(Create|Add |Delete|Produce |Change|Edit|Reset|Abort|Set |Cancel |Purge|Redrive)/
     for (const [path, text] of Object.entries({
       '/topics': 'topic-0',
       '/topics/orders?record=0-0': 'shop',
