@@ -45,6 +45,7 @@ const columns: readonly Column<TopicRow>[] = [
   },
   {
     title: 'Messages in',
+    isExtra: true,
     isNumber: true,
     cell: ({ recordsIn }) =>
       recordsIn === null || recordsIn === 0

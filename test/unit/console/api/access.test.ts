@@ -45,5 +45,7 @@ it('a new password replaces the old one for both SCRAM mechanisms', async () => 
 
 it('a new user cannot take the name of an existing one', async () => {
   expect(await setPassword({ name: 'bob', isNew: true })).toEqual([2])
-  await expect(setPassword({ name: 'alice', isNew: true })).rejects.toThrow('user alice already exists')
+  await expect(setPassword({ name: 'alice', isNew: true })).rejects.toThrow(
+    'user alice already exists',
+  )
 })
