@@ -34,7 +34,7 @@ export function SetPassword({
           ? 'The old password will stop working. Open connections stay open.'
           : name === ''
             ? null
-            : `${visible(name)} will be able to log in with ${mechanism}. Existing ACLs for this name apply.`,
+            : `${visible(name)} will log in with ${mechanism}. ACLs for this name apply.`,
       onClose,
       onAction: async () => {
         await send('/api/users', { name, password, mechanism, isNew: user === null })

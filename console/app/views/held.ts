@@ -152,7 +152,7 @@ interface CancelHeldProps {
 const listedMax = 50
 
 function cancelText(listed: number): string {
-  const what = `${counted(listed, 'message')} with this name${listed < listedMax ? '' : ', or more,'}`
+  const what = `${counted(listed, 'message')} of this name${listed < listedMax ? '' : ', or more,'}`
   return `${what} will not be delivered, regardless of key. This cannot be undone.`
 }
 

@@ -193,7 +193,7 @@ export function clusterTests(stage: Stage): void {
     await browser.shows(/Missing from this list: partition \d \(no leader\)/)
     await browser.shows('At least 2 not delivered yet.')
     await page.getByRole('button', { name: 'Cancel delivery' }).first().click()
-    await browser.shows(/2 messages with this name will not be delivered/)
+    await browser.shows(/2 messages of this name will not be delivered/)
     await page.getByRole('button', { name: 'Do not deliver' }).click()
     await browser.shows(/2 cancelled, but more of this name may wait/i)
     await stage.open('/topics/split.later/held')
