@@ -1,6 +1,6 @@
 // CRC-32C (Castagnoli) of record batches. Uses the CPU instruction if proto/native was built and
-// supports it, otherwise a package that only this file imports. docs/PERFORMANCE.md has the cost
-// of both.
+// supports it, otherwise a package that only this file imports. bench/crc32c.bench.ts measures
+// the one in use.
 
 import { lazyModule } from './compression/lazy-module.ts'
 import { native } from './native.ts'

@@ -74,7 +74,7 @@ it('refuses a README without a figure of both systems', () => {
   expect(() => headlinesOf(resultsOf(own))).toThrow('needs figures of samsa and kafka')
 })
 
-it.each(['docs/PERFORMANCE.md'])('replaces only the figures of %s', (path) => {
+it.each(['README.md', 'docs/PERFORMANCE.md'])('replaces only the figures of %s', (path) => {
   const page = readFileSync(path, 'utf8')
   const [, block = ''] = /<!-- figures.*\n\n([^]*)\n\n<!-- end of figures/.exec(page) ?? []
   expect(withBlock(page, 'other')).toBe(page.replace(block, 'other'))
