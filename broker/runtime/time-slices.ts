@@ -2,7 +2,6 @@
 // are served.
 
 import { counted } from './busy-time.ts'
-import { collectYoung } from './garbage.ts'
 
 /**
  * Usual length of a slice, and so the delay of requests that arrive during one. While requests for
@@ -17,13 +16,6 @@ const sliceMsMin = 0.2
 const shareOfWait = 0.25
 const sliceMsMax = 10
 
-/**
- * Slices between two minor garbage collections. Objects of long work survive V8's own collections
- * and are then copied, megabytes at once, which delays other requests. Frequent collections keep
- * each pause short.
- */
-const slicesPerCollection = 4
-
 export const nextIteration = () => new Promise((resolve) => setImmediate(resolve))
 
 /** Jobs of this thread that wait for their next slice. */
@@ -31,7 +23,6 @@ let waitingJobs = 0
 
 export class TimeSlices {
   #beganMs = performance.now()
-  #count = 0
   #sliceMs = sliceMsMin
   #lastWaitMs = 0
 
@@ -55,11 +46,6 @@ export class TimeSlices {
     waitingJobs++
     await nextIteration()
     this.#resize(performance.now() - yieldedMs)
-    if (++this.#count % slicesPerCollection === 0) {
-      // `collectYoung` must not run while V8 is marking, which it learns one iteration late.
-      await nextIteration()
-      collectYoung()
-    }
     waitingJobs--
     this.begin()
   }
