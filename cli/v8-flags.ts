@@ -1,14 +1,16 @@
-// V8's flags for a node. They are fixed when V8 starts, so a process that lacks some replaces its
-// program by itself with them: under the same process id, and with the same standard streams.
+// V8's flags for a node and the console. They are fixed when V8 starts, so a process that lacks
+// some replaces its program by itself with them: with the same process id and standard streams.
 
 /** As in the image and in `npm start`; broker/runtime/README.md has the reasons. */
 export const nodeV8Flags: readonly string[] = ['--expose-gc', '--initial-old-space-size=64']
 
 /** Those that this command line needs; a value that the user has given stays. */
 export function missingFlags(args: readonly string[], given: readonly string[]): string[] {
-  if (args[0] !== 'node' && args[0] !== 'dev') return []
+  const isNode = args[0] === 'node' || args[0] === 'dev'
+  // For serve/keep-small.ts.
+  const wanted = isNode ? nodeV8Flags : args[0] === 'console' ? ['--expose-gc'] : []
   const nameOf = (flag: string) => flag.replace(/=.*/, '').replaceAll('_', '-')
-  return nodeV8Flags.filter((flag) => !given.map(nameOf).includes(nameOf(flag)))
+  return wanted.filter((flag) => !given.map(nameOf).includes(nameOf(flag)))
 }
 
 /** Call before anything is opened. Returns only if there is nothing to add, or no way to. */

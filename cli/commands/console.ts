@@ -11,6 +11,7 @@ import { warnerOf } from '../command/io.ts'
 import { flag, text, withDefault } from '../command/options.ts'
 import { chosenRegistry, schemaRegistryOption } from '../command/schema-registry.ts'
 import { UsageError } from '../errors.ts'
+import { keepSmall } from '../serve/keep-small.ts'
 import { openConsole } from '../serve/serve-console.ts'
 
 export const serveConsole = defineCommand({
@@ -50,6 +51,7 @@ Examples:
         '--log-in needs --command-config, with security.protocol and sasl.mechanism',
       )
     }
+    const stopCollecting = keepSmall()
     const running = await openConsole(
       address,
       {
@@ -72,6 +74,7 @@ Examples:
         else io.signal.addEventListener('abort', () => resolve(), { once: true })
       })
     } finally {
+      stopCollecting()
       await running.close()
     }
   },

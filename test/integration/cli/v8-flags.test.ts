@@ -56,3 +56,8 @@ describe.runIf(process.platform === 'linux')('samsa node', { timeout: 90_000 }, 
     expect(await node.stop()).toBe(0)
   })
 })
+
+it('the console is started with the one flag that its collections need', () => {
+  expect(missingFlags(['console'], [])).toEqual(['--expose-gc'])
+  expect(missingFlags(['console'], ['--expose-gc'])).toEqual([])
+})

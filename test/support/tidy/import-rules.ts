@@ -239,6 +239,7 @@ const cli: readonly Layer[] = [
     values: ['broker/config/memory-budgets.ts', 'cli/errors.ts', 'kafka-client/size.ts'],
     packages: ['node:v8'],
   },
+  { path: 'cli/serve/keep-small.ts', packages: ['node:perf_hooks', 'node:v8'] },
   {
     path: 'cli/serve/serve-console.ts',
     values: ['cli/serve', 'cli/command/io.ts', 'cli/errors.ts', 'console'],
@@ -278,6 +279,11 @@ const tools: readonly Layer[] = [
   { path: 'scripts/gen-rights.ts', values: [...productFolders, 'test/support'], packages: ['*'] },
   {
     path: 'scripts/gen-released-data.ts',
+    values: [...productFolders, 'test/support'],
+    packages: ['*'],
+  },
+  {
+    path: 'scripts/gen-screenshot.ts',
     values: [...productFolders, 'test/support'],
     packages: ['*'],
   },
