@@ -3,7 +3,6 @@
 
 import { EventEmitter } from 'node:events'
 import type { ReplicaManager } from '@samsa/broker/partition/replica/replica-manager'
-import type { LeaderStream } from '@samsa/broker/peer/leader-link'
 import type { JoinedPieces } from '@samsa/broker/peer/outbox'
 import { ReplicationClient } from '@samsa/broker/peer/replication-client'
 import { ReplicationServer } from '@samsa/broker/peer/replication-server'
@@ -62,7 +61,7 @@ export function wireLinks(world: WireWorld): ReplicationClient {
         },
         cancel: () => stream.close(),
       })
-      return call as unknown as LeaderStream
+      return call
     },
   })
 }
