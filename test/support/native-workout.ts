@@ -24,6 +24,8 @@ for (const [name, call] of Object.entries(built)) {
   Object.assign(native, { [name]: noted })
 }
 const random = new Random(Number(seed))
+/** The module refers to them only weakly. */
+const callbacks: (() => void)[] = []
 /** Memory of its own, so that the sanitizer knows where it ends. */
 const exactly = (size: number) => Buffer.from(new Uint8Array(randomBytes(size)).buffer)
 
@@ -73,10 +75,13 @@ async function filesAndSockets(): Promise<void> {
         : [exactly(1_000), random.integer(0, 500), random.integer(1, 510)],
     )
     sentBytes += native.sendSpans?.(descriptor, spans.flat(), false) ?? 0
-    await new Promise<void>((resolve) => assert(native.whenWritable?.(descriptor, resolve)))
+    await new Promise<void>((resolve) => {
+      callbacks.push(resolve)
+      assert(native.whenWritable?.(descriptor, resolve))
+    })
     if (random.chance(0.1)) native.forgetFile?.(file)
   }
-  assert(sentBytes > 0)
+  assert(sentBytes > 0 && callbacks.length > 0)
   client.destroy()
   socket.destroy()
   server.close()
