@@ -120,10 +120,17 @@ export class DevCluster {
    * and those about a peer that is not running, which the steps stop on purpose.
    */
   warnings(of: Program): LogLine[] {
-    const isStarved = ({ msg, reason }: LogLine) =>
-      reason === 'session timed out' || msg === 'the controller has fenced this broker'
-    const isStoppedPeer = ({ reason }: LogLine) => reason === 'nothing listens there'
-    return this.#linesOf(of).filter(
+    const lines = this.#linesOf(of)
+    const isSlow = ({ msg }: LogLine) => msg.includes('was slow, not dead')
+    const isStarved = (line: LogLine) =>
+      isSlow(line) ||
+      line.reason === 'session timed out' ||
+      line.msg === 'the controller has fenced this broker'
+    // With a grown timeout, the last controller still leads when its own broker stops.
+    const hasGrown = lines.some(isSlow)
+    const isStoppedPeer = ({ reason }: LogLine) =>
+      reason === 'nothing listens there' || (hasGrown && reason === 'connection refused')
+    return lines.filter(
       (line) =>
         line.level !== 'info' && line.level !== 'debug' && !isStarved(line) && !isStoppedPeer(line),
     )
