@@ -22,7 +22,12 @@ const pure = globSync(['test/{unit,property,scenario}/**/*.test.ts', 'test/*.tes
 })
 /** A module cannot be replaced once another file has loaded it. */
 const mocking = pure.filter((path) => readFileSync(root + path, 'utf8').includes('vi.mock('))
+const long = globSync(['test/{integration,simulation,fuzz}/**/*.test.ts', crashes], {
+  cwd: root,
+  exclude: smoke,
+})
 
+/** Give none an `exclude`: it would replace the `--exclude` by which CI reruns only what failed. */
 function project(name: string, test: object) {
   const threads = {
     find: /^.*\/runtime\/thread-entry\.ts$/,
@@ -49,16 +54,12 @@ export default defineConfig({
     projects: [
       // Its files share processes: one for each would take as long as all their tests.
       project('unit', {
-        include: pure,
-        exclude: mocking,
+        include: pure.filter((path) => !mocking.includes(path)),
         isolate: false,
         setupFiles: ['test/support/fresh-seed.ts', 'test/support/shared-process.ts'],
       }),
       project('isolated', { include: [...mocking, ...smoke] }),
-      project('integration', {
-        include: ['test/{integration,simulation,fuzz}/**/*.test.ts', crashes],
-        exclude: smoke,
-      }),
+      project('integration', { include: long }),
       // Runs suites again with encrypted segments; they must pass unchanged.
       project('encryption', {
         env: { SAMSA_TEST_ENCRYPTION: '1' },
