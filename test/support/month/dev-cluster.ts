@@ -129,7 +129,9 @@ export class DevCluster {
     // With a grown timeout, the last controller still leads when its own broker stops.
     const hasGrown = lines.some(isSlow)
     const isStoppedPeer = ({ reason }: LogLine) =>
-      reason === 'nothing listens there' || (hasGrown && reason === 'connection refused')
+      reason === 'nothing listens there' ||
+      String(reason).endsWith(' is not running') ||
+      (hasGrown && reason === 'connection refused')
     return lines.filter(
       (line) =>
         line.level !== 'info' && line.level !== 'debug' && !isStarved(line) && !isStoppedPeer(line),
