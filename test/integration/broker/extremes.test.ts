@@ -138,14 +138,17 @@ it('extreme values are answered and harm no other client', { timeout: 1_800_000 
     const outcome = await send(request)
     const name = `${api} ${version}, ${what}`
     if (outcome.startsWith('the')) findings.push(`${name}: ${outcome}`)
-    // Nobody has joined a group with an extreme id, so it has no state.
+    // Nobody has joined the group with the longest id, so it has no state.
     const isRight = (line: string) =>
-      what.startsWith('groupId = ') && line.startsWith('warn: a share group gets nothing')
+      what === 'groupId = a text of 32767 bytes' &&
+      line.startsWith('warn: a share group gets nothing')
     for (const line of told.splice(0)) if (!isRight(line)) findings.push(`${name}: ${line}`)
     if (++sentCount % checkedEvery === 0) await witness.check()
   }
   await witness.check()
-  expect(findings).toEqual([])
+  // Nobody can join the group with the empty id, so it has no state. The sample leaves it out.
+  const emptyGroup = expect.stringMatching(/warn: a share group gets nothing .*"groupId":"",/)
+  expect(findings).toEqual(isWhole ? [emptyGroup] : [])
   expect(sentCount).toBeGreaterThan(400)
   await node.restart()
   const after = new Witness(await node.connect(), 'witness')
