@@ -27,6 +27,7 @@ import type {
   PublishedBatches,
   RangeOptions,
   ReadOptions,
+  TailOptions,
   TimestampedOffset,
   TopicId,
   UnpackBatch,
@@ -198,6 +199,13 @@ export class DiskPartitionLog implements PartitionLog {
     }
     const upTo = Math.min(options.upTo, logEndOffset)
     return this.#look(() => this.#reader.read({ ...options, upTo }))
+  }
+
+  readTail(options: TailOptions): LogRead | null {
+    const { logStartOffset, logEndOffset, blocked } = this.#state
+    const { offset, upTo } = options
+    const isWithin = logStartOffset <= offset && offset < upTo && upTo <= logEndOffset
+    return isWithin && blocked === null && this.online ? this.#reader.readTail(options) : null
   }
 
   findRange(options: RangeOptions): Promise<LogRange | null> | null {

@@ -40,6 +40,9 @@ export const indexTailBytesMax = 8192
 /** Read positions remembered per log, so that a reader that continues needs no index look-up. */
 export const readHintsMax = 16
 
+/** Largest synchronous read at a log's end: its copy takes about 10 microseconds. */
+export const tailBytesMax = 32 * 1024
+
 /** Smallest read that is sent straight from the file; fewer bytes are cheaper to copy. */
 export const rangeBytesMin = 128 * 1024
 /** Largest such read: its two ends are taken as a sign that the page cache has all of it. */

@@ -112,6 +112,10 @@ export interface LogRead {
   readonly isOutOfOrder?: boolean
 }
 
+export type TailOptions = Required<
+  Pick<ReadOptions, 'offset' | 'maxBytes' | 'upTo' | 'abortedTransactions' | 'allocate'>
+>
+
 export interface RangeOptions
   extends Pick<ReadOptions, 'offset' | 'maxBytes' | 'upTo' | 'abortedTransactions'> {
   /**
@@ -259,6 +263,12 @@ export interface PartitionLog {
    * Throws OFFSET_OUT_OF_RANGE outside [logStartOffset, logEndOffset]. Usually a single file read.
    */
   read(options: ReadOptions): Promise<LogRead>
+
+  /**
+   * What `read` returns for a consumer, if that is a few batches at the log's end which the page
+   * cache has; else null.
+   */
+  readTail?(options: TailOptions): LogRead | null
 
   /**
    * Finds batches that a consumer can be sent without reading them. Null where `read` is cheaper or

@@ -3,12 +3,20 @@
 
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import type { AbortedTxn } from '../index/transaction-index.ts'
-import type { Excerpt, LogRange, LogRead, RangeOptions, ReadOptions } from '../partition-log.ts'
+import type {
+  Excerpt,
+  LogRange,
+  LogRead,
+  RangeOptions,
+  ReadOptions,
+  TailOptions,
+} from '../partition-log.ts'
 import { overlapsNext } from '../segment/batch-order.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
 import { findRange } from '../segment/segment-range.ts'
 import { behindSegment, readSegment, type SegmentRead } from '../segment/segment-reader.ts'
+import { readTail } from '../segment/segment-tail.ts'
 import { readExcerpt } from './batch-excerpt.ts'
 import { abortedSince, readForConsumer, type StoredRead } from './consumer-reader.ts'
 import { withoutHeld } from './held-records.ts'
@@ -48,6 +56,10 @@ export class LogReader {
     const { records, nextOffset, aborted, isOutOfOrder } = await this.#readStored(options)
     const read = { records, nextOffset, abortedTransactions: abortedSince(records, aborted) }
     return isOutOfOrder === true ? { ...read, isOutOfOrder } : read
+  }
+
+  readTail(options: TailOptions): LogRead | null {
+    return readTail(this.#segments.active, this.#hints, options)
   }
 
   findRange(options: RangeOptions): Promise<LogRange | null> | null {

@@ -5,9 +5,12 @@ import { readHintsMax } from '../limits.ts'
 import type { Segment } from '../segment/segment.ts'
 
 interface Hint {
+  readonly segment: Segment
   offset: number
-  segment: Segment
   position: number
+  /** Where the reader was before, and where the other consumers at a log's end still are. */
+  formerOffset: number
+  formerPosition: number
 }
 
 export class ReadHints {
@@ -17,39 +20,31 @@ export class ReadHints {
   /** The position of the batch at `offset` in `segment`; -1 if no reader stopped there. */
   find(offset: number, segment: Segment): number {
     for (const hint of this.#hints) {
-      if (hint.offset === offset && hint.segment === segment) return hint.position
+      if (hint.segment !== segment) continue
+      if (hint.offset === offset) return hint.position
+      if (hint.formerOffset === offset) return hint.formerPosition
     }
     return -1
   }
 
   /** Records that a reader has moved from `from` to `offset`. */
   move(from: number, offset: number, segment: Segment, position: number): void {
-    if (
-      this.#put((hint) => hint.offset === offset || hint.offset === from, offset, segment, position)
-    )
-      return
-    if (this.#hints.length < readHintsMax) {
-      this.#hints.push({ offset, segment, position })
-      return
+    const at = this.#hints.findIndex((hint) => hint.offset === offset || hint.offset === from)
+    const hint = at < 0 ? undefined : this.#hints[at]
+    if (hint?.segment !== segment) {
+      const fresh = { segment, offset, position, formerOffset: offset, formerPosition: position }
+      this.#hints[at < 0 ? this.#nextPlace() : at] = fresh
+    } else if (hint.offset !== offset) {
+      hint.formerOffset = hint.offset
+      hint.formerPosition = hint.position
+      hint.offset = offset
+      hint.position = position
     }
-    const oldest = this.#hints[this.#oldest]
-    this.#oldest = (this.#oldest + 1) % readHintsMax
-    if (oldest !== undefined) Object.assign(oldest, { offset, segment, position })
   }
 
-  #put(
-    matches: (hint: Hint) => boolean,
-    offset: number,
-    segment: Segment,
-    position: number,
-  ): boolean {
-    for (const hint of this.#hints) {
-      if (!matches(hint)) continue
-      hint.offset = offset
-      hint.segment = segment
-      hint.position = position
-      return true
-    }
-    return false
+  #nextPlace(): number {
+    const place = this.#oldest
+    this.#oldest = (place + 1) % readHintsMax
+    return place
   }
 }

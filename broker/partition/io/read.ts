@@ -75,6 +75,15 @@ export function readForConsumer(log: PartitionLog, read: ConsumerRead): Promise<
   })
 }
 
+/** Like `readForConsumer`, but synchronous, for a consumer that keeps up; else null. */
+export function readTail(log: PartitionLog, read: ConsumerRead): LogRead | null {
+  const { offset, maxBytes, committed, allocate } = read
+  const upTo = visibleEnd(log, committed)
+  return (
+    log.readTail?.({ offset, maxBytes, upTo, abortedTransactions: committed, allocate }) ?? null
+  )
+}
+
 /** Like `readForConsumer`, but leaves the batches in their file; null if they must be read. */
 export function findForConsumer(
   log: PartitionLog,

@@ -59,7 +59,8 @@ export class RecordsWait implements AdvanceListener {
   #finish(): void {
     const onEnd = this.#onEnd
     this.end()
-    if (onEnd !== null) queueMicrotask(onEnd)
+    // `queueMicrotask` would create an AsyncResource.
+    if (onEnd !== null) void Promise.resolve().then(onEnd)
   }
 
   /** Cancels the wait without calling `onEnd`. */

@@ -1,5 +1,5 @@
-// Batches sent straight from their file, on the real disk, match a consumer's ordinary read,
-// whatever has happened to the log.
+// Batches that are sent straight from their file, or read at once from the log's end, match a
+// consumer's ordinary read on the real disk, whatever has happened to the log.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -172,4 +172,52 @@ it('a file range survives a truncation unless that removes its bytes', async () 
   await addPlain(log, 20)
   expect(range.records.descriptorNow()).toBeNull()
   await expect(bytesOf(range)).rejects.toThrow('was cut while it was sent')
+})
+
+const tailOf = (log: PartitionLog, offset: number, more: object = {}) => ({
+  offset,
+  maxBytes,
+  upTo: log.logEndOffset,
+  abortedTransactions: false,
+  allocate: (size: number) => Buffer.alloc(size + 7),
+  ...more,
+})
+
+it("a read of the log's end is a consumer's read", { timeout: 120_000 }, async () => {
+  const all = { ...steps, few: (log: PartitionLog) => addPlain(log, 3, KiB) }
+  const round = fc.record({
+    name: fc.constantFrom('few', 'few', 'few', ...Object.keys(all)),
+    unseen: fc.nat(3),
+    limit: fc.constantFrom(maxBytes, maxBytes, 2 * KiB),
+  })
+  let found = 0
+  const rounds = fc.array(round, { minLength: 8, maxLength: 12 })
+  const property = fc.asyncProperty(rounds, fc.boolean(), async (history, committed) => {
+    const log = await newLog()
+    let offset = 0
+    for (const { name, unseen, limit } of history) {
+      await all[name](log)
+      offset = Math.min(offset, log.logEndOffset)
+      const upTo = log.logEndOffset - unseen
+      const options = tailOf(log, offset, { upTo, maxBytes: limit, abortedTransactions: committed })
+      const tail = log.readTail(options)
+      const read = await log.read({ ...options, minOneBatch: true, forConsumer: true })
+      offset = read.nextOffset
+      if (tail === null) continue
+      found++
+      expect(tail.records.equals(read.records)).toBe(true)
+      expect({ ...tail, records: null }).toEqual({ ...read, records: null })
+    }
+  })
+  await fc.assert(property, { numRuns: 100 })
+  expect(found > 0).toBe(await sendsFromFiles(folder))
+})
+
+it("several consumers read the log's end at once", async () => {
+  const log = await newLog()
+  await addPlain(log, 1, KiB)
+  await log.read({ ...tailOf(log, 0), minOneBatch: true })
+  await addPlain(log, 1, KiB)
+  const ends = [1, 2, 3].map(() => log.readTail(tailOf(log, 2))?.nextOffset)
+  expect(ends).toEqual(Array(3).fill((await sendsFromFiles(folder)) ? 4 : undefined))
 })

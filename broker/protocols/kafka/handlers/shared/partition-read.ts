@@ -14,6 +14,7 @@ import {
   isEmptyEnd,
   obstacleAt,
   readForConsumer,
+  readTail,
   recordsIn,
   visibleEnd,
 } from '../../../../partition/io/read.ts'
@@ -168,7 +169,8 @@ export class PartitionRead {
     const { committed } = this.#terms
     const end = visibleEnd(log, committed)
     const read = {
-      ...limits,
+      maxBytes: limits.maxBytes,
+      minOneBatch: limits.minOneBatch,
       committed,
       offset: this.asked.fetchOffset,
       allocate: (sizeBytes: number) => {
@@ -178,6 +180,8 @@ export class PartitionRead {
       },
     }
     try {
+      const tail = readTail(log, read)
+      if (tail !== null) return void this.#take(tail, end)
       const finding = context.sendsFiles === true ? findForConsumer(log, read) : null
       const range = finding === null ? null : await finding
       const { nextOffset } =
