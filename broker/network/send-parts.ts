@@ -9,20 +9,40 @@ import type { ChunkPool } from './chunk-pool.ts'
 import { fileBytesPerIterationMax, filePieceBytes, partsPerIterationMax } from './limits.ts'
 import { descriptorOf } from './socket-reader.ts'
 
+/** Larger buffers may get memory of their own instead of a part of Node's pool. */
+const joinedBytesMax = 4095
+
 /**
  * Sends the buffers in one vectored write. `onSent` is called when the kernel has them or the
  * socket has failed, usually before this returns.
  */
-export function sendBuffers(socket: Socket, buffers: readonly Buffer[], onSent?: () => void): void {
+export function sendBuffers(socket: Socket, given: readonly Buffer[], onSent?: () => void): void {
+  const buffers = joinedIfSmall(given)
   const cursor: Cursor = { index: 0, start: 0 }
   const first = advance(buffers, cursor, writeNow(socket, buffers))
   if (first === undefined) return onSent?.()
+  if (buffers.length === 1) return void socket.write(first.subarray(cursor.start), onSent)
   const rest = [first.subarray(cursor.start), ...buffers.slice(cursor.index + 1)]
   socket.cork()
   for (const [index, buffer] of rest.entries()) {
     socket.write(buffer, index === rest.length - 1 ? onSent : undefined)
   }
   socket.uncork()
+}
+
+/** Node's work for each buffer of a write costs more than a small copy, most of all with TLS. */
+function joinedIfSmall(buffers: readonly Buffer[]): readonly Buffer[] {
+  if (buffers.length === 1) return buffers
+  let bytes = 0
+  for (const { length } of buffers) bytes += length
+  if (bytes > joinedBytesMax) return buffers
+  const joined = Buffer.allocUnsafe(bytes)
+  let at = 0
+  for (const buffer of buffers) {
+    joined.set(buffer, at)
+    at += buffer.length
+  }
+  return [joined]
 }
 
 /**

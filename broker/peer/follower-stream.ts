@@ -13,7 +13,7 @@ import {
 } from '@samsa/proto/grpc/gen/replication'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../runtime/clock.ts'
-import { type JoinedPieces, laterMaxMs, Outbox } from './outbox.ts'
+import { type JoinedPieces, Outbox } from './outbox.ts'
 import { Feed, type FeedStream, type PartitionChannel } from './partition-channel.ts'
 import type { Throttle } from './throttle.ts'
 
@@ -42,6 +42,8 @@ export interface StreamHost {
   isInSync(channel: PartitionChannel, brokerId: BrokerId): boolean
   /** Record bytes sent to one broker and not acknowledged. */
   readonly unacknowledgedBytesMax: number
+  /** How long a new high watermark may wait for records to be sent with. */
+  readonly highWatermarkWaitMaxMs: number
   readonly throttle: Throttle
   readonly clock: Clock
   readonly timers: Timers
@@ -190,7 +192,8 @@ export class FollowerStream implements FeedStream {
 
   noteSent(feed: Feed, bytes: number): void {
     if (this.#unacknowledgedBytes === 0) {
-      this.#isBusy = this.#host.clock.monotonicMs() - this.#idleSinceMs < laterMaxMs
+      const pauseMs = this.#host.clock.monotonicMs() - this.#idleSinceMs
+      this.#isBusy = pauseMs < this.#host.highWatermarkWaitMaxMs
     }
     this.#unacknowledgedBytes += bytes
     if (this.#host.isThrottled(feed.channel)) this.#host.throttle.spend(bytes)
@@ -220,10 +223,11 @@ export class FollowerStream implements FeedStream {
     this.#outbox.push(piece)
   }
 
-  pushHighWatermark(piece: Buffer): void {
+  pushHighWatermark(feed: Feed): void {
     // In both cases more records usually follow soon, and this can be sent with them.
-    if (this.#isBusy || this.#unacknowledgedBytes > 0) this.#outbox.pushLater(piece)
-    else this.#outbox.push(piece)
+    if (this.#isBusy || this.#unacknowledgedBytes > 0) {
+      this.#outbox.pushLater(feed, this.#host.highWatermarkWaitMaxMs)
+    } else feed.sendProgressNow()
   }
 
   close(): void {

@@ -17,6 +17,7 @@ import type { Logger } from '@samsa/proto/logger'
 import type { FollowStart, LinkSubscriber, PeerLink } from '../partition/replica/peer-link.ts'
 import { assertNever } from '../runtime/assert.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'
+import { atIterationEnd } from '../runtime/iteration-end.ts'
 import type { YoungMemory } from '../runtime/young-memory.ts'
 import { OutgoingCall } from './follow-call/outgoing-call.ts'
 import { PeerWarnings } from './peer-warnings.ts'
@@ -196,10 +197,10 @@ export class LeaderLink implements PeerLink {
   #flushLater(): void {
     if (this.#isFlushDue) return
     this.#isFlushDue = true
-    setImmediate(() => this.#flush())
+    atIterationEnd(this.#flush)
   }
 
-  #flush(): void {
+  readonly #flush = (): void => {
     this.#isFlushDue = false
     const events = this.#events
     this.#events = []

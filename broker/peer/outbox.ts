@@ -3,11 +3,16 @@
 // `joinedBytesMax`, and only one message is written at a time.
 
 import type { Timers } from '../runtime/clock.ts'
+import { atIterationEnd } from '../runtime/iteration-end.ts'
 
 /** A larger piece is sent alone. */
 const joinedBytesMax = 1024 * 1024
-/** A piece that is not urgent waits between half of this and all of it. */
-export const laterMaxMs = 10
+
+/** News that is not urgent. It is encoded late, because an urgent piece often makes it needless. */
+export interface LaterNews {
+  /** Null if there is nothing to tell any more. */
+  takePiece(): Buffer | null
+}
 
 /** Encoded `LeaderMessage`s, whose concatenation is one valid message; see data-piece.ts. */
 export class JoinedPieces {
@@ -46,8 +51,8 @@ export class Outbox {
   #isUrgent = false
   /** From when a write is scheduled until it is done. */
   #isBusy = false
-  #later: { cancel(): void } | null = null
-  #hasWrittenSinceTimer = false
+  readonly #later = new Set<LaterNews>()
+  #timer: { cancel(): void } | null = null
   #isClosed = false
 
   constructor(write: Write, timers: Timers) {
@@ -62,22 +67,27 @@ export class Outbox {
     this.#hurry()
   }
 
-  /** Sends the piece with the next urgent one, or within `laterMaxMs`. */
-  pushLater(piece: Buffer): void {
+  /**
+   * Takes the piece within half of `waitMaxMs`. It is then sent with the next urgent one, or alone
+   * after the other half.
+   */
+  pushLater(news: LaterNews, waitMaxMs: number): void {
     if (this.#isClosed) return
-    this.#pieces.push(piece)
-    if (!this.#isUrgent && this.#later === null) this.#startTimer()
+    this.#later.add(news)
+    if (this.#timer === null) this.#startTimer(waitMaxMs / 2)
   }
 
   /** The timer is not cancelled by a write, which would cost a timer for each message. */
-  #startTimer(): void {
-    this.#hasWrittenSinceTimer = false
-    this.#later = this.#timers.schedule(laterMaxMs / 2, () => {
-      this.#later = null
-      if (this.#pieces.length === 0 || this.#isUrgent) return
-      // After a write, the waiting pieces are younger than the timer.
-      if (this.#hasWrittenSinceTimer) this.#startTimer()
-      else this.#hurry()
+  #startTimer(delayMs: number): void {
+    this.#timer = this.#timers.schedule(delayMs, () => {
+      this.#timer = null
+      if (this.#pieces.length > 0) this.#hurry()
+      for (const news of this.#later) {
+        const piece = news.takePiece()
+        if (piece !== null) this.#pieces.push(piece)
+      }
+      this.#later.clear()
+      if (this.#pieces.length > 0 && !this.#isUrgent) this.#startTimer(delayMs)
     })
   }
 
@@ -85,7 +95,7 @@ export class Outbox {
     this.#isUrgent = true
     if (this.#isBusy) return
     this.#isBusy = true
-    setImmediate(this.#flush)
+    atIterationEnd(this.#flush)
   }
 
   readonly #flush = (): void => {
@@ -100,13 +110,13 @@ export class Outbox {
     }
     const message = new JoinedPieces(this.#pieces.splice(0, count), bytes)
     this.#isUrgent = this.#pieces.length > 0
-    this.#hasWrittenSinceTimer = true
     this.#write(message, this.#flush)
   }
 
   close(): void {
     this.#isClosed = true
-    this.#later?.cancel()
+    this.#timer?.cancel()
+    this.#later.clear()
     this.#pieces = []
   }
 }

@@ -13,8 +13,10 @@ import type { LogRead, PublishedBatches, ReadOptions } from '../log/partition-lo
 import type { FollowerFeed, Leading } from '../partition/replica/leading.ts'
 import type { ReplicaMetrics } from '../partition/replica/replica-metrics.ts'
 import { BrokerError } from '../runtime/errors.ts'
+import { atIterationEnd } from '../runtime/iteration-end.ts'
 import type { YoungMemory } from '../runtime/young-memory.ts'
 import { allocateWithHeadroom, type DataFields, dataPiece, dataPieceInPlace } from './data-piece.ts'
+import type { LaterNews } from './outbox.ts'
 
 /**
  * Size of one read, like replica.fetch.max.bytes: large enough for the disk, small enough to share.
@@ -83,7 +85,7 @@ export class PartitionChannel {
     const maxBytes = Math.min(readBytesMax, sizeBytes)
     for (const feed of this.#feeds.values()) {
       if (feed.isReading) continue
-      if (feed.nextOffset >= logEndOffset || !feed.reserve(maxBytes)) this.#sendProgress(feed)
+      if (feed.nextOffset >= logEndOffset || !feed.reserve(maxBytes)) feed.sendProgress()
       else {
         const there = places.get(feed.nextOffset)
         if (there === undefined) places.set(feed.nextOffset, [feed])
@@ -106,7 +108,7 @@ export class PartitionChannel {
       this.#memory.shortLived(bytes)
       this.#published = { batches, piece: dataPiece(fields, buffers) }
       // Only used while the write's listeners run.
-      queueMicrotask(this.#forgetPublished)
+      atIterationEnd(this.#forgetPublished)
     }
     this.#metrics.replicationBytesOut += bytes
     feed.sendRecords(this.#published.piece, fields, { nextOffset, bytes })
@@ -114,13 +116,6 @@ export class PartitionChannel {
 
   readonly #forgetPublished = (): void => {
     this.#published = null
-  }
-
-  #sendProgress(feed: Feed): void {
-    const { highWatermark, logStartOffset } = this.leading.log
-    if (!feed.hasChanged(highWatermark, logStartOffset)) return
-    const fields = { channel: this.id, highWatermark, logStartOffset }
-    feed.sendProgress(dataPiece(fields, []), fields)
   }
 
   async #send(wanted: WantedRead, feeds: readonly Feed[]): Promise<void> {
@@ -234,8 +229,8 @@ export interface FeedStream {
   readonly brokerId: BrokerId
   readonly brokerEpoch: number
   push(piece: Buffer): void
-  /** For a piece with only a new high watermark, which may wait briefly for others. */
-  pushHighWatermark(piece: Buffer): void
+  /** The feed has only a new high watermark, which may wait briefly for records. */
+  pushHighWatermark(feed: Feed): void
   /** Whether more may be sent before an acknowledgement; if not, the channel is woken later. */
   hasRoom(feed: Feed): boolean
   /** Like `hasRoom`, for a read: its bytes count against other reads until they are released. */
@@ -254,7 +249,7 @@ interface Unacknowledged {
 }
 
 /** The replication to one follower: the next offset to send, and the bytes not acknowledged. */
-export class Feed implements FollowerFeed {
+export class Feed implements FollowerFeed, LaterNews {
   readonly slot: number
   readonly channel: PartitionChannel
   readonly isThrottled: boolean
@@ -288,7 +283,11 @@ export class Feed implements FollowerFeed {
   }
 
   onUpdate(): void {
-    this.channel.wake()
+    const { channel } = this
+    // The first update can come before the follower is told that it is accepted.
+    const hasAll = this.#sentLogStart >= 0 && this.nextOffset >= channel.leading.log.logEndOffset
+    if (hasAll) this.sendProgress()
+    else channel.wake()
   }
 
   onPublished(batches: PublishedBatches): void {
@@ -330,16 +329,27 @@ export class Feed implements FollowerFeed {
     this.#stream.release(bytes)
   }
 
-  hasChanged(highWatermark: number, logStartOffset: number): boolean {
-    return highWatermark !== this.#sentHighWatermark || logStartOffset !== this.#sentLogStart
+  /** Sends a new high watermark or log start without records. */
+  sendProgress(): void {
+    const { highWatermark, logStartOffset } = this.channel.leading.log
+    // A new log start is urgent: a follower elected without it would serve deleted records again.
+    if (logStartOffset !== this.#sentLogStart) this.sendProgressNow()
+    else if (highWatermark !== this.#sentHighWatermark) this.#stream.pushHighWatermark(this)
   }
 
-  sendProgress(piece: Buffer, fields: DataFields): void {
-    // A new log start is urgent: a follower elected without it would serve deleted records again.
-    const isUrgent = fields.logStartOffset !== this.#sentLogStart
+  sendProgressNow(): void {
+    const piece = this.takePiece()
+    if (piece !== null) this.#stream.push(piece)
+  }
+
+  takePiece(): Buffer | null {
+    const { highWatermark, logStartOffset } = this.channel.leading.log
+    const isSent =
+      highWatermark === this.#sentHighWatermark && logStartOffset === this.#sentLogStart
+    if (isSent || this.#isDropped) return null
+    const fields = { channel: this.channel.id, highWatermark, logStartOffset }
     this.#noteFields(fields)
-    if (isUrgent) this.#stream.push(piece)
-    else this.#stream.pushHighWatermark(piece)
+    return dataPiece(fields, [])
   }
 
   sendRecords(piece: Buffer, fields: DataFields, sent: { nextOffset: number; bytes: number }) {

@@ -39,11 +39,20 @@ export interface ReplicationServerOptions {
   readonly memory: Pick<YoungMemory, 'shortLived'>
   /** For each follower. Default: that of a node without a memory limit. */
   readonly unacknowledgedBytesMax?: number
+  /** Whether consumers are sent to followers, and wait for their high watermarks. Default: yes. */
+  readonly hasFollowerReads?: boolean
   /** Whether the caller may act as that broker. */
   readonly isNode: (call: FollowerCall, brokerId: BrokerId) => boolean
 }
 
+/**
+ * Without consumers, a follower needs the high watermark only as the next leader, until it is
+ * followed. The longer wait saves two of ten messages for each batch from 40 batches a second on.
+ */
+const highWatermarkWaitMaxMs = { withReads: 10, withoutReads: 50 }
+
 export class ReplicationServer implements StreamHost {
+  readonly highWatermarkWaitMaxMs: number
   readonly unacknowledgedBytesMax: number
   readonly throttle: Throttle
   readonly clock: Clock
@@ -58,6 +67,8 @@ export class ReplicationServer implements StreamHost {
   constructor(options: ReplicationServerOptions) {
     this.#options = options
     this.unacknowledgedBytesMax = options.unacknowledgedBytesMax ?? unlimited.followerBytes
+    this.highWatermarkWaitMaxMs =
+      highWatermarkWaitMaxMs[options.hasFollowerReads === false ? 'withoutReads' : 'withReads']
     this.#refusals = new PeerWarnings({
       ...options,
       failing: 'a follower is refused',

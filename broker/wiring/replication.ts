@@ -76,6 +76,7 @@ export class Replication {
       memory,
       unacknowledgedBytesMax: config.broker.memory.followerBytes,
       replicas: this.replicas,
+      hasFollowerReads: Boolean(config.broker.replicaSelectorClass),
       isNode: (call, brokerId) => options.grpc.isNode(call, brokerId),
       throttledRate: () => config.broker.leaderReplicationThrottledRate,
       throttledReplicas: (topic) => config.topic(topic).leaderThrottledReplicas,

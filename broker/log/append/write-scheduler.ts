@@ -2,6 +2,7 @@
 // which they got batches, or of the next one if small batches keep arriving. Never sleeps for more.
 
 import type { Clock } from '../../runtime/clock.ts'
+import { runWithDeferred } from '../../runtime/iteration-end.ts'
 
 /** Above this, the bytes cost more than the number of writes. */
 const fewBytesMax = 16 * 1024
@@ -42,8 +43,8 @@ export class WriteScheduler {
    */
   readonly #startOrGather = (): void => {
     const isStream = this.#clock.monotonicMs() - this.#crowdedMs < streamGapMaxMs
-    if (isStream && this.pendingBytes <= fewBytesMax) setImmediate(this.#start)
-    else this.#start()
+    if (isStream && this.pendingBytes <= fewBytesMax) setImmediate(runWithDeferred, this.#start)
+    else runWithDeferred(this.#start)
   }
 
   readonly #start = (): void => {

@@ -19,8 +19,8 @@ export interface FollowingOptions {
   readonly log: PartitionLog
   readonly link: PeerLink
   readonly context: PartitionContext
-  /** Reports a change of the log that is in progress until the promise settles. */
-  readonly onChange: (change: Promise<void>) => void
+  /** Reports a change of the log that is in progress until it settles. */
+  readonly onChange: (change: Promise<void> | PendingWrite) => void
   /** Resolves when no change of the log is in progress. */
   readonly settled: () => Promise<void>
   readonly onAdvance: () => void
@@ -183,11 +183,11 @@ export class Following implements LinkSubscriber {
       this.#reported = null
       if (write === this.#lastWrite && !write.isWritten) return
       this.#lastWrite = write
-      onChange(write.promise)
-      write.promise.then(
-        () => this.#step({ type: 'written', follow }),
-        () => this.#notWritten(follow),
-      )
+      onChange(write)
+      write.wait({
+        onWriteEnd: (failure) =>
+          failure === null ? this.#step({ type: 'written', follow }) : this.#notWritten(follow),
+      })
     } catch (error) {
       this.#report(error)
       this.#notWritten(follow)

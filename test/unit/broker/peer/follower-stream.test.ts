@@ -88,6 +88,28 @@ it('sends a high watermark at once after a pause, else with the next records', a
   expect(await commit(1)).toBe(4)
 })
 
+it('writes and sends a batch in one event-loop iteration, and each only once', async () => {
+  const broker = await LoneBroker.open()
+  await broker.start(imageWith([{}]))
+  const leading = await broker.partition().lead()
+  const stream = broker.connect()
+  stream.send(follow(1))
+  broker.disk.writesNow = true
+  const commit = async (wait: () => Promise<unknown>) => {
+    leading.append(batchOf(['a']), 'client')
+    await wait()
+    expect(sentChannels(stream)).toHaveLength(leading.log.logEndOffset)
+    stream.send({ progress: { slot: 1, logEndOffset: leading.log.logEndOffset } })
+  }
+  // These open the file, and make the stream a busy one.
+  await commit(quiet)
+  await commit(quiet)
+  const before = stream.received.length
+  for (let count = 0; count < 10; count++) await commit(() => new Promise(setImmediate))
+  expect(leading.log.highWatermark).toBe(12)
+  expect(stream.received).toHaveLength(before + 10)
+})
+
 it('keeps the limit of unacknowledged bytes when many partitions are behind', async () => {
   const indexes = Array.from({ length: 30 }, (_, index) => index)
   const broker = await LoneBroker.open()

@@ -7,6 +7,7 @@ import { FakeTime } from '../../../support/disk/log-fixture.ts'
 
 const mebibyte = 1024 * 1024
 const iteration = () => new Promise((resolve) => setImmediate(resolve))
+const news = (text: string) => ({ takePiece: () => Buffer.from(text) })
 
 /** An outbox whose connection takes a message only when `take` is called. */
 function connected() {
@@ -45,66 +46,72 @@ describe('pieces of a replication stream', () => {
     expect(written.map(({ length }) => length)).toEqual([mebibyte, 1, 2 * mebibyte, 1])
   })
 
-  it('that are not urgent are sent with the next urgent one, or after 5 ms', async () => {
-    const { outbox, time, texts, take } = connected()
-    outbox.pushLater(Buffer.from('a'))
-    time.advance(4)
+  it('that are not urgent are sent alone when their time is up', async () => {
+    const { outbox, time, texts } = connected()
+    outbox.pushLater(news('a'), 10)
+    time.advance(9)
     await iteration()
     expect(texts()).toEqual([])
     time.advance(1)
     await iteration()
-    take()
-    outbox.pushLater(Buffer.from('b'))
-    outbox.push(Buffer.from('c'))
-    await iteration()
-    expect(texts()).toEqual(['a', 'bc'])
+    expect(texts()).toEqual(['a'])
+    expect(time.pendingCount).toBe(0)
   })
 
-  it('that are not urgent wait 5 to 10 ms if a message was sent just before', async () => {
+  it('that are not urgent go with an urgent one in the second half of their time', async () => {
     const { outbox, time, texts, take } = connected()
-    outbox.pushLater(Buffer.from('a'))
-    outbox.push(Buffer.from('b'))
+    outbox.pushLater(news('a'), 10)
+    for (const piece of 'bc') {
+      outbox.push(Buffer.from(piece))
+      await iteration()
+      take()
+      time.advance(5)
+    }
     await iteration()
-    take()
-    time.advance(4)
-    outbox.pushLater(Buffer.from('c'))
-    time.advance(5)
+    expect(texts()).toEqual(['b', 'ac'])
+  })
+
+  it('that have become needless are not sent', async () => {
+    const { outbox, time, texts } = connected()
+    outbox.pushLater({ takePiece: () => null }, 10)
+    time.advance(10)
     await iteration()
-    expect(texts()).toEqual(['ab'])
-    time.advance(1)
-    await iteration()
-    expect(texts()).toEqual(['ab', 'c'])
+    expect(texts()).toEqual([])
   })
 
   it('are dropped when the stream closes', async () => {
     const { outbox, time, texts } = connected()
-    outbox.pushLater(Buffer.from('a'))
+    outbox.pushLater(news('a'), 10)
     outbox.push(Buffer.from('b'))
     outbox.close()
     outbox.push(Buffer.from('c'))
-    time.advance(5)
+    time.advance(10)
     await iteration()
     expect(texts()).toEqual([])
   })
 
-  it('all arrive in order, whatever happens between them', async () => {
+  it('all arrive in the order in which they were made, whatever happens between them', async () => {
     const steps = fc.array(fc.constantFrom('push', 'later', 'take', 'iterate', 'wait'))
     const property = fc.asyncProperty(steps, async (all) => {
       const { outbox, time, texts, take } = connected()
       let pushed = ''
+      const piece = (index: number) => {
+        pushed += `${index},`
+        return Buffer.from(`${index},`)
+      }
       for (const [index, step] of all.entries()) {
         if (step === 'take') take()
         else if (step === 'iterate') await iteration()
         else if (step === 'wait') time.advance(3)
-        else {
-          pushed += `${index},`
-          outbox[step === 'push' ? 'push' : 'pushLater'](Buffer.from(`${index},`))
-        }
+        else if (step === 'push') outbox.push(piece(index))
+        else outbox.pushLater({ takePiece: () => piece(index) }, 10)
       }
       time.advance(10)
       await iteration()
       take()
       expect(texts().join('')).toBe(pushed)
+      const count = all.filter((step) => step === 'push' || step === 'later').length
+      expect(pushed.split(',')).toHaveLength(count + 1)
       expect(texts()).not.toContain('')
     })
     await fc.assert(property, { numRuns: 500 })
