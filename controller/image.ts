@@ -158,9 +158,10 @@ export interface MetadataImage {
   readonly topicsByName: ReadonlyMap<string, TopicImage>
   readonly topicsById: ReadonlyMap<TopicId, TopicImage>
   /**
-   * How many replicas of each topic a broker has; brokers and topics without replicas are left out.
+   * The indexes of the partitions of each topic that a broker has replicas of, in ascending order.
+   * Brokers and topics without replicas are left out.
    */
-  readonly replicaCounts: ReadonlyMap<BrokerId, ReadonlyMap<TopicId, number>>
+  readonly replicasByBroker: ReadonlyMap<BrokerId, ReadonlyMap<TopicId, readonly number[]>>
   /** The latest removals, oldest first, for brokers that were down at the time. */
   readonly removals: readonly Removal[]
   /** Keyed by configKey(type, name). */

@@ -29,7 +29,7 @@ interface PersistentImage extends MetadataImage {
   readonly controllers: PersistentMap<BrokerId, ControllerImage>
   readonly topicsByName: PersistentMap<string, TopicImage>
   readonly topicsById: PersistentMap<TopicId, TopicImage>
-  readonly replicaCounts: BrokerIndex
+  readonly replicasByBroker: BrokerIndex
   readonly configs: PersistentMap<string, ConfigOverrides>
   readonly features: PersistentMap<string, number>
   readonly clientQuotas: PersistentMap<string, ClientQuotaImage>
@@ -47,7 +47,7 @@ export const emptyImage: MetadataImage = {
   controllers: PersistentMap.empty(),
   topicsByName: PersistentMap.empty(),
   topicsById: PersistentMap.empty(),
-  replicaCounts: PersistentMap.empty(),
+  replicasByBroker: PersistentMap.empty(),
   removals: [],
   configs: PersistentMap.empty(),
   features: PersistentMap.empty(),
@@ -112,7 +112,7 @@ export class MetadataDraft {
     this.delegationTokens = new MapDraft(from.delegationTokens)
     this.#topicsByName = new MapDraft(from.topicsByName)
     this.#topicsById = new MapDraft(from.topicsById)
-    this.#brokerIndex = new BrokerIndexDraft(from.replicaCounts)
+    this.#brokerIndex = new BrokerIndexDraft(from.replicasByBroker)
     this.#configs = new MapDraft(from.configs)
     this.#collidingNames = new MapDraft(from.collidingNames)
   }
@@ -162,7 +162,7 @@ export class MetadataDraft {
       this.#openTopics.set(topic.id, open)
     }
     const before = open.partitions[partition.index]
-    this.#brokerIndex.moved(topic.id, before?.replicas, partition.replicas)
+    this.#brokerIndex.moved(topic.id, partition, before?.replicas)
     open.partitions[partition.index] = partition
     if (before === undefined || before.replicas === partition.replicas) return
     const { index, leaderEpoch } = before
@@ -222,7 +222,7 @@ export class MetadataDraft {
       controllers: this.controllers.finish(),
       topicsByName: this.#topicsByName.finish(),
       topicsById: this.#topicsById.finish(),
-      replicaCounts: this.#brokerIndex.finish(),
+      replicasByBroker: this.#brokerIndex.finish(),
       removals: this.#allRemovals(),
       configs: this.#configs.finish(),
       features: this.features.finish(),

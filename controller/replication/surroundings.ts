@@ -91,10 +91,11 @@ export function* partitionsOn(
   image: MetadataImage,
   brokerId: BrokerId,
 ): Generator<PlacedPartition, undefined> {
-  for (const topicId of image.replicaCounts.get(brokerId)?.keys() ?? []) {
+  for (const [topicId, indexes] of image.replicasByBroker.get(brokerId) ?? []) {
     const topic = image.topicsById.get(topicId)
-    for (const partition of topic?.partitions ?? []) {
-      if (topic !== undefined && partition.replicas.includes(brokerId)) yield { topic, partition }
+    for (const index of indexes) {
+      const partition = topic?.partitions[index]
+      if (topic !== undefined && partition !== undefined) yield { topic, partition }
     }
   }
 }

@@ -188,13 +188,13 @@ function checkState(image: MetadataImage, topic: TopicImage, partition: Partitio
 }
 
 function checkIndex(image: MetadataImage): void {
-  const counts = new Map<number, Map<string, number>>()
-  for (const [topic, { replicas }] of partitionsOf(image)) {
+  const found = new Map<number, Map<string, number[]>>()
+  for (const [topic, { index, replicas }] of partitionsOf(image)) {
     for (const id of replicas) {
-      const ofBroker = counts.get(id) ?? new Map<string, number>()
-      counts.set(id, ofBroker.set(topic.id, (ofBroker.get(topic.id) ?? 0) + 1))
+      const ofBroker = found.get(id) ?? new Map<string, number[]>()
+      found.set(id, ofBroker.set(topic.id, [...(ofBroker.get(topic.id) ?? []), index]))
     }
   }
-  const indexed = [...image.replicaCounts].map(([id, topics]) => [id, new Map(topics)] as const)
-  expect(new Map(indexed)).toEqual(counts)
+  const indexed = [...image.replicasByBroker].map(([id, topics]) => [id, new Map(topics)] as const)
+  expect(new Map(indexed)).toEqual(found)
 }

@@ -18,9 +18,9 @@ export function plainImage(image: MetadataImage): unknown {
     delegationTokens: entries(image.delegationTokens),
     topicsByName: entries(image.topicsByName),
     topicsById: entries(image.topicsById),
-    replicaCounts: entries(image.replicaCounts).map(([id, counts]) => [
+    replicasByBroker: entries(image.replicasByBroker).map(([id, topics]) => [
       id,
-      entries(counts as ReadonlyMap<string, number>),
+      entries(topics as ReadonlyMap<string, number[]>),
     ]),
     configs: entries(image.configs).map(([key, overrides]) => [
       key,
