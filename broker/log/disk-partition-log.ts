@@ -24,13 +24,13 @@ import type {
   LogRead,
   Overdue,
   PartitionLog,
-  PublishedBatches,
   RangeOptions,
   ReadOptions,
   TailOptions,
   TimestampedOffset,
   TopicId,
   UnpackBatch,
+  WrittenBatches,
 } from './partition-log.ts'
 import type { ProducedBatch } from './producer/producer-entry.ts'
 import type { GuardedBatch, TransactionGuard } from './producer/transaction-guards.ts'
@@ -152,8 +152,8 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#environment.online
   }
 
-  set onPublished(listener: ((batches: PublishedBatches) => void) | null) {
-    this.#appender.onPublished = listener
+  set onWritten(listener: ((batches: WrittenBatches) => void) | null) {
+    this.#appender.onWritten = listener
   }
 
   set onStartMoved(listener: (() => void) | null) {

@@ -165,7 +165,7 @@ export interface ActiveProducer {
 }
 
 /** Batches that were just written, in order. */
-export interface PublishedBatches {
+export interface WrittenBatches {
   readonly baseOffset: number
   readonly endOffset: number
   /** Valid only during the call. */
@@ -235,9 +235,10 @@ export interface PartitionLog {
   readonly online: boolean
   /**
    * Called for each write as it becomes readable, before the callbacks of its appends: replication
-   * sends these bytes on without reading them again. Null if unused.
+   * sends these bytes on without reading them again. Usually also before that, when the sync for
+   * flush.messages begins; if that fails, the log goes offline. Null if unused.
    */
-  onPublished?: ((batches: PublishedBatches) => void) | null
+  onWritten?: ((batches: WrittenBatches) => void) | null
   /** Called when retention or `deleteRecords` has raised the log start offset. Null if unused. */
   onStartMoved?: (() => void) | null
   /** With delivery.target or queue.enable: retention keeps the records from this offset on. */

@@ -9,7 +9,7 @@ import { batchSize, baseOffset as firstOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { checkCrc } from '@samsa/proto/record/batches'
 import { RecordError } from '@samsa/proto/record/record-error'
-import type { LogRead, PublishedBatches, ReadOptions } from '../log/partition-log.ts'
+import type { LogRead, ReadOptions, WrittenBatches } from '../log/partition-log.ts'
 import type { FollowerFeed, Leading } from '../partition/replica/leading.ts'
 import type { ReplicaMetrics } from '../partition/replica/replica-metrics.ts'
 import { BrokerError } from '../runtime/errors.ts'
@@ -30,7 +30,7 @@ export class PartitionChannel {
   readonly leading: Leading
   readonly #feeds = new Map<BrokerId, Feed>()
   /** The encoded message of the latest write, shared by all followers. */
-  #published: { readonly batches: PublishedBatches; readonly piece: Buffer } | null = null
+  #written: { readonly batches: WrittenBatches; readonly piece: Buffer } | null = null
   readonly #metrics: ReplicaMetrics
   readonly #events: Logger
   readonly #memory: Pick<YoungMemory, 'shortLived'>
@@ -99,23 +99,23 @@ export class PartitionChannel {
    * Sends a write from memory to a follower that has everything before it: no read, no second
    * check.
    */
-  sendPublished(feed: Feed, batches: PublishedBatches): void {
+  sendWritten(feed: Feed, batches: WrittenBatches): void {
     const { baseOffset, endOffset: nextOffset, buffers, bytes } = batches
     if (feed.nextOffset !== baseOffset || feed.isReading || !feed.hasRoom()) return
     const { highWatermark, logStartOffset } = this.leading.log
     const fields = { channel: this.id, highWatermark, logStartOffset }
-    if (this.#published?.batches !== batches) {
+    if (this.#written?.batches !== batches) {
       this.#memory.shortLived(bytes)
-      this.#published = { batches, piece: dataPiece(fields, buffers) }
+      this.#written = { batches, piece: dataPiece(fields, buffers) }
       // Only used while the write's listeners run.
-      atIterationEnd(this.#forgetPublished)
+      atIterationEnd(this.#forgetWritten)
     }
     this.#metrics.replicationBytesOut += bytes
-    feed.sendRecords(this.#published.piece, fields, { nextOffset, bytes })
+    feed.sendRecords(this.#written.piece, fields, { nextOffset, bytes })
   }
 
-  readonly #forgetPublished = (): void => {
-    this.#published = null
+  readonly #forgetWritten = (): void => {
+    this.#written = null
   }
 
   async #send(wanted: WantedRead, feeds: readonly Feed[]): Promise<void> {
@@ -256,6 +256,7 @@ export class Feed implements FollowerFeed, LaterNews {
   readonly #stream: FeedStream
   /** The next offset to send. */
   nextOffset: number
+  acknowledgedOffset = -1
   isReading = false
   #isDropped = false
   #sentHighWatermark = -1
@@ -290,8 +291,8 @@ export class Feed implements FollowerFeed, LaterNews {
     else channel.wake()
   }
 
-  onPublished(batches: PublishedBatches): void {
-    this.channel.sendPublished(this, batches)
+  onWritten(batches: WrittenBatches): void {
+    this.channel.sendWritten(this, batches)
   }
 
   /** Called when the leadership ends. */
@@ -367,6 +368,7 @@ export class Feed implements FollowerFeed, LaterNews {
 
   /** The follower has written up to `logEndOffset`. */
   acknowledged(logEndOffset: number): void {
+    this.acknowledgedOffset = logEndOffset
     let bytes = 0
     let count = 0
     for (const each of this.#unacknowledged) {

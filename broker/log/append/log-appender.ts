@@ -27,7 +27,7 @@ import { relativeOffsetMax, unpackedHereMax } from '../limits.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import { storageError, throwAsBrokerError } from '../log-errors.ts'
 import type { LogState } from '../log-state.ts'
-import type { Append, AppendOptions, PublishedBatches } from '../partition-log.ts'
+import type { Append, AppendOptions, WrittenBatches } from '../partition-log.ts'
 import type { ProducerBatch } from '../producer/producer-entry.ts'
 import type { BatchFacts, Segment } from '../segment/segment.ts'
 import { Appended } from './appended.ts'
@@ -50,10 +50,12 @@ export interface AppendUpkeep {
 
 export class LogAppender implements WriteHost {
   readonly writer: LogWriter
-  onPublished: ((batches: PublishedBatches) => void) | null = null
+  onWritten: ((batches: WrittenBatches) => void) | null = null
   readonly #state: LogState
   readonly #environment: LogEnvironment
   readonly #upkeep: AppendUpkeep
+  /** Whether followers may have batches beyond the log's end. */
+  #isSentAhead = false
 
   constructor(state: LogState, environment: LogEnvironment, upkeep: AppendUpkeep) {
     this.#state = state
@@ -238,22 +240,34 @@ export class LogAppender implements WriteHost {
   }
 
   beforePublish(cycle: WriteCycle): Promise<void> | undefined {
-    return this.#upkeep.syncAfter(cycle)
+    const syncing = this.#upkeep.syncAfter(cycle)
+    // Saving a new epoch needs room on the disk, so its first write may yet be undone.
+    if (syncing !== undefined && this.#state.epochs.isSavedBelow(cycle.endOffset)) {
+      this.#isSentAhead = this.onWritten !== null
+      this.#tellWritten(cycle)
+    }
+    return syncing
   }
 
   publish(cycle: WriteCycle): void {
     this.#state.published(cycle.endOffset)
     this.#environment.noteWritten(cycle.bytes)
     this.#upkeep.onPublished(cycle)
-    const [first] = cycle.buffers
-    if (this.onPublished === null || first === undefined) return
-    const { endOffset, buffers, bytes } = cycle
-    this.onPublished({ baseOffset: baseOffset(first, 0), endOffset, buffers, bytes })
+    this.#isSentAhead = false
+    this.#tellWritten(cycle)
+  }
+
+  #tellWritten({ endOffset, buffers, bytes }: WriteCycle): void {
+    const [first] = buffers
+    if (this.onWritten === null || first === undefined) return
+    this.onWritten({ baseOffset: baseOffset(first, 0), endOffset, buffers, bytes })
   }
 
   async fail(cause: unknown): Promise<never> {
     const { identity } = this.#state
-    if (isDiskFull(cause) && this.#environment.online) {
+    // Followers could not tell batches that are undone from the next ones, with the same offsets
+    // and leader epoch.
+    if (isDiskFull(cause) && this.#environment.online && !this.#isSentAhead) {
       this.#environment.noteFull(cause)
       await this.#upkeep.rollBack()
       throw storageError(`no room on the disk for ${identity.directory}`, cause)

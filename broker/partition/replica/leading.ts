@@ -8,8 +8,8 @@ import type {
   Append,
   AppendOptions,
   PartitionLog,
-  PublishedBatches,
   TopicId,
+  WrittenBatches,
 } from '../../log/partition-log.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { type CommitWaiter, CommitWaits } from './commit-waits.ts'
@@ -23,10 +23,12 @@ export interface FollowerFeed {
   readonly brokerId: BrokerId
   /** The log end, high watermark or log start moved. */
   onUpdate(): void
-  /** Batches were written; their bytes are valid during the call only. */
-  onPublished?(batches: PublishedBatches): void
+  /** Batches were written, and may still wait for their sync. Valid during the call only. */
+  onWritten?(batches: WrittenBatches): void
   /** The stream has ended; the follower must find the leader again. */
   onEnd(error: KafkaErrorName): void
+  /** The log end that the follower has reported on this stream; it may be ahead of the leader's. */
+  readonly acknowledgedOffset?: number
 }
 
 export interface LeadingOptions {
@@ -143,16 +145,21 @@ export class Leading implements WriteWaiter {
     return append
   }
 
-  readonly #onPublished = (batches: PublishedBatches): void => {
-    for (const feed of this.#feeds.values()) feed.onPublished?.(batches)
+  readonly #onWritten = (batches: WrittenBatches): void => {
+    for (const feed of this.#feeds.values()) feed.onWritten?.(batches)
   }
 
   /** Called for failed writes, too, so the log's end tells whether anything was written. */
   onWriteEnd(): void {
     if (this.#ended !== null || this.log.logEndOffset <= this.#state.logEndOffset) return
     const nowMs = this.#context.clock.monotonicMs()
+    const endBefore = this.#state.logEndOffset
     if (this.#state.appended(nowMs, this.log.logEndOffset)) this.#onAdvance()
-    this.#notifyFeeds()
+    for (const feed of this.#feeds.values()) {
+      const { acknowledgedOffset = -1 } = feed
+      if (acknowledgedOffset > endBefore) this.progressed(feed, acknowledgedOffset)
+      feed.onUpdate()
+    }
   }
 
   /**
@@ -187,22 +194,27 @@ export class Leading implements WriteWaiter {
     )
     if (answer.kind !== 'accepted') return answer
     this.#feeds.set(member.brokerId, feed)
-    log.onPublished = this.#onPublished
+    log.onWritten = this.#onWritten
     const nowMs = this.#context.clock.monotonicMs()
     this.#after(this.#state.followed(nowMs, member, position.logEndOffset))
     return answer
   }
 
+  /**
+   * What a follower has beyond this log's end counts only when the sync here has ended, and only if
+   * its stream has lasted: on a new one it is told to truncate those batches.
+   */
   progressed(feed: FollowerFeed, logEndOffset: number): void {
     if (this.#ended !== null || this.#feeds.get(feed.brokerId) !== feed) return
     const nowMs = this.#context.clock.monotonicMs()
-    this.#after(this.#state.progressed(nowMs, feed.brokerId, logEndOffset))
+    const counted = Math.min(logEndOffset, this.#state.logEndOffset)
+    this.#after(this.#state.progressed(nowMs, feed.brokerId, counted))
   }
 
   unfollow(feed: FollowerFeed): void {
     if (this.#feeds.get(feed.brokerId) !== feed) return
     this.#feeds.delete(feed.brokerId)
-    if (this.#feeds.size === 0) this.log.onPublished = null
+    if (this.#feeds.size === 0) this.log.onWritten = null
     this.#state.unfollowed(feed.brokerId)
   }
 
@@ -343,7 +355,7 @@ export class Leading implements WriteWaiter {
     this.#waits.end(error)
     this.#deletionWaits?.end(error)
     this.#caughtUp.resolve(error)
-    this.log.onPublished = null
+    this.log.onWritten = null
     const feeds = [...this.#feeds.values()]
     this.#feeds.clear()
     for (const feed of feeds) feed.onEnd(error)

@@ -17,6 +17,7 @@ import type {
   PartitionLog,
   ReadOptions,
   TimestampedOffset,
+  WrittenBatches,
 } from '@samsa/broker/log/partition-log'
 import type { ProducedBatch } from '@samsa/broker/log/producer/producer-entry'
 import { ProducerState } from '@samsa/broker/log/producer/producer-state'
@@ -63,6 +64,7 @@ export class ModelLog implements PartitionLog {
   readonly world: ModelLogWorld
   readonly config: LogConfig
   readonly directoryId: string
+  onWritten: ((batches: WrittenBatches) => void) | null = null
   readonly #epochs = new LeaderEpochs()
   readonly #producers = new ProducerState()
   /** Includes batches that are not written yet. */
@@ -234,7 +236,19 @@ export class ModelLog implements PartitionLog {
       if (this.#open === cycle) this.#open = null
       this.world.effect()
       cycle.epochs.push(...this.#epochs.starts)
+      if (this.world.flushesWrites) this.#tellWritten(cycle)
       process.after(random.between(0, diskMaxMs), () => this.#written(cycle))
+    })
+  }
+
+  /** As the real log does when its sync begins. */
+  #tellWritten({ batches }: Cycle): void {
+    const buffers = batches.map(({ bytes }) => bytes)
+    this.onWritten?.({
+      baseOffset: batches[0]?.baseOffset ?? -1,
+      endOffset: (batches.at(-1)?.lastOffset ?? -1) + 1,
+      buffers,
+      bytes: buffers.reduce((sum, { length }) => sum + length, 0),
     })
   }
 

@@ -4,6 +4,7 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { describe, expect, it } from 'vitest'
 import { batchOf, topicId } from '../../../support/disk/log-fixture.ts'
+import type { Fault } from '../../../support/disk/memory-disk.ts'
 import {
   imageWith,
   LoneBroker,
@@ -184,5 +185,74 @@ describe('a deletion of records', () => {
     const { broker, result } = await deleting()
     broker.apply(imageWith([{ leader: 2, leaderEpoch: 1, partitionEpoch: 1 }]))
     expect(await result()).toEqual(['NOT_LEADER_OR_FOLLOWER'])
+  })
+})
+
+describe('with flush.messages=1', () => {
+  /** A leader whose follower has got and acknowledged `committed` records. */
+  async function durable(committed = 1) {
+    const broker = await LoneBroker.open()
+    await broker.start(imageWith([{}]))
+    const leading = await broker.partition().lead()
+    leading.log.setConfig({ ...leading.log.config, flushMessages: 1 })
+    const follower = broker.connect()
+    follower.send(follow(1))
+    for (let count = 1; count <= committed; count++) {
+      await leading.append(batchOf(['a']), 'client').written
+      await quiet()
+      follower.send({ progress: { slot: 1, logEndOffset: count } })
+    }
+    const appendWith = async (fault: Fault) => {
+      broker.disk.onOperation = ({ kind }) => {
+        if (kind !== 'sync') return undefined
+        broker.disk.onOperation = () => undefined
+        return fault
+      }
+      const append = leading.append(batchOf(['b']), 'client')
+      await quiet()
+      return append
+    }
+    return { broker, log: leading.log, follower, appendWith }
+  }
+
+  it('a follower writes while the leader syncs, and the commit waits for both', async () => {
+    const { log, follower, appendWith } = await durable()
+    const sync = Promise.withResolvers<void>()
+    await appendWith({ kind: 'wait', until: sync.promise })
+    expect(sentChannels(follower)).toHaveLength(2)
+    follower.send({ progress: { slot: 1, logEndOffset: 2 } })
+    expect(log.highWatermark).toBe(1)
+    sync.resolve()
+    await quiet()
+    expect(log.highWatermark).toBe(2)
+    expect(sentChannels(follower)).toHaveLength(2)
+  })
+
+  it('a follower that is told to truncate during the sync must acknowledge again', async () => {
+    const { broker, log, follower, appendWith } = await durable()
+    const sync = Promise.withResolvers<void>()
+    await appendWith({ kind: 'wait', until: sync.promise })
+    follower.send({ progress: { slot: 1, logEndOffset: 2 } })
+    const again = broker.connect()
+    again.send({ follow: { ...follow(2).follow, logEndOffset: 2, lastEpoch: 0 } })
+    sync.resolve()
+    await quiet()
+    expect(again.received).toMatchObject([{ diverging: { endOffset: 1 } }])
+    expect([log.highWatermark, log.logEndOffset]).toEqual([1, 2])
+  })
+
+  it('offsets that a follower has got are not given again after a failed sync', async () => {
+    const { log, appendWith } = await durable()
+    const append = await appendWith({ kind: 'error', code: 'ENOSPC' })
+    await expect(append.written).rejects.toMatchObject({ kafkaError: 'KAFKA_STORAGE_ERROR' })
+    expect(log.online).toBe(false)
+  })
+
+  it("an epoch's first batch is not sent early, and is undone on a full disk", async () => {
+    const { log, follower, appendWith } = await durable(0)
+    const append = await appendWith({ kind: 'error', code: 'ENOSPC' })
+    await expect(append.written).rejects.toMatchObject({ kafkaError: 'KAFKA_STORAGE_ERROR' })
+    expect(sentChannels(follower)).toEqual([])
+    expect(log.online).toBe(true)
   })
 })
