@@ -49,9 +49,13 @@ RUN printf '%s\n' '#!/bin/sh' \
     > /usr/local/bin/samsa \
  && chmod 755 /usr/local/bin/samsa \
  && install -d -o 1000 -g 0 -m 775 /data
+# A new volume takes the owner of its mount point, and compose files for Kafka mount theirs here.
+RUN install -d -o 1000 -g 0 -m 775 /var/lib/kafka /var/lib/kafka/data \
+    /bitnami /bitnami/kafka /bitnami/kafka/data
 USER 1000:1000
 WORKDIR /data
 VOLUME /data
 EXPOSE 9092
 ENTRYPOINT ["samsa"]
-CMD ["--help"]
+# Configured by KAFKA_* variables; without any, a single node for development.
+CMD ["node"]

@@ -21,8 +21,8 @@ export function configurationPage(): string {
 
 Names and meaning are Kafka's; what starts with \`samsa.\` is our own. So are the four timeouts of
 heartbeats and elections: the table has those in use, DescribeConfigs has Kafka's. A key that no
-table has stops the start and names the nearest one. Changes at run time go by \`samsa config
-set\`, or by any tool of Kafka.
+table has stops the start and names the nearest one, unless it is [passed over](MIGRATING.md#files).
+Changes at run time go by \`samsa config set\`, or by any tool of Kafka.
 
 ## Broker
 
@@ -112,7 +112,9 @@ const ofTopics = defaultsOfTopics()
 const timeouts = ownTimeouts()
 
 function brokerRow(definition: ConfigDefinition): string {
-  const { name, dynamic, doc } = definition
+  const { name, doc } = definition
+  // The table has Kafka's mode, for DescribeConfigs.
+  const dynamic = name === 'config.providers' ? 'read-only' : definition.dynamic
   const value = definition.default === null ? ofTopics.get(name) : timeouts.get(name)
   return `| ${name} | ${value ?? defaultOf(definition)} | ${dynamicText[dynamic]} | ${cell(doc)} |`
 }

@@ -29,6 +29,7 @@ import {
 import type { Overrides } from './layers.ts'
 import { allowedUrlsKey } from './listener-oauth.ts'
 import { httpName } from './listeners.ts'
+import { providersIn, providersKey } from './sources/providers.ts'
 import { topicConfigs, validateTopicOverrides } from './topic-configs.ts'
 import { ConfigError } from './value.ts'
 
@@ -259,6 +260,7 @@ function validateBrokerOverrides(broker: BrokerConfig, name: string, overrides: 
   for (const [key, text] of overrides) {
     const definition = brokerDefinition(key)
     if (definition === undefined) continue
+    refuseProviders(broker, key, text)
     parseConfig(definition, text)
     if (definition.effect === 'refused' && text.trim() !== (defaultText(definition) ?? '')) {
       throw new ConfigError(`${key} cannot be followed here: ${definition.doc}`)
@@ -280,6 +282,14 @@ function validateBrokerOverrides(broker: BrokerConfig, name: string, overrides: 
         : { ...layers, dynamicBroker: overrides },
     ),
   )
+}
+
+/** The right to change configs must not allow reading a node's files and variables. */
+function refuseProviders({ configProviders }: BrokerConfig, key: string, text: string): void {
+  const isProvider = brokerDefinition(key)?.name === providersKey && text.trim() !== ''
+  if (isProvider || providersIn(text).some((name) => configProviders.includes(name))) {
+    throw new ConfigError(`${key}: config providers work only in a node's file; set it there`)
+  }
 }
 
 /**

@@ -4,7 +4,6 @@
 
 import type { Endpoint } from '@samsa/controller/image'
 import { plainAddress } from '../runtime/address.ts'
-import { parseHostPort } from './checks.ts'
 import { readFirstUsers } from './first-users.ts'
 import { readHttpConfig } from './http.ts'
 import { BrokerValues, type ConfigLayers, type Overrides, usableDynamic } from './layers.ts'
@@ -12,6 +11,7 @@ import { type ListenerSecurity, readListenerSecurity } from './listener-security
 import { ListenerValues } from './listener-values.ts'
 import { readListeners } from './listeners.ts'
 import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
+import { readNodeAddresses } from './node-addresses.ts'
 import { readNodeSecurity } from './node-security.ts'
 import { shareCoordinatorFields, shareGroupFields } from './share-groups.ts'
 import type { auditKinds } from './tables/samsa.ts'
@@ -93,22 +93,23 @@ function nodeFields(values: BrokerValues) {
     brokerRack: values.string('broker.rack'),
     usesNativeModule: values.flag('samsa.native.module.enable'),
     machine: values.string('samsa.machine'),
+    configProviders: values.list('config.providers'),
   }
 }
 
 function networkFields(values: BrokerValues) {
   const listeners = readListeners(values)
+  const interBroker = interBrokerListenerName(values, listeners.broker)
   return {
     listeners: listeners.broker,
-    controllerListeners: listeners.controller,
+    ...readNodeAddresses(values, listeners, interBroker),
     nodeProtocols: listeners.nodeProtocols,
     /** Security of connections between nodes. */
     nodeSecurity: readNodeSecurity(values, listeners),
     /** The HTTP port; null if there is none. */
     http: readHttpConfig(values, listeners),
     advertisedListeners: listeners.advertised,
-    advertisedControllerListeners: listeners.advertisedController,
-    interBrokerListenerName: interBrokerListenerName(values, listeners.broker),
+    interBrokerListenerName: interBroker,
     socketListenBacklogSize: values.number('socket.listen.backlog.size'),
     maxConnectionsPerIp: values.number('max.connections.per.ip'),
     maxConnectionsPerIpOverrides: connectionOverrides(values),
@@ -413,7 +414,6 @@ function clusterFields(values: BrokerValues) {
     /** A controller without a listener: no other node can join it. */
     isStandalone,
     controllerQuorumVoters: values.list('controller.quorum.voters'),
-    controllerQuorumBootstrapServers: values.list('controller.quorum.bootstrap.servers'),
     controllerQuorumAutoJoinEnable: values.flag('controller.quorum.auto.join.enable'),
     /** A voter starts an election when it has not heard from a leader for this long. */
     electionTimeoutMinMs: ifSet('controller.quorum.fetch.timeout.ms') ?? 300,
@@ -433,10 +433,7 @@ function clusterFields(values: BrokerValues) {
 }
 
 function samsaFields(values: BrokerValues) {
-  const address = (name: string) => parseHostPort(values.string(name) ?? '')
   return {
-    grpcListener: address('samsa.grpc.listener'),
-    grpcAdvertisedListener: address('samsa.grpc.advertised.listener'),
     logDirReserveBytes: values.isSet('samsa.log.dir.reserve.bytes')
       ? values.number('samsa.log.dir.reserve.bytes')
       : null,

@@ -1,9 +1,10 @@
 // Rules between broker configs. Checked at start and before a dynamic change, always for the
-// complete configuration. Throws a ConfigError for the first violation.
+// complete configuration.
 
 import { isIP } from 'node:net'
 import type { Endpoint } from '@samsa/controller/image'
 import type { BrokerConfig } from './broker-config.ts'
+import { Findings } from './findings.ts'
 import { checkGroupDefaults } from './group-configs.ts'
 import type { BrokerValues } from './layers.ts'
 import { saslMechanisms } from './listener-sasl.ts'
@@ -13,32 +14,42 @@ import { checkNodeSecurity } from './node-checks.ts'
 import { standardAuthorizer } from './tables/sasl.ts'
 import { ConfigError } from './value.ts'
 
+/** Notes the problem unless the rule holds; the check goes on. */
+type Demand = (holds: boolean, message: string) => void
+
+/** Throws a ConfigError for the first problem. */
 export function checkBrokerConfig(config: BrokerConfig): void {
+  const [problem] = brokerConfigProblems(config)
+  if (problem !== undefined) throw new ConfigError(problem)
+}
+
+export function brokerConfigProblems(config: BrokerConfig): string[] {
   const { values } = config
-  checkIdentity(config)
-  checkTimes(values, config)
-  checkCordonedDirs(config)
-  checkEncryption(config)
-  checkConnections(values)
-  checkListeners(config)
-  checkNodeSecurity(config)
-  checkAuthorizer(values)
-  checkQuorum(config)
-  checkGroupDefaults(values)
+  const findings = new Findings()
+  const demand: Demand = (holds, message) => {
+    if (!holds) findings.add(null, 'refused', message)
+  }
+  checkIdentity(config, demand)
+  checkTimes(values, config, demand)
+  checkCordonedDirs(config, demand)
+  checkEncryption(config, demand)
+  checkConnections(values, demand)
+  findings.attempt(null, () => checkListeners(config, demand))
+  findings.attempt(null, () => checkNodeSecurity(config))
+  checkAuthorizer(values, demand)
+  checkQuorum(config, demand)
+  findings.attempt(null, () => checkGroupDefaults(values))
+  return findings.problems
 }
 
-function demand(holds: boolean, message: string): void {
-  if (!holds) throw new ConfigError(message)
-}
-
-function checkIdentity({ nodeId, values }: BrokerConfig): void {
+function checkIdentity({ nodeId, values }: BrokerConfig, demand: Demand): void {
   demand(
     !values.isSet('broker.id') || values.number('broker.id') === nodeId,
     'You must set `node.id` to the same value as `broker.id`.',
   )
 }
 
-function checkTimes(values: BrokerValues, config: BrokerConfig): void {
+function checkTimes(values: BrokerValues, config: BrokerConfig, demand: Demand): void {
   demand(config.logRollMs >= 1, 'log.roll.ms must be greater than or equal to 1')
   demand(config.logRollJitterMs >= 0, 'log.roll.jitter.ms must be greater than or equal to 0')
   demand(
@@ -63,7 +74,7 @@ function checkTimes(values: BrokerValues, config: BrokerConfig): void {
   )
 }
 
-function checkCordonedDirs({ values, logDirs }: BrokerConfig): void {
+function checkCordonedDirs({ values, logDirs }: BrokerConfig, demand: Demand): void {
   const cordoned = values.list('cordoned.log.dirs')
   if (cordoned.length === 1 && cordoned[0] === '*') return
   const missing = cordoned.filter((dir) => !logDirs.includes(dir))
@@ -74,14 +85,14 @@ function checkCordonedDirs({ values, logDirs }: BrokerConfig): void {
   )
 }
 
-function checkEncryption({ logEncryption }: BrokerConfig): void {
+function checkEncryption({ logEncryption }: BrokerConfig, demand: Demand): void {
   demand(
     !logEncryption.isOn || logEncryption.keyFile !== null,
     'samsa.log.encryption.enable needs keys: samsa.log.encryption.key.file must name their file.',
   )
 }
 
-function checkConnections(values: BrokerValues): void {
+function checkConnections(values: BrokerValues, demand: Demand): void {
   const queuedBytes = values.number('queued.max.request.bytes')
   demand(
     queuedBytes <= 0 || queuedBytes >= values.number('socket.request.max.bytes'),
@@ -114,9 +125,9 @@ function isHost(text: string): boolean {
   return isIP(text.replace(/^\[|\]$/g, '')) !== 0 || /^[0-9a-zA-Z\-._]+$/.test(text)
 }
 
-function checkListeners(config: BrokerConfig): void {
+function checkListeners(config: BrokerConfig, demand: Demand): void {
   const { values, listeners, controllerListeners, advertisedListeners } = config
-  for (const endpoint of listeners) checkListenerSecurity(config, endpoint)
+  for (const endpoint of listeners) checkListenerSecurity(config, endpoint, demand)
   if (!config.isBroker) {
     demand(
       listeners.length === 0 || controllerListeners.length === 0,
@@ -143,10 +154,10 @@ function checkListeners(config: BrokerConfig): void {
     'advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. ' +
       'Use a routable IP address.',
   )
-  checkInterBrokerListener(values, config.interBrokerListenerName, advertised)
+  checkInterBrokerListener(values, config.interBrokerListenerName, advertised, demand)
 }
 
-function checkListenerSecurity(config: BrokerConfig, endpoint: Endpoint): void {
+function checkListenerSecurity(config: BrokerConfig, endpoint: Endpoint, demand: Demand): void {
   const { listener, securityProtocol } = endpoint
   const { tls, sasl } = config.listenerSecurity(listener)
   demand(
@@ -173,7 +184,7 @@ function checkListenerSecurity(config: BrokerConfig, endpoint: Endpoint): void {
   )
 }
 
-function checkAuthorizer(values: BrokerValues): void {
+function checkAuthorizer(values: BrokerValues, demand: Demand): void {
   const name = values.string('authorizer.class.name') ?? ''
   demand(
     name === '' || name === standardAuthorizer,
@@ -197,6 +208,7 @@ function checkInterBrokerListener(
   values: BrokerValues,
   name: string,
   advertised: readonly string[],
+  demand: Demand,
 ): void {
   demand(
     !(values.isSet('inter.broker.listener.name') && values.isSet('security.inter.broker.protocol')),
@@ -214,8 +226,8 @@ function checkInterBrokerListener(
 }
 
 /** Unlike Kafka, a single controller needs no voter list. */
-function checkQuorum(config: BrokerConfig): void {
-  const { values, nodeId, isController, isBroker } = config
+function checkQuorum(config: BrokerConfig, demand: Demand): void {
+  const { values, nodeId, isController } = config
   demand(
     2 * config.brokerHeartbeatIntervalMs < config.brokerSessionTimeoutMs,
     'broker.session.timeout.ms must be more than twice broker.heartbeat.interval.ms, ' +
@@ -231,10 +243,6 @@ function checkQuorum(config: BrokerConfig): void {
     isController || !isAlone || voters.length === 1,
     'A broker without a controller of its own needs controller.quorum.voters or ' +
       'controller.quorum.bootstrap.servers',
-  )
-  demand(
-    !isBroker || (isAlone && isController) || config.grpcListener !== null,
-    'samsa.grpc.listener must be set: the brokers of a cluster replicate over it',
   )
   demand(
     !isController || isAlone || config.controllerListeners.length > 0,

@@ -30,7 +30,8 @@ export function checkNodeSecurity(config: BrokerConfig): void {
   if (nodeProtocols.brokers === 'PLAINTEXT' && grpcListener !== null) {
     // Without settings of their own, brokers use those of the controllers.
     const listener = nodeProtocols.controllers === 'SSL' ? grpcListenerName : controllerListener
-    checkPlaintext(config, listener, 'samsa.grpc.listener', grpcListener.host)
+    const what = config.isGrpcDerived ? 'The port for replication' : 'samsa.grpc.listener'
+    checkPlaintext(config, listener, what, grpcListener.host)
   }
 }
 

@@ -15,11 +15,16 @@ export function parseProperties(text: string): Property[] {
   const properties: Property[] = []
   for (const { text: logical, line } of logicalLines(text)) {
     const keyEnd = endOfKey(logical)
-    const key = unescape(logical.slice(0, keyEnd), line)
-    const value = unescape(logical.slice(startOfValue(logical, keyEnd)), line)
+    const key = unescape(logical.slice(0, keyEnd), `on line ${line}`)
+    const value = unescape(logical.slice(startOfValue(logical, keyEnd)), `on line ${line}`)
     properties.push({ key, value, line })
   }
   return properties
+}
+
+/** One value with its escapes and continued lines; `where` is for the error. */
+export function unescapeValue(text: string, where: string): string {
+  return unescape(text.replace(/(\\\\)|\\\r?\n[ \t\f]*/g, '$1'), where)
 }
 
 /** The entries as text that parseProperties reads back. */
@@ -87,11 +92,11 @@ function startOfValue(text: string, keyEnd: number): number {
 
 const named: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }
 
-function unescape(text: string, line: number): string {
+function unescape(text: string, where: string): string {
   if (!text.includes('\\')) return text
   return text.replace(/\\(?:u([0-9a-fA-F]{4})|([\s\S])|$)/g, (_, hex, char: string = '') => {
     if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16))
-    if (char === 'u') throw new ConfigError(`Malformed \\uxxxx encoding on line ${line}`)
+    if (char === 'u') throw new ConfigError(`Malformed \\uxxxx encoding ${where}`)
     return named[char] ?? char
   })
 }

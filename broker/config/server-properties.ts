@@ -1,181 +1,111 @@
-// Reads a node's configuration: Kafka's server.properties, and `key=value` overrides from the
-// command line. An unknown key stops the start, unless it belongs to a plug-in of Kafka. A key
-// without effect here gets a warning, or stops the start if ignoring its value would be unsafe.
+// Reads a node's configuration: Kafka's server.properties or the variables of its images, then
+// `key=value` overrides from the command line. Checks it, and finds all problems in one pass.
 
-import { visible } from '@samsa/proto/text'
 import { type BrokerConfig, resolveBrokerConfig } from './broker-config.ts'
-import {
-  brokerConfigs,
-  brokerDefinition,
-  dynamicOnlyConfigs,
-  listenerBaseName,
-} from './broker-configs.ts'
-import { checkBrokerConfig } from './cross-checks.ts'
-import { type ConfigDefinition, defaultText, formatConfig, parseConfig } from './definition.ts'
-import { fileLayer } from './layers.ts'
-import { parseProperties } from './properties.ts'
+import { brokerConfigProblems } from './cross-checks.ts'
+import { Findings } from './findings.ts'
+import { checkKeys } from './key-checks.ts'
+import { BrokerValues, fileLayer } from './layers.ts'
+import { readListenerSecurity } from './listener-security.ts'
+import { readListeners } from './listeners.ts'
+import { addRemarks, listenersWithoutPlainUsers } from './remarks.ts'
+import { addDefaults } from './sources/defaults.ts'
+import { readEnvironment } from './sources/environment.ts'
+import { addInitialControllers } from './sources/initial-controllers.ts'
+import { addPlainUsers } from './sources/jaas-file.ts'
+import type { Machine } from './sources/machine.ts'
+import { fillPlaceholders } from './sources/providers.ts'
+import { Settings } from './sources/settings.ts'
 import { ConfigError } from './value.ts'
 
 export interface ConfigSource {
-  /** The text of a server.properties. */
-  readonly text: string
+  /** The text of a server.properties; null to read the machine's environment instead. */
+  readonly text: string | null
   /** `key=value`, in order; they take precedence over the text. */
   readonly overrides?: readonly string[]
+  /** As for kafka-storage.sh. */
+  readonly initialControllers?: string | undefined
   /** Default: no limit. */
   readonly memoryLimitBytes?: number | null
+  /** Without it no file or variable is read, and config.providers is refused. */
+  readonly machine?: Machine
 }
 
-/** Throws a ConfigError whose message tells the operator what to change. */
-export function loadBrokerConfig(source: ConfigSource): {
-  config: BrokerConfig
-  warnings: string[]
-} {
-  const warnings: string[] = []
-  const settings = readSettings(source, warnings)
-  for (const [name, text] of settings) checkSetting(name, text, warnings)
-  unifyNodeId(settings)
-  const { memoryLimitBytes = null } = source
-  const config = resolveBrokerConfig({ ...fileLayer(settings), memoryLimitBytes })
-  checkBrokerConfig(config)
-  return { config, warnings }
+export interface LoadedConfig {
+  readonly config: BrokerConfig
+  /** The cluster that the environment asks for, if any. */
+  readonly clusterId: string | undefined
+  readonly warnings: string[]
 }
 
-function readSettings(source: ConfigSource, warnings: string[]): Map<string, string> {
-  const settings = new Map<string, string>()
-  for (const { key, value, line } of parseProperties(source.text)) {
-    if (settings.has(key)) warnings.push(`${key} is given again on line ${line}, which wins`)
-    settings.set(key, value)
+/** Throws a ConfigError whose message tells the operator all that must change. */
+export function loadBrokerConfig(source: ConfigSource): LoadedConfig {
+  const findings = new Findings()
+  const loaded = findings.attempt(null, () => read(source, findings))
+  const { problems, warnings } = findings
+  if (loaded !== undefined && problems.length === 0) return { ...loaded, warnings }
+  if (problems.length === 1) throw new ConfigError(problems.join(''))
+  const numbered = problems.map((problem, index) => `(${index + 1}) ${problem}`)
+  throw new ConfigError(`${problems.length} problems: ${numbered.join(' ')}`)
+}
+
+export function examineBrokerConfig(source: ConfigSource): Findings {
+  const findings = new Findings()
+  findings.attempt(null, () => read(source, findings))
+  return findings
+}
+
+function read(source: ConfigSource, findings: Findings) {
+  const { text, machine, memoryLimitBytes = null } = source
+  const settings = new Settings(findings)
+  const isOfEnvironment = text === null && machine !== undefined
+  const image = isOfEnvironment ? readEnvironment(settings, machine) : undefined
+  settings.addProperties(text ?? '')
+  settings.addOverrides(source.overrides ?? [])
+  fillPlaceholders(settings, machine)
+  checkKeys(settings)
+  const initial = source.initialControllers ?? image?.initialControllers
+  if (isOfEnvironment) addDefaults(settings, machine, { namesControllers: initial !== undefined })
+  completeIdentity(settings)
+  if (initial !== undefined) findings.attempt(null, () => addInitialControllers(settings, initial))
+
+  const layers = () => ({ ...fileLayer(settings.texts()), memoryLimitBytes })
+  checkEachListener(new BrokerValues(layers()), findings)
+  let config = resolveBrokerConfig(layers())
+  const listeners = listenersWithoutPlainUsers(config)
+  if (machine !== undefined && listeners.length > 0) {
+    addPlainUsers(settings, machine, { listeners, defaultFile: image?.jaasFile })
+    config = resolveBrokerConfig(layers())
   }
-  for (const override of source.overrides ?? []) {
-    const separator = override.indexOf('=')
-    if (separator < 1) throw new ConfigError(`Expected key=value, but found ${override}`)
-    settings.set(override.slice(0, separator).trim(), override.slice(separator + 1))
+  for (const problem of brokerConfigProblems(config)) findings.add(null, 'refused', problem)
+  addRemarks(config, findings)
+  return { config, clusterId: image?.clusterId }
+}
+
+/** A missing key is refused, and gets a value so that the other checks can run. */
+function completeIdentity(settings: Settings): void {
+  const demand = (name: string, example: string, fix: string) => {
+    if (settings.get(name) === undefined && !settings.isRefused(name)) {
+      const missing = `Missing required configuration "${name}" which has no default value.`
+      settings.findings.add(name, 'refused', `${missing} ${fix}`)
+    }
+    settings.setDefault(name, example)
   }
-  return settings
-}
-
-/** Kafka's plug-ins have keys of their own, which are not in the tables. */
-const pluginPrefixes: readonly string[] = ['rsm.config.', 'rlmm.config.', 'metrics.jmx.']
-
-function checkSetting(name: string, text: string, warnings: string[]): void {
-  const definition = brokerDefinition(name)
-  if (definition === undefined) {
-    if (!isPluginKey(name)) throw unknownKey(name)
-    warnings.push(`${name} has no effect here: it belongs to a plug-in of Kafka`)
-    return
-  }
-  const value = parseConfig(definition, text)
-  if (dynamicOnlyConfigs.includes(name)) {
-    warnings.push(`${name} has no effect in a file: it is set on a running broker`)
-  } else if (listenerBaseName(name) !== undefined && !isOfListener(definition)) {
-    warnings.push(`${name} has no effect here: it counts for all listeners or none`)
-  } else if (definition.effect === 'accepted') {
-    warnings.push(`${name} has no effect here (${definition.doc})`)
-  } else if (definition.effect === 'refused') {
-    assertDefault(definition, formatConfig(definition, value))
-  }
-}
-
-/** Whether a listener may override the config: those of TLS and SASL, and connection limits. */
-function isOfListener({ name, effect }: ConfigDefinition): boolean {
-  const isSecurity = /^(ssl|sasl)\./.test(name) || name === 'connections.max.reauth.ms'
-  const isLimit = name === 'max.connections' || name === 'max.connection.creation.rate'
-  return effect === 'effective' && (isSecurity || isLimit)
-}
-
-function isPluginKey(name: string): boolean {
-  return pluginPrefixes.some((prefix) => name.startsWith(prefix))
-}
-
-function assertDefault(definition: ConfigDefinition, text: string | null): void {
-  if (text !== defaultText(definition) && text !== '') {
-    throw new ConfigError(
-      `${definition.name}=${text} cannot be followed here, and to run without it is not safe: ` +
-        definition.doc,
-    )
-  }
-}
-
-/** node.id and its older name broker.id are equivalent. */
-function unifyNodeId(settings: Map<string, string>): void {
-  const id = settings.get('node.id') ?? settings.get('broker.id')
-  if (id === undefined) return
-  if (!settings.has('node.id')) settings.set('node.id', id)
-  if (!settings.has('broker.id')) settings.set('broker.id', id)
-}
-
-// Keys of Kafka 3 that were removed in 4, to distinguish them from typing errors.
-const removedPrefixes: readonly string[] = ['zookeeper.', 'password.encoder.', 'control.plane.']
-const removedKeys: readonly string[] = [
-  'inter.broker.protocol.version',
-  'log.message.format.version',
-  'log.message.downconversion.enable',
-  'log.message.timestamp.difference.max.ms',
-  'broker.id.generation.enable',
-  'reserved.broker.max.id',
-  'offsets.commit.required.acks',
-  'leader.imbalance.per.broker.percentage',
-  'delegation.token.master.key',
-  'controlled.shutdown.max.retries',
-  'controlled.shutdown.retry.backoff.ms',
-]
-
-/** Anything else may be a line of a secret, such as a private key in PEM, and must not be shown. */
-const keyForm = /\.|^[a-z-]+$/
-
-function unknownKey(name: string): ConfigError {
-  if (!keyForm.test(name)) {
-    return new ConfigError(
-      'A line does not start with a configuration name. To continue a value on the next line, ' +
-        'end the line with a backslash; for a line break within the value, write \\n',
-    )
-  }
-  const removed =
-    removedKeys.includes(name) || removedPrefixes.some((prefix) => name.startsWith(prefix))
-  const reason = removed ? 'it was removed in Kafka 4' : 'no such config'
-  const base = listenerBaseName(name)
-  const nearest = nearestName(base ?? name)
-  const shown = name.length > nameCharsMax ? `${name.slice(0, nameCharsMax)}...` : name
-  return new ConfigError(
-    `Unknown configuration ${visible(shown)}: ${reason}; the nearest one is ${nearest}`,
+  // broker.id is the older name of node.id.
+  settings.setDefault('node.id', settings.get('broker.id'))
+  demand('node.id', '1', 'Give each node its own number')
+  settings.setDefault('broker.id', settings.get('node.id'))
+  demand(
+    'process.roles',
+    'broker,controller',
+    'There is no ZooKeeper: write broker,controller, and for several nodes also set ' +
+      'controller.quorum.voters',
   )
 }
 
-/** Longer than any key; the rest is ignored in the search for similar names. */
-const nameCharsMax = 200
-
-/** The known key with the smallest edit distance. */
-export function nearestName(given: string): string {
-  const name = given.slice(0, nameCharsMax)
-  let nearest = ''
-  let fewest = Number.POSITIVE_INFINITY
-  for (const definition of brokerConfigs.definitions) {
-    if (definition.internal) continue
-    const distance = editDistance(name, definition.name)
-    if (distance < fewest) {
-      fewest = distance
-      nearest = definition.name
-    }
+/** Resolving the configuration would stop at the first listener that has a problem. */
+function checkEachListener(values: BrokerValues, findings: Findings): void {
+  for (const endpoint of readListeners(values).broker) {
+    findings.attempt(null, () => readListenerSecurity(values, endpoint))
   }
-  return nearest
-}
-
-/** Levenshtein distance: letters to add, remove or change. */
-function editDistance(from: string, to: string): number {
-  let previous = Array.from({ length: to.length + 1 }, (_, index) => index)
-  for (let row = 1; row <= from.length; row++) {
-    const current = [row]
-    for (let column = 1; column <= to.length; column++) {
-      const change = from[row - 1] === to[column - 1] ? 0 : 1
-      current.push(
-        Math.min(
-          (previous[column] ?? 0) + 1,
-          (current[column - 1] ?? 0) + 1,
-          (previous[column - 1] ?? 0) + change,
-        ),
-      )
-    }
-    previous = current
-  }
-  return previous[to.length] ?? 0
 }

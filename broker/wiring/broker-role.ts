@@ -10,7 +10,6 @@ import type { LogManager } from '../log/log-manager.ts'
 import type { NetworkServer } from '../network/server.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { BrokerSession } from '../peer/broker-session.ts'
-import { isAlone } from '../peer/quorum-addresses.ts'
 import { PublicServices } from '../protocols/grpc/public-services.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import type { HeldTopics } from '../queues/held/held-topics.ts'
@@ -239,7 +238,7 @@ export class BrokerRole {
     auditTopic.serve(grpc)
     serveShareLeaders(services, grpc)
     serveEndOffsets(services, grpc)
-    const { grpcListener } = this.#parts.file
+    const { grpcListener, isGrpcDerived } = this.#parts.file
     if (grpcListener === null) return null
     const storage = new PublicServices({
       services,
@@ -247,10 +246,10 @@ export class BrokerRole {
       isReady: () => this.notReady() === null,
       onFault: (error) => this.#parts.events.error({ error }, 'a gRPC call failed unexpectedly'),
     })
-    storage.addTo(grpc)
+    if (!isGrpcDerived) storage.addTo(grpc)
     const port = await grpc.start(grpcListener, this.#options.keys.ofBrokers)
     await this.#opened.add(() => grpc.close(grpcGraceMs))
-    if (!isAlone(this.#parts.file)) grpc.prepare()
+    if (!this.#parts.file.isOnlyController) grpc.prepare()
     await this.#opened.add(() => storage.close())
     return port
   }

@@ -6,7 +6,6 @@ import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { ControllerAddresses } from '../peer/controller-addresses.ts'
 import { ControllerClient } from '../peer/controller-client.ts'
-import { bootstrapServers, staticVoters } from '../peer/quorum-addresses.ts'
 import { isEveryAddress } from '../runtime/address.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { OwnController } from './controller-thread/own-controller.ts'
@@ -48,8 +47,8 @@ export function makeClusterLink(options: ControllerLinkOptions): ClusterLink {
   const host = ownHost(config)
   const addresses = new ControllerAddresses({
     own: own && { nodeId, address: { host, port: own.port }, caller: new OwnController(own.calls) },
-    voters: staticVoters(config),
-    bootstrap: bootstrapServers(config),
+    voters: config.staticVoters,
+    bootstrap: config.bootstrapServers,
     credentials: options.keys.toControllers,
     clock: systemClock,
   })

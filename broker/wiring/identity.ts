@@ -16,25 +16,27 @@ import {
 import { cleanShutdownFile } from '../log/file-names.ts'
 import { randomUuid } from '../runtime/uuid.ts'
 import { refuseForeignDirectory } from './foreign-directory.ts'
+import { requireCluster } from './given-cluster.ts'
 
 export interface NodeIdentity {
-  /** Null before the node has joined a cluster. */
+  /** Null before the node has joined a cluster, unless it was given an id. */
   readonly clusterId: string | null
   readonly directoryId: string
   /** -1 unless all log directories were closed cleanly in the same epoch. */
   readonly previousBrokerEpoch: number
 }
 
-export async function readIdentity(config: BrokerConfig): Promise<NodeIdentity> {
+export async function readIdentity(config: BrokerConfig, givenId?: string): Promise<NodeIdentity> {
   const { metadataLogDir, nodeId } = config
   for (const directory of new Set([metadataLogDir, ...config.logDirs])) {
     await refuseForeignDirectory(directory)
   }
   const found = (await readMetaProperties(nodeDisk, metadataLogDir)) ?? {}
   requireOwner(found, metadataLogDir, nodeId)
+  if (givenId !== undefined) requireCluster(found.clusterId ?? givenId, givenId)
   const directoryId = found.directoryId ?? (await newDirectoryId(metadataLogDir, nodeId, found))
   return {
-    clusterId: found.clusterId ?? null,
+    clusterId: found.clusterId ?? givenId ?? null,
     directoryId,
     previousBrokerEpoch: await cleanStopEpoch(config.logDirs),
   }

@@ -13,6 +13,7 @@ import type { BrokerRole } from './broker-role.ts'
 import type { ClusterLink, ClusterLinkOptions, ReachedController } from './cluster-link.ts'
 import { startControllerThread } from './controller.ts'
 import type { ControllerThread } from './controller-thread/controller-thread.ts'
+import { checkGivenCluster } from './given-cluster.ts'
 import { heapBytesMax } from './heap-limit.ts'
 import { openHttp } from './http.ts'
 import { type NodeIdentity, readIdentity } from './identity.ts'
@@ -21,6 +22,8 @@ import { Opened } from './opened.ts'
 
 export interface NodeOptions {
   readonly config: BrokerConfig
+  /** The id of the cluster that the node founds or joins; any by default. */
+  readonly clusterId?: string | undefined
   readonly events: Logger
   /** The audit log; `events` by default. */
   readonly auditEvents?: Logger
@@ -57,7 +60,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (!options.config.usesNativeModule) turnOffNative()
   // Checked first: a node with invalid keys must not write to its disk.
   const keys = await openKeys(options.config, options.events)
-  const identity = await readIdentity(options.config).catch((error: unknown) => {
+  const identity = await readIdentity(options.config, options.clusterId).catch((error: unknown) => {
     keys.close()
     throw error
   })
@@ -139,6 +142,8 @@ class Node {
     await this.#opened.add(() => cluster.client.close())
     const http = await this.#openHttp(cluster)
     await cluster.client.start()
+    const { clusterId: givenId } = this.#options
+    if (givenId !== undefined) await checkGivenCluster(this.#file, cluster.client.image(), givenId)
     const broker = this.#file.isBroker ? await this.#makeBroker(Broker, cluster) : null
     const opened = await broker?.start()
     if (this.#closing !== null) throw new Error('the node was closed while it started')

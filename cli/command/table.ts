@@ -111,6 +111,12 @@ export const commandGroups: readonly CommandGroup[] = [
         load: async () => (await import('../commands/config-set.ts')).configSet,
       },
       {
+        name: 'config check',
+        summary: 'Tell what a node would make of each key of a server.properties.',
+        outlivesReader: true,
+        load: async () => (await import('../commands/config-check.ts')).configCheck,
+      },
+      {
         name: 'cluster status',
         summary: 'Show the nodes with their load, and problems of the cluster.',
         load: async () => (await import('../commands/cluster-status.ts')).clusterStatus,
@@ -143,7 +149,7 @@ export const commandGroups: readonly CommandGroup[] = [
     commands: [
       {
         name: 'node',
-        summary: 'Run one node with its server.properties.',
+        summary: 'Run one node with its server.properties, or from the environment.',
         isService: true,
         load: async () => (await import('../commands/node.ts')).node,
       },

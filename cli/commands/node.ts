@@ -1,17 +1,22 @@
-// `samsa node`: runs one node with Kafka's server.properties.
+// `samsa node`: runs one node with Kafka's server.properties, or the variables of Kafka's images.
 
 import { defineCommand } from '../command/command.ts'
-import { repeated, required, text } from '../command/options.ts'
+import { nodeOptions } from '../command/node-options.ts'
+import { text } from '../command/options.ts'
 
 export const node = defineCommand({
   positionals: '',
   options: {
-    config: required(text('FILE', "The node's server.properties.")),
-    override: repeated('KEY=VALUE', 'A setting that wins over the file.'),
+    config: text('FILE', "The node's server.properties; without it, the environment is read."),
+    ...nodeOptions,
   },
   notes: `The file has Kafka's format and key names. Unknown keys are an error; keys without effect
 here are reported in the log. SIGINT and SIGTERM stop the node cleanly. The environment variable
 SAMSA_MACHINE sets samsa.machine, like an override.
+
+Without --config, KAFKA_*, KAFKA_CFG_* and CLUSTER_ID are read as in Kafka's container images:
+KAFKA_NODE_ID sets node.id. With none of them it is a single node for development, open to everyone
+at port 9092, with its data in ./samsa-data. samsa config check tells what becomes of each key.
 
 Example:
   samsa node --config server.properties --override samsa.log.level=debug`,
@@ -19,6 +24,7 @@ Example:
     const { serveNode } = await import('../serve/serve-node.ts')
     const machine = io.env?.['SAMSA_MACHINE'] ?? ''
     const overrides = [...(machine === '' ? [] : [`samsa.machine=${machine}`]), ...options.override]
-    await serveNode({ configFile: options.config, overrides }, io)
+    const { config: configFile, initialControllers } = options
+    await serveNode({ configFile, overrides, initialControllers }, io)
   },
 })

@@ -10,7 +10,7 @@ import {
 } from '@samsa/kafka-client/quorum'
 import { parseNodeId } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
-import { write } from '../command/io.ts'
+import { type Io, write } from '../command/io.ts'
 import { flag, type OptionTable, repeated, text } from '../command/options.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { printJson } from '../format/print.ts'
@@ -67,10 +67,10 @@ function formerVoter({ members }: Quorum, voter: ControllerIdentity, mayReplace:
 }
 
 async function voterOf(
-  { options: given, positionals }: ClientInvocation<typeof options>,
+  { options: given, positionals, io }: ClientInvocation<typeof options>,
   quorum: Quorum,
 ): Promise<ControllerIdentity> {
-  const own = await identityIn(given.config)
+  const own = await identityIn(given.config, io.env)
   const [node] = positionals
   if (node === undefined && own === undefined) throw new UsageError('give its number or --config')
   const id = node === undefined && own !== undefined ? own.id : parseNodeId(node)
@@ -95,11 +95,14 @@ async function voterOf(
   return { id, directoryId, listeners }
 }
 
-async function identityIn(file: string | undefined): Promise<ControllerIdentity | undefined> {
+async function identityIn(
+  file: string | undefined,
+  env: Io['env'],
+): Promise<ControllerIdentity | undefined> {
   if (file === undefined) return undefined
   // Loaded on demand, as it imports the node's whole configuration.
   const { controllerIdentity } = await import('../serve/controller-identity.ts')
-  return controllerIdentity(file)
+  return controllerIdentity(file, env)
 }
 
 export function parseListener(given: string): Listener {

@@ -6,7 +6,9 @@ import { join } from 'node:path'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { propertiesText } from '@samsa/proto/text'
+import type { Io } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
+import { thisMachine } from './node-config.ts'
 
 export interface ControllerIdentity {
   readonly id: number
@@ -18,8 +20,8 @@ export interface ControllerIdentity {
   }[]
 }
 
-export function controllerIdentity(configFile: string): ControllerIdentity {
-  const config = load(configFile)
+export function controllerIdentity(configFile: string, env: Io['env']): ControllerIdentity {
+  const config = load(configFile, env)
   if (!config.isController) {
     throw new CommandError(`${configFile}: its process.roles has no controller`, 2)
   }
@@ -34,9 +36,9 @@ export function controllerIdentity(configFile: string): ControllerIdentity {
   return { id: config.nodeId, directoryId, listeners }
 }
 
-function load(configFile: string) {
+function load(configFile: string, env: Io['env']) {
   try {
-    return loadBrokerConfig({ text: read(configFile), overrides: [] }).config
+    return loadBrokerConfig({ text: read(configFile), machine: thisMachine(env) }).config
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
     throw new CommandError(`${configFile}: ${error.message}`, 2, { cause: error })

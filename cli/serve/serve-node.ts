@@ -1,15 +1,12 @@
 // Runs one node in this process, from reading its configuration to its clean stop. Used by `samsa
 // node` and `samsa dev`. Prints the ready line on stdout; the node's log goes to stderr.
 
-import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
-import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { limitText } from '@samsa/broker/config/memory-budgets'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
+import type { LoadedConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { type RunningNode, startNode } from '@samsa/broker/wiring/node'
-import { propertiesText } from '@samsa/proto/text'
 import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
@@ -18,13 +15,11 @@ import type { Beside } from './beside.ts'
 import { isDevProperties } from './dev-properties.ts'
 import { openLogger } from './logger.ts'
 import { heapFlags, memoryLimitBytes } from './memory-limit.ts'
+import { loadNodeConfig, type NodeConfigOptions } from './node-config.ts'
 import { portsOf, refuseTakenPorts } from './node-ports.ts'
 import { pidFileName, removePidFile, writePidFile } from './pid-file.ts'
 
-export interface ServeOptions {
-  readonly configFile: string
-  /** Settings as key=value; they override the file. */
-  readonly overrides: readonly string[]
+export interface ServeOptions extends NodeConfigOptions {
   /** Opened once the node is ready. */
   readonly beside?: () => Promise<Beside>
 }
@@ -34,15 +29,16 @@ export async function serveNode(options: ServeOptions, io: Io): Promise<void> {
   const limitBytes = memoryLimitBytes(io.env)
   // A restart would lose a signal that has come.
   if (!io.signal.aborted) restartWith(heapFlags(limitBytes, io.env), io.env ?? {})
-  const text = readConfig(options.configFile)
-  const { config, warnings } = load(text, options, limitBytes)
-  const isDev = isDevProperties(text)
+  const loaded = loadNodeConfig({ ...options, memoryLimitBytes: limitBytes }, io.env)
+  const { config, warnings, text } = loaded
+  const { configFile } = options
+  const isDev = configFile !== undefined && isDevProperties(text ?? '')
   await refuseTakenPorts(portsOf(config), `choose another ${isDev ? '--port' : 'port'}`)
   const { logger, flush } = openLogger(config.logLevel, { node: config.nodeId })
-  const pidFile = isDev ? join(dirname(options.configFile), pidFileName) : undefined
+  const pidFile = isDev ? join(dirname(configFile), pidFileName) : undefined
   for (const warning of warnings) logger.warn({ warning }, 'configuration')
   try {
-    const node = await startOrGiveUp(config, logger, io)
+    const node = await startOrGiveUp(loaded, logger, io)
     if (node === undefined) return logger.info({}, 'stopped before it had started')
     try {
       if (pidFile !== undefined) writePidFile(pidFile)
@@ -65,33 +61,6 @@ export async function serveNode(options: ServeOptions, io: Io): Promise<void> {
   }
 }
 
-function readConfig(file: string): string {
-  try {
-    return propertiesText(readFileSync(file))
-  } catch (error) {
-    throw new CommandError(`cannot read the configuration: ${(error as Error).message}`, 2)
-  }
-}
-
-function load(
-  text: string,
-  options: ServeOptions,
-  limitBytes: number | null,
-): ReturnType<typeof loadBrokerConfig> {
-  for (const override of options.overrides) {
-    const [name = ''] = override.split('=', 1)
-    if (brokerDefinition(name.trim())?.type !== 'password') continue
-    const reason = 'would be seen in the list of processes'
-    throw new CommandError(`${name} ${reason}: put it into ${options.configFile}`, 2)
-  }
-  try {
-    return loadBrokerConfig({ text, overrides: options.overrides, memoryLimitBytes: limitBytes })
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error
-    throw new CommandError(`${options.configFile}: ${error.message}`, 2, { cause: error })
-  }
-}
-
 /**
  * A node stopped during its start first completes the start. If that takes longer than this, as it
  * does without the other controllers, the process ends at once: the node has not accepted any data
@@ -100,7 +69,7 @@ function load(
 const giveUpMs = 3_000
 
 async function startOrGiveUp(
-  config: BrokerConfig,
+  loaded: LoadedConfig,
   logger: ReturnType<typeof openLogger>['logger'],
   io: Io,
 ): Promise<RunningNode | undefined> {
@@ -112,14 +81,14 @@ async function startOrGiveUp(
       }),
   )
   try {
-    return await Promise.race([start(config, logger, io), givenUp])
+    return await Promise.race([start(loaded, logger, io), givenUp])
   } finally {
     clearTimeout(timer)
   }
 }
 
 async function start(
-  config: BrokerConfig,
+  { config, clusterId }: LoadedConfig,
   logger: ReturnType<typeof openLogger>['logger'],
   { signal, env }: Io,
 ): Promise<RunningNode | undefined> {
@@ -130,7 +99,15 @@ async function start(
     // Has its own level, so that samsa.log.level does not suppress audit events.
     const auditEvents = logger.child({ name: 'samsa.audit' }, { level: 'info' })
     const nodeOptions = env?.['NODE_OPTIONS'] ?? ''
-    return await startNode({ config, events: logger, auditEvents, onLogLevel, signal, nodeOptions })
+    return await startNode({
+      config,
+      clusterId,
+      events: logger,
+      auditEvents,
+      onLogLevel,
+      signal,
+      nodeOptions,
+    })
   } catch (error) {
     if (signal.aborted) return undefined
     if (error instanceof ConfigError) throw new CommandError(error.message, 2, { cause: error })

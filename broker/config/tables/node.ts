@@ -59,7 +59,7 @@ export const nodeConfigs: readonly ConfigDefinition[] = [
   list('config.providers', [], 'low', {
     check: listOf({ empty: 'allowed' }),
     dynamic: 'cluster-wide',
-    refused: 'Names of plug-ins that fill in ${...} values. No plug-in is loaded here.',
+    effective: 'Providers that fill in ${...} from files and variables; only read at the start.',
   }),
   flag('unstable.api.versions.enable', false, 'high', {
     internal: true,

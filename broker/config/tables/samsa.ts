@@ -28,7 +28,8 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
   }),
   string('samsa.grpc.listener', null, 'medium', {
     check: hostAndPort,
-    effective: 'host:port by which nodes talk to each other; not served when unset.',
+    effective:
+      'host:port for replication and the storage API; when unset, a cluster derives one for replication.',
   }),
   string('samsa.grpc.advertised.listener', null, 'medium', {
     check: hostAndPort,

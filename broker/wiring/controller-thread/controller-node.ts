@@ -30,7 +30,6 @@ import { nodeDisk } from '../../disk/node-disk.ts'
 import { ControllerAddresses } from '../../peer/controller-addresses.ts'
 import type { ControllerCaller } from '../../peer/controller-caller.ts'
 import { GrpcServer } from '../../peer/grpc-server.ts'
-import { isAlone, staticVoters } from '../../peer/quorum-addresses.ts'
 import { EventLoopDelay } from '../../runtime/event-loop-delay.ts'
 import { collectAll } from '../../runtime/garbage.ts'
 import { systemClock, systemTimers } from '../../runtime/system-time.ts'
@@ -124,7 +123,7 @@ export class ControllerNode {
     this.#controller = this.#makeController()
     this.#addresses = new ControllerAddresses({
       own: null,
-      voters: staticVoters(config),
+      voters: config.staticVoters,
       bootstrap: [],
       credentials,
       clock: systemClock,
@@ -175,7 +174,7 @@ export class ControllerNode {
     await checkVoterMark(nodeDisk, { folder: path, directoryId: this.#options.directoryId })
     const [listener = ownListener] = this.#options.config.controllerListeners
     this.#port = await this.#server.start(listener, this.#options.keys.ofControllers)
-    if (!isAlone(this.#options.config)) this.#server.prepare()
+    if (!this.#options.config.isOnlyController) this.#server.prepare()
     return this.#port
   }
 
@@ -197,7 +196,7 @@ export class ControllerNode {
     })
     this.#scheduleTick()
     // A full collection pauses the thread for 50 to 80 ms: other nodes might think it has failed.
-    if (isAlone(config)) this.#cancelCollection = later(settledMs, collectAll)
+    if (config.isOnlyController) this.#cancelCollection = later(settledMs, collectAll)
     await this.#controller.start()
     this.#lock?.settled()
     this.#registrar.check()

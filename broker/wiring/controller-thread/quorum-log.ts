@@ -14,7 +14,6 @@ import type { BrokerConfig } from '../../config/broker-config.ts'
 import { metadataLogFolder } from '../../log/file-names.ts'
 import type { GrpcServer } from '../../peer/grpc-server.ts'
 import { PeerWarnings } from '../../peer/peer-warnings.ts'
-import { bootstrapServers, staticVoters } from '../../peer/quorum-addresses.ts'
 import { systemClock } from '../../runtime/system-time.ts'
 import { LeasedRaftDirectory, type WriteLease } from './leased-raft-directory.ts'
 
@@ -40,10 +39,7 @@ export function metadataLogPath({ metadataLogDir }: BrokerConfig): string {
 export function makeQuorumLog(options: QuorumLogOptions): RaftMetadataLog {
   const { config, directoryId, image, ownAddress } = options
   const { nodeId } = config
-  const voters = [...staticVoters(config)].map(([id, address]) => ({ nodeId: id, ...address }))
-  const servers = bootstrapServers(config)
-  // Without any other controller configured, it forms a quorum alone.
-  const isAlone = voters.length === 0 && servers.length === 0
+  const voters = [...config.staticVoters].map(([id, address]) => ({ nodeId: id, ...address }))
   return new RaftMetadataLog({
     nodeId,
     directoryId,
@@ -51,8 +47,8 @@ export function makeQuorumLog(options: QuorumLogOptions): RaftMetadataLog {
       new NodeRaftDirectory(metadataLogPath(config)),
       options.lease,
     ),
-    voters: isAlone ? [{ nodeId, host: '127.0.0.1', port: 0 }] : voters,
-    bootstrapServers: servers,
+    voters: config.foundsAlone ? [{ nodeId, host: '127.0.0.1', port: 0 }] : voters,
+    bootstrapServers: config.bootstrapServers,
     autoJoin: config.controllerQuorumAutoJoinEnable,
     ownAddress,
     clusterId: () => image().clusterId,
@@ -95,7 +91,7 @@ function quorumEvents({ events, onDamage }: QuorumLogOptions): QuorumEvents {
       events.info(
         { asks },
         'this controller has no part in a quorum yet, and waits to be added; ' +
-          'the first of a new cluster is named in controller.quorum.voters',
+          'the first of a new cluster is named in controller.quorum.voters or --initial-controllers',
       ),
     refused: (peer, reason) =>
       peer === null

@@ -1,7 +1,15 @@
 // Follows docs/START.md from nothing to a topic in the console, with the commands of the page, for
 // each way to bring an image to the nodes.
 
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { version } from '@samsa/kafka-client/version'
@@ -95,7 +103,9 @@ describe('docs/START.md leads from nothing to the first record', () => {
     const install = commands('helm install')
     expect(install).toContain('--wait\n')
     await walk(isByRegistry ? install.replace('--wait\n', added) : install)
-    await kubectl('apply', '--dry-run=server', '-f', join(root, 'examples'))
+    const manifests = readdirSync(join(root, 'examples')).filter((name) => name !== 'compose.yaml')
+    const files = manifests.flatMap((name) => ['-f', join(root, 'examples', name)])
+    await kubectl('apply', '--dry-run=server', ...files)
     await walk(commands('kubectl apply'))
     const printed = await walk(commands('echo hello'))
     expect(printed.trimEnd().split('\n').at(-1)).toBe('hello')

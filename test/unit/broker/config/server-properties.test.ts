@@ -1,7 +1,8 @@
 // server.properties: accepted settings, errors and warnings.
 
 import { readFileSync } from 'node:fs'
-import { loadBrokerConfig, nearestName } from '@samsa/broker/config/server-properties'
+import { nearestName } from '@samsa/broker/config/nearest-name'
+import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { describe, expect, it } from 'vitest'
 import { expectFigure } from '../../../support/conformance/figures.ts'
 
@@ -116,8 +117,22 @@ describe('a key', () => {
     expect(warnings).toEqual([])
   })
 
-  it('that Kafka 4 removed is refused with an error that says so', () => {
-    expect(() => load('zookeeper.connect=h:2181')).toThrow('it was removed in Kafka 4')
+  it('that Kafka 4 passes over is named in one line with the others', () => {
+    const keys = ['zookeeper.connect', 'confluent.license', 'inter.broker.protocol.version']
+    expect(load(keys.map((key) => `${key}=x`).join('\n')).warnings).toEqual([
+      `What is no config of Kafka 4 has no effect here: ${keys.join(', ')}`,
+    ])
+  })
+
+  it('of a listener that does not exist causes a warning', () => {
+    expect(load('listener.name.other.ssl.client.auth=required').warnings).toEqual([
+      expect.stringContaining('there is no listener other'),
+    ])
+  })
+
+  it('is not checked after a hundred that were refused', () => {
+    const text = Array.from({ length: 500 }, (_, index) => `A${index}`).join('\n')
+    expect(() => load(text)).toThrow('not checked after 100 refused keys')
   })
 
   it('that has no effect in Samsa causes a warning', () => {
@@ -142,7 +157,9 @@ describe('a key', () => {
     'create.topic.policy.class.name=a.B',
     'alter.config.policy.class.name=a.B',
     'remote.log.storage.system.enable=true',
-    'config.providers=file',
+    'zookeeper.metadata.migration.enable=true',
+    'confluent.security.event.logger.enable=true',
+    'host.name=10.0.0.1',
   ])('that is unsupported and unsafe to ignore fails startup: %s', (setting) => {
     expect(() => load(setting)).toThrow('to run without it is not safe')
   })
@@ -194,7 +211,6 @@ describe('checks across settings', () => {
     ['cordoned.log.dirs=/x', 'must be present in log.dirs'],
     ['group.consumer.session.timeout.ms=4000', 'group.consumer.min.session.timeout.ms'],
     ['controller.quorum.voters=2@h:1', 'must be included in the set of voters'],
-    ['controller.quorum.voters=1@h:1,2@i:1', 'samsa.grpc.listener must be set'],
     [
       'controller.quorum.voters=1@h:1,2@i:1\nsamsa.grpc.listener=127.0.0.1:2',
       'must have a listener that controller.listener.names names',
@@ -204,7 +220,7 @@ describe('checks across settings', () => {
     ['samsa.grpc.listener=:2', 'samsa.nodes.without.tls.enable=true in a network'],
     ['samsa.grpc.listener=node-1.example.org:2', 'any client could pose as a node'],
     [
-      controllerAt('10.0.0.1', 'PLAINTEXT'),
+      `${controllerAt('10.0.0.1', 'PLAINTEXT')}\ncontroller.quorum.voters=1@h:1,2@i:1`,
       'CONTROLLER is at 10.0.0.1, where any client could pose',
     ],
     [controllerAt('127.0.0.1', 'SASL_SSL'), 'do not log in: use SSL'],

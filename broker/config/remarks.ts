@@ -1,0 +1,50 @@
+// Tells where a valid configuration does something else than a user of Kafka would expect.
+
+import { addressText } from '@samsa/proto/address'
+import type { BrokerConfig } from './broker-config.ts'
+import { isLoopback } from './checks.ts'
+import type { Findings } from './findings.ts'
+
+export function addRemarks(config: BrokerConfig, findings: Findings): void {
+  const { controllerListener } = config.nodeSecurity
+  if (config.isControllerNarrowed) {
+    const message =
+      `${controllerListener} has no TLS, so it listens at 127.0.0.1 only. For nodes on other ` +
+      'machines, give it SSL, or set samsa.nodes.without.tls.enable=true on every node'
+    findings.add(null, 'warning', message)
+  }
+  if (config.isController && !config.foundsAlone && config.staticVoters.size === 0) {
+    const message =
+      'On an empty disk this controller waits to be added to a quorum. For a new cluster, start ' +
+      'the first controllers with --initial-controllers ID@HOST:PORT,...'
+    findings.add(null, 'works', message)
+  }
+  remarkOnGrpc(config, findings)
+  for (const listener of listenersWithoutPlainUsers(config)) {
+    const message =
+      `Listener ${listener} offers PLAIN, and the configuration has no users for it: name them ` +
+      `in listener.name.${listener.toLowerCase()}.plain.sasl.jaas.config, or in a JAAS file`
+    findings.add(null, 'warning', message)
+  }
+}
+
+export function listenersWithoutPlainUsers(config: BrokerConfig): string[] {
+  const hasNone = (listener: string) => {
+    const { sasl } = config.listenerSecurity(listener)
+    return sasl !== null && sasl.mechanisms.includes('PLAIN') && sasl.plainUsers.size === 0
+  }
+  return config.listeners.map(({ listener }) => listener).filter(hasNone)
+}
+
+function remarkOnGrpc(config: BrokerConfig, findings: Findings): void {
+  const { grpcListener, interBrokerListenerName: name, nodeProtocols } = config
+  if (!config.isGrpcDerived || grpcListener === null || isLoopback(grpcListener.host)) return
+  const where = `Brokers replicate over ${addressText(grpcListener)} (samsa.grpc.listener)`
+  const asked = config.listeners.find(({ listener }) => listener === name)?.securityProtocol
+  if (nodeProtocols.brokers === 'PLAINTEXT' && asked !== undefined && asked !== 'PLAINTEXT') {
+    const fix = `give ${config.nodeSecurity.controllerListener} SSL to protect it`
+    findings.add(null, 'warning', `${where} in plaintext, not by ${asked} as ${name} asks: ${fix}`)
+  } else {
+    findings.add(null, 'works', `${where}, which all of them must reach`)
+  }
+}
