@@ -3,6 +3,7 @@
 
 import { unescapeValue } from '../properties.ts'
 import { addBitnamiSecurity, bitnamiFolders } from './bitnami.ts'
+import { jaasProperty } from './jaas-file.ts'
 import { type Machine, readValue } from './machine.ts'
 import type { Settings } from './settings.ts'
 import { Variables } from './variables.ts'
@@ -82,9 +83,9 @@ function addVariable(settings: Settings, variables: Variables, variable: string)
   const value = plain === undefined ? variables.take(variable) : (variables.use(plain) ?? '')
   const key = keyOf(plain ?? variable)
   if (ofJava.test(variable)) {
-    // jaas-file.ts reports on that one.
-    if (variable === 'KAFKA_OPTS' && /^\S*auth\.login\.config=\S+$/.test(value.trim())) return
-    return findings.add(variable, 'passed over', 'it is for Java')
+    const namesJaas = variable === 'KAFKA_OPTS' && value.includes(jaasProperty)
+    const name = namesJaas ? `${variable} (except for PLAIN users in its JAAS file)` : variable
+    return findings.add(name, 'passed over', 'it is for Java')
   }
   if (variable.endsWith('_COMMAND') && value !== '') {
     const fix = `set ${variable.replace(/_COMMAND$/, '')} to its result`

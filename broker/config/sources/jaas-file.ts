@@ -7,7 +7,7 @@ import type { Machine } from './machine.ts'
 import type { Settings } from './settings.ts'
 
 const plainModule = 'org.apache.kafka.common.security.plain.PlainLoginModule'
-const fileProperty = 'java.security.auth.login.config'
+export const jaasProperty = 'java.security.auth.login.config'
 
 interface Wanted {
   /** Those that offer PLAIN and have no users. */
@@ -22,7 +22,7 @@ interface Wanted {
 export function addPlainUsers(settings: Settings, machine: Machine, wanted: Wanted): void {
   const properties = systemProperties(machine.env['KAFKA_OPTS'] ?? '')
   // Java also takes a URL, and a second equals sign for "only this file".
-  const path = properties.get(fileProperty)?.replace(/^=?(file:(\/\/)?)?/, '') ?? wanted.defaultFile
+  const path = properties.get(jaasProperty)?.replace(/^=?(file:(\/\/)?)?/, '') ?? wanted.defaultFile
   if (path === undefined) return
   try {
     const sections = sectionsOf(machine.read(path))

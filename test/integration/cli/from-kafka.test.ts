@@ -60,6 +60,11 @@ function shipped(id: number, roles: string): Env {
   }
 }
 
+/** Resolves YAML's merge key, which Compose knows and this parser does not. */
+function merged({ '<<': base, ...own }: Readonly<Record<string, unknown>>): object {
+  return base === undefined ? own : { ...merged(base as Env), ...own }
+}
+
 describe('a node that is set up as for Kafka', { timeout: 180_000 }, () => {
   it('needs only its advertised listener, as under Testcontainers', async () => {
     await start('one', { KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://localhost:${port}` }).ready()
@@ -129,7 +134,7 @@ describe('a node that is set up as for Kafka', { timeout: 180_000 }, () => {
     const offsets: Readonly<Record<string, number>> = { ':29092': 0, ':9093': 1 }
     const chosen = Object.entries(services).filter(([, one]) => one.profiles.includes(profile))
     for (const [name, { environment }] of chosen) {
-      const local = JSON.stringify(environment)
+      const local = JSON.stringify(merged(environment))
         .replaceAll('://:', `://${name}:`)
         .replace(/samsa(-\d)?(?=:)/g, hostOf)
         .replace(/:\d{4,5}/g, (given) => `:${port + (offsets[given] ?? 2)}`)
