@@ -59,7 +59,8 @@ const piece = /"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|\/\/[^\n]*|\/\*.*?(?:\*\/|$
 /** The text between the braces of each `Name { ... };`, without comments. */
 function sectionsOf(text: string): Map<string, string> {
   const sections = new Map<string, string>()
-  const malformed = () => new ConfigError('write each section once, as KafkaServer { ... };')
+  const malformed = () =>
+    new ConfigError('write each section once, as KafkaServer { ... }; and comments after //')
   let name: string | null = null
   let pending = ''
   for (const [one] of text.matchAll(piece)) {

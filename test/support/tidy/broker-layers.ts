@@ -65,7 +65,10 @@ const runtime = [
   part('runtime/pattern-thread', threads, ['node:worker_threads', 're2js']),
 ]
 
-const config = [part('config', ['controller/image.ts', 'controller/topic-names.ts'], ['node:net'])]
+const config = [
+  part('config/sources', ['broker/config'], ['node:path']),
+  part('config', ['controller/image.ts', 'controller/topic-names.ts'], ['node:net']),
+]
 
 // Frames and sockets, with or without TLS; knows neither protocols nor users.
 const network = [
