@@ -58,7 +58,7 @@ async function fill(cluster: SecuredCluster): Promise<void> {
     bootstrap: parseAddresses(cluster.credentialsOf(administrator).bootstrap),
     requestTimeoutMs: 120_000,
     signal: new AbortController().signal,
-    security: readClientConfig(cluster.configFileOf(administrator)),
+    security: await readClientConfig(cluster.configFileOf(administrator)),
   })
   const names = Array.from({ length: topics }, (_, n) => `${user.name}-topic-${n}`)
   const one = { partitions: 1, replicationFactor: 1, assignments: [], configs: [] }

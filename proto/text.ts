@@ -87,7 +87,7 @@ export function asciiText(content: Buffer): string {
 export function pemText(content: Buffer): string {
   return asciiText(content)
     .replace(/^[^\S\n]+/gm, '')
-    .replace(/(-----BEGIN [A-Z0-9 ]+-----)([^-]*)(-----END [A-Z0-9 ]+-----)\n?/g, tidyBlock)
+    .replace(/(-----BEGIN [A-Z0-9 ]+-----)([^-]*)(-----END [A-Z0-9 ]+-----)[^\S\n]*\n?/g, tidyBlock)
 }
 
 function tidyBlock(_: string, begin: string, body: string, end: string): string {

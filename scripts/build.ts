@@ -38,6 +38,8 @@ const inlined: readonly string[] = [
   '@peculiar/x509',
   'reflect-metadata',
   'croner',
+  'node-forge',
+  'js-yaml',
   // Bundled into the console's page.
   'preact',
   'uplot',

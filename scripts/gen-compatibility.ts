@@ -60,8 +60,7 @@ ${[...missingRows, ...outsideRows].join('\n')}
 - **Coordinators** keep at most 50,000 groups per partition of \`__consumer_offsets\`, and 100,000
   transactional ids per partition of \`__transaction_state\`. More get POLICY_VIOLATION.
 - **Client listeners** are PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, with PLAIN, SCRAM-SHA-256,
-  SCRAM-SHA-512 and OAUTHBEARER. Keys are read from PEM files, or from PKCS12 if clients have no
-  certificates.
+  SCRAM-SHA-512 and OAUTHBEARER. Key stores and trust stores are JKS, PKCS12 or PEM.
 - **ACLs** are those of Kafka's StandardAuthorizer. Java classes cannot be loaded.
 - **OAUTHBEARER** accepts only signed tokens (KIP-768) with public keys: RS, PS and ES with 256,
   384 or 512 bits, and EdDSA. \`samsa.sasl.oauthbearer.allowed.urls\` must contain the URL of the

@@ -10,6 +10,7 @@ import { problemsMax } from './limits.ts'
 import { httpName } from './listeners.ts'
 import { isMistyped, nearestName } from './nearest-name.ts'
 import type { Setting, Settings } from './sources/settings.ts'
+import { oldVersionsWarning } from './tls-offer.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
 
 type Judgment = readonly [verdict: Finding['verdict'], message?: string]
@@ -63,7 +64,8 @@ function judge(name: string, setting: Setting, listeners: ReadonlySet<string>): 
     return ['no effect', `${name} has no effect here: there is no listener ${listener}; ${fix}`]
   }
   if (definition.effect === 'refused') assertDefault(definition, formatConfig(definition, value))
-  return ['works']
+  const oldVersions = oldVersionsWarning(name, setting.text)
+  return oldVersions === null ? ['works'] : ['warning', oldVersions]
 }
 
 function parse(definition: ConfigDefinition, { text, isProvided }: Setting): ConfigValue {

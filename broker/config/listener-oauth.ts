@@ -10,8 +10,9 @@ import { ConfigError } from './value.ts'
 export interface OauthConfig {
   /** https:, http: on this machine, or file:. */
   readonly jwksUrl: string
-  /** PEM file with the trusted authorities for the issuer's server; null: Node's own. */
+  /** The trust store for the issuer's server; null: Node's own. */
   readonly trustedPath: string | null
+  readonly trustedPassword: string | null
   /** Keys older than this are fetched again before use. */
   readonly refreshMs: number
   readonly retryBackoffMs: number
@@ -45,7 +46,7 @@ export function readOauthConfig(
   const jwksUrl = text('jwks.endpoint.url')
   // Read even if the mechanism is disabled, so that a test can detect which keys are used.
   const rest = {
-    trustedPath: trustedPathOf(modules),
+    ...trustStoreOf(modules),
     refreshMs: number('jwks.endpoint.refresh.ms'),
     retryBackoffMs: number('jwks.endpoint.retry.backoff.ms'),
     retryBackoffMaxMs: number('jwks.endpoint.retry.backoff.max.ms'),
@@ -76,15 +77,11 @@ function checkUrl(url: string, allowed: readonly string[]): void {
   )
 }
 
-/** An option of the log-in module, as in Kafka; the file must be PEM. */
-function trustedPathOf(modules: readonly JaasModule[]): string | null {
+/** Options of the log-in module, as in Kafka. */
+function trustStoreOf(modules: readonly JaasModule[]) {
   const found = modules.find(({ name }) => name.endsWith('.OAuthBearerLoginModule'))
-  const path = found?.options.get('ssl.truststore.location')
-  if (found === undefined || path === undefined) return null
-  const type = found.options.get('ssl.truststore.type')
-  if (type?.toUpperCase() === 'PEM') return path
-  throw new ConfigError(
-    'The truststore of OAUTHBEARER is read in PEM form only: set ssl.truststore.type=PEM beside ' +
-      'ssl.truststore.location in its sasl.jaas.config',
-  )
+  return {
+    trustedPath: found?.options.get('ssl.truststore.location') ?? null,
+    trustedPassword: found?.options.get('ssl.truststore.password') ?? null,
+  }
 }

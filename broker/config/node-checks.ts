@@ -5,7 +5,7 @@
 import { type Endpoint, grpcListenerName } from '@samsa/controller/image'
 import type { BrokerConfig } from './broker-config.ts'
 import { isLoopback } from './checks.ts'
-import type { TlsConfig } from './listener-tls.ts'
+import { isSameStore, type TlsConfig } from './listener-tls.ts'
 import { ListenerValues } from './listener-values.ts'
 import { ConfigError } from './value.ts'
 
@@ -59,16 +59,10 @@ function checkTls(config: BrokerConfig, listener: string, tls: TlsConfig | null)
         'for both); samsa certs makes them',
     )
   }
-  demand(
-    tls.key.format === 'pem',
-    `${own.keyOf('ssl.keystore.type')}: keys of nodes are read in PEM only. Export it by ` +
-      'openssl pkcs12 -nodes',
-  )
-  const trusted = JSON.stringify(tls.trusted)
   const shared = config.listeners.find((client) => {
     const { tls: clientTls } = config.listenerSecurity(client.listener)
     const asks = clientTls !== null && clientTls.clientAuth !== 'none'
-    return asks && JSON.stringify(clientTls.trusted) === trusted
+    return asks && isSameStore(clientTls.trusted, tls.trusted)
   })
   demand(
     shared === undefined,

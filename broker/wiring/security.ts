@@ -42,7 +42,6 @@ export async function openListenerTls({
     // authentication, which decide which clients may connect.
     const opening = tls.ListenerTls.open(options).catch((error: unknown) => {
       const { trusted, clientAuth } = config()
-      if (clientAuth !== 'none' && first.key.format === 'pkcs12') throw error
       if (isDeepStrictEqual(config(), first)) throw error
       // An unusable dynamic trust store is replaced by none: no certificate is accepted.
       const start = { ...first, trusted, clientAuth }

@@ -12,10 +12,11 @@ import {
   noSecurity,
   type PasswordLogIn,
 } from '@samsa/kafka-client/security'
-import { pemText, propertiesText, trustOf } from '@samsa/proto/text'
+import { propertiesText } from '@samsa/proto/text'
 import { UsageError } from '../errors.ts'
 import { readBearerLogIn } from './client-bearer.ts'
 import { checkSettings, type Settings, settingsOf } from './client-settings.ts'
+import { readTls, readTrusted } from './client-tls.ts'
 
 const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
@@ -30,14 +31,15 @@ interface Reading {
  * Returns unencrypted connections if no file is given. Throws a UsageError that says what to
  * change.
  */
-export function readClientConfig(
+export async function readClientConfig(
   path: string | undefined,
   { mayLackUser = false, warn }: Reading = {},
-): ClientSecurity {
+): Promise<ClientSecurity> {
   if (path === undefined) return noSecurity
   const properties = readProperties(path, '--command-config')
   const warnings = withErrorPrefix(path, () => checkSettings(properties))
-  for (const warning of warnings) warn?.(`${path}: ${warning}`)
+  const tell = (warning: string) => warn?.(`${path}: ${warning}`)
+  for (const warning of warnings) tell(warning)
   const settings = settingsOf(properties)
   const given = settings.get('security.protocol') ?? 'PLAINTEXT'
   const protocol = protocols.find((one) => one === given.toUpperCase())
@@ -45,10 +47,10 @@ export function readClientConfig(
     throw new UsageError(`${path}: security.protocol is one of ${protocols.join(', ')}`)
   }
   return {
-    tls: protocol.endsWith('SSL') ? readTls(settings, path) : null,
+    tls: protocol.endsWith('SSL') ? await readTls(settings, tell).catch(failureIn(path)) : null,
     logIn:
       protocol.startsWith('SASL') && !(mayLackUser && lacksUser(settings))
-        ? readLogIn(settings, path)
+        ? await readLogIn(settings, path)
         : null,
   }
 }
@@ -74,17 +76,16 @@ export interface RegistryConfig {
 }
 
 /** The schema registry, in the names that Confluent's serializers have for it. */
-export function readRegistryConfig(path: string | undefined): RegistryConfig {
-  const properties = path === undefined ? [] : readProperties(path, '--command-config')
-  const settings = settingsOf(properties)
+export async function readRegistryConfig(path: string | undefined): Promise<RegistryConfig> {
+  if (path === undefined) return { url: undefined, user: null, tls: {} }
+  const settings = settingsOf(readProperties(path, '--command-config'))
   const info =
     settings.get('basic.auth.user.info') ?? settings.get('schema.registry.basic.auth.user.info')
   const [name = '', ...password] = info?.split(':') ?? []
-  const ca = settings.get('schema.registry.ssl.truststore.location')
   return {
     url: settings.get('schema.registry.url'),
     user: info === undefined ? null : { name, password: password.join(':') },
-    tls: ca === undefined ? {} : trustOf(pemOf(ca, 'schema.registry.ssl.truststore.location')),
+    tls: await readTrusted(settings, 'schema.registry.').catch(failureIn(path)),
   }
 }
 
@@ -92,11 +93,6 @@ export function readRegistryConfig(path: string | undefined): RegistryConfig {
 export function readProperties(path: string, option: string): readonly Property[] {
   const content = bytesOf(path, option)
   return withErrorPrefix(path, () => parseProperties(propertiesText(content)))
-}
-
-function pemOf(path: string, what: string): string {
-  const content = bytesOf(path, what)
-  return withErrorPrefix(path, () => pemText(content))
 }
 
 function bytesOf(path: string, what: string): Buffer {
@@ -107,56 +103,7 @@ function bytesOf(path: string, what: string): Buffer {
   }
 }
 
-function readTls(settings: Settings, path: string): ConnectionOptions {
-  const algorithm = settings.get('ssl.endpoint.identification.algorithm') ?? 'https'
-  return {
-    ...readTrusted(settings, path),
-    ...readKey(settings, path),
-    ...(algorithm === '' ? { checkServerIdentity: () => undefined } : {}),
-  }
-}
-
-/** Defaults to the authorities included in Node, as Java does with its own. */
-function readTrusted(settings: Settings, path: string): ConnectionOptions {
-  const location = settings.get('ssl.truststore.location')
-  const ca =
-    location === undefined
-      ? settings.get('ssl.truststore.certificates')
-      : pemOf(location, 'ssl.truststore.location')
-  if (ca === undefined) return {}
-  if (ca.includes('-----BEGIN CERTIFICATE-----')) return trustOf(ca)
-  throw new UsageError(
-    `${path}: the trusted certificates are not in PEM form; 'keytool -exportcert -rfc' writes it`,
-  )
-}
-
-function readKey(settings: Settings, path: string): ConnectionOptions {
-  const location = settings.get('ssl.keystore.location')
-  const password = settings.get('ssl.key.password') ?? settings.get('ssl.keystore.password')
-  const passphrase = password === undefined ? {} : { passphrase: password }
-  if (location === undefined) {
-    const key = settings.get('ssl.keystore.key')
-    const cert = settings.get('ssl.keystore.certificate.chain')
-    if (key === undefined && cert === undefined) return {}
-    if (key !== undefined && cert !== undefined) return { key, cert, ...passphrase }
-    throw new UsageError(
-      `${path}: ssl.keystore.key and ssl.keystore.certificate.chain must be set together`,
-    )
-  }
-  const type = (settings.get('ssl.keystore.type') ?? 'JKS').toUpperCase()
-  if (type !== 'PEM') {
-    // PKCS12 is refused, too: Node would trust the authorities in it, so any client with a
-    // certificate from them could pose as a broker.
-    throw new UsageError(
-      `${path}: ssl.keystore.type=${type} cannot be read here. Export the file to PEM (openssl ` +
-        'pkcs12 -nodes; for JKS, first keytool -importkeystore -deststoretype pkcs12) and set PEM',
-    )
-  }
-  const pem = pemOf(location, 'ssl.keystore.location')
-  return { key: pem, cert: pem, ...passphrase }
-}
-
-function readLogIn(settings: Settings, path: string): ClientLogIn {
+async function readLogIn(settings: Settings, path: string): Promise<ClientLogIn> {
   const given = settings.get('sasl.mechanism')
   const mechanism = clientMechanisms.find((one) => one === given)
   if (mechanism === undefined) {
@@ -166,7 +113,7 @@ function readLogIn(settings: Settings, path: string): ClientLogIn {
     ?.options
   if (mechanism === 'OAUTHBEARER') {
     const module = options ?? new Map<string, string>()
-    const tls = readTrusted(module, path)
+    const tls = await readTrusted(module).catch(failureIn(path))
     return withErrorPrefix(path, () => readBearerLogIn({ settings, options: module, tls }))
   }
   const username = options?.get('username') ?? settings.get('sasl.username')
@@ -186,6 +133,12 @@ function withErrorPrefix<T>(path: string, read: () => T): T {
   try {
     return read()
   } catch (error) {
+    return failureIn(path)(error)
+  }
+}
+
+function failureIn(path: string): (error: unknown) => never {
+  return (error) => {
     throw new UsageError(`${path}: ${(error as Error).message}`)
   }
 }

@@ -16,6 +16,9 @@ const known: readonly string[] = [
   'sasl.username',
   'sasl.password',
   ...bearerKeys,
+  'ssl.protocol',
+  'ssl.enabled.protocols',
+  'ssl.cipher.suites',
   'ssl.truststore.type',
   'ssl.truststore.location',
   'ssl.truststore.password',
@@ -28,12 +31,32 @@ const known: readonly string[] = [
   'ssl.key.password',
   'ssl.endpoint.identification.algorithm',
   'schema.registry.url',
+  'schema.registry.ssl.truststore.type',
   'schema.registry.ssl.truststore.location',
+  'schema.registry.ssl.truststore.password',
+  'schema.registry.ssl.truststore.certificates',
   'schema.registry.basic.auth.user.info',
   'schema.registry.basic.auth.credentials.source',
   'basic.auth.user.info',
   'basic.auth.credentials.source',
 ]
+
+/**
+ * Settings of security that are safe to pass over: they tune Java, or belong to a broker, whose file
+ * is often given to tools. A log-in that needs one of them fails.
+ */
+const harmless: readonly RegExp[] = [
+  /^ssl\.(provider|(key|trust)manager\.algorithm|secure\.random\.implementation)$/,
+  /^ssl\.(client\.auth|principal\.mapping\.rules|allow\.(dn|san)\.changes)$/,
+  /^security\.(providers|inter\.broker\.protocol)$/,
+  /^sasl\.(kerberos|login|oauthbearer|client|server|mechanism|enabled)\./,
+]
+
+function isHarmless(key: string, value: string): boolean {
+  // Any other class decides by itself whom to trust.
+  if (key === 'ssl.engine.factory.class') return /^$|\.DefaultSslEngineFactory$/.test(value.trim())
+  return harmless.some((pattern) => pattern.test(key))
+}
 
 /** The last value of a key counts. Spaces around a value do not, except in a secret. */
 export function settingsOf(properties: readonly Property[]): Settings {
@@ -53,7 +76,7 @@ export function checkSettings(properties: readonly Property[]): string[] {
   const seen = new Set<string>()
   for (const { key, value, line } of properties) {
     if (!known.includes(key)) {
-      if (/^(security|sasl|ssl)\./.test(key)) {
+      if (/^(security|sasl|ssl)\./.test(key) && !isHarmless(key, value)) {
         throw new UsageError(`${visible(key)} is not known here; take it out, or comment it`)
       }
       if (protocol === undefined && resemblesProtocol(key, value)) {

@@ -115,7 +115,7 @@ async function lookUp(wanted: Wanted, words: readonly string[], io: Io): Promise
       bootstrap: parseAddresses(bootstrapServer),
       requestTimeoutMs: clusterTimeoutMs,
       signal: io.signal,
-      security: readClientConfig(commandConfig),
+      security: await readClientConfig(commandConfig),
     })
     try {
       if (wanted === 'groups')

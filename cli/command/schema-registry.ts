@@ -16,14 +16,14 @@ export const schemaRegistryOption = text(
 )
 
 /** Null if no registry is configured. */
-export function chosenRegistry(
+export async function chosenRegistry(
   given: string | undefined,
   { schemaRegistry, commandConfig }: Context,
   env: Environment,
-): RegistryOptions | null {
+): Promise<RegistryOptions | null> {
   if (given === 'none') return null
   if (given !== undefined) refusePassword(given)
-  const file = readRegistryConfig(commandConfig)
+  const file = await readRegistryConfig(commandConfig)
   const named = given ?? schemaRegistry ?? (env['SAMSA_SCHEMA_REGISTRY'] || file.url)
   if (named === undefined) return null
   const url = registryUrl(named)

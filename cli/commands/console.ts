@@ -57,11 +57,11 @@ Examples:
       {
         bootstrap: parseAddresses(bootstrapServer),
         requestTimeoutMs: options.requestTimeout,
-        security: readClientConfig(commandConfig, { mayLackUser: logIn, warn: warnerOf(io) }),
+        security: await readClientConfig(commandConfig, { mayLackUser: logIn, warn: warnerOf(io) }),
         mechanism:
           logIn && commandConfig !== undefined ? readPasswordMechanism(commandConfig) : null,
         isReadOnly: options.readOnly,
-        registry: chosenRegistry(options.schemaRegistry, context, io.env ?? {}),
+        registry: await chosenRegistry(options.schemaRegistry, context, io.env ?? {}),
         isWatching: true,
         url: options.url === undefined ? null : parseUrl(options.url),
         signal: io.signal,

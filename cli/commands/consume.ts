@@ -124,7 +124,7 @@ Examples:
     if (named.length === 0) throw new UsageError('name a topic: samsa consume TOPIC')
     const open = options.share ? shareSource(invocation) : logSource(invocation)
     const topics = await expandTopics(cluster, named)
-    const registry = chosenRegistry(options.schemaRegistry, invocation.context, io.env ?? {})
+    const registry = await chosenRegistry(options.schemaRegistry, invocation.context, io.env ?? {})
     // The length-prefixed format prints raw bytes, so it is never decoded.
     const decoder =
       registry === null || options.format === 'length-prefixed'

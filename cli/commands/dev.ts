@@ -87,7 +87,7 @@ async function openDevConsole(port: number, io: Io): Promise<Beside> {
   const listen = { host, port: port + consolePortOffset }
   const bootstrap = [{ host, port }]
   const common = { requestTimeoutMs, security: noSecurity, mechanism: null, signal: io.signal }
-  const registry = chosenRegistry(undefined, { bootstrapServer: host }, io.env ?? {})
+  const registry = await chosenRegistry(undefined, { bootstrapServer: host }, io.env ?? {})
   const options = {
     ...common,
     bootstrap,

@@ -129,7 +129,7 @@ Examples:
     const { cluster, context, io, json } = invocation
     const { topic, files } = topicAndFiles(invocation.options.topic, invocation.positionals)
     const options = { ...invocation.options, topic }
-    const registry = chosenRegistry(options.schemaRegistry, context, io.env ?? {})
+    const registry = await chosenRegistry(options.schemaRegistry, context, io.env ?? {})
     const names = { key: options.keySchema, value: options.valueSchema }
     // Also with --quiet, where there is no progress line to print above.
     const warn = options.quiet ? warnerOf(io) : (line: string) => progress.say(`warning: ${line}`)

@@ -15,7 +15,7 @@ export const sslConfigs: readonly ConfigDefinition[] = [
   list('ssl.enabled.protocols', ['TLSv1.2', 'TLSv1.3'], 'medium', {
     check: listOf({ empty: 'allowed' }),
     dynamic: 'per-broker',
-    effective: 'TLS versions on offer: TLSv1.2 and TLSv1.3.',
+    effective: 'TLS versions on offer: TLSv1.2 and TLSv1.3. Older ones are passed over.',
   }),
   list('ssl.cipher.suites', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
@@ -34,12 +34,11 @@ export const sslConfigs: readonly ConfigDefinition[] = [
   }),
   password('ssl.keystore.password', null, 'medium', {
     dynamic: 'per-broker',
-    effective: 'Password of that file, where it is PKCS12.',
+    effective: 'Password of that file, where it is JKS or PKCS12.',
   }),
   string('ssl.keystore.type', 'JKS', 'medium', {
     dynamic: 'per-broker',
-    effective:
-      'Format of that file: PEM, or PKCS12 where clients show no certificates; JKS cannot be read.',
+    effective: 'Format of that file: JKS, PKCS12 or PEM. Among these, its content decides.',
   }),
   password('ssl.keystore.key', null, 'medium', {
     dynamic: 'per-broker',
@@ -51,7 +50,7 @@ export const sslConfigs: readonly ConfigDefinition[] = [
   }),
   password('ssl.key.password', null, 'medium', {
     dynamic: 'per-broker',
-    effective: "Password of the broker's key.",
+    effective: "Password of the broker's key, if it is not that of the file.",
   }),
   string('ssl.truststore.location', null, 'medium', {
     dynamic: 'per-broker',
@@ -59,11 +58,11 @@ export const sslConfigs: readonly ConfigDefinition[] = [
   }),
   password('ssl.truststore.password', null, 'medium', {
     dynamic: 'per-broker',
-    accepted: 'Password of that file.',
+    effective: 'Password of that file, where it is JKS or PKCS12.',
   }),
   string('ssl.truststore.type', 'JKS', 'medium', {
     dynamic: 'per-broker',
-    effective: 'Format of that file: PEM.',
+    effective: 'Format of that file: JKS, PKCS12 or PEM. Among these, its content decides.',
   }),
   password('ssl.truststore.certificates', null, 'medium', {
     dynamic: 'per-broker',

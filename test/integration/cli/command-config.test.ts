@@ -145,26 +145,19 @@ describe('samsa --command-config', () => {
     ['another protocol', { lines: ['security.protocol=TLS'] }, /security\.protocol is one of/],
     [
       'a key that would be without effect',
-      { lines: ['ssl.protocol=TLSv1'] },
-      /ssl\.protocol is not known here/,
+      { lines: ['ssl.ca.location=/ca.pem'] },
+      /ssl\.ca\.location is not known here/,
     ],
     [
-      'a store that cannot be read',
-      {
-        lines: ['security.protocol=SSL', `ssl.keystore.location=${certificatePath('alice')}`],
-      },
-      /ssl\.keystore\.type=JKS cannot be read here/,
+      'a class that decides whom to trust',
+      { lines: ['ssl.engine.factory.class=com.example.Pinning'] },
+      /ssl\.engine\.factory\.class is not known here/,
     ],
+    ['an old version', { lines: [...overTls, 'ssl.protocol=TLSv1'] }, /is TLSv1\.2 or TLSv1\.3/],
     [
-      'a store whose authorities would be trusted',
-      {
-        lines: [
-          'security.protocol=SSL',
-          'ssl.keystore.type=PKCS12',
-          'ssl.keystore.location=/a.p12',
-        ],
-      },
-      /ssl\.keystore\.type=PKCS12 cannot be read here.*openssl pkcs12 -nodes/,
+      'a store that is missing',
+      { lines: ['security.protocol=SSL', 'ssl.keystore.location=/a.p12'] },
+      /ssl\.keystore\.location cannot be read/,
     ],
   ])('says what is wrong with %s', async (_, how, message) => {
     const { code, stdout, stderr } = await run(['topic', 'list'], how)

@@ -102,13 +102,13 @@ const access = [
   // Authentication. The mechanisms are pure.
   part(
     'access/security',
-    ['broker/config', 'broker/network', 'controller/security.ts'],
+    ['broker/config', 'broker/network', 'controller/security.ts', 'proto/key-stores/read.ts'],
     ['node:crypto', 'node:net', 'node:tls', 'node:util'],
   ),
   // Externally issued tokens: their signatures, and the keys that verify them.
   part(
     'access/security/sasl/oauth',
-    ['broker/access/security/sasl/mechanism.ts'],
+    ['broker/access/security/sasl/mechanism.ts', 'proto/key-stores/read.ts'],
     ['jose', 'node:http', 'node:https', 'node:url'],
   ),
   // Pure; the metadata and the time are passed in.

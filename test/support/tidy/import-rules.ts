@@ -24,6 +24,10 @@ const wire: readonly Layer[] = [
     ],
   },
   { path: 'proto/grpc', packages: ['@grpc/grpc-js', 'node:module', 'protobufjs'] },
+  {
+    path: 'proto/key-stores',
+    packages: ['node:crypto', 'node:timers/promises', 'node:util', 'node-forge'],
+  },
   { path: 'proto/text.ts', packages: ['node:buffer'] },
   { path: 'proto/timers.ts', packages: ['node:timers/promises'] },
 ]
@@ -158,6 +162,7 @@ const cli: readonly Layer[] = [
       'kafka-client',
       'cli/command/client-bearer.ts',
       'cli/command/client-settings.ts',
+      'cli/command/client-tls.ts',
       'cli/errors.ts',
       'broker/config/jaas.ts',
       'broker/config/properties.ts',
@@ -168,6 +173,12 @@ const cli: readonly Layer[] = [
     path: 'cli/command/client-settings.ts',
     values: ['cli/command', 'cli/errors.ts'],
     types: ['broker/config/properties.ts'],
+  },
+  {
+    path: 'cli/command/client-tls.ts',
+    values: ['cli/errors.ts', 'broker/config/tls-offer.ts', 'proto/key-stores/read.ts'],
+    types: ['cli/command/client-settings.ts'],
+    packages: ['node:fs/promises', 'node:tls'],
   },
   { path: 'cli/command/config-names.ts', values: ['broker/config'], types: ['kafka-client'] },
   {
@@ -215,9 +226,9 @@ const cli: readonly Layer[] = [
   // Commands on Kubernetes resources; the operator carries them out.
   {
     path: 'cli/kube',
-    values: ['cli', 'operator/kube', 'operator/desired'],
+    values: ['cli', 'operator/kube', 'operator/desired', 'operator/strimzi'],
     types: ['operator/resources'],
-    packages: ['node:fs', 'node:path'],
+    packages: ['node:fs', 'node:path', 'node:stream', 'js-yaml'],
   },
   {
     path: 'cli/serve',

@@ -7,3 +7,8 @@ export function certificatePath(
 ): string {
   return fileURLToPath(new URL(`${name}.pem`, import.meta.url))
 }
+
+/** A file that stores/make.sh has written. */
+export function storePath(name: string): string {
+  return fileURLToPath(new URL(`stores/${name}`, import.meta.url))
+}

@@ -2,55 +2,44 @@
 // appear in errors or logs.
 
 import type { SecureContextOptions } from 'node:tls'
-import { pemText, trustOf } from '@samsa/proto/text'
-import type { PemSource, TlsConfig } from '../../../config/listener-tls.ts'
+import { readKeyStore, readTrustStore, type StoreFile } from '@samsa/proto/key-stores/read'
+import type { StoreSource, TlsConfig } from '../../../config/listener-tls.ts'
 import type { Disk } from '../../../disk/disk.ts'
 
-const certificate = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/
+/** All that the material is made of. It is cheap to read, unlike what a password protects. */
+export interface KeyFiles {
+  readonly config: TlsConfig
+  readonly key: StoreFile
+  readonly trusted: StoreFile | null
+}
 
-/** Rejects with the file's error, or if something is missing in it. */
-export async function readKeyMaterial(
-  config: TlsConfig,
-  disk: Disk,
+/** Rejects with the file's error. */
+export async function readKeyFiles(config: TlsConfig, disk: Disk): Promise<KeyFiles> {
+  const read = async (source: StoreSource, setting: string): Promise<StoreFile> =>
+    source.type === 'text'
+      ? { name: setting, bytes: Buffer.from(source.pem), password: null }
+      : { name: source.path, bytes: await disk.readFile(source.path), password: source.password }
+  return {
+    config,
+    trusted: config.trusted && (await read(config.trusted, 'ssl.truststore.certificates')),
+    key: await read(config.key.source, 'ssl.keystore.key and its chain'),
+  }
+}
+
+/** Rejects if a store does not open, or something is missing in it. */
+export async function keyMaterialOf(
+  { config, key, trusted }: KeyFiles,
+  warn: (warning: string) => void,
 ): Promise<SecureContextOptions> {
-  const { key, trusted, minVersion, maxVersion, ciphers } = config
-  const material: SecureContextOptions = {
+  const { minVersion, maxVersion, ciphers } = config
+  return {
     minVersion,
     maxVersion,
     ...(ciphers === null ? {} : { ciphers }),
     // Without parameters, OpenSSL passes over the suites of DHE.
     ...(/\bDHE-/.test(ciphers ?? '') ? { dhparam: 'auto' } : {}),
     // An empty list trusts no certificate; without it, Node would use its built-in authorities.
-    ...(trusted === null ? { ca: [] } : trustOf(await readTrusted(trusted, disk))),
+    ...(trusted === null ? { ca: [] } : await readTrustStore(trusted)),
+    ...(await readKeyStore(key, config.key.password, warn)),
   }
-  const passphrase = key.password === null ? {} : { passphrase: key.password }
-  if (key.format === 'pkcs12') {
-    return { ...material, ...passphrase, pfx: await disk.readFile(key.path) }
-  }
-  const pem = await readPem(key.source, disk)
-  const where = nameOf(key.source, 'ssl.keystore.key and its chain')
-  demand(/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(pem), where, 'no private key')
-  demand(certificate.test(pem), where, 'no certificate')
-  return { ...material, ...passphrase, key: pem, cert: pem }
-}
-
-/** Must not be empty, or Node would trust its built-in authorities. */
-async function readTrusted(source: PemSource, disk: Disk): Promise<string> {
-  const pem = await readPem(source, disk)
-  demand(certificate.test(pem), nameOf(source, 'ssl.truststore.certificates'), 'no certificate')
-  return pem
-}
-
-async function readPem(source: PemSource, disk: Disk): Promise<string> {
-  return pemText(
-    source.type === 'text' ? Buffer.from(source.pem) : await disk.readFile(source.path),
-  )
-}
-
-function nameOf(source: PemSource, setting: string): string {
-  return source.type === 'file' ? source.path : setting
-}
-
-function demand(holds: boolean, where: string, problem: string): void {
-  if (!holds) throw new Error(`${where} has ${problem} in PEM form`)
 }

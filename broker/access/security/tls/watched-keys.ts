@@ -2,11 +2,12 @@
 // files. An unusable change is logged once and ignored. Owns the timer.
 
 import type { SecureContextOptions } from 'node:tls'
+import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from '@samsa/proto/logger'
 import type { ClientAuth, TlsConfig } from '../../../config/listener-tls.ts'
 import type { Disk } from '../../../disk/disk.ts'
 import type { Timers } from '../../../runtime/clock.ts'
-import { readKeyMaterial } from './key-material.ts'
+import { type KeyFiles, keyMaterialOf, readKeyFiles } from './key-material.ts'
 
 /** Reading a few small files takes some 0.1 ms. */
 const checkEveryMs = 1_000
@@ -28,24 +29,28 @@ export class WatchedKeys {
   readonly #options: WatchedKeysOptions
   #use: Use = () => {}
   #inUse: string
+  /** A store is opened only after a change, because its password is slow to check by design. */
+  #lastRead: KeyFiles
   /** The last unusable change, so that it is logged once. */
   #refused = ''
   #timer: { cancel(): void } | null = null
   #closed = false
 
-  /** Rejects if a file cannot be read, or a PEM source lacks its key or certificate. */
+  /** Rejects if a store cannot be read, or lacks its key or certificate. */
   static async open(options: WatchedKeysOptions, first = options.config()): Promise<WatchedKeys> {
-    return new WatchedKeys(options, await readKeyMaterial(first, options.disk), first.clientAuth)
+    const files = await readKeyFiles(first, options.disk)
+    return new WatchedKeys(options, files, await materialOf(files, options))
   }
 
   private constructor(
     options: WatchedKeysOptions,
+    files: KeyFiles,
     material: SecureContextOptions,
-    clientAuth: ClientAuth,
   ) {
     this.#options = options
     this.material = material
-    this.#inUse = fingerprint(material, clientAuth)
+    this.#lastRead = files
+    this.#inUse = fingerprint(material, files.config.clientAuth)
   }
 
   /** Calls `use` with changed material. If it throws, the previous material stays in use. */
@@ -66,7 +71,10 @@ export class WatchedKeys {
     let seen = ''
     try {
       const current = config()
-      const material = await readKeyMaterial(current, disk)
+      const files = await readKeyFiles(current, disk)
+      if (isDeepStrictEqual(files, this.#lastRead)) return
+      this.#lastRead = files
+      const material = await materialOf(files, this.#options)
       seen = fingerprint(material, current.clientAuth)
       if (seen === this.#inUse || this.#closed) return
       this.#use(material, current.clientAuth)
@@ -87,8 +95,11 @@ export class WatchedKeys {
   }
 }
 
+function materialOf(files: KeyFiles, { events, listener }: WatchedKeysOptions) {
+  return keyMaterialOf(files, (warning) => events.warn({ listener }, warning))
+}
+
 /** Identifies a state of the material; kept in memory only. */
-function fingerprint({ pfx, ...rest }: SecureContextOptions, clientAuth: ClientAuth): string {
-  const store = Buffer.isBuffer(pfx) ? pfx.toString('base64') : ''
-  return JSON.stringify([store, rest, clientAuth])
+function fingerprint(material: SecureContextOptions, clientAuth: ClientAuth): string {
+  return JSON.stringify([material, clientAuth])
 }

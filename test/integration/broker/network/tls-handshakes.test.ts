@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { readKeyMaterial } from '@samsa/broker/access/security/tls/key-material'
+import { keyMaterialOf, readKeyFiles } from '@samsa/broker/access/security/tls/key-material'
 import type { TlsConfig } from '@samsa/broker/config/listener-tls'
 import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import { makeAuthority, makeLeaf } from '@samsa/operator/pki/issue'
@@ -129,10 +129,10 @@ describe('handshakes', () => {
 })
 
 describe('configured keys', () => {
-  const materialOf = (name: 'server' | 'server-rsa', more: Partial<TlsConfig>) => {
-    const source = { type: 'file', path: certificatePath(name) } as const
+  const materialOf = async (name: 'server' | 'server-rsa', more: Partial<TlsConfig>) => {
+    const source = { type: 'file', path: certificatePath(name), password: null } as const
     const config: TlsConfig = {
-      key: { format: 'pem', source, password: null },
+      key: { source, password: null },
       trusted: null,
       clientAuth: 'none',
       minVersion: 'TLSv1.2',
@@ -140,7 +140,7 @@ describe('configured keys', () => {
       ciphers: null,
       principalMappingRules: 'DEFAULT',
     }
-    return readKeyMaterial({ ...config, ...more }, nodeDisk)
+    return await keyMaterialOf(await readKeyFiles({ ...config, ...more }, nodeDisk), () => {})
   }
 
   it('negotiate DHE', async () => {

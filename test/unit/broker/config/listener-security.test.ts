@@ -28,7 +28,7 @@ describe('TLS settings', () => {
     )
     expect(warnings).toEqual([])
     expect(config.listenerSecurity('SSL').tls).toMatchObject({
-      key: { format: 'pem', source: { type: 'file', path: '/keys/all.pem' } },
+      key: { source: { type: 'file', path: '/keys/all.pem' } },
       clientAuth: 'none',
       minVersion: 'TLSv1.2',
     })
@@ -57,9 +57,28 @@ describe('TLS settings', () => {
     expect(asked).toEqual(['required', 'none', 'requested'])
   })
 
-  it('accept a PKCS12 keystore if client authentication is off', () => {
-    const { config } = load(ssl, ...pkcs12, ...trusted)
-    expect(config.listenerSecurity('SSL').tls?.key).toMatchObject({ format: 'pkcs12' })
+  it('take stores with their passwords, also with client certificates', () => {
+    const { config, warnings } = load(
+      ssl,
+      ...pkcs12,
+      'ssl.keystore.password=a',
+      'ssl.key.password=b',
+      'ssl.truststore.location=/keys/trust.jks',
+      'ssl.truststore.password=c',
+      'ssl.client.auth=required',
+    )
+    expect(warnings).toEqual([])
+    expect(config.listenerSecurity('SSL').tls).toMatchObject({
+      key: { source: { path: '/keys/all.p12', password: 'a' }, password: 'b' },
+      trusted: { path: '/keys/trust.jks', password: 'c' },
+    })
+  })
+
+  it('pass over old versions in a list with one line', () => {
+    const { config, warnings } = load(ssl, ...pem, 'ssl.enabled.protocols=TLSv1.2, TLSv1.1,TLSv1')
+    expect(warnings).toEqual([expect.stringMatching(/passed over .*: TLSv1\.1, TLSv1$/)])
+    const versions = { minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2' }
+    expect(config.listenerSecurity('SSL').tls).toMatchObject(versions)
   })
 
   it('translate Java’s cipher suite names to OpenSSL’s', () => {
@@ -84,12 +103,9 @@ describe('TLS settings', () => {
       'has no suite of TLSv1.2',
     ],
     [[ssl], 'has no key: set listener.name.ssl.ssl.keystore.location'],
-    [[ssl, 'ssl.keystore.location=/k.jks'], 'ssl.keystore.type=JKS cannot be read here'],
+    [[ssl, ...pem, 'ssl.keystore.type=BCFKS'], 'ssl.keystore.type=BCFKS cannot be read here'],
     [[ssl, ...pem, 'ssl.client.auth=required'], 'needs ssl.truststore.location'],
-    [
-      [ssl, ...trusted, 'ssl.client.auth=requested', ...pkcs12],
-      'openssl pkcs12 -nodes -in /keys/all.p12 -out keys.pem',
-    ],
+    [[ssl, ...pem, 'ssl.enabled.protocols=TLSv1.2,TLS1.3'], 'has TLS1.3'],
     [[ssl, ...pem, 'ssl.enabled.protocols=TLSv1.1'], 'TLSv1.2 and TLSv1.3 are served'],
     [[ssl, ...pem, 'ssl.cipher.suites=TLS_RSA_WITH_NULL_MD5'], 'served are TLS_AES_128'],
     [[ssl, ...pem, 'ssl.keystore.key=x'], 'must be set together'],
@@ -118,12 +134,13 @@ describe('OAUTHBEARER settings', () => {
       'sasl.oauthbearer.expected.audience=a,b',
       'listener.name.sasl_ssl.oauthbearer.sasl.oauthbearer.expected.issuer=us',
       'listener.name.sasl_ssl.oauthbearer.sasl.jaas.config=x.OAuthBearerLoginModule required ' +
-        'ssl.truststore.type="PEM" ssl.truststore.location="/ca.pem";',
+        'ssl.truststore.password="a" ssl.truststore.location="/ca.jks";',
     )
     expect(warnings).toEqual([])
     expect(config.listenerSecurity('SASL_SSL').sasl?.oauth).toEqual({
       jwksUrl: url,
-      trustedPath: '/ca.pem',
+      trustedPath: '/ca.jks',
+      trustedPassword: 'a',
       refreshMs: 3_600_000,
       retryBackoffMs: 100,
       retryBackoffMaxMs: 10_000,
@@ -152,10 +169,6 @@ describe('OAUTHBEARER settings', () => {
     [['sasl.oauthbearer.jwks.endpoint.url=keys'], 'is not a URL'],
     [['sasl.oauthbearer.jwks.endpoint.url=https://issuer/keys/'], 'is not in samsa.sasl.oauth'],
     [[jwks, 'samsa.sasl.oauthbearer.allowed.urls='], 'is not in samsa.sasl.oauth'],
-    [
-      [jwks, 'sasl.jaas.config=x.OAuthBearerLoginModule required ssl.truststore.location=/a;'],
-      'PEM',
-    ],
     [[jwks, 'listener.security.protocol.map=SASL_SSL:SASL_PLAINTEXT'], 'OAUTHBEARER without TLS'],
     ...['http://issuer/keys', 'ftp://issuer/keys', 'https://user:word@issuer/keys'].map(
       (other): [string[], string] => [

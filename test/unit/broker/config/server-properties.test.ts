@@ -231,12 +231,8 @@ describe('checks across settings', () => {
     ],
     [`${secured}\nlistener.name.controller.ssl.client.auth=none`, 'must be required, or left out'],
     [
-      `${secured}\nlistener.name.controller.ssl.keystore.type=PKCS12`,
-      'keys of nodes are read in PEM only',
-    ],
-    [
       `${secured}\nlistener.name.plaintext.ssl.client.auth=required
-       listener.name.plaintext.ssl.truststore.type=PEM
+       listener.name.plaintext.ssl.truststore.password=other
        listener.name.plaintext.ssl.truststore.location=/ca.pem`.replace(
         'PLAINTEXT:PLAINTEXT',
         'PLAINTEXT:SSL',

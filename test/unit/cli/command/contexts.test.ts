@@ -61,22 +61,25 @@ describe('the cluster of a command', () => {
     )
     expect((await run(...add, 'http://registry:8081')).code).toBe(0)
     const context = chosenCluster({ ...none, context: 'schemas' }, env)
-    expect(chosenRegistry(undefined, context, {})?.url.href).toBe('http://registry:8081/')
-    expect(chosenRegistry('none', context, {})).toBeNull()
+    expect((await chosenRegistry(undefined, context, {}))?.url.href).toBe('http://registry:8081/')
+    expect(await chosenRegistry('none', context, {})).toBeNull()
     const shell = { SAMSA_SCHEMA_REGISTRY: 'https://me:s%40cret@other' }
-    expect(chosenRegistry(undefined, { bootstrapServer: 'near:1' }, shell)).toMatchObject({
+    expect(await chosenRegistry(undefined, { bootstrapServer: 'near:1' }, shell)).toMatchObject({
       user: { name: 'me', password: 's@cret' },
       url: { href: 'https://other/' },
     })
   })
 
-  it("uses the registry password of a config file only for that file's registry", () => {
+  it("uses the registry password of a config file only for that file's registry", async () => {
     const commandConfig = join(home, 'registry.properties')
     const settings = 'schema.registry.url=http://registry:8081\nbasic.auth.user.info=me:a:b\n'
     writeFileSync(commandConfig, settings)
     const context = { bootstrapServer: 'near:1', commandConfig }
-    expect(chosenRegistry(undefined, context, {})?.user).toEqual({ name: 'me', password: 'a:b' })
-    expect(chosenRegistry('http://elsewhere:8081', context, {})?.user).toBeNull()
+    expect((await chosenRegistry(undefined, context, {}))?.user).toEqual({
+      name: 'me',
+      password: 'a:b',
+    })
+    expect((await chosenRegistry('http://elsewhere:8081', context, {}))?.user).toBeNull()
   })
 
   it('is refused for an unknown context, or for both a context and an address', () => {

@@ -4,7 +4,8 @@
 import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { fileURLToPath } from 'node:url'
-import { fileText, pemText, trustOf } from '@samsa/proto/text'
+import { readTrustStore } from '@samsa/proto/key-stores/read'
+import { fileText } from '@samsa/proto/text'
 import type { OauthConfig } from '../../../../config/listener-oauth.ts'
 import type { Disk } from '../../../../disk/disk.ts'
 
@@ -15,12 +16,14 @@ const fetchTimeoutMs = 10_000
 
 /** Errors do not contain the document. */
 export async function fetchJwks(
-  { jwksUrl, trustedPath }: Pick<OauthConfig, 'jwksUrl' | 'trustedPath'>,
+  config: Pick<OauthConfig, 'jwksUrl' | 'trustedPath' | 'trustedPassword'>,
   disk: Disk,
 ): Promise<string> {
+  const { jwksUrl, trustedPath: name, trustedPassword: password } = config
   const url = new URL(jwksUrl)
   if (url.protocol === 'file:') return await readDocument(fileURLToPath(url), disk)
-  const ca = trustedPath === null ? {} : trustOf(pemText(await disk.readFile(trustedPath)))
+  const ca =
+    name === null ? {} : await readTrustStore({ name, bytes: await disk.readFile(name), password })
   return await new Promise((resolve, reject) => {
     const options = {
       ...ca,

@@ -17,6 +17,7 @@ import {
 const config: OauthConfig = {
   jwksUrl: 'https://issuer/keys',
   trustedPath: null,
+  trustedPassword: null,
   refreshMs: 3_600_000,
   retryBackoffMs: 100,
   retryBackoffMaxMs: 10_000,
