@@ -388,6 +388,11 @@ export const commandGroups: readonly CommandGroup[] = [
         summary: 'Collect information for remote support, without secrets.',
         load: async () => (await import('../kube/report.ts')).kubeReport,
       },
+      {
+        name: 'kube convert',
+        summary: "Turn Strimzi's resources into Samsa's.",
+        load: async () => (await import('../kube/convert.ts')).kubeConvert,
+      },
     ],
   },
   {

@@ -99,7 +99,18 @@ export function operatorHostOf(cluster: KafkaCluster): string {
   return `${operatorServiceName(cluster)}.${cluster.metadata.namespace}.svc`
 }
 
-export function clusterLabels(cluster: KafkaCluster): Record<string, string> {
+interface Named {
+  readonly metadata: { readonly name: string }
+}
+
+export const userLabel = 'samsa.io/user'
+
+/** Labels of a user's Secret. */
+export function userLabels({ metadata }: Named): Record<string, string> {
+  return { 'app.kubernetes.io/managed-by': 'samsa-operator', [userLabel]: metadata.name }
+}
+
+export function clusterLabels(cluster: Named): Record<string, string> {
   return {
     'app.kubernetes.io/name': 'samsa',
     'app.kubernetes.io/instance': cluster.metadata.name,

@@ -2,7 +2,7 @@
 // brokers (user-access.ts). A Secret of another owner is never overwritten. A generated password
 // changes only when an annotation requests it; a deleted one is restored.
 
-import { isOwnedBy, isRestored } from '../desired/names.ts'
+import { isOwnedBy, isRestored, userLabels } from '../desired/names.ts'
 import type { KubeClient } from '../kube/client.ts'
 import { isConflict } from '../kube/errors.ts'
 import { keyOf, kinds, type Metadata, type Secret } from '../kube/objects.ts'
@@ -39,7 +39,6 @@ import { writeStatus } from './write-status.ts'
 export const rotateAnnotation = 'samsa.io/rotate'
 /** Annotation of its Secret: the value of `rotateAnnotation` that its content was created for. */
 const rotationAnnotation = 'samsa.io/rotation'
-export const userLabel = 'samsa.io/user'
 
 const checkMs = 600_000
 const againMs = 10_000
@@ -121,7 +120,8 @@ async function keep(
   const { name: ownName, namespace } = user.metadata
   const secretName = user.spec.secretName ?? ownName
   const present = await options.client.get<Secret>(kinds.secret, namespace, secretName, signal)
-  const isOurs = present === null || isOwnedBy(user, present) || isRestored(labelsOf(user), present)
+  const isOurs =
+    present === null || isOwnedBy(user, present) || isRestored(userLabels(user), present)
   if (!isOurs) {
     const text = `Secret ${secretName} is there and not of this KafkaUser: it is left alone`
     return { credentials: bad('SecretConflict', text), againMs: checkMs, status: known }
@@ -267,18 +267,13 @@ async function certificateOf(
   return { data: isSame(data, user, present) ? null : data, untilMs, problem: null }
 }
 
-const labelsOf = ({ metadata }: KafkaUser) => ({
-  'app.kubernetes.io/managed-by': 'samsa-operator',
-  [userLabel]: metadata.name,
-})
-
 function secretOf(user: KafkaUser, name: string, data: SecretData): Secret {
   const { metadata, apiVersion, kind } = user
   const owner = { apiVersion, kind, name: metadata.name, uid: metadata.uid, controller: true }
   const own: Metadata = {
     name,
     namespace: metadata.namespace,
-    labels: labelsOf(user),
+    labels: userLabels(user),
     annotations: { [rotationAnnotation]: rotationOf(user) },
     ownerReferences: [owner],
   }

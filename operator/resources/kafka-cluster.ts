@@ -31,7 +31,7 @@ import {
 import { consoleRule, webConsole } from './web-console.ts'
 
 /** Set by the operator from other fields, so a second value could only contradict them. */
-const forbiddenPrefixes = [
+export const forbiddenPrefixes = [
   'listeners',
   'advertised.listeners',
   'listener.',

@@ -1,12 +1,11 @@
 // Watches the resources and the objects created for them, and reports each change with the cluster,
 // topic or user it belongs to. Owns the informers.
 
-import { labelKeys } from '../desired/names.ts'
+import { labelKeys, userLabel } from '../desired/names.ts'
 import type { KubeClient } from '../kube/client.ts'
 import { Informer } from '../kube/informer.ts'
 import { type Kind, type KubeObject, kinds } from '../kube/objects.ts'
 import { nameInKafka } from '../reconcile/topic-reconciler.ts'
-import { userLabel } from '../reconcile/user-reconciler.ts'
 import { claimedName } from '../reconcile/user-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'

@@ -83,6 +83,18 @@ export const operator: readonly Layer[] = [
     ],
     types: ['operator/resources'],
   },
+  // Pure: converts Strimzi's resources, and checks the result as the operator and nodes will.
+  {
+    path: 'operator/strimzi',
+    values: [
+      'operator/desired',
+      'operator/pki',
+      'operator/resources',
+      'operator/steps/memory-limit.ts',
+      'broker/config',
+      'controller/topic-names.ts',
+    ],
+  },
   // Wires everything together; the HTTP port and metrics use the same code as a node's.
   {
     path: 'operator/run',

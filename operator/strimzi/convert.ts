@@ -1,0 +1,43 @@
+// Turns Strimzi's resources into ours, for `samsa kube convert`. Pure; the running operator does not
+// use this folder.
+
+import { clusterProblems, topicProblems, userProblems } from './checks.ts'
+import { convertTopic, convertUser } from './entities.ts'
+import type { Finding, Plain } from './fields.ts'
+import { convertKafka } from './kafka.ts'
+import { type Choices, Sources } from './sources.ts'
+
+export interface Conversion {
+  readonly resources: readonly Plain[]
+  readonly secrets: readonly Plain[]
+  readonly findings: readonly Finding[]
+}
+
+const kinds = [
+  { kind: 'Kafka', convert: convertKafka, problemsOf: clusterProblems },
+  { kind: 'KafkaTopic', convert: convertTopic, problemsOf: topicProblems },
+  { kind: 'KafkaUser', convert: convertUser, problemsOf: userProblems },
+]
+
+export function convertStrimzi(objects: readonly Plain[], choices: Choices): Conversion {
+  const sources = new Sources(objects, choices)
+  const resources: Plain[] = []
+  const secrets: Plain[] = []
+  for (const { kind, convert, problemsOf } of kinds) {
+    for (const source of sources.ofKind(kind)) {
+      const [resource, ...own] = convert(source, sources)
+      if (resource === undefined) continue
+      resources.push(resource)
+      secrets.push(...own)
+      for (const problem of problemsOf(resource)) {
+        source.root.tell('error', '', `in the result, ${problem}`)
+      }
+    }
+  }
+  for (const pool of sources.ofKind('KafkaNodePool')) {
+    if (sources.kafkaOf(pool) !== undefined) continue
+    pool.root.dismiss()
+    pool.root.tell('error', '', `becomes part of Kafka ${pool.cluster}: add that to the input`)
+  }
+  return { resources, secrets, findings: sources.findings() }
+}

@@ -1,0 +1,85 @@
+// Turns Strimzi's KafkaTopics and KafkaUsers into ours.
+
+import { isInternalTopic } from '@samsa/controller/topic-names'
+import { topicConfigOf } from './configs.ts'
+import { compact, type Fields, type Plain } from './fields.ts'
+import { resourceOf, templateOf } from './metadata.ts'
+import { userSecretOf } from './secrets.ts'
+import type { Source, Sources } from './sources.ts'
+
+export function convertTopic(source: Source, sources: Sources): Plain[] {
+  const { name, spec, root } = source
+  const topicName = spec.text('topicName') ?? name
+  if (isInternalTopic(topicName) || /^(__strimzi|strimzi\.cruisecontrol\.)/.test(topicName)) {
+    return root.leaveAll('it is an internal topic of Kafka or Strimzi') ?? []
+  }
+  if (root.part('metadata').part('annotations').text('strimzi.io/managed') === 'false') {
+    root.tell('note', '', 'Strimzi does not manage it: check that its spec is up to date')
+  }
+  return [
+    resourceOf(source, 'KafkaTopic', name, {
+      clusterRef: clusterRefOf(source, sources),
+      ...spec.copy('topicName', 'partitions', 'replicas'),
+      config: topicConfigOf(spec.part('config')),
+    }),
+  ]
+}
+
+/** The KafkaUser, then its Secret. */
+export function convertUser(source: Source, sources: Sources): Plain[] {
+  const { name, spec, root } = source
+  const kafka = sources.kafkaOf(source)?.spec
+  const prefix = kafka?.part('entityOperator').part('userOperator').text('secretPrefix') ?? ''
+  const formerSecret = root.part('status').text('secret') ?? prefix + name
+  const hasSecret = spec.has('authentication')
+  const isExternal = spec.part('authentication').text('type') === 'tls-external'
+  // A Secret with the user's own name may hold the external certificate.
+  const secretName = (isExternal ? `${name}-issued` : formerSecret) + sources.choices.suffix
+  const authorization = spec.part('authorization')
+  if ((authorization.text('type') ?? 'simple') !== 'simple') {
+    authorization.tell('error', 'type', 'must be simple')
+  }
+  const rates = ['producerByteRate', 'consumerByteRate', 'controllerMutationRate']
+  const user = resourceOf(source, 'KafkaUser', name, {
+    clusterRef: clusterRefOf(source, sources),
+    ...(hasSecret && {
+      authentication: credentialsOf(spec.part('authentication'), kafka),
+      secretName: secretName === name ? undefined : secretName,
+      template: compact({ secret: templateOf(spec.part('template').part('secret')) }),
+    }),
+    acls: authorization.parts('acls').map(aclOf),
+    quotas: compact(spec.part('quotas').copy(...rates, 'requestPercentage')),
+  })
+  return [user, ...(hasSecret && !isExternal ? userSecretOf(source, formerSecret, sources) : [])]
+}
+
+function credentialsOf(given: Fields, kafka: Fields | undefined): Plain {
+  const type = given.text('type')
+  if (type === 'tls-external') {
+    const text = 'becomes tls: the operator also issues a certificate of this name, in a Secret'
+    given.tell('less safe', 'type', text)
+  } else if (type !== 'tls') {
+    if (!given.has('password')) return given.copy('type')
+    const reference = given.part('password').part('valueFrom').part('secretKeyRef')
+    reference.leave('optional', 'the Secret is required')
+    return { type, password: { valueFrom: reference.copy('name', 'key') } }
+  }
+  // In Strimzi the times of the clients' authority are also those of its certificates.
+  const days = ['validityDays', 'renewalDays']
+  return { type: 'tls', ...kafka?.part('clientsCa').copy(...days), ...given.copy(...days) }
+}
+
+function aclOf(given: Fields): Plain {
+  const single = given.has('operations') ? undefined : given.text('operation')
+  return {
+    resource: given.part('resource').copy('type', 'name', 'patternType'),
+    operations: single === undefined ? given.texts('operations') : [single],
+    ...given.copy('type', 'host'),
+  }
+}
+
+function clusterRefOf(source: Source, sources: Sources): Plain {
+  const name = `${source.cluster}${sources.choices.suffix}`
+  const namespace = sources.kafkaOf(source)?.namespace ?? source.namespace
+  return namespace === source.namespace ? { name } : { name, namespace }
+}

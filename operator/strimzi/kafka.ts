@@ -1,0 +1,88 @@
+// Turns a Kafka with its pools into a KafkaCluster.
+
+import { problemOf } from '../desired/windows.ts'
+import { brokerConfigOf } from './configs.ts'
+import { compact, type Fields, type Plain } from './fields.ts'
+import { listenerOf } from './listeners.ts'
+import { resourceOf, templateOf } from './metadata.ts'
+import { poolsOf } from './pools.ts'
+import { authorityOf } from './secrets.ts'
+import { type Source, type Sources, watchedNamespace } from './sources.ts'
+
+/** The KafkaCluster, then its Secrets. */
+export function convertKafka(source: Source, sources: Sources): Plain[] {
+  const { spec, root } = source
+  const { suffix } = sources.choices
+  const kafka = spec.part('kafka')
+  root.tell('note', '', 'the new cluster starts empty: no records or offsets are moved')
+  if (suffix === '') {
+    root.tell('note', '', "its objects have the names of Strimzi's: to run both, add --suffix")
+  }
+  for (const key of ['version', 'metadataVersion', 'image']) {
+    kafka.leave(key, "nodes run the operator's release of Samsa")
+  }
+  kafka.leave('metricsConfig', 'nodes serve /metrics; see metrics.podMonitor')
+  spec.leave('kafkaExporter', 'nodes serve /metrics; see metrics.podMonitor')
+  spec.leave('cruiseControl', 'the operator moves replicas itself; see rebalance')
+  const { pools, brokers } = poolsOf(source, sources)
+  const facts = { brokers, isBeside: suffix !== '' }
+  const cluster = authorityOf(source, 'cluster', sources)
+  const clients = authorityOf(source, 'clients', sources)
+  const windows = windowsOf(spec)
+  const converted = resourceOf(source, 'KafkaCluster', source.name + suffix, {
+    nodePools: pools,
+    listeners: kafka.parts('listeners').flatMap((one) => listenerOf(one, facts) ?? []),
+    config: brokerConfigOf(kafka.part('config')),
+    authorization: kafka.has('authorization') ? authorizationOf(kafka) : undefined,
+    certificates: compact({ cluster: cluster.spec, clients: clients.spec, windows }),
+    topicNamespaces: namespacesOf(source),
+    template: compact({ clusterCaCert: templateOf(kafka.part('template').part('clusterCaCert')) }),
+  })
+  return [converted, ...cluster.secrets, ...clients.secrets]
+}
+
+/** Any authorizer becomes ACLs, which deny what they do not allow. */
+function authorizationOf(kafka: Fields): Plain {
+  const given = kafka.part('authorization')
+  const superUsers = given.texts('superUsers').map((name) => `User:${name}`)
+  if (given.text('type') !== 'simple') {
+    for (const key of given.keys) {
+      if (key !== 'type' && key !== 'superUsers') given.leave(key, 'has no counterpart')
+    }
+    given.tell('less safe', 'type', "becomes ACLs: write this authorizer's rules into KafkaUsers")
+  }
+  const [config, open] = [kafka.part('config'), 'allow.everyone.if.no.acl.found']
+  if (config.text(open)?.trim().toLowerCase() === 'true') {
+    config.tell('less safe', open, 'opens all that only ACLs outside KafkaUsers protect: copy them')
+  }
+  return compact({ superUsers }) ?? {}
+}
+
+function namespacesOf(kafka: Source): string[] {
+  const [topics, users] = [watchedNamespace(kafka, 'topic'), watchedNamespace(kafka, 'user')]
+  const operators = kafka.spec.part('entityOperator')
+  // It goes into the users' secretName.
+  operators.part('userOperator').take('secretPrefix')
+  const others = [...new Set([topics, users])].flatMap((one) =>
+    one === undefined || one === kafka.namespace ? [] : [one],
+  )
+  if (others.length > 0 && topics !== users) {
+    const text = `both KafkaTopics and KafkaUsers count in ${others.join(', ')}: restrict them by RBAC`
+    operators.tell('less safe', '', text)
+  }
+  return others
+}
+
+/** Strimzi's are Quartz expressions of every second in which a window is open, in UTC. */
+function windowsOf(spec: Fields): Plain[] {
+  const key = 'maintenanceTimeWindows'
+  return spec.texts(key).flatMap((quartz) => {
+    const [, ...fields] = quartz.trim().replaceAll('?', '*').split(/\s+/)
+    const [weekdays = '', year = '*'] = fields.splice(4)
+    // Quartz counts Sunday as 1.
+    const days = weekdays.replace(/\d/g, (day) => String(Number(day) - 1))
+    const window = { schedule: [...fields, days].join(' '), durationMinutes: 1 }
+    if (year === '*' && !/[/#L]/.test(days) && problemOf(window) === null) return [window]
+    return spec.tell('left out', key, `write '${quartz}' as one of certificates.windows`) ?? []
+  })
+}
