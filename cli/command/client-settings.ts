@@ -42,8 +42,8 @@ const known: readonly string[] = [
 ]
 
 /**
- * Settings of security that are safe to pass over: they tune Java, or belong to a broker, whose file
- * is often given to tools. A log-in that needs one of them fails.
+ * Settings of security that are safe to pass over: they tune Java, or belong to a broker, whose
+ * file is often given to tools. A log-in that needs one of them fails.
  */
 const harmless: readonly RegExp[] = [
   /^ssl\.(provider|(key|trust)manager\.algorithm|secure\.random\.implementation)$/,

@@ -1,5 +1,5 @@
-// Turns Strimzi's resources into ours, for `samsa kube convert`. Pure; the running operator does not
-// use this folder.
+// Turns Strimzi's resources into ours, for `samsa kube convert`. Pure; the running operator does
+// not use this folder.
 
 import { clusterProblems, topicProblems, userProblems } from './checks.ts'
 import { convertTopic, convertUser } from './entities.ts'

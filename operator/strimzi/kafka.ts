@@ -67,7 +67,7 @@ function namespacesOf(kafka: Source): string[] {
     one === undefined || one === kafka.namespace ? [] : [one],
   )
   if (others.length > 0 && topics !== users) {
-    const text = `both KafkaTopics and KafkaUsers count in ${others.join(', ')}: restrict them by RBAC`
+    const text = `both KafkaTopics and KafkaUsers count in ${others.join()}: limit them by RBAC`
     operators.tell('less safe', '', text)
   }
   return others

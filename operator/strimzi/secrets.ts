@@ -1,5 +1,5 @@
-// Copies of Strimzi's Secrets. They have our labels and no owner, like Secrets from a backup, so the
-// operator adopts them with their passwords and keys, and nothing of Strimzi's owns them.
+// Copies of Strimzi's Secrets. They have our labels and no owner, like Secrets from a backup, so
+// the operator adopts them with their passwords and keys, and nothing of Strimzi's owns them.
 
 import { clusterLabels, userLabels } from '../desired/names.ts'
 import { decoded, encoded, type SecretData } from '../pki/authority.ts'
@@ -7,7 +7,7 @@ import { isPair, readCertificate, splitBundle } from '../pki/read.ts'
 import { compact, type Fields, type Plain } from './fields.ts'
 import type { Source, Sources } from './sources.ts'
 
-const howToKeep = 'add it to the input, and name a file by --secrets'
+const howToKeep = 'have it in the input and add --secrets FILE'
 
 export function userSecretOf(user: Source, name: string, sources: Sources): Plain[] {
   const authentication = user.spec.part('authentication')
@@ -51,7 +51,7 @@ export function authorityOf(kafka: Source, role: 'cluster' | 'clients', sources:
     const text =
       chain.length > 0
         ? `stays trusted, but a new authority signs; to sign with Secret ${former}, ${howToKeep}`
-        : `a new authority is made; to keep Secret ${former}-cert with ${former}, ${howToKeep}`
+        : `a new authority is made; to keep the old one (${former}, ${former}-cert), ${howToKeep}`
     given.tell(isOwn ? 'less safe' : 'note', '', text)
     return { spec: compact(days), secrets }
   }

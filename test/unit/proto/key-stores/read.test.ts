@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { storeBytesMax } from '@samsa/proto/key-stores/limits'
 import { readKeyStore, readTrustStore, type StoreFile } from '@samsa/proto/key-stores/read'
 import { StoreError } from '@samsa/proto/key-stores/store'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { storePath } from '../../../support/tls/certificates.ts'
 
