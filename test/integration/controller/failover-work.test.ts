@@ -1,7 +1,7 @@
 // The controller's work for a failover follows the partitions that move, not the size of the
 // cluster. Work is counted, not timed: reads of partitions, records, bytes and appends.
 
-import type { MetadataImage } from '@samsa/controller/image'
+import type { MetadataImage, PartitionImage } from '@samsa/controller/image'
 import { expect, it, vi } from 'vitest'
 import { brokerRecordOf, makeController, newTopic } from '../../support/controller/controllers.ts'
 import { ScriptedLog } from '../../support/controller/scripted-log.ts'
@@ -25,7 +25,10 @@ async function cluster(size: { brokers: number; topics: number; width: number })
     return newTopic(`t${topic}`, { numPartitions: -1, replicationFactor: -1, assignments })
   })
   while (topics.length > 0) {
-    await controller.createTopics({ topics: topics.splice(0, 5_000 / size.width) })
+    await controller.createTopics({
+      topics: topics.splice(0, 5_000 / size.width),
+      validateOnly: false,
+    })
   }
   return { controller, log }
 }
@@ -33,14 +36,14 @@ async function cluster(size: { brokers: number; topics: number; width: number })
 /** Puts a proxy in the place of each partition; the result counts the reads of their fields. */
 function countReads(image: MetadataImage) {
   const reads = { count: 0 }
-  const counting = {
+  const counting: ProxyHandler<PartitionImage> = {
     get(partition, name) {
       reads.count++
-      return partition[name]
+      return Reflect.get(partition, name)
     },
   }
   for (const { partitions } of image.topicsById.values()) {
-    for (const one of partitions) partitions[one.index] = new Proxy(one, counting)
+    for (const one of partitions) Reflect.set(partitions, one.index, new Proxy(one, counting))
   }
   return reads
 }
@@ -58,7 +61,7 @@ async function failover(size: Parameters<typeof cluster>[0]) {
   const readCount = reads.count
   expect(withFailed()).toHaveLength(0)
   expect(append).toHaveBeenCalledOnce()
-  const [[, records]] = append.mock.calls
+  const records = append.mock.lastCall?.[1] ?? []
   expect(records).toHaveLength(moving + 1)
   return { reads: readCount / moving, bytes: Buffer.concat(records).length / moving }
 }

@@ -196,11 +196,11 @@ it("a read of the log's end is a consumer's read", { timeout: 120_000 }, async (
     const log = await newLog()
     let offset = 0
     for (const { name, unseen, limit } of history) {
-      await all[name](log)
+      await all[name as keyof typeof all](log)
       offset = Math.min(offset, log.logEndOffset)
       const upTo = log.logEndOffset - unseen
       const options = tailOf(log, offset, { upTo, maxBytes: limit, abortedTransactions: committed })
-      const tail = log.readTail(options)
+      const tail = log.readTail?.(options) ?? null
       const read = await log.read({ ...options, minOneBatch: true, forConsumer: true })
       offset = read.nextOffset
       if (tail === null) continue
@@ -218,6 +218,6 @@ it("several consumers read the log's end at once", async () => {
   await addPlain(log, 1, KiB)
   await log.read({ ...tailOf(log, 0), minOneBatch: true })
   await addPlain(log, 1, KiB)
-  const ends = [1, 2, 3].map(() => log.readTail(tailOf(log, 2))?.nextOffset)
+  const ends = [1, 2, 3].map(() => log.readTail?.(tailOf(log, 2))?.nextOffset)
   expect(ends).toEqual(Array(3).fill((await sendsFromFiles(folder)) ? 4 : undefined))
 })

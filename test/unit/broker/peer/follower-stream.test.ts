@@ -1,6 +1,7 @@
 // The leader's side of a follower's stream: requests that come late or wait, and the limit of
 // unacknowledged bytes.
 
+import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { describe, expect, it } from 'vitest'
 import { batchOf, topicId } from '../../../support/disk/log-fixture.ts'
@@ -194,7 +195,8 @@ describe('with flush.messages=1', () => {
     const broker = await LoneBroker.open()
     await broker.start(imageWith([{}]))
     const leading = await broker.partition().lead()
-    leading.log.setConfig({ ...leading.log.config, flushMessages: 1 })
+    const log = leading.log as DiskPartitionLog
+    log.setConfig({ ...log.config, flushMessages: 1 })
     const follower = broker.connect()
     follower.send(follow(1))
     for (let count = 1; count <= committed; count++) {
@@ -212,7 +214,7 @@ describe('with flush.messages=1', () => {
       await quiet()
       return append
     }
-    return { broker, log: leading.log, follower, appendWith }
+    return { broker, log, follower, appendWith }
   }
 
   it('a follower writes while the leader syncs, and the commit waits for both', async () => {
