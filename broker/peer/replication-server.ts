@@ -47,7 +47,7 @@ export interface ReplicationServerOptions {
 
 /**
  * Without consumers, a follower needs the high watermark only as the next leader, until it is
- * followed. The longer wait saves two of ten messages for each batch from 40 batches a second on.
+ * followed. With the longer wait, light loads also need no messages of its own.
  */
 const highWatermarkWaitMaxMs = { withReads: 10, withoutReads: 50 }
 

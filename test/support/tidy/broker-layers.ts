@@ -31,6 +31,7 @@ const common = [
   'file-range',
   'free-buffer',
   'garbage',
+  'iteration-end',
   'memory-budget',
   'prometheus',
   'thread-entry',
