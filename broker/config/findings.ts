@@ -42,7 +42,7 @@ export class Findings {
     const lines = this.#having('warning', 'no effect').map(({ message }) => message)
     const names = this.#having('passed over').map(({ name }) => name)
     if (names.length === 0) return lines
-    return [...lines, `What is no config of Kafka 4 has no effect here: ${names.join(', ')}`]
+    return [...lines, `Unknown to Kafka 4, so it has no effect here: ${names.join(', ')}`]
   }
 
   /** Without repetitions. A problem that begins with a key counts as that key's verdict. */

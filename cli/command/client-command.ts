@@ -79,7 +79,7 @@ export function defineClientCommand<const O extends OptionTable>(
         bootstrap: parseAddresses(bootstrapServer),
         requestTimeoutMs: shared.requestTimeout,
         signal: io.signal,
-        security: await readClientConfig(commandConfig, { warn: warnerOf(io) }),
+        security: await readClientConfig(commandConfig, { env: io.env, warn: warnerOf(io) }),
       })
       try {
         await spec.run({ options: own, positionals, io, cluster, context, json: shared.json })

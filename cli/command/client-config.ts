@@ -23,6 +23,8 @@ const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 
 interface Reading {
   readonly mayLackUser?: boolean
+  /** For `config.providers`. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined
   /** Called for lines that have no effect, or not the one that they seem to have. */
   readonly warn?: (warning: string) => void
 }
@@ -33,12 +35,12 @@ interface Reading {
  */
 export async function readClientConfig(
   path: string | undefined,
-  { mayLackUser = false, warn }: Reading = {},
+  { mayLackUser = false, env, warn }: Reading = {},
 ): Promise<ClientSecurity> {
   if (path === undefined) return noSecurity
-  const properties = readProperties(path, '--command-config')
-  const warnings = withErrorPrefix(path, () => checkSettings(properties))
   const tell = (warning: string) => warn?.(`${path}: ${warning}`)
+  const properties = await readProvided(path, env, tell)
+  const warnings = withErrorPrefix(path, () => checkSettings(properties))
   for (const warning of warnings) tell(warning)
   const settings = settingsOf(properties)
   const given = settings.get('security.protocol') ?? 'PLAINTEXT'
@@ -76,9 +78,12 @@ export interface RegistryConfig {
 }
 
 /** The schema registry, in the names that Confluent's serializers have for it. */
-export async function readRegistryConfig(path: string | undefined): Promise<RegistryConfig> {
+export async function readRegistryConfig(
+  path: string | undefined,
+  env?: Reading['env'],
+): Promise<RegistryConfig> {
   if (path === undefined) return { url: undefined, user: null, tls: {} }
-  const settings = settingsOf(readProperties(path, '--command-config'))
+  const settings = settingsOf(await readProvided(path, env, () => {}))
   const info =
     settings.get('basic.auth.user.info') ?? settings.get('schema.registry.basic.auth.user.info')
   const [name = '', ...password] = info?.split(':') ?? []
@@ -87,6 +92,14 @@ export async function readRegistryConfig(path: string | undefined): Promise<Regi
     user: info === undefined ? null : { name, password: password.join(':') },
     tls: await readTrusted(settings, 'schema.registry.').catch(failureIn(path)),
   }
+}
+
+async function readProvided(path: string, env: Reading['env'], warn: (warning: string) => void) {
+  const properties = readProperties(path, '--command-config')
+  if (!properties.some(({ key }) => key === 'config.providers')) return properties
+  // It loads the tables of all broker configs.
+  const { withProvided } = await import('./client-providers.ts')
+  return withErrorPrefix(path, () => withProvided(properties, env, warn))
 }
 
 /** The settings in a file named by an option, in Java's properties format. */

@@ -9,7 +9,7 @@ import { nearest } from './nearest.ts'
 
 export type Settings = ReadonlyMap<string, string>
 
-const known: readonly string[] = [
+export const known: readonly string[] = [
   'security.protocol',
   'sasl.mechanism',
   'sasl.jaas.config',

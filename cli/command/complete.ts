@@ -115,7 +115,7 @@ async function lookUp(wanted: Wanted, words: readonly string[], io: Io): Promise
       bootstrap: parseAddresses(bootstrapServer),
       requestTimeoutMs: clusterTimeoutMs,
       signal: io.signal,
-      security: await readClientConfig(commandConfig),
+      security: await readClientConfig(commandConfig, { env }),
     })
     try {
       if (wanted === 'groups')

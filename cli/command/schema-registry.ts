@@ -23,7 +23,7 @@ export async function chosenRegistry(
 ): Promise<RegistryOptions | null> {
   if (given === 'none') return null
   if (given !== undefined) refusePassword(given)
-  const file = await readRegistryConfig(commandConfig)
+  const file = await readRegistryConfig(commandConfig, env)
   const named = given ?? schemaRegistry ?? (env['SAMSA_SCHEMA_REGISTRY'] || file.url)
   if (named === undefined) return null
   const url = registryUrl(named)

@@ -57,7 +57,11 @@ Examples:
       {
         bootstrap: parseAddresses(bootstrapServer),
         requestTimeoutMs: options.requestTimeout,
-        security: await readClientConfig(commandConfig, { mayLackUser: logIn, warn: warnerOf(io) }),
+        security: await readClientConfig(commandConfig, {
+          mayLackUser: logIn,
+          env: io.env,
+          warn: warnerOf(io),
+        }),
         mechanism:
           logIn && commandConfig !== undefined ? readPasswordMechanism(commandConfig) : null,
         isReadOnly: options.readOnly,

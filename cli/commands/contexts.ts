@@ -31,7 +31,7 @@ Example:
   async run({ options, positionals: [name = ''], io }) {
     const { env = {} } = io
     parseAddresses(options.bootstrapServer)
-    await readClientConfig(options.commandConfig, { warn: warnerOf(io) })
+    await readClientConfig(options.commandConfig, { env, warn: warnerOf(io) })
     if (options.schemaRegistry !== undefined) refusePassword(options.schemaRegistry)
     const { current, contexts } = readContexts(env)
     const added = {

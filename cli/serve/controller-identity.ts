@@ -7,8 +7,8 @@ import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { propertiesText } from '@samsa/proto/text'
 import type { Io } from '../command/io.ts'
+import { thisMachine } from '../command/this-machine.ts'
 import { CommandError } from '../errors.ts'
-import { thisMachine } from './node-config.ts'
 
 export interface ControllerIdentity {
   readonly id: number

@@ -1,21 +1,17 @@
-// Gives the reader of configurations this machine's files and variables, for every command that
-// needs a node's configuration.
+// Reads a node's configuration from its file or the environment, for every command that needs it.
 
-import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
-import { dirname } from 'node:path'
 import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import type { Finding } from '@samsa/broker/config/findings'
-import { configFileBytesMax } from '@samsa/broker/config/limits'
 import {
   type ConfigSource,
   examineBrokerConfig,
   type LoadedConfig,
   loadBrokerConfig,
 } from '@samsa/broker/config/server-properties'
-import type { Machine } from '@samsa/broker/config/sources/machine'
 import { ConfigError } from '@samsa/broker/config/value'
-import { fileText, propertiesText } from '@samsa/proto/text'
+import { propertiesText } from '@samsa/proto/text'
 import type { Io } from '../command/io.ts'
+import { readBounded, thisMachine } from '../command/this-machine.ts'
 import { CommandError } from '../errors.ts'
 
 export interface NodeConfigOptions {
@@ -66,38 +62,5 @@ function sourceOf({ configFile, ...rest }: NodeConfigOptions, env: Io['env']): C
     return { ...rest, text, machine: thisMachine(env) }
   } catch (error) {
     throw new CommandError(`cannot read the configuration: ${(error as Error).message}`, 2)
-  }
-}
-
-export function thisMachine(env: Io['env'] = {}): Machine {
-  return {
-    env,
-    exists: existsSync,
-    isMount: (path) => existsSync(path) && statSync(path).dev !== statSync(dirname(path)).dev,
-    read(path, format) {
-      try {
-        return (format === 'properties' ? propertiesText : fileText)(readBounded(path))
-      } catch (error) {
-        throw new ConfigError(`cannot read ${path}: ${(error as Error).message}`, { cause: error })
-      }
-    },
-  }
-}
-
-/** In chunks, because a pipe has no size to check beforehand. */
-function readBounded(path: string): Buffer {
-  const descriptor = openSync(path, 'r')
-  try {
-    const chunk = Buffer.alloc(16 * 1024)
-    const chunks: Buffer[] = []
-    for (let bytes = 0; bytes <= configFileBytesMax; ) {
-      const count = readSync(descriptor, chunk)
-      if (count === 0) return Buffer.concat(chunks)
-      chunks.push(Buffer.from(chunk.subarray(0, count)))
-      bytes += count
-    }
-    throw new ConfigError(`it has more than ${configFileBytesMax} bytes; is it the right file?`)
-  } finally {
-    closeSync(descriptor)
   }
 }

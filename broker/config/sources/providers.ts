@@ -37,7 +37,11 @@ const providers: ReadonlyMap<string, Provider> = new Map([
 ])
 
 /** Also takes the providers' own keys out of the settings. */
-export function fillPlaceholders(settings: Settings, machine: Machine | undefined): void {
+export function fillPlaceholders(
+  settings: Settings,
+  machine: Machine | undefined,
+  isKnown = (key: string) => brokerDefinition(key) !== undefined,
+): void {
   const { findings } = settings
   const names = new Set(settings.list(providersKey))
   const own = takeOwnKeys(settings, names)
@@ -65,7 +69,7 @@ export function fillPlaceholders(settings: Settings, machine: Machine | undefine
       }
     })
   for (const [key, setting] of settings.entries()) {
-    if (brokerDefinition(key) === undefined) continue
+    if (!isKnown(key)) continue
     const name = setting.variable ?? key
     if (providersIn(setting.text).some((one) => !names.has(one))) {
       const message = `${shownName(key)} is taken literally: ${providersKey} lacks its provider`

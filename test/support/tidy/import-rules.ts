@@ -161,6 +161,7 @@ const cli: readonly Layer[] = [
     values: [
       'kafka-client',
       'cli/command/client-bearer.ts',
+      'cli/command/client-providers.ts',
       'cli/command/client-settings.ts',
       'cli/command/client-tls.ts',
       'cli/errors.ts',
@@ -179,6 +180,15 @@ const cli: readonly Layer[] = [
     values: ['cli/errors.ts', 'broker/config/tls-offer.ts', 'proto/key-stores/read.ts'],
     types: ['cli/command/client-settings.ts'],
     packages: ['node:fs/promises', 'node:tls'],
+  },
+  {
+    path: 'cli/command/client-providers.ts',
+    values: ['broker/config', 'cli/command', 'cli/errors.ts'],
+  },
+  {
+    path: 'cli/command/this-machine.ts',
+    values: ['broker/config'],
+    packages: ['node:fs', 'node:path'],
   },
   { path: 'cli/command/config-names.ts', values: ['broker/config'], types: ['kafka-client'] },
   {
@@ -239,6 +249,7 @@ const cli: readonly Layer[] = [
       'broker/config',
       'broker/disk/directory-lock.ts',
       'cli/command/io.ts',
+      'cli/command/this-machine.ts',
       'cli/errors.ts',
       'cli/v8-flags.ts',
       'proto/timers.ts',

@@ -120,7 +120,7 @@ describe('a key', () => {
   it('that Kafka 4 passes over is named in one line with the others', () => {
     const keys = ['zookeeper.connect', 'confluent.license', 'inter.broker.protocol.version']
     expect(load(keys.map((key) => `${key}=x`).join('\n')).warnings).toEqual([
-      `What is no config of Kafka 4 has no effect here: ${keys.join(', ')}`,
+      `Unknown to Kafka 4, so it has no effect here: ${keys.join(', ')}`,
     ])
   })
 
