@@ -46,8 +46,8 @@ export interface ReplicationServerOptions {
 }
 
 /**
- * Without consumers, a follower needs the high watermark only as the next leader, until it is
- * followed. With the longer wait, light loads also need no messages of its own.
+ * Without consumers, a follower needs the high watermark only when it becomes the leader. With the
+ * longer wait, that goes with the records under a light load, too.
  */
 const highWatermarkWaitMaxMs = { withReads: 10, withoutReads: 50 }
 

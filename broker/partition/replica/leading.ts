@@ -67,6 +67,8 @@ export class Leading implements WriteWaiter {
   #wasCaughtUp = false
   #image: PartitionImage
   #lastWrite: PendingWrite | null = null
+  /** The end of the last write that followers were offered; beyond the log's end during its sync. */
+  #writtenEnd = -1
   #ended: KafkaErrorName | null = null
   /** A check of the log that is in progress, or that has found damage. */
   #damage: Promise<Error | null> | null = null
@@ -146,6 +148,7 @@ export class Leading implements WriteWaiter {
   }
 
   readonly #onWritten = (batches: WrittenBatches): void => {
+    this.#writtenEnd = batches.endOffset
     for (const feed of this.#feeds.values()) feed.onWritten?.(batches)
   }
 
@@ -183,6 +186,10 @@ export class Leading implements WriteWaiter {
     if (!this.#image.replicas.includes(member.brokerId)) return none
     if (!this.log.online) return { kind: 'refused', error: 'KAFKA_STORAGE_ERROR' }
     const { leaderEpoch, log } = this
+    // It asks again after the sync. If it were told to truncate, a late request from a stream that
+    // it has abandoned could still claim those records, and commit them.
+    const end = position.logEndOffset
+    if (end > log.logEndOffset && end <= this.#writtenEnd) return none
     const answer = checkFollow(
       {
         leaderEpoch,
@@ -200,10 +207,7 @@ export class Leading implements WriteWaiter {
     return answer
   }
 
-  /**
-   * What a follower has beyond this log's end counts only when the sync here has ended, and only if
-   * its stream has lasted: on a new one it is told to truncate those batches.
-   */
+  /** What a follower has beyond this log's end counts only when the sync here has ended. */
   progressed(feed: FollowerFeed, logEndOffset: number): void {
     if (this.#ended !== null || this.#feeds.get(feed.brokerId) !== feed) return
     const nowMs = this.#context.clock.monotonicMs()

@@ -230,7 +230,7 @@ describe('with flush.messages=1', () => {
     expect(sentChannels(follower)).toHaveLength(2)
   })
 
-  it('a follower that is told to truncate during the sync must acknowledge again', async () => {
+  it('a follower that connects anew during the sync keeps its records, and asks again', async () => {
     const { broker, log, follower, appendWith } = await durable()
     const sync = Promise.withResolvers<void>()
     await appendWith({ kind: 'wait', until: sync.promise })
@@ -239,8 +239,12 @@ describe('with flush.messages=1', () => {
     again.send({ follow: { ...follow(2).follow, logEndOffset: 2, lastEpoch: 0 } })
     sync.resolve()
     await quiet()
-    expect(again.received).toMatchObject([{ diverging: { endOffset: 1 } }])
+    expect(again.received).toMatchObject([
+      { refused: { error: errorCodes.NOT_LEADER_OR_FOLLOWER } },
+    ])
     expect([log.highWatermark, log.logEndOffset]).toEqual([1, 2])
+    again.send({ follow: { ...follow(3).follow, logEndOffset: 2, lastEpoch: 0 } })
+    expect(log.highWatermark).toBe(2)
   })
 
   it('offsets that a follower has got are not given again after a failed sync', async () => {
