@@ -48,9 +48,10 @@ function checksumsAndCiphers(): void {
 
 async function filesAndSockets(): Promise<void> {
   const content = exactly(3_000_001)
+  const text = exactly(50).fill('x')
   const folder = join(dirname(path), 'made')
   const make = () =>
-    native.makeFolder?.(Buffer.from(folder), Buffer.from('a'), Buffer.from('b'), exactly(50))
+    native.makeFolder?.(Buffer.from(folder), Buffer.from('a'), Buffer.from('b'), text)
   assert.equal(await make(), 0)
   assert.notEqual(await make(), 0)
   writeFileSync(join(folder, 'file'), content)
