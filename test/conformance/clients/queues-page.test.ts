@@ -98,8 +98,11 @@ conformanceSuite('docs/QUEUES.md', ['python', 'java', 'go'], () => {
     child.stdout?.on('data', (chunk: Buffer) => (said += chunk.toString()))
     child.stderr?.on('data', (chunk: Buffer) => (errors += chunk.toString()))
     const ended = exitOf(child).then(() => (hasEnded = true))
-    await waitFor(() => hasEnded || isEnough(said), { what: 'the worker', timeoutMs: 120_000 })
-    child.kill('SIGTERM')
+    try {
+      await waitFor(() => hasEnded || isEnough(said), { what: 'the worker', timeoutMs: 120_000 })
+    } finally {
+      child.kill('SIGTERM')
+    }
     await ended
     expect(isEnough(said), errors).toBe(true)
     return said.trim().split('\n')
