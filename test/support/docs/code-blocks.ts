@@ -31,7 +31,7 @@ export interface CodeBlock {
 const marks = new Set(['not run', 'run first', 'run until', 'prints'])
 /** A heading, a comment with the line after it, a code block, or a line of text. */
 const part =
-  /^(#{1,6}) .+$|^<!-- ([a-z ]+):\s([^]*?) ?-->\n(\n?)|^ *```(\w*)\n([^]*?)^ *```$|^.*\S.*$/gm
+  /^(#{1,6}) .+$|^ *<!-- ([a-z ]+):\s([^]*?) ?-->\n(\n?)|^ *```(\w*)\n([^]*?)^ *```$|^.*\S.*$/gm
 
 export function codeBlocksOf(page: string): CodeBlock[] {
   const text = readFileSync(`${checkout}/${page}`, 'utf8')
